@@ -34,6 +34,17 @@ const ORIGINAL_PLACES: Plugin = {
   },
 };
 
+/** To `import` a CommonJS package, Node first scans its source for the names of its exports, which takes longer than to run it. */
+const REQUIRED_PACKAGES: Plugin = {
+  name: 'required-packages',
+  setup({ onResolve, onLoad }) {
+    onResolve({ filter: /^(h3-js|seedrandom|cli-progress)$/ }, ({ path }) => ({ path, namespace: 'required' }));
+    onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({
+      contents: `module.exports = process.getBuiltinModule('node:module').createRequire(moduleUrl)('${path}');`,
+    }));
+  },
+};
+
 await build({
   entryPoints: Object.fromEntries(ENTRIES.map((entry) => [entry.replaceAll('/', '-'), `${SOURCE}${entry}.ts`])),
   outdir: `${DIST}bundle`,
@@ -44,7 +55,9 @@ await build({
   target: 'node20',
   packages: 'external',
   logLevel: 'warning',
-  plugins: [ORIGINAL_PLACES],
+  // Written out, `import.meta` would make esbuild take the modules of `REQUIRED_PACKAGES` for ES modules.
+  define: { moduleUrl: 'import.meta.url' },
+  plugins: [ORIGINAL_PLACES, REQUIRED_PACKAGES],
 });
 for (const entry of ENTRIES) {
   const bundled = relative(dirname(`${DIST}${entry}.js`), `${DIST}bundle/${entry.replaceAll('/', '-')}.js`);

@@ -2,7 +2,6 @@ import { caseCommand } from '../text/plain-text.ts';
 import { overallVerdict } from '../checkers/verdict.ts';
 import { join } from 'node:path';
 import type { FailureCase } from '../report/report-view.ts';
-import { writeReport } from '../report/write-report.ts';
 import { caseName, nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
 import { CampaignTally, type CanaryTally, type SettingTally } from '../search/campaign/campaign-tally.ts';
 import {
@@ -74,7 +73,7 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
     directory !== null && finished.results !== undefined && (finished.isReportWanted === true || groups.length > 0);
   if (isReported) writeResults(join(directory, RESULTS_FILE), finished.results ?? []);
   const reported = [...(finished.results ?? []), ...planted.map(({ result }) => result)];
-  const report = isReported ? (await writeReport(directory, reported, [...kept.shown, ...planted])).index : null;
+  const report = isReported ? await writePages(directory, reported, [...kept.shown, ...planted]) : null;
   const settings = tally.settings.map(({ setting, tally: own }) => scoreSetting(setting, own, kept.groups));
   return {
     codeVersion: finished.codeVersion,
@@ -211,4 +210,14 @@ function tellDivergence(result: SeedResult, again: FailureCase): BrokenRun {
   const digests = `digest ${again.result.digest}, not ${result.digest}`;
   const message = `run once more it went another way (${digests}): the first difference is among events ${firstEvent} to ${lastEvent}.`;
   return { request: requestOf(result), message };
+}
+
+/** Writes the report and returns the path of its index. Its code is loaded only now, since runs that hold need none. */
+async function writePages(
+  directory: string,
+  results: readonly RunResult[],
+  cases: readonly FailureCase[],
+): Promise<string> {
+  const { writeReport } = await import('../report/write-report.ts');
+  return (await writeReport(directory, results, cases)).index;
 }

@@ -1,3 +1,4 @@
+import { groupBy } from '../group-by.ts';
 import { HistoryError } from './history-error.ts';
 import type { Operation, Process } from './operation.generated.ts';
 import { codeOfType, INFO, INVOKE, OPERATION_TYPES } from './operation.ts';
@@ -30,6 +31,7 @@ export class History {
   readonly hasRealTime: boolean;
   /** Client operations in the order of their invocations. */
   readonly invocations: readonly Invocation[];
+  readonly #views = new Map<unknown, unknown>();
 
   /** @throws HistoryError if an operation contradicts earlier ones (see `pairOperations`) */
   constructor(operations: readonly Operation[], options: PairingOptions & { readonly hasRealTime?: boolean } = {}) {
@@ -39,20 +41,35 @@ export class History {
     this.invocations = collectInvocations(operations, this.pairs);
   }
 
+  /** The result of `read` for this history, computed once: the checkers of a claim share what they derive from it. */
+  view<T>(read: (history: History) => T): T {
+    if (!this.#views.has(read)) this.#views.set(read, read(this));
+    return this.#views.get(read) as T;
+  }
+
   /** Reports of servers and other non-clients with the name `f`, in order; excludes the nemesis. */
   observations(f: string): readonly Operation[] {
-    return this.operations.filter((op) => op.f === f && typeof op.process === 'string' && op.process !== 'nemesis');
+    return this.view(observationsByName).get(f) ?? [];
   }
 
   /** The operations of the nemesis, in order. */
   nemesis(): readonly Operation[] {
-    return this.operations.filter((op) => op.process === 'nemesis');
+    return this.view(nemesisOperations);
   }
 
   /** Client operations with one of the given names (`f`). */
   of(...names: readonly string[]): readonly Invocation[] {
     return this.invocations.filter(({ invoke }) => names.includes(invoke.f));
   }
+}
+
+function observationsByName({ operations }: History): ReadonlyMap<string, readonly Operation[]> {
+  const observations = operations.filter(({ process }) => typeof process === 'string' && process !== 'nemesis');
+  return groupBy(observations, ({ f }) => f);
+}
+
+function nemesisOperations({ operations }: History): readonly Operation[] {
+  return operations.filter(({ process }) => process === 'nemesis');
 }
 
 function collectInvocations(operations: readonly Operation[], pairs: Int32Array): readonly Invocation[] {

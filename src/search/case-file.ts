@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
+import type { ErrorObject, ValidateFunction } from 'ajv';
+import { compileSchema } from './schemas.ts';
 import type { VerdictKind } from '../checkers/verdict.ts';
 import { show } from '../history/history-error.ts';
 import { systemNamed, variantNamed } from '../models/registry.ts';
@@ -125,7 +126,7 @@ let compiled: ValidateFunction<CaseFile> | undefined;
  * @throws CaseError for the first invalid field; UnknownNameError for an unknown system, variant or preset
  */
 export function validateCase(path: string, content: unknown): CaseFile {
-  compiled ??= compileSchema();
+  compiled ??= compileSchema<CaseFile>('case', 'scenario');
   if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
   const { plan } = content;
   const system = systemNamed(plan.system);
@@ -138,14 +139,6 @@ export function validateCase(path: string, content: unknown): CaseFile {
     throw new CaseError(path, `field "plan": ${error instanceof Error ? error.message : String(error)}.`);
   }
   return content;
-}
-
-function compileSchema(): ValidateFunction<CaseFile> {
-  const schema = new URL('../../histories/schema/case.schema.json', import.meta.url);
-  const ajv = new Ajv({ discriminator: true, strictRequired: false, allowUnionTypes: true });
-  const scenario = new URL('../../histories/schema/scenario.schema.json', import.meta.url);
-  ajv.addSchema(JSON.parse(readFileSync(scenario, 'utf8')) as object);
-  return ajv.compile<CaseFile>(JSON.parse(readFileSync(schema, 'utf8')) as object);
 }
 
 /** Describes a schema error in one sentence: the field, its value, and the allowed values. */

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { Ajv, type ErrorObject, type ValidateFunction } from 'ajv';
+import type { ErrorObject, ValidateFunction } from 'ajv';
+import { compileSchema } from './schemas.ts';
 import { show } from '../history/history-error.ts';
 import { systemNamed, variantNamed } from '../models/registry.ts';
 import { StepError } from '../nemesis/follow-script.ts';
@@ -30,7 +31,7 @@ export class ScenarioFile {
     const text = readFileSync(path, 'utf8');
     const content = parse(path, text);
     const lines = linesOfJson(text);
-    compiled ??= compileSchema();
+    compiled ??= compileSchema<Scenario>('scenario');
     if (!compiled(content)) {
       const { pointer, problem } = explain(content, compiled.errors ?? []);
       throw new ScenarioError(path, lineOf(lines, pointer), fieldOf(pointer), problem);
@@ -78,12 +79,6 @@ function parse(path: string, text: string): unknown {
     undefined,
     `this is no JSON: ${show((text.split('\n')[line - 1] ?? '').trim())}.`,
   );
-}
-
-function compileSchema(): ValidateFunction<Scenario> {
-  const schema = new URL('../../histories/schema/scenario.schema.json', import.meta.url);
-  const ajv = new Ajv({ strictRequired: false, allowUnionTypes: true, verbose: true });
-  return ajv.compile<Scenario>(JSON.parse(readFileSync(schema, 'utf8')) as object);
 }
 
 /** The field that violates the schema, and the problem in one sentence. */

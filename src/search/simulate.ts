@@ -136,8 +136,11 @@ export function simulate(plan: Plan, options: SimulateOptions = {}): Run {
  */
 function runUntilDone({ kernel, nodes }: Simulation, endMicros: number): void {
   const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
-  while (kernel.nowMicros < endMicros && isBusy())
-    kernel.runUntil(Math.min(kernel.nowMicros + SETTLE_MICROS, endMicros));
+  while (kernel.nowMicros < endMicros && isBusy()) {
+    // Clients may sleep for days, and nothing changes between events.
+    const periods = Math.max(1, Math.ceil((kernel.nextEventMicros - kernel.nowMicros) / SETTLE_MICROS));
+    kernel.runUntil(Math.min(kernel.nowMicros + periods * SETTLE_MICROS, endMicros));
+  }
   kernel.runUntil(Math.min(kernel.nowMicros + SETTLE_MICROS, endMicros));
 }
 

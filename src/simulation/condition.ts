@@ -6,23 +6,24 @@ import type { Wait } from './task.ts';
 export class Condition {
   readonly #host: Host;
   readonly #name: string;
-  #next: Future<true>;
+  /** Undefined while nobody waits. */
+  #next: Future<true> | undefined = undefined;
 
   constructor(host: Host, name: string) {
     this.#host = host;
     this.#name = name;
-    this.#next = host.future<true>();
   }
 
   /** Wakes all waiting tasks. */
   notify(): void {
     const woken = this.#next;
-    this.#next = this.#host.future<true>();
-    woken.resolve(true);
+    this.#next = undefined;
+    woken?.resolve(true);
   }
 
   /** Waits for the next `notify`. Returns true, or undefined after the timeout. */
   wait(timeoutMicros: number): Wait<true | undefined> {
+    this.#next ??= this.#host.future<true>();
     return this.#host.wait(this.#next, timeoutMicros, this.#name);
   }
 }

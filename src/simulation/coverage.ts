@@ -8,7 +8,8 @@ export class Coverage {
 
   /** Counts a hit of `name` if `condition` is true. Registers the name either way. */
   sometimes(name: string, condition: boolean): void {
-    this.#counts.set(name, (this.#counts.get(name) ?? 0) + (condition ? 1 : 0));
+    const count = this.#counts.get(name);
+    if (condition || count === undefined) this.#counts.set(name, (count ?? 0) + (condition ? 1 : 0));
   }
 
   /** Counts a hit of `name`. */

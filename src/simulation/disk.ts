@@ -97,8 +97,8 @@ export class Disk {
   sync(...names: readonly string[]): Future<true> {
     const done = new Future<true>(this.#kernel);
     const generation = this.#generation;
-    const synced = names.length === 0 ? this.#logs.values() : names.map((name) => this.#open(name));
-    const reached = [...synced].map((log) => {
+    const synced = names.length === 0 ? [...this.#logs.values()] : names.map((name) => this.#open(name));
+    const reached = synced.map((log) => {
       const { records, version } = log;
       return { log, records, version, length: records.length };
     });

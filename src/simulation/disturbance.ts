@@ -73,7 +73,7 @@ export function disturbedArrivals(
       for (let copy = 0; copy < copies; copy++)
         copyDelays.push((copyDelays.at(-1) ?? 0) + random.exponential(copyMicros, own, DUPLICATE_DELAY + copy));
   }
-  return [delay, ...copyDelays.map((after) => delay + after)];
+  return copyDelays.length === 0 ? [delay] : [delay, ...copyDelays.map((after) => delay + after)];
 }
 
 /** Time until the link has transmitted all earlier messages and this one. */

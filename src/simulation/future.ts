@@ -38,7 +38,8 @@ export class Future<T> {
     const waiters = this.#waiters;
     this.#listener?.(value, waiters === undefined);
     if (waiters?.length !== 1) return this.#schedule(value);
-    for (const { runner, waitNumber } of waiters) this.#kernel.resume(runner, waitNumber, value);
+    const { runner, waitNumber } = waiters[0]!;
+    this.#kernel.resume(runner, waitNumber, value);
   }
 
   /** Calls the listener with the value, in the event that sets it; immediately if it is set already. */
@@ -60,7 +61,8 @@ export class Future<T> {
   }
 
   #schedule(value: T): void {
-    for (const { runner, waitNumber } of this.#waiters ?? []) this.#kernel.scheduleResume(runner, waitNumber, value);
+    if (this.#waiters === undefined) return;
+    for (const { runner, waitNumber } of this.#waiters) this.#kernel.scheduleResume(runner, waitNumber, value);
   }
 }
 

@@ -12,7 +12,7 @@ import { Network } from './network.ts';
 import type { Node } from './node.ts';
 import { describeEvent, EVENT_NAMES, EventKind, QueuedEvent } from './queued-event.ts';
 import type { Message } from './request.ts';
-import { type Task, TaskRunner, type WaitTally } from './task.ts';
+import { NO_TIMEOUT, type Task, TaskRunner, type WaitTally } from './task.ts';
 import type { Trace } from './trace.ts';
 
 const REMEMBERED_EVENTS = 256;
@@ -48,6 +48,11 @@ export class Kernel {
     this.trace = trace;
     this.log = log;
     this.network = new Network(this);
+  }
+
+  /** Time of the next event; infinity if there is none. */
+  get nextEventMicros(): number {
+    return this.#queue.nextTime;
   }
 
   /** A new label for the next effect of the current event. */
@@ -107,12 +112,15 @@ export class Kernel {
     if (micros === Infinity) return;
     const { node, label } = runner;
     const event = new QueuedEvent(EventKind.Timeout, node, label, runner, undefined, undefined, waitNumber);
-    this.#queue.push(this.#timeIn(node.clock.trueDuration(Math.max(0, micros))), event);
+    runner.timeoutSlot = this.#queue.push(this.#timeIn(node.clock.trueDuration(Math.max(0, micros))), event);
   }
 
   /** Resumes a task as the last action of the current event, if it is still in this wait. */
   resume(runner: TaskRunner, waitNumber: number, value: unknown): void {
     if (!runner.isWaiting(waitNumber)) return;
+    // Few timeouts expire. Left in the queue, the others would be most of it, and keep finished tasks in memory.
+    if (runner.timeoutSlot !== NO_TIMEOUT) this.#queue.remove(runner.timeoutSlot);
+    runner.timeoutSlot = NO_TIMEOUT;
     runner.label = mix(runner.label, waitNumber);
     this.#cause = runner.label;
     this.#effects = 0;
@@ -128,8 +136,14 @@ export class Kernel {
     const runner = new TaskRunner(name, node, label, task, result as Future<unknown>, this.#serving);
     runner.sinceMicros = this.nowMicros;
     node.tasks.add(runner);
-    const firstStep = (): void => runner.resume(undefined);
-    this.withLabel(label, this.trace === undefined ? firstStep : () => this.trace?.spawn(runner, firstStep));
+    const cause = this.#cause;
+    const effects = this.#effects;
+    this.#cause = label;
+    this.#effects = 0;
+    if (this.trace === undefined) runner.resume(undefined);
+    else this.trace.spawn(runner);
+    this.#cause = cause;
+    this.#effects = effects;
     return result;
   }
 
@@ -158,6 +172,7 @@ export class Kernel {
     const isMessage = kind === EventKind.Deliver || kind === EventKind.Reply;
     const isOfTask = kind === EventKind.Resume || kind === EventKind.Timeout;
     if (isOfTask && !(event.subject as TaskRunner).isWaiting(event.waitNumber)) return;
+    if (kind === EventKind.Timeout) (event.subject as TaskRunner).timeoutSlot = NO_TIMEOUT;
     if (node !== undefined && node.delayingFaults > 0 && node.isRunning && this.#defer(event, node)) return;
     if (this.deviations !== undefined && !this.deviations.before(event)) return;
     const nodeId = node === undefined ? NO_NODE : node.id;

@@ -31,14 +31,20 @@ export class LinkPriorities {
 
   constructor(random: KeyedRandom, plan: PriorityPlan) {
     this.#random = random;
-    this.#plan = plan;
+    // Not the frozen list of the plan, which is slower to read for each message.
+    this.#plan = { stepMicros: plan.stepMicros, changes: [...plan.changes] };
   }
 
   /** Extra delay of a message that is sent now. */
   delayMicros(from: Node, to: Node, nowMicros: number): number {
     const { stepMicros, changes } = this.#plan;
-    const last = changes.findLastIndex((it) => it.atMicros <= nowMicros && it.from === from.name && it.to === to.name);
+    let last = changes.length - 1;
+    while (last >= 0 && !isInForce(changes[last]!, from, to, nowMicros)) last--;
     const level = last < 0 ? this.#random.below(LEVELS, mix(from.label, to.label), PRIORITY) : LEVELS + last;
     return level * stepMicros;
   }
+}
+
+function isInForce(change: PriorityChange, from: Node, to: Node, nowMicros: number): boolean {
+  return change.atMicros <= nowMicros && change.from === from.name && change.to === to.name;
 }

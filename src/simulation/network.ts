@@ -39,6 +39,24 @@ const LOOPED_BACK: Arrivals = [LOOPBACK_MICROS];
 /** One direction between two nodes, by name. */
 export type Link = readonly [from: string, to: string];
 
+/** The faults in force on a link, and the order of its messages. */
+interface LinkState {
+  readonly name: string;
+  readonly from: string;
+  readonly to: string;
+  /** Numbers of active cuts and clogs. */
+  cuts: number;
+  clogs: number;
+  disturbances: readonly Disturbance[];
+  /** Arrival time of the last message, if links are ordered. Later messages don't arrive before it. */
+  lastArrivalMicros: number;
+}
+
+interface Route {
+  readonly link: LinkState;
+  readonly latency: Latency;
+}
+
 /**
  * The network between all nodes. A message passes, in this order:
  *
@@ -62,15 +80,11 @@ export class Network {
   priorities: LinkPriorities | undefined = undefined;
   readonly #kernel: Kernel;
   readonly #disturbances: Set<Disturbance> = new Set();
-  /** Number of active cuts and clogs by link. */
-  readonly #cuts: Map<string, number> = new Map();
-  readonly #clogs: Map<string, number> = new Map();
+  readonly #links: Map<string, LinkState> = new Map();
   /** Messages held back by clogs, in the order in which they were sent. */
   #clogged: QueuedEvent[] = [];
-  /** By the sender's id, then the receiver's. Filled on first use. */
-  readonly #latencies: Latency[][] = [];
-  /** Arrival time of the last message on each ordered link. Later messages don't arrive before it. */
-  readonly #lastArrivals: Map<string, number> = new Map();
+  /** The same links by the sender's id, then the receiver's, with their latencies. Filled on first use. */
+  readonly #routes: Route[][] = [];
   /** The arrival of an undisturbed message: one array for all, since nearly all messages are undisturbed. */
   readonly #undisturbed: [number] = [0];
 
@@ -120,32 +134,30 @@ export class Network {
    */
   arrivals(from: Node, to: Node, label: number, nowMicros = 0, isReply = false): Arrivals {
     if (from === to) return LOOPED_BACK;
-    if (this.isCut(from.name, to.name)) return LOST;
-    if (this.#clogs.size > 0 && this.#clogs.has(linkOf(from.name, to.name))) return CLOGGED;
+    const { link, latency } = this.#route(from, to);
+    if (link.cuts > 0) return LOST;
+    if (link.clogs > 0) return CLOGGED;
     const { random } = this.#kernel;
-    const { minMicros, meanMicros } = this.#latency(from, to);
+    const { minMicros, meanMicros } = latency;
     let delay = this.hasSteadyLatency ? meanMicros : random.exponential(meanMicros, label, DELAY);
     if (!this.hasSteadyLatency && random.chance(TAIL_PER_MILLION, label, TAIL)) delay *= 10;
     delay += minMicros;
     if (this.priorities !== undefined) delay += this.priorities.delayMicros(from, to, nowMicros);
-    if (this.#disturbances.size > 0) {
-      const met = [...this.#disturbances].filter((it) => it.from.has(from.name) && it.to.has(to.name));
-      const link = linkOf(from.name, to.name);
-      const message = { link, label, isReply, nowMicros, undisturbedMicros: delay };
-      if (met.length > 0) return this.#inOrder(link, nowMicros, disturbedArrivals(random, met, message), delay);
+    if (link.disturbances.length > 0) {
+      const message = { link: link.name, label, isReply, nowMicros, undisturbedMicros: delay };
+      return this.#inOrder(link, nowMicros, disturbedArrivals(random, link.disturbances, message), delay);
     }
-    if (this.isOrdered) return this.#inOrder(linkOf(from.name, to.name), nowMicros, [delay], delay);
+    if (this.isOrdered) return this.#inOrder(link, nowMicros, [delay], delay);
     this.#undisturbed[0] = delay;
     return this.#undisturbed;
   }
 
   /** On an ordered link, a message arrives once and after all earlier ones. */
-  #inOrder(link: string, nowMicros: number, arrivals: Arrivals, undisturbedMicros: number): Arrivals {
+  #inOrder(link: LinkState, nowMicros: number, arrivals: Arrivals, undisturbedMicros: number): Arrivals {
     if (!this.isOrdered) return arrivals;
     const delay = arrivals[0] ?? RETRANSMIT_MICROS + undisturbedMicros;
-    const arrivesAt = Math.max(nowMicros + delay, this.#lastArrivals.get(link) ?? 0);
-    this.#lastArrivals.set(link, arrivesAt);
-    return [arrivesAt - nowMicros];
+    link.lastArrivalMicros = Math.max(nowMicros + delay, link.lastArrivalMicros);
+    return [link.lastArrivalMicros - nowMicros];
   }
 
   /** Delivers a message to its program, or a reply to the waiting task, unless it is lost. */
@@ -179,10 +191,14 @@ export class Network {
 
   #isLostInFlight(event: QueuedEvent, from: Node, to: Node): boolean {
     if (event.isReset) return true;
-    if (!this.isCut(from.name, to.name)) return false;
-    // A connection has two directions, and messages behind the lost one don't arrive without it.
-    if (this.isOrdered) this.reset((a, b) => (a === from.name && b === to.name) || (a === to.name && b === from.name));
+    if (this.#route(from, to).link.cuts === 0) return false;
+    if (this.isOrdered) this.#breakConnection(from.name, to.name);
     return true;
+  }
+
+  /** A connection has two directions, and messages behind a lost one don't arrive without it. */
+  #breakConnection(one: string, other: string): void {
+    this.reset((from, to) => (from === one && to === other) || (from === other && to === one));
   }
 
   /** Resets the connections on some links: messages in flight are lost, later ones arrive. */
@@ -191,7 +207,7 @@ export class Network {
       const { from, node: to } = event;
       if (from === undefined || to === undefined || !isOnLink(from.name, to.name)) continue;
       event.isReset = true;
-      this.#lastArrivals.delete(linkOf(from.name, to.name));
+      this.#route(from, to).link.lastArrivalMicros = 0;
     }
   }
 
@@ -202,25 +218,25 @@ export class Network {
 
   /** Cuts a link: messages that are sent on it, or arrive, before the cut ends are lost. */
   beginCut(from: string, to: string): void {
-    countUp(this.#cuts, linkOf(from, to));
+    this.#link(from, to).cuts++;
   }
 
   endCut(from: string, to: string): void {
-    countDown(this.#cuts, linkOf(from, to));
+    if (this.isCut(from, to)) this.#link(from, to).cuts--;
   }
 
   isCut(from: string, to: string): boolean {
-    return this.#cuts.size > 0 && this.#cuts.has(linkOf(from, to));
+    return this.#link(from, to).cuts > 0;
   }
 
   /** Clogs links: messages sent on them are held back until the clog ends. */
   beginClog(links: readonly Link[]): void {
-    for (const [from, to] of links) countUp(this.#clogs, linkOf(from, to));
+    for (const [from, to] of links) this.#link(from, to).clogs++;
   }
 
   /** Ends one clog of each link, and sends the held messages of links without another clog. */
   endClog(links: readonly Link[]): void {
-    for (const [from, to] of links) countDown(this.#clogs, linkOf(from, to));
+    for (const [from, to] of links) if (this.#link(from, to).clogs > 0) this.#link(from, to).clogs--;
     const clogged = this.#clogged;
     this.#clogged = [];
     for (const { kind, from, node, subject, value, label } of clogged)
@@ -230,15 +246,32 @@ export class Network {
 
   beginDisturbance(disturbance: Disturbance): void {
     this.#disturbances.add(disturbance);
+    for (const link of this.#links.values()) if (hits(disturbance, link)) this.#disturb(link);
   }
 
   endDisturbance(disturbance: Disturbance): void {
     this.#disturbances.delete(disturbance);
+    for (const link of this.#links.values()) if (hits(disturbance, link)) this.#disturb(link);
   }
 
-  #latency(from: Node, to: Node): Latency {
-    const row = (this.#latencies[from.id] ??= []);
-    return (row[to.id] ??= latencyBetween(from, to));
+  #disturb(link: LinkState): void {
+    link.disturbances = [...this.#disturbances].filter((disturbance) => hits(disturbance, link));
+  }
+
+  #link(from: string, to: string): LinkState {
+    const name = `${from}>${to}`;
+    let link = this.#links.get(name);
+    if (link === undefined) {
+      link = { name, from, to, cuts: 0, clogs: 0, disturbances: [], lastArrivalMicros: 0 };
+      this.#disturb(link);
+      this.#links.set(name, link);
+    }
+    return link;
+  }
+
+  #route(from: Node, to: Node): Route {
+    const row = (this.#routes[from.id] ??= []);
+    return (row[to.id] ??= { link: this.#link(from.name, to.name), latency: latencyBetween(from, to) });
   }
 }
 
@@ -256,18 +289,8 @@ function kindOf(kind: EventKind, content: unknown): string {
   return kind === EventKind.Deliver ? (content as Message).kind : 'reply';
 }
 
-function countUp(counts: Map<string, number>, link: string): void {
-  counts.set(link, (counts.get(link) ?? 0) + 1);
-}
-
-function countDown(counts: Map<string, number>, link: string): void {
-  const count = counts.get(link) ?? 0;
-  if (count <= 1) counts.delete(link);
-  else counts.set(link, count - 1);
-}
-
-function linkOf(from: string, to: string): string {
-  return `${from}>${to}`;
+function hits({ from, to }: Disturbance, link: LinkState): boolean {
+  return from.has(link.from) && to.has(link.to);
 }
 
 function latencyBetween(from: Node, to: Node): Latency {

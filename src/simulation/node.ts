@@ -4,7 +4,7 @@ import { hashText } from './hash.ts';
 import type { Host } from './host.ts';
 import type { QueuedEvent } from './queued-event.ts';
 import type { Request } from './request.ts';
-import type { TaskRunner } from './task.ts';
+import { TaskList } from './task.ts';
 
 /** The location of a node. Faults hit nodes, racks, zones or regions. */
 export interface Place {
@@ -78,7 +78,7 @@ export class Node {
   hotKeyFaults = 0;
   /** The installed version of the program. A running program keeps the version with which it started. */
   version = 1;
-  readonly tasks: Set<TaskRunner> = new Set();
+  readonly tasks: TaskList = new TaskList();
   /** Events that were due while the node was paused, in order. They happen when it resumes; a crash drops them. */
   backlog: QueuedEvent[] = [];
 

@@ -21,7 +21,7 @@ export class Recorder {
     type: Operation['type'],
     f: string,
     value: unknown,
-    extra: Readonly<Record<string, unknown>> = {},
+    extra?: Readonly<Record<string, unknown>>,
   ): number {
     const time = this.#kernel.nowMicros * NANOS_PER_MICRO;
     const operation: Operation = { index: this.operations.length, time, process, type, f, value, ...extra };

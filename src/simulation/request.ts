@@ -1,6 +1,7 @@
 import type { Call } from './call.ts';
 import type { Network } from './network.ts';
 import type { Node } from './node.ts';
+import type { Task } from './task.ts';
 
 /** A message between nodes: plain data with a `kind`. */
 export interface Message {
@@ -31,5 +32,10 @@ export class Request {
   /** Replies to the call. Has no effect on a one-way message. */
   reply(value: unknown): void {
     if (this.#call !== undefined) this.#network.reply(this.#receiver, this.#call, value);
+  }
+
+  /** A task that runs another and replies with its result. */
+  *replyWith(task: Task<unknown>): Task<void> {
+    this.reply(yield* task);
   }
 }

@@ -61,6 +61,8 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
 /** A procedure that runs on a node in virtual time and can block on waits. A crash drops it. */
 export type Task<T> = Generator<Wait<unknown>, T, unknown>;
 
+export const NO_TIMEOUT = -1;
+
 /** Runs one task on one incarnation of a node. */
 export class TaskRunner {
   readonly name: string;
@@ -71,6 +73,8 @@ export class TaskRunner {
   /** Number of the current wait. Timeouts of earlier waits are ignored. */
   waitNumber = 0;
   waiting: Wait<unknown> | undefined = undefined;
+  /** Slot of the current wait's timeout in the event queue. */
+  timeoutSlot: number = NO_TIMEOUT;
   /** Start of the current wait. */
   sinceMicros = 0;
   /** The call that the task serves, inherited from the event or task that spawned it. */
@@ -108,7 +112,6 @@ export class TaskRunner {
     for (;;) {
       const step = this.#task.next(input);
       if (step.done === true) {
-        this.node.tasks.delete(this);
         this.result.resolve(step.value);
         return;
       }
@@ -118,5 +121,27 @@ export class TaskRunner {
       }
       input = step.value.value;
     }
+  }
+}
+
+const FEWEST_TO_SWEEP = 16;
+
+/** The unfinished tasks of a node, oldest first. Finished ones are swept out in batches, which is cheaper than a set. */
+export class TaskList {
+  #runners: TaskRunner[] = [];
+  #sweepAt = FEWEST_TO_SWEEP;
+
+  add(runner: TaskRunner): void {
+    if (this.#runners.push(runner) < this.#sweepAt) return;
+    this.#runners = this.unfinished();
+    this.#sweepAt = 2 * this.#runners.length + FEWEST_TO_SWEEP;
+  }
+
+  unfinished(): TaskRunner[] {
+    return this.#runners.filter(({ result }) => !result.isDone);
+  }
+
+  clear(): void {
+    this.#runners = [];
   }
 }

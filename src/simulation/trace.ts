@@ -61,12 +61,12 @@ export class Trace {
    * Runs the first step of a new task, which inherits its parent's origin. Afterwards the parent's origin is current
    * again.
    */
-  spawn(runner: TaskRunner, firstStep: () => void): void {
+  spawn(runner: TaskRunner): void {
     const origin = this.#origin;
     const maker = this.#runner;
     this.#origins.set(runner, origin);
     this.#runner = runner;
-    firstStep();
+    runner.resume(undefined);
     this.#origin = origin;
     this.#runner = maker;
   }

@@ -11,7 +11,7 @@ const OPERATION = /^operation (\d+)$/;
  * no operation is open.
  */
 export function waitGraph({ nodes, recorder }: Simulation): readonly WaitingTask[] {
-  const runners = nodes.flatMap((node) => [...node.tasks]);
+  const runners = nodes.flatMap((node) => node.tasks.unfinished());
   const workers = new Map<Future<unknown>, TaskRunner[]>();
   for (const runner of runners)
     for (const future of runner.serves === undefined ? [runner.result] : [runner.result, runner.serves])

@@ -24,3 +24,24 @@ test('gives what a list kept sorted by (time, insertion) gives', () => {
     }),
   );
 });
+
+test('after removals from anywhere, the rest leaves in the order of (time, insertion)', () => {
+  const anyEntries = fc.array(fc.tuple(fc.nat({ max: 20 }), fc.option(fc.nat(), { freq: 2 })), {
+    maxLength: 800,
+    size: 'max',
+  });
+  fc.assert(
+    fc.property(anyEntries, (entries) => {
+      const queue = new EventQueue<number>();
+      const held: { time: number; id: number; slot: number }[] = [];
+      entries.forEach(([time, removal], id) => {
+        held.push({ time, id, slot: queue.push(time, id) });
+        if (removal === null) return;
+        for (const removed of held.splice(removal % held.length, 1))
+          expect(queue.remove(removed.slot)).toBe(removed.id);
+      });
+      expect(new Set(queue.payloads())).toEqual(new Set(held.map(({ id }) => id)));
+      expect(held.map(() => queue.pop())).toEqual(held.toSorted((a, b) => a.time - b.time).map(({ id }) => id));
+    }),
+  );
+});

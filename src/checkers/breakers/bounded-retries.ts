@@ -21,7 +21,7 @@ export const BOUNDED_RETRIES: Guarantee = {
 export function checkBoundedRetries(history: History): Verdict {
   const exercised = { calls: 0, retries: 0 };
   const findings = new Findings();
-  for (const { caller, dependency, rules, events } of readDependencyCalls(history)) {
+  for (const { caller, dependency, rules, events } of history.view(readDependencyCalls)) {
     let calls = 0;
     let retries = 0;
     for (const { what, attempts, line } of events) {

@@ -93,7 +93,7 @@ class ExpectedBreaker {
 export function checkBreakerContract(history: History): Verdict {
   const exercised = { calls: 0, trips: 0, probes: 0, refused: 0 };
   const findings = new Findings();
-  for (const { caller, dependency, rules, events } of readDependencyCalls(history)) {
+  for (const { caller, dependency, rules, events } of history.view(readDependencyCalls)) {
     const breaker = new ExpectedBreaker(rules);
     for (const event of events) {
       const { call, what, line } = event;

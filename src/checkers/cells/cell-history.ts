@@ -42,7 +42,7 @@ const WRITE_SHAPE = '{ row, column, ref, body }';
 const READ_SHAPE = '{ row, cells: [{ column, ref, body }, …] }';
 
 export function readCellWrites(history: History): readonly CellWrite[] {
-  return history.of('write-cell').map((operation) => ({ ...cellOf(operation.invoke, WRITE_SHAPE), operation }));
+  return history.of('write-cell').map((operation) => ({ operation, ...cellOf(operation.invoke, WRITE_SHAPE) }));
 }
 
 /** Successful reads, in the order of their completions. */
@@ -64,7 +64,7 @@ export function readCellReadings(history: History): readonly CellReading[] {
  * and triggers.
  */
 export function readEvidence(history: History): readonly Evidence[] {
-  const told = readCellWrites(history).flatMap(({ operation, ...cell }): Evidence[] => {
+  const told = history.view(readCellWrites).flatMap(({ operation, ...cell }): Evidence[] => {
     const { completion } = operation;
     if (completion === undefined) return [];
     const at = { index: completion.index, isByLeader: true };
@@ -72,10 +72,12 @@ export function readEvidence(history: History): readonly Evidence[] {
       return [{ cell: { ...cell, body: canonicalText(completion['existing']) }, ...at }];
     return operation.outcome === 'ok' && completion['acceptedBy'] === 'leader' ? [{ cell, ...at }] : [];
   });
-  const read = readCellReadings(history).flatMap((reading) =>
-    reading.cells.map((cell) => ({ cell, index: resultOf(reading.read).index, isByLeader: reading.isByLeader })),
-  );
-  const triggered = readTriggers(history).map(({ cell, index }) => ({ cell, index, isByLeader: false }));
+  const read = history
+    .view(readCellReadings)
+    .flatMap((reading) =>
+      reading.cells.map((cell) => ({ cell, index: resultOf(reading.read).index, isByLeader: reading.isByLeader })),
+    );
+  const triggered = history.view(readTriggers).map(({ cell, index }) => ({ cell, index, isByLeader: false }));
   return [...told, ...read, ...triggered].toSorted((a, b) => a.index - b.index);
 }
 

@@ -23,7 +23,7 @@ export const CONSISTENT_PREFIX: Guarantee = {
   },
   check(history) {
     const invoked = new Map<string, number>();
-    for (const { name, body, operation } of readCellWrites(history))
+    for (const { name, body, operation } of history.view(readCellWrites))
       if (!invoked.has(`${name} ${body}`)) invoked.set(`${name} ${body}`, operation.invoke.index);
     const latestShown = ({ cells }: CellReading): number =>
       cells.reduce((latest, { name, body }) => Math.max(latest, invoked.get(`${name} ${body}`) ?? 0), 0);
@@ -43,11 +43,11 @@ function checkReads(
   kind: string,
   dueSince: (reading: CellReading) => number,
 ): Verdict {
-  const present = new Presence(readEvidence(history));
+  const present = new Presence(history.view(readEvidence));
   const findings = new Findings();
   let reads = 0;
   let due = 0;
-  for (const reading of readCellReadings(history)) {
+  for (const reading of history.view(readCellReadings)) {
     if (reading.isByLeader !== isByLeader) continue;
     reads++;
     const before = dueSince(reading);

@@ -18,11 +18,11 @@ export const IMMUTABLE_CELLS: Guarantee = {
 
 /** Checks that all evidence of a cell agrees with the first. O(writes + cells seen). */
 export function checkImmutableCells(history: History): Verdict {
-  const writes = groupBy(readCellWrites(history), ({ name, body }) => `${name} ${body}`);
+  const writes = groupBy(history.view(readCellWrites), ({ name, body }) => `${name} ${body}`);
   const first = new Map<string, Evidence>();
   const findings = new Findings();
   let sightings = 0;
-  for (const sighting of readEvidence(history)) {
+  for (const sighting of history.view(readEvidence)) {
     const { cell, index } = sighting;
     const known = first.get(cell.name);
     if (known !== undefined) sightings++;

@@ -43,7 +43,7 @@ interface Exercised {
 
 function compareCells(history: History, findings: Findings, exercised: Exercised): void {
   const finals = new Set(finalInvocations(history, 'read-row'));
-  const readings = readCellReadings(history).filter(({ read, isByLeader }) => isByLeader && finals.has(read));
+  const readings = history.view(readCellReadings).filter(({ read, isByLeader }) => isByLeader && finals.has(read));
   const rows = new Map(readings.map((reading) => [reading.row, reading]));
   exercised.rows += rows.size;
   const expected = new Map<string, Map<string, CellReading>>();

@@ -68,11 +68,11 @@ function measureOverruled(history: History): Measure {
 function checkWrites(history: History): readonly CheckedWrite[] {
   const start = finalPhaseStart(history) ?? Infinity;
   const rows = new Map<string, { readonly reading: CellReading; readonly bodies: ReadonlyMap<string, string> }>();
-  for (const reading of readCellReadings(history)) {
+  for (const reading of history.view(readCellReadings)) {
     if (reading.read.invoke.index < start || reading.column !== undefined || !reading.isByLeader) continue;
     rows.set(reading.row, { reading, bodies: new Map(reading.cells.map(({ name, body }) => [name, body])) });
   }
-  return readCellWrites(history).flatMap((write) => {
+  return history.view(readCellWrites).flatMap((write) => {
     const { outcome, completion } = write.operation;
     const found = rows.get(write.row);
     if (outcome !== 'ok' || found === undefined || (completion?.index ?? 0) > found.reading.read.invoke.index)

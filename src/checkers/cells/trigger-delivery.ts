@@ -26,7 +26,7 @@ export function checkTriggerDelivery(history: History): Verdict {
   const shards = new Map<number, Trigger[]>();
   const triggered = new Set<string>();
   let again = 0;
-  for (const trigger of readTriggers(history)) {
+  for (const trigger of history.view(readTriggers)) {
     const { shard, position, cell, index } = trigger;
     const past = shards.get(shard) ?? [];
     shards.set(shard, past);
@@ -51,7 +51,7 @@ export function checkTriggerDelivery(history: History): Verdict {
   // Without a server that runs triggers, none are due.
   const isRunning = history.observations('trigger-offsets').length > 0;
   const start = isRunning ? (finalPhaseStart(history) ?? Infinity) : Infinity;
-  for (const { read, cells } of readCellReadings(history)) {
+  for (const { read, cells } of history.view(readCellReadings)) {
     if (read.invoke.index < start) continue;
     const missed = cells.find(({ name }) => !triggered.has(name));
     if (missed !== undefined)

@@ -16,8 +16,7 @@ export class Cluster {
 
   /** Undefined if the history records no topology. */
   static of(history: History): Cluster | undefined {
-    const topology = readTopology(history);
-    return topology === undefined ? undefined : new Cluster(history, topology);
+    return history.view(readCluster);
   }
 
   /** The number of the operation's client, or -1. */
@@ -56,4 +55,9 @@ export class Cluster {
     const home = this.topology.homes[client];
     return home !== undefined && states.every((state) => canReachAnyone(this.topology, state, home));
   }
+}
+
+function readCluster(history: History): Cluster | undefined {
+  const topology = readTopology(history);
+  return topology === undefined ? undefined : new Cluster(history, topology);
 }

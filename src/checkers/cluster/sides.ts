@@ -18,7 +18,7 @@ export function serversInReach(
   const numbers = liveServers(servers.length, states);
   const reached = spread(numbers, homeNumber, isLinked);
   const heard = spread(numbers, homeNumber, (from, to) => isLinked(to, from));
-  return numbers.filter((number) => reached.has(number) && heard.has(number));
+  return numbers.filter((number) => reached.includes(number) && heard.includes(number));
 }
 
 /**
@@ -33,13 +33,14 @@ export function serversHeard(
   const homeNumber = servers.findIndex(({ name }) => name === home);
   const isHeard = (from: number, to: number): boolean =>
     from === to || states.some(({ links }) => links[to * count + from] === 1);
-  return [...spread(liveServers(count, states), homeNumber, isHeard)];
+  return spread(liveServers(count, states), homeNumber, isHeard);
 }
 
 function liveServers(count: number, states: readonly FaultState[]): readonly number[] {
-  return Array.from({ length: count }, (_, server) => server).filter((server) =>
-    states.some(({ live }) => live[server] === 1),
-  );
+  const servers: number[] = [];
+  for (let server = 0; server < count; server++)
+    if (states.some(({ live }) => live[server] === 1)) servers.push(server);
+  return servers;
 }
 
 /** Whether these servers include no majority of a quorum's voters (of all voters, if there is only one quorum). */
@@ -73,15 +74,14 @@ function spread(
   live: readonly number[],
   home: number,
   isLinked: (from: number, to: number) => boolean,
-): ReadonlySet<number> {
-  const found = new Set<number>();
-  const open = [home];
-  for (let from = open.pop(); from !== undefined; from = open.pop()) {
-    for (const to of live) {
-      if (found.has(to) || !isLinked(from, to)) continue;
-      found.add(to);
-      open.push(to);
-    }
+): readonly number[] {
+  const found: number[] = [];
+  let rest = live;
+  for (let at = -1; at < found.length && rest.length > 0; at++) {
+    const from = at < 0 ? home : found[at]!;
+    const unlinked: number[] = [];
+    for (const to of rest) (isLinked(from, to) ? found : unlinked).push(to);
+    rest = unlinked;
   }
   return found;
 }

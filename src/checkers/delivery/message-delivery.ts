@@ -30,7 +30,7 @@ export const NO_LOST_MESSAGE: Guarantee = {
  * and the device was reachable meanwhile. O(messages).
  */
 export function checkNoLostMessage(history: History): Verdict {
-  const messages = readMessages(history);
+  const messages = history.view(readMessages);
   const looks = readLastLooks(history);
   const deadlineOf = readDeadlines(history);
   const shown = readFirstDisplays(history);
@@ -108,7 +108,7 @@ export const NO_MISDELIVERY: Guarantee = {
 
 /** Checks that no message is displayed to a user other than its recipient. O(messages). */
 export function checkNoMisdelivery(history: History): Verdict {
-  const messages = readMessages(history);
+  const messages = history.view(readMessages);
   const displays = readDisplays(history);
   const findings = new Findings();
   for (const { user, body, stated } of displays) {
@@ -142,7 +142,7 @@ export const NO_PHANTOM_MESSAGE: Guarantee = {
  * has sent nothing. O(messages).
  */
 export function checkNoPhantomMessage(history: History): Verdict {
-  const messages = readMessages(history);
+  const messages = history.view(readMessages);
   const displays = readDisplays(history);
   const findings = new Findings();
   for (const display of displays) checkDisplay(display, messages.get(display.body), findings);
@@ -184,7 +184,7 @@ export const UNIQUE_MESSAGE_IDS: Guarantee = {
 export function checkUniqueMessageIds(history: History): Verdict {
   const byId = new Map<string, SentMessage>();
   const findings = new Findings();
-  for (const message of readMessages(history).values()) {
+  for (const message of history.view(readMessages).values()) {
     if (message.id === undefined) continue;
     const other = byId.get(message.id);
     if (other === undefined) byId.set(message.id, message);

@@ -27,7 +27,7 @@ interface Shown {
  * acknowledged messages. Only the first display of a message counts. O(messages).
  */
 export function checkMessageOrder(history: History): Verdict {
-  const messages = readMessages(history);
+  const messages = history.view(readMessages);
   const findings = new Findings();
   const chats = collectChats(history, messages);
   let pairs = 0;

@@ -39,7 +39,7 @@ const RANK = { sent: 1, delivered: 2, read: 3 } as const;
  * blue ticks. O(messages + ticks).
  */
 export function checkTruthfulTicks(history: History): Verdict {
-  const messages = readMessages(history);
+  const messages = history.view(readMessages);
   const shown = readFirstDisplays(history);
   const read = readFirstReadings(history);
   const findings = new Findings();

@@ -27,7 +27,7 @@ export const ATOMIC_TRANSACTIONS: Guarantee = {
  */
 export function checkAtomicTransactions(history: History): Verdict {
   const findings = new Findings();
-  const partitions = readPartitions(history);
+  const partitions = history.view(readPartitions);
   const firstPollOf = ({ partition, value }: SentStep): ReportedOffset | undefined =>
     partitions.get(partition)?.recordOf(value)?.firstPoll;
   const finalPolls = readFinalPolls(history);
@@ -39,7 +39,7 @@ export function checkAtomicTransactions(history: History): Verdict {
   };
   let transactions = 0;
   let ofSeveral = 0;
-  for (const entry of readLogOperations(history)) {
+  for (const entry of history.view(readLogOperations)) {
     const { operation, sends } = entry;
     const { f } = operation.invoke;
     if ((f !== 'txn' && f !== 'process') || sends.length === 0 || operation.outcome === 'fail') continue;

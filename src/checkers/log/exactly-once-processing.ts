@@ -35,7 +35,7 @@ interface Result {
  */
 export function checkExactlyOnceProcessing(history: History): Verdict {
   const findings = new Findings();
-  const partitions = readPartitions(history);
+  const partitions = history.view(readPartitions);
   const results = readResults(partitions, findings);
   const finalPolls = readFinalPolls(history);
   const retention = Retention.of(history);
@@ -106,7 +106,7 @@ function sourceOf(value: unknown): { readonly of: unknown } | undefined {
 /** The last successfully processed record of each partition. */
 function readProgress(history: History): ReadonlyMap<string, ReportedOffset> {
   const last = new Map<string, ReportedOffset>();
-  for (const { operation, polls } of readLogOperations(history)) {
+  for (const { operation, polls } of history.view(readLogOperations)) {
     if (operation.invoke.f !== 'process') continue;
     for (const { partition, records } of polls)
       for (const [offset] of records)

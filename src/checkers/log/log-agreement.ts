@@ -2,7 +2,7 @@ import { recordText } from '../../text/log-sentence.ts';
 import type { Guarantee } from '../guarantee.ts';
 import type { History } from '../../history/history.ts';
 import { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { sameValue } from '../../history/canonical.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { endOf, readReportedLogs, type ReportedLog } from './reported-logs.ts';
 
@@ -43,7 +43,7 @@ export function checkLogAgreement(history: History): Verdict {
 
 function firstDifference(log: ReportedLog, longest: ReportedLog, from: number): number | undefined {
   for (let offset = from; offset < endOf(log); offset++)
-    if (identityOf(recordAt(log, offset)) !== identityOf(recordAt(longest, offset))) return offset;
+    if (!sameValue(recordAt(log, offset), recordAt(longest, offset))) return offset;
   return undefined;
 }
 

@@ -2,10 +2,6 @@ import type { History, Invocation } from '../../history/history.ts';
 import { PartitionHistory } from './partition-history.ts';
 import { type LogSteps, stepsOf } from './steps.ts';
 
-/** Caches: several guarantees need the same partitions of a history. */
-const OPERATIONS = new WeakMap<History, readonly LogOperation[]>();
-const PARTITIONS = new WeakMap<History, ReadonlyMap<string, PartitionHistory>>();
-
 /** Operations on partitions: sends, polls, and transactions of both, some of them aborted on purpose. */
 const NAMES = ['send', 'poll', 'txn', 'abort', 'process'] as const;
 
@@ -16,31 +12,24 @@ export interface LogOperation extends LogSteps {
 
 /** All operations on partitions, in the order of their invocations. Unsuccessful polls have no records. */
 export function readLogOperations(history: History): readonly LogOperation[] {
-  const known = OPERATIONS.get(history);
-  if (known !== undefined) return known;
-  const operations = history.of(...NAMES).map((operation): LogOperation => {
+  return history.of(...NAMES).map((operation): LogOperation => {
     const { sends, polls } = stepsOf(operation);
     return { operation, sends, polls: operation.outcome === 'ok' ? polls : [] };
   });
-  OPERATIONS.set(history, operations);
-  return operations;
 }
 
 /** Collects the histories of all partitions. O(records). */
 export function readPartitions(history: History): ReadonlyMap<string, PartitionHistory> {
-  const known = PARTITIONS.get(history);
-  if (known !== undefined) return known;
   const partitions = new Map<string, PartitionHistory>();
   const partitionOf = (name: string): PartitionHistory => {
     let partition = partitions.get(name);
     if (partition === undefined) partitions.set(name, (partition = new PartitionHistory()));
     return partition;
   };
-  for (const { operation, sends, polls } of readLogOperations(history)) {
+  for (const { operation, sends, polls } of history.view(readLogOperations)) {
     for (const step of sends) partitionOf(step.partition).addSent(step, operation);
     for (const run of polls) partitionOf(run.partition).addPolled(run, operation);
   }
-  PARTITIONS.set(history, partitions);
   return partitions;
 }
 

@@ -19,7 +19,7 @@ export const NO_DUPLICATE_RECORD: Guarantee = {
 export function checkNoDuplicateRecord(history: History): Verdict {
   const findings = new Findings();
   let records = 0;
-  for (const [name, partition] of readPartitions(history)) {
+  for (const [name, partition] of history.view(readPartitions)) {
     for (const record of partition.records) {
       if (record.offsets.length > 0) records++;
       if (record.offsets.length > 1) findings.add('duplicate', () => describe(name, record));

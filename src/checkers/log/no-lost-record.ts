@@ -37,7 +37,7 @@ export function checkNoLostRecord(history: History): Verdict {
   let judged = 0;
   let removed = 0;
   let missing = 0;
-  for (const [name, { records, furthest }] of readPartitions(history)) {
+  for (const [name, { records, furthest }] of history.view(readPartitions)) {
     const floor = retention.floorOf(name);
     const readAt = finalReads.get(name) ?? -1;
     for (const { value, sends, firstPoll } of records)

@@ -23,7 +23,7 @@ export const NO_PHANTOM_RECORD: Guarantee = {
 export function checkNoPhantomRecord(history: History): Verdict {
   const findings = new Findings();
   let polled = 0;
-  for (const [name, partition] of readPartitions(history)) {
+  for (const [name, partition] of history.view(readPartitions)) {
     polled += partition.polled;
     for (const record of partition.records) {
       const { value, firstPoll } = record;

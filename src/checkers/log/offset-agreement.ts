@@ -22,7 +22,7 @@ export function checkOffsetAgreement(history: History): Verdict {
   const findings = new Findings();
   let offsets = 0;
   let seenAgain = 0;
-  for (const [partition, { at, reports }] of readPartitions(history)) {
+  for (const [partition, { at, reports }] of history.view(readPartitions)) {
     offsets += at.size;
     seenAgain += reports;
     for (const [offset, [first, second, ...others]] of at) {

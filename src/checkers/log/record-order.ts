@@ -70,7 +70,7 @@ interface Mention {
  */
 export function checkRecordOrder(history: History): Verdict {
   const walk = new Walk(history);
-  const logOperations = new Map(readLogOperations(history).map((entry) => [entry.operation, entry]));
+  const logOperations = new Map(history.view(readLogOperations).map((entry) => [entry.operation, entry]));
   for (const invocation of history.invocations) {
     if (invocation.outcome !== 'ok') continue;
     if (invocation.invoke.f === 'assign' || invocation.invoke.f === 'subscribe') walk.assign(invocation);
@@ -101,7 +101,7 @@ class Walk {
 
   constructor(history: History) {
     this.#retention = Retention.of(history);
-    this.#places = new Map([...readPartitions(history)].map(([name, partition]) => [name, placesOf(partition)]));
+    this.#places = new Map([...history.view(readPartitions)].map(([name, partition]) => [name, placesOf(partition)]));
   }
 
   assign({ invoke, completion }: Invocation): void {

@@ -17,7 +17,7 @@ export interface ReportedStart {
   readonly retained: number;
 }
 
-const RETENTIONS = new WeakMap<History, Retention>();
+const readRetention = (history: History): Retention => new Retention(history);
 
 /**
  * The records that retention may have removed. Servers report `log-start` before they remove anything. Records before
@@ -27,7 +27,7 @@ export class Retention {
   readonly statements: readonly ReportedStart[];
   readonly #floors = new Map<string, { readonly index: number; readonly start: number }[]>();
 
-  private constructor(history: History) {
+  constructor(history: History) {
     this.statements = history.observations('log-start').map(readStart);
     for (const { partition, index, start } of this.statements) {
       const floors = this.#floors.get(partition);
@@ -38,9 +38,7 @@ export class Retention {
 
   /** @throws HistoryError if an observation has another shape */
   static of(history: History): Retention {
-    let known = RETENTIONS.get(history);
-    if (known === undefined) RETENTIONS.set(history, (known = new Retention(history)));
-    return known;
+    return history.view(readRetention);
   }
 
   /** Lowest offset of the partition that must still exist at that index of the history (default: at its end). */

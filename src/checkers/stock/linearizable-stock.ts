@@ -30,7 +30,7 @@ interface Placed {
  * or never. Each item is searched separately by the general linearizability checker.
  */
 export function checkLinearizableStock(history: History): Verdict {
-  const read = readStockHistory(history);
+  const read = history.view(readStockHistory);
   const names = ['reserve', 'confirm', 'cancel', 'stock'];
   const clients = history.operations
     .filter(({ f, process }) => names.includes(f) && typeof process === 'number')

@@ -27,7 +27,7 @@ export const NO_LOST_RESERVATION: Guarantee = {
  * reservation that a read shows or should show.
  */
 export function checkNoLostReservation(history: History): Verdict {
-  const { bookings, readings } = readStockHistory(history);
+  const { bookings, readings } = history.view(readStockHistory);
   const findings = new Findings();
   const points = readings
     .map(({ read, reading }) => ({ at: read.invoke.index, read, reading }))

@@ -21,7 +21,7 @@ export const NO_OVERSELL: Guarantee = {
  * sold must not exceed the stock. The same holds for the numbers that stock reads return. O(n log n).
  */
 export function checkNoOversell(history: History): Verdict {
-  const { stock, bookings, readings } = readStockHistory(history);
+  const { stock, bookings, readings } = history.view(readStockHistory);
   const findings = new Findings();
   const intervals = holdIntervals(history, bookings.values());
   const grants = intervals.map((interval) => ({ at: interval.from, interval })).toSorted((a, b) => a.at - b.at);

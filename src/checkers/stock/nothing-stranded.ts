@@ -26,7 +26,7 @@ const RETURN_NANOS = 2_000_000_000;
  * that expired before it. O(reads + reservations in them).
  */
 export function checkNothingStranded(history: History): Verdict {
-  const { bookings, clockErrorMicros } = readStockHistory(history);
+  const { bookings, clockErrorMicros } = history.view(readStockHistory);
   const final = finalInvocations(history);
   const [first] = final;
   const findings = new Findings();

@@ -36,7 +36,7 @@ interface Ending {
  * requested has no end. O(operations).
  */
 export function checkReservationLifeCycle(history: History): Verdict {
-  const { bookings, clockErrorMicros } = readStockHistory(history);
+  const { bookings, clockErrorMicros } = history.view(readStockHistory);
   const findings = new Findings();
   const counts = { reservations: 0, confirmed: 0, cancelled: 0, expired: 0, lateRefused: 0 };
   for (const booking of bookings.values()) {

@@ -23,7 +23,7 @@ export const STOCK_CONSERVATION: Guarantee = {
  * reserved and sold units add up to the initial stock, and none is negative. O(reads).
  */
 export function checkStockConservation(history: History): Verdict {
-  const { stock, readings } = readStockHistory(history);
+  const { stock, readings } = history.view(readStockHistory);
   const statements = history.observations('stock-levels');
   const findings = new Findings();
   for (const { read, reading } of readings) checkReading(resultOf(read), reading, stock, findings);

@@ -1,4 +1,4 @@
-import { canonicalText } from '../../history/canonical.ts';
+import { sameValue } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
 import { Findings } from '../findings.ts';
@@ -48,7 +48,7 @@ export function checkSingleHistory(history: History): Verdict {
     const known = longest.get(workflow);
     const before = settled.get(workflow);
     const at = events.findIndex(
-      (event, nth) => known && nth < known.events.length && !isSame(event, known.events[nth]),
+      (event, nth) => known && nth < known.events.length && !sameValue(event, known.events[nth]),
     );
     if (known !== undefined) compared++;
     if (known !== undefined && at >= 0)
@@ -99,8 +99,4 @@ function checkSteps({ read, events }: WorkflowReading, findings: Findings): void
       report('unasked-run', `a new run after event ${run.length} of one that had not asked for it`);
     if (isContinued && !hasNext) report('missing-run', 'a run that was to go on in a new one, and no new one');
   }
-}
-
-function isSame(a: unknown, b: unknown): boolean {
-  return canonicalText(a) === canonicalText(b);
 }

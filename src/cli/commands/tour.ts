@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
+import { tuneForFewRuns } from '../../search/engine/engine.ts';
 import { anomalySentence } from '../../claims/guarantees.ts';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
 import { SYSTEMS, systemNamed, variantNamed } from '../../models/registry.ts';
@@ -59,6 +60,7 @@ async function tour(options: TourOptions, terminal: Terminal): Promise<number> {
   const seeds = parseSeeds('--seeds', options.seeds);
   const directory = options.out;
   prepareDirectory(directory);
+  tuneForFewRuns();
   await comparePrices(workers, terminal);
   const planted = terminal.signal.aborted ? [] : await findPlantedMistakes(directory, workers, terminal);
   const settings = chooseSettings([], {});

@@ -102,7 +102,7 @@ export class ShopSession {
   /** Sends a request to one shop, and selects the shop for the next try. */
   *#try(question: Question, patienceMicros: number): Task<Reply> {
     const shop = this.#shop;
-    const message = { ...question, connection: this.#connector.next(shop) };
+    const message = { connection: this.#connector.next(shop), ...question };
     const reply = yield* this.#host.call<ShopReply | Reconnect>(shop, message, patienceMicros);
     if (reply?.status === 'reconnect') return this.#connector.reconnect(shop, reply) ? CUT_OFF : reply;
     if (reply?.status === 'not-leading') this.#shop = reply.leader ?? this.#nextAfter(shop);

@@ -87,7 +87,7 @@ export class Leadership {
     const { metadata, host, mechanisms } = this.#context;
     if (!this.hasEnoughInsyncReplicas()) return present;
     let least = this.#log.end;
-    const members = new Set([...this.#state.isr, ...(mechanisms.isAdmissionAwaited ? this.#pending() : [])]);
+    const members = [...this.#state.isr, ...(mechanisms.isAdmissionAwaited ? this.#pending() : [])];
     for (const member of members) {
       if (member === host.name) continue;
       const progress = this.#followers.get(member);
@@ -104,7 +104,7 @@ export class Leadership {
   maintainIsr(highWatermark: number): void {
     const { host, metadata } = this.#context;
     const { isr, replicas, version } = this.#state;
-    const wanted = replicas.filter((broker) => this.#isInSync(broker, highWatermark));
+    const wanted = [...replicas].filter((broker) => this.#isInSync(broker, highWatermark));
     const isAsTold = wanted.length === isr.length && wanted.every((broker) => isr.includes(broker));
     const mayReachBeyond = [...this.#pending()].some((broker) => !isr.includes(broker));
     host.sometimes('kafka: an admission to the in-sync replicas is taken back', isAsTold && mayReachBeyond);

@@ -64,7 +64,7 @@ export class PartitionLog {
 
   /** The start of the log. */
   get start(): LogStart {
-    const [first] = this.#entries;
+    const first = this.#entries[0];
     return first?.type === 'start' ? first : ORIGIN;
   }
 

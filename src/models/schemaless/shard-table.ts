@@ -92,7 +92,7 @@ export class ShardTable {
   #add({ cells, entries, byName, byRow }: Shard, cell: Cell, end: number): void {
     const row = byRow.get(cell.row) ?? [];
     const name = nameOfCell(cell);
-    const replaced = row.findIndex((other) => nameOfCell(other) === name);
+    const replaced = byName.has(name) ? row.findIndex((other) => nameOfCell(other) === name) : -1;
     if (replaced >= 0) row.splice(replaced, 1);
     row.push(cell);
     (isIndexEntry(cell) ? entries : cells).push(cell);

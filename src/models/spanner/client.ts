@@ -83,34 +83,11 @@ export class SpannerClient implements Client {
     steps: readonly MicroOperation[],
     valueOf: (done: readonly MicroOperation[]) => unknown,
   ): Task<Completion> {
-    return yield* this.#attempt(operation, function* run(transaction) {
-      const done: MicroOperation[] = [];
-      for (const [step, key, value] of steps) {
-        if (step !== 'r') {
-          transaction.write({ key, kind: step === 'w' ? 'set' : 'append', value });
-          done.push([step, key, value]);
-          continue;
-        }
-        const read = yield* transaction.read(key);
-        if (read === undefined) return undefined;
-        done.push([step, key, read.value]);
-      }
-      return valueOf(done);
-    });
+    return yield* this.#attempt(operation, (transaction) => runSteps(transaction, steps, valueOf));
   }
 
   *#transfer(operation: PlannedOperation, transfer: Transfer): Task<Completion> {
-    const { from, to, amount } = transfer;
-    return yield* this.#attempt(operation, function* run(transaction) {
-      const payer = yield* transaction.read(from);
-      const payee = yield* transaction.read(to);
-      if (payer === undefined || payee === undefined) return undefined;
-      const balance = payer.value as number;
-      if (balance < amount) return { refusal: 'insufficient funds' };
-      transaction.write({ key: from, kind: 'set', value: balance - amount });
-      transaction.write({ key: to, kind: 'set', value: (payee.value as number) + amount });
-      return transfer;
-    });
+    return yield* this.#attempt(operation, (transaction) => runTransfer(transaction, transfer));
   }
 
   /**
@@ -224,4 +201,35 @@ export class SpannerClient implements Client {
 
 function isRefusal(result: unknown): result is { readonly refusal: string } {
   return typeof result === 'object' && result !== null && 'refusal' in result;
+}
+
+function* runSteps(
+  transaction: Transaction,
+  steps: readonly MicroOperation[],
+  valueOf: (done: readonly MicroOperation[]) => unknown,
+): Task<unknown> {
+  const done: MicroOperation[] = [];
+  for (const [step, key, value] of steps) {
+    if (step !== 'r') {
+      transaction.write({ key, kind: step === 'w' ? 'set' : 'append', value });
+      done.push([step, key, value]);
+      continue;
+    }
+    const read = yield* transaction.read(key);
+    if (read === undefined) return undefined;
+    done.push([step, key, read.value]);
+  }
+  return valueOf(done);
+}
+
+function* runTransfer(transaction: Transaction, transfer: Transfer): Task<unknown> {
+  const { from, to, amount } = transfer;
+  const payer = yield* transaction.read(from);
+  const payee = yield* transaction.read(to);
+  if (payer === undefined || payee === undefined) return undefined;
+  const balance = payer.value as number;
+  if (balance < amount) return { refusal: 'insufficient funds' };
+  transaction.write({ key: from, kind: 'set', value: balance - amount });
+  transaction.write({ key: to, kind: 'set', value: (payee.value as number) + amount });
+  return transfer;
 }

@@ -144,12 +144,7 @@ export class Spanserver implements Program {
   }
 
   #answer<R>(request: Request, task: Task<R>): void {
-    this.#host.spawn(
-      `answer ${request.message.kind}`,
-      (function* answer(): Task<void> {
-        request.reply(yield* task);
-      })(),
-    );
+    this.#host.spawn(`answer ${request.message.kind}`, request.replyWith(task));
   }
 
   /** A lock-free snapshot read. It waits until the timestamp is safe, so every replica returns the same values. */

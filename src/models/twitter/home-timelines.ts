@@ -55,7 +55,7 @@ export class HomeTimelines {
     const isMerged = (author: string): boolean =>
       this.#mechanisms.isMergedByTweet || this.#graph.isCelebrity(author, this.#config.celebrityFollowers);
     const texts = this.#cut([...list, ...this.#textsOf(authors.filter(isMerged), false)]);
-    const tweets = texts.flatMap((text) => this.#tweets.get(text) ?? []);
+    const tweets = this.#tweets.lookUp(texts);
     const blocked = this.#graph.blockedFor(user).flatMap((author) => this.#tweets.of(author));
     return {
       tweets: tweets.map(({ author, text, id }) => ({ author, text, id })),
@@ -64,14 +64,16 @@ export class HomeTimelines {
   }
 
   #textsOf(authors: readonly string[], isFannedOut: boolean): readonly string[] {
-    const tweets = authors.flatMap((author) => this.#tweets.of(author));
-    return tweets.filter((tweet) => tweet.isFannedOut === isFannedOut).map(({ text }) => text);
+    const texts: string[] = [];
+    for (const author of authors)
+      for (const tweet of this.#tweets.of(author)) if (tweet.isFannedOut === isFannedOut) texts.push(tweet.text);
+    return texts;
   }
 
   /** The newest tweets of a list, without duplicates. */
   #cut(texts: readonly string[]): readonly string[] {
     const distinct = this.#mechanisms.isEachOnce ? [...new Set(texts)] : texts;
-    const tweets = distinct.flatMap((text) => this.#tweets.get(text) ?? []);
+    const tweets = this.#tweets.lookUp(distinct);
     const newest = tweets.sort(this.#mechanisms.newestFirst).slice(0, this.#config.timelineLength);
     return newest.map(({ text }) => text);
   }

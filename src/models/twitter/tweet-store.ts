@@ -34,8 +34,13 @@ export class TweetStore {
     return this.#deleted.has(text) ? undefined : this.#tweets.get(text);
   }
 
+  /** The tweets with these texts, without unknown and deleted ones. */
+  lookUp(texts: readonly string[]): Tweet[] {
+    return texts.map((text) => this.get(text)).filter((tweet) => tweet !== undefined);
+  }
+
   /** Tweets of an author, without deleted ones. */
   of(author: string): readonly Tweet[] {
-    return [...(this.#byAuthor.get(author) ?? [])].flatMap((text) => this.get(text) ?? []);
+    return this.lookUp([...(this.#byAuthor.get(author) ?? [])]);
   }
 }

@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { Ajv, type ValidateFunction } from 'ajv';
+import type { ValidateFunction } from 'ajv';
+import { compileSchema } from '../schemas.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../run-batch.ts';
 import type { Campaign, Shard } from './campaign.ts';
 
@@ -47,7 +47,7 @@ let compiled: ValidateFunction<ResultsLine> | undefined;
  * is invalid.
  */
 export function parseResultsLine(text: string): ResultsLine | { readonly problem: string } {
-  compiled ??= compileSchema();
+  compiled ??= compileSchema<ResultsLine>('campaign');
   let content: unknown;
   try {
     content = JSON.parse(text);
@@ -63,10 +63,4 @@ export function parseResultsLine(text: string): ResultsLine | { readonly problem
 /** Whether a line is the head of a results file. */
 export function isHead(line: ResultsLine | { readonly problem: string }): line is ResultsHead {
   return 'kind' in line && line.kind === 'campaign';
-}
-
-function compileSchema(): ValidateFunction<ResultsLine> {
-  const schema = new URL('../../../histories/schema/campaign.schema.json', import.meta.url);
-  const ajv = new Ajv({ discriminator: true, strictRequired: false, allowUnionTypes: true });
-  return ajv.compile<ResultsLine>(JSON.parse(readFileSync(schema, 'utf8')) as object);
 }

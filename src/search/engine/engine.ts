@@ -24,6 +24,21 @@ export class LostBatchError extends Error {
   override readonly name = 'LostBatchError';
 }
 
+/** Runs of one system in one thread, below which V8 spends more time on its best code than that code saves. */
+export const FEW_RUNS = 400;
+
+/**
+ * Makes the optimizing compiler of this process work less, for commands with few runs of each system
+ * (docs/speed.md). Only Node 20 needs it: later versions have a quicker compiler for such code, and other flags.
+ */
+export function tuneForFewRuns(): void {
+  if (!process.versions.v8.startsWith('11.')) return;
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
+  setFlagsFromString('--interrupt-budget=200000');
+  setFlagsFromString('--no-turbo-inline-array-builtins');
+  setFlagsFromString('--no-turbo-loop-peeling');
+}
+
 /** An engine that runs all plans in the calling thread. */
 export function inPlaceEngine(): Engine {
   return {

@@ -38,6 +38,11 @@ describe('Condition', () => {
     const simulation = clusterWithTask(function* (host) {
       yield* new Condition(host, 'a new leader').wait(100);
     });
-    expect([...simulation.nodeNamed('n1').tasks].map((task) => task.waiting?.describe())).toEqual(['a new leader']);
+    expect(
+      simulation
+        .nodeNamed('n1')
+        .tasks.unfinished()
+        .map((task) => task.waiting?.describe()),
+    ).toEqual(['a new leader']);
   });
 });

@@ -83,7 +83,10 @@ describe('Task', () => {
     });
     const waitsAt = (micros: number): (string | undefined)[] => {
       simulation.kernel.runUntil(micros);
-      return [...simulation.nodeNamed('n1').tasks].map((task) => `${task.name}: ${task.waiting?.describe()}`);
+      return simulation
+        .nodeNamed('n1')
+        .tasks.unfinished()
+        .map((task) => `${task.name}: ${task.waiting?.describe()}`);
     };
     expect(waitsAt(10)).toEqual(['task: the moon to rise']);
     expect(waitsAt(80)).toEqual(['task: 30 µs to pass']);

@@ -223,12 +223,7 @@ export class ReplicatedLog {
   }
 
   #replyWith<R>(request: Request, name: string, task: Task<R>): void {
-    this.host.spawn(
-      name,
-      (function* answer(): Task<void> {
-        request.reply(yield* task);
-      })(),
-    );
+    this.host.spawn(name, request.replyWith(task));
   }
 
   /**
