@@ -108,11 +108,19 @@ export interface Vacuous {
 /** The result of checking one guarantee against one history. */
 export type Verdict = Holds | Violated | Unknown | Vacuous;
 
-/** `violated` if there is an anomaly, otherwise `holds`. */
-export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised): Holds | Violated {
+/**
+ * `violated` if there is an anomaly, however little was exercised; otherwise `holds`, or `vacuous` with a reason.
+ *
+ * @param whyVacuous the events that the history lacks, if it is no evidence for the guarantee
+ */
+export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised): Holds | Violated;
+export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised, whyVacuous: string | undefined): Verdict;
+export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised, whyVacuous?: string): Verdict {
   const [first, ...rest] = anomalies;
-  if (first === undefined) return { verdict: 'holds', exercised };
-  return { verdict: 'violated', exercised, anomalies: [first, ...rest] };
+  if (first !== undefined) return { verdict: 'violated', exercised, anomalies: [first, ...rest] };
+  return whyVacuous === undefined
+    ? { verdict: 'holds', exercised }
+    : { verdict: 'vacuous', exercised, reason: whyVacuous };
 }
 
 /** The worst verdict, in the order violated, unknown, holds, vacuous. */

@@ -53,13 +53,11 @@ export function checkRegionalAvailability(history: History): Verdict {
     if (met.some(({ until }) => until >= invoke.time)) exercised.whileOthersInTrouble++;
     if (!isAnswered(invocation)) anomalies.push(describeRefusal(invocation, region));
   }
-  if (anomalies.length === 0 && exercised.whileOthersInTrouble === 0)
-    return {
-      verdict: 'vacuous',
-      exercised,
-      reason: 'no region was whole while another one was in trouble',
-    };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(
+    anomalies,
+    exercised,
+    exercised.whileOthersInTrouble === 0 ? 'no region was whole while another one was in trouble' : undefined,
+  );
 }
 
 function readTroubles(history: History, topology: RecordedTopology): readonly Trouble[] {

@@ -65,9 +65,11 @@ function checkAvailability(history: History, invocations: readonly Invocation[])
     whileServersDown,
     excused: invocations.length - owed,
   };
-  if (anomalies.length === 0 && duringPartitions + whileServersDown === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no operation met a partition or a dead server' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(
+    anomalies,
+    exercised,
+    duringPartitions + whileServersDown === 0 ? 'no operation met a partition or a dead server' : undefined,
+  );
 }
 
 function describeRefusal(invocation: Invocation): Anomaly {

@@ -38,6 +38,5 @@ export function checkBoundedRetries(history: History): Verdict {
     exercised.calls += calls;
     exercised.retries += retries;
   }
-  if (exercised.retries === 0) return { verdict: 'vacuous', exercised, reason: 'there were no retries' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, exercised.retries === 0 ? 'there were no retries' : undefined);
 }

@@ -109,9 +109,11 @@ export function checkBreakerContract(history: History): Verdict {
     exercised.trips += breaker.trips;
     exercised.probes += breaker.probes;
   }
-  if (exercised.trips === 0 && findings.counts.size === 0)
-    return { verdict: 'vacuous', exercised, reason: 'too few calls failed to open a breaker' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    exercised.trips === 0 ? 'too few calls failed to open a breaker' : undefined,
+  );
 }
 
 const REASONS: Readonly<Record<string, string>> = {

@@ -56,9 +56,11 @@ export function checkNoLostAddition(history: History): Verdict {
     finalReads: items.finalReads + puts.finalReads,
     replicas: items.replicas + puts.replicas,
   };
-  if (exercised.additions + exercised.puts === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nothing was added for good and looked for at the end' };
-  return verdictOf([...items.anomalies, ...puts.anomalies], exercised);
+  return verdictOf(
+    [...items.anomalies, ...puts.anomalies],
+    exercised,
+    exercised.additions + exercised.puts === 0 ? 'nothing was added for good and looked for at the end' : undefined,
+  );
 }
 
 /** The cost of accepting every write, even if only one server is reachable. */

@@ -63,8 +63,7 @@ function checkReads(
       }));
   }
   const exercised = { reads, cellsDue: due };
-  if (due === 0) return { verdict: 'vacuous', exercised, reason: 'no such read had a cell to show' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, due === 0 ? 'no such read had a cell to show' : undefined);
 }
 
 /** The cells that certainly existed at a point of the history, because the leader had reported them. */

@@ -43,7 +43,9 @@ export function checkImmutableCells(history: History): Verdict {
       }));
   }
   const exercised = { cells: first.size, seenAgain: sightings };
-  if (sightings === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no cell was seen twice' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    sightings === 0 && findings.all().length === 0 ? 'no cell was seen twice' : undefined,
+  );
 }

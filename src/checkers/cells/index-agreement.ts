@@ -31,9 +31,11 @@ export function checkIndexAgreement(history: History): Verdict {
   const exercised = { entries: 0, rows: 0 };
   compareCells(history, findings, exercised);
   compareItems(history, findings, exercised);
-  if (exercised.entries === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'the index listed nothing at the end' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    exercised.entries === 0 && findings.all().length === 0 ? 'the index listed nothing at the end' : undefined,
+  );
 }
 
 interface Exercised {

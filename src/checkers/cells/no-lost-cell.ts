@@ -49,9 +49,11 @@ export function checkLostCells(history: History): Verdict {
     writes: checked.length,
     acceptedWithoutLeader: checked.filter(({ write }) => !isReadable(write)).length,
   };
-  if (checked.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no acknowledged write was looked up at the end' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    checked.length === 0 ? 'no acknowledged write was looked up at the end' : undefined,
+  );
 }
 
 function measureOverruled(history: History): Measure {

@@ -61,7 +61,9 @@ export function checkTriggerDelivery(history: History): Verdict {
       }));
   }
   const exercised = { cells: triggered.size, repeated: again };
-  if (triggered.size === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no trigger ran' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    triggered.size === 0 && findings.all().length === 0 ? 'no trigger ran' : undefined,
+  );
 }

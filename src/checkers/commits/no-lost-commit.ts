@@ -29,9 +29,13 @@ export function checkNoLostCommit(history: History): Verdict {
     registers: writes.commits,
     reads: appends.reads + writes.reads,
   };
-  if (appends.commits + writes.commits + appends.anomalies.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nothing was committed and read afterwards' };
-  return verdictOf([...appends.anomalies, ...writes.anomalies], exercised);
+  return verdictOf(
+    [...appends.anomalies, ...writes.anomalies],
+    exercised,
+    appends.commits + writes.commits + appends.anomalies.length === 0
+      ? 'nothing was committed and read afterwards'
+      : undefined,
+  );
 }
 
 /** The result of looking for committed writes in later reads. */

@@ -42,8 +42,7 @@ export function checkCoherentZones(history: History): Verdict {
     }
   }
   const exercised = { copies: copies.length, keys: first.size, compared };
-  if (compared === 0) return { verdict: 'vacuous', exercised, reason: 'no two copies had an entry for the same key' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, compared === 0 ? 'no two copies had an entry for the same key' : undefined);
 }
 
 function entriesOf(statement: Operation): Readonly<Record<string, { readonly value: unknown }>> {

@@ -41,9 +41,13 @@ export function checkConvergence(history: History): Verdict {
     comparedReads: read.compared,
   };
   const anomalies = [...stored.anomalies, ...read.anomalies];
-  if (anomalies.length === 0 && stored.replicas <= stored.keys && read.compared === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no key was stated by two owners or read twice at the end' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(
+    anomalies,
+    exercised,
+    stored.replicas <= stored.keys && read.compared === 0
+      ? 'no key was stated by two owners or read twice at the end'
+      : undefined,
+  );
 }
 
 interface StoredStates {

@@ -32,8 +32,7 @@ export function checkReplicaAgreement(history: History): Verdict {
   }
   const servers = history.observations('replica-state').length;
   const exercised = { servers, keys, replicas };
-  if (keys === 0) return { verdict: 'vacuous', exercised, reason: 'no server stated that it holds a key' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, keys === 0 ? 'no server stated that it holds a key' : undefined);
 }
 
 function findOwnershipDispute(key: string, states: readonly ReplicaState[]): Anomaly | undefined {

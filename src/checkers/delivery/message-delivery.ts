@@ -59,8 +59,7 @@ export function checkNoLostMessage(history: History): Verdict {
       }));
   }
   const exercised = { messages: messages.size, owed, shown: shown.size };
-  if (owed === 0) return { verdict: 'vacuous', exercised, reason: 'no acknowledged message had the time to come' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, owed === 0 ? 'no acknowledged message had the time to come' : undefined);
 }
 
 function secondsOf(nanos: number): string {
@@ -93,8 +92,7 @@ export function checkNoDuplicateMessage(history: History): Verdict {
       }));
   }
   const exercised = { shown: displays.length };
-  if (displays.length === 0) return { verdict: 'vacuous', exercised, reason: 'no message was shown' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, displays.length === 0 ? 'no message was shown' : undefined);
 }
 
 export const NO_MISDELIVERY: Guarantee = {
@@ -121,9 +119,13 @@ export function checkNoMisdelivery(history: History): Verdict {
   }
   const users = new Set([...messages.values()].map(({ to }) => to));
   const exercised = { shown: displays.length, recipients: users.size };
-  if ((displays.length === 0 || users.size < 2) && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no message was shown that could have been for somebody else' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    (displays.length === 0 || users.size < 2) && findings.all().length === 0
+      ? 'no message was shown that could have been for somebody else'
+      : undefined,
+  );
 }
 
 export const NO_PHANTOM_MESSAGE: Guarantee = {
@@ -148,8 +150,7 @@ export function checkNoPhantomMessage(history: History): Verdict {
   for (const display of displays) checkDisplay(display, messages.get(display.body), findings);
   const takenBack = [...messages.values()].filter(({ operation }) => operation.outcome === 'fail').length;
   const exercised = { shown: displays.length, takenBack };
-  if (displays.length === 0) return { verdict: 'vacuous', exercised, reason: 'no message was shown' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, displays.length === 0 ? 'no message was shown' : undefined);
 }
 
 function checkDisplay({ user, from, body, stated }: Display, sent: SentMessage | undefined, findings: Findings): void {
@@ -195,7 +196,9 @@ export function checkUniqueMessageIds(history: History): Verdict {
       }));
   }
   const exercised = { ids: byId.size };
-  if (byId.size + findings.all().length < 2)
-    return { verdict: 'vacuous', exercised, reason: 'there were no two messages' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    byId.size + findings.all().length < 2 ? 'there were no two messages' : undefined,
+  );
 }

@@ -37,9 +37,11 @@ export function checkMessageOrder(history: History): Verdict {
   }
   checkGaps(chats, messages, findings);
   const exercised = { chats: chats.size, pairs };
-  if (pairs === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody was shown two messages of one sender' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    pairs === 0 && findings.all().length === 0 ? 'nobody was shown two messages of one sender' : undefined,
+  );
 }
 
 /** The displayed messages of each chat (one sender, one recipient), each message once. */

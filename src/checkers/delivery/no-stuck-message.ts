@@ -42,9 +42,11 @@ export function checkNoStuckMessage(history: History): Verdict {
         operations: [stated.index],
       }));
   const exercised = { statements: statements.length };
-  if (statements.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody stated what waits in his queues' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    statements.length === 0 ? 'nobody stated what waits in his queues' : undefined,
+  );
 }
 
 function itemsOf(stated: Operation): readonly WaitingItem[] {

@@ -51,9 +51,11 @@ export function checkSessionIsolation(history: History): Verdict {
       else addDisturbed(event, 'crashed', crash, findings);
     } else if (event.event === 'terminated') addDisturbed(event, 'was ended by its supervisor', crash, findings);
   }
-  if (exercised.othersLive === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no session crashed beside another' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    exercised.othersLive === 0 && findings.all().length === 0 ? 'no session crashed beside another' : undefined,
+  );
 }
 
 /** Index at which the first malformed frame was sent on each session. */

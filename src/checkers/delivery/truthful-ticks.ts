@@ -81,9 +81,11 @@ export function checkTruthfulTicks(history: History): Verdict {
     }));
   }
   const exercised = { ...seen, owed };
-  if (seen.delivered + seen.read === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no sender ever saw a second tick' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    seen.delivered + seen.read === 0 && findings.all().length === 0 ? 'no sender ever saw a second tick' : undefined,
+  );
 }
 
 function add(

@@ -42,8 +42,7 @@ export function checkNoDoubleDispatch(history: History): Verdict {
     }
   }
   const exercised = { drivers: rides.size, nextTrips: changes };
-  if (changes === 0) return { verdict: 'vacuous', exercised, reason: 'no driver was given to a second rider' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, changes === 0 ? 'no driver was given to a second rider' : undefined);
 }
 
 function collectRides(history: History): ReadonlyMap<string, readonly Ride[]> {

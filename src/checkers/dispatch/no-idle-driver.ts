@@ -53,9 +53,11 @@ export function checkNoIdleDriver(history: History): Verdict {
       operations: indicesOf(report, asked),
     }));
   }
-  if (exercised.requests === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody asked for a driver near him after the recovery' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    exercised.requests === 0 ? 'nobody asked for a driver near him after the recovery' : undefined,
+  );
 }
 
 /** By trip. Trips that got no driver are left out. */

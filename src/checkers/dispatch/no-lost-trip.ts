@@ -43,9 +43,11 @@ export function checkNoLostTrip(history: History): Verdict {
     }
   }
   const exercised = { trips, laterAnswers };
-  if (laterAnswers === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody asked again for a trip that was decided' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(
+    anomalies,
+    exercised,
+    laterAnswers === 0 ? 'nobody asked again for a trip that was decided' : undefined,
+  );
 }
 
 function contradictionOf(known: TripStatement, later: TripStatement): string | undefined {

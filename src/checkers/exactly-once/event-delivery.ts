@@ -75,9 +75,13 @@ export function checkEventDelivery(history: History): Verdict {
     compareWithLedger(history, last, applied.values(), findings);
     checkAnswers(history, last, applications, findings);
   }
-  if (findings.all().length === 0 && (last === undefined || last.entries.length === 0))
-    return { verdict: 'vacuous', exercised, reason: 'no reading of the ledger shows a charge' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    findings.all().length === 0 && (last === undefined || last.entries.length === 0)
+      ? 'no reading of the ledger shows a charge'
+      : undefined,
+  );
 }
 
 function addAnomaly(kind: string, what: string, first: Application, second: Application, findings: Findings): void {

@@ -89,9 +89,13 @@ function checkExactlyOnce(history: History, subject: Subject): Verdict {
   for (const paymentKey of keys.values()) check.checkKey(paymentKey, byKey.get(paymentKey.key) ?? []);
   for (const entry of entries) if (!keys.has(entry.reference)) check.addPhantom(entry);
   const exercised = exercisedBy(keys, entries, subject);
-  if (entries.length === 0 && !check.findings.has(subject.kinds.none))
-    return { verdict: 'vacuous', exercised, reason: `the card network ${subject.verb} nothing` };
-  return verdictOf(check.findings.all(), exercised);
+  return verdictOf(
+    check.findings.all(),
+    exercised,
+    entries.length === 0 && !check.findings.has(subject.kinds.none)
+      ? `the card network ${subject.verb} nothing`
+      : undefined,
+  );
 }
 
 function exercisedBy(

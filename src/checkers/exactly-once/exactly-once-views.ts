@@ -58,13 +58,11 @@ export function checkExactlyOnceViews(history: History): Verdict {
       if (!listed.has(view)) addFinding('lost-view', [reading, 'does not list', view, plays.get(view)], '', findings);
     }
   }
-  if (exercised.owedViews === 0 && findings.counts.size === 0)
-    return {
-      verdict: 'vacuous',
-      exercised,
-      reason: 'nobody looked in the end at a profile that had watched something',
-    };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    exercised.owedViews === 0 ? 'nobody looked in the end at a profile that had watched something' : undefined,
+  );
 }
 
 /** Whether the profile had requested the view before the read completed, and the request did not fail. */

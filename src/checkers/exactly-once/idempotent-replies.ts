@@ -38,9 +38,13 @@ export function checkIdempotentReplies(history: History): Verdict {
     for (const success of successes) compareAnswer(success, findings);
   }
   const exercised = { repeatedKeys: repeated, repliesCompared: compared, mismatchesRefused: refused };
-  if (compared + refused === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no key was used twice with two answers to compare' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    compared + refused === 0 && findings.all().length === 0
+      ? 'no key was used twice with two answers to compare'
+      : undefined,
+  );
 }
 
 /** Compares the fields that a request and its answer have in common. */

@@ -35,9 +35,11 @@ export function checkNoOverCapture(history: History): Verdict {
       findings.add(kind, () => citeEntries(`The card network has for ${order}`, totals, keys));
   }
   const exercised = { authorizations: counts.authorization, captures: counts.capture, voids: counts.void };
-  if (counts.capture === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nothing was captured under an authorization' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    counts.capture === 0 && findings.all().length === 0 ? 'nothing was captured under an authorization' : undefined,
+  );
 }
 
 /** The anomalies of an authorization after an entry of this type. */

@@ -35,6 +35,5 @@ export function checkNoOverRefund(history: History): Verdict {
   }
   const partly = [...latest.values()].filter(({ capture, refund }) => refund > 0 && refund < capture).length;
   const exercised = { charges: latest.size, refunds, partlyRefunded: partly };
-  if (refunds === 0) return { verdict: 'vacuous', exercised, reason: 'nothing was refunded' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, refunds === 0 ? 'nothing was refunded' : undefined);
 }

@@ -50,9 +50,7 @@ export function checkLeaseDisjointness(history: History): Verdict {
     answers: answers.length,
     renewals: claims.filter(({ isReleased }) => !isReleased).length - leases,
   };
-  if (failOvers === 0 && anomalies.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no group ever changed its leader' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, failOvers === 0 ? 'no group ever changed its leader' : undefined);
 }
 
 /** Merges the claims of each holder into continuous intervals, shortened by releases. */

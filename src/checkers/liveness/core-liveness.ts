@@ -35,9 +35,11 @@ export function checkCoreLiveness(history: History, core: ReadonlySet<string>): 
   if (anomalies.length > 0) return verdictOf(anomalies, exercised);
   if (final.every(({ outcome }) => outcome !== 'ok'))
     return { verdict: 'vacuous', exercised, reason: 'nobody was served after the core had healed' };
-  if (exercised.stayingFaults === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no fault outlasted the heal of the core' };
-  return verdictOf([], exercised);
+  return verdictOf(
+    [],
+    exercised,
+    exercised.stayingFaults === 0 ? 'no fault outlasted the heal of the core' : undefined,
+  );
 }
 
 /** Reports overdue operations whose wait is not excused, each with its chain of waiting tasks. */

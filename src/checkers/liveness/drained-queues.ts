@@ -38,7 +38,9 @@ export function checkDrainedQueues(history: History): Verdict {
       });
   }
   const exercised = { queues: statements.length };
-  if (statements.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no server stated what waits in its queues' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(
+    anomalies,
+    exercised,
+    statements.length === 0 ? 'no server stated what waits in its queues' : undefined,
+  );
 }

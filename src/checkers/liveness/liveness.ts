@@ -31,9 +31,11 @@ export function checkLiveness(history: History): Verdict {
   const failed = final.filter(({ completion, outcome }) => completion !== undefined && outcome !== 'ok');
   const exercised = { operations: history.invocations.length, finalOperations: final.length };
   const anomalies = [...stuck.map((invocation) => describeStuck(invocation, graphs)), ...failed.map(describeFailure)];
-  if (anomalies.length === 0 && final.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no operation was invoked after the faults were over' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(
+    anomalies,
+    exercised,
+    final.length === 0 ? 'no operation was invoked after the faults were over' : undefined,
+  );
 }
 
 function describeStuck(invocation: Invocation, graphs: readonly WaitGraph[]): Anomaly {

@@ -53,8 +53,7 @@ export function checkLocationAgreement(history: History): Verdict {
   ];
   const exercised = { indexes: statements.length, drivers: newest.size, acknowledged: acknowledged.size };
   if (statements.length === 0) return { verdict: 'vacuous', exercised, reason: 'no server stated its locations' };
-  if (newest.size + acknowledged.size === 0) return { verdict: 'vacuous', exercised, reason: 'no location was stored' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, newest.size + acknowledged.size === 0 ? 'no location was stored' : undefined);
 }
 
 /** The last acknowledged report of each driver, among those that must have reached the healed servers. */

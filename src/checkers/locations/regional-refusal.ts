@@ -26,9 +26,11 @@ export function checkRegionalRefusal(history: History): Verdict {
   const cutOff = journeys.filter((journey) => cluster !== undefined && isCutOff(cluster, journey));
   const refused = cutOff.filter(({ outcome }) => outcome !== 'ok').length;
   const exercised = { journeys: journeys.length, intoCutOffRegions: cutOff.length, refused };
-  if (cutOff.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody asked for a trip into a region that was cut off' };
-  return verdictOf(cutOff.filter(({ outcome }) => outcome === 'ok').map(describeBooking), exercised);
+  return verdictOf(
+    cutOff.filter(({ outcome }) => outcome === 'ok').map(describeBooking),
+    exercised,
+    cutOff.length === 0 ? 'nobody asked for a trip into a region that was cut off' : undefined,
+  );
 }
 
 function isCutOff(cluster: Cluster, journey: Invocation): boolean {

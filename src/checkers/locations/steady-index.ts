@@ -68,8 +68,7 @@ export function checkSteadyIndex(history: History): Verdict {
     compared += compare(look, shown.get(look.index) ?? new Map(), reports, findings);
   }
   const exercised = { looks: looks.length, driversShownBefore: compared };
-  if (compared === 0) return { verdict: 'vacuous', exercised, reason: 'no index was asked twice about a driver' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, compared === 0 ? 'no index was asked twice about a driver' : undefined);
 }
 
 function compare(

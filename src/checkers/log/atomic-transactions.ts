@@ -50,9 +50,11 @@ export function checkAtomicTransactions(history: History): Verdict {
     findPrecommitted(entry, findings);
   }
   const exercised = { transactions, ofSeveral };
-  if (ofSeveral === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no transaction sent several records' };
-  return verdictOf([...findings.of('torn-transaction'), ...findings.of('precommitted-read')], exercised);
+  return verdictOf(
+    [...findings.of('torn-transaction'), ...findings.of('precommitted-read')],
+    exercised,
+    ofSeveral === 0 && findings.all().length === 0 ? 'no transaction sent several records' : undefined,
+  );
 }
 
 function findTorn(

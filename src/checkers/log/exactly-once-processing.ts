@@ -62,8 +62,11 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
     }
   }
   const exercised = { sources, results: results.size, removed };
-  if (sources === 0) return { verdict: 'vacuous', exercised, reason: 'no record was processed' };
-  return verdictOf([...findings.of('processed-twice'), ...findings.of('unprocessed')], exercised);
+  return verdictOf(
+    [...findings.of('processed-twice'), ...findings.of('unprocessed')],
+    exercised,
+    sources === 0 ? 'no record was processed' : undefined,
+  );
 }
 
 /** The first result of each source. Reports further results at other offsets. */

@@ -57,9 +57,13 @@ export function checkMinimumInSync(history: History): Verdict {
   }
   const replicas = findIncompleteReplicas(history, findings);
   const exercised = { acknowledged, timesBelow, refused, replicas };
-  if ((acknowledged === 0 || timesBelow === 0) && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no leader had too few in-sync replicas' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    (acknowledged === 0 || timesBelow === 0) && findings.all().length === 0
+      ? 'no leader had too few in-sync replicas'
+      : undefined,
+  );
 }
 
 /** The observation of too few replicas that was valid from invocation to completion; undefined if there is none. */

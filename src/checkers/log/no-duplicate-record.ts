@@ -26,8 +26,11 @@ export function checkNoDuplicateRecord(history: History): Verdict {
     }
   }
   const exercised = { records };
-  if (records === 0) return { verdict: 'vacuous', exercised, reason: 'no record was sent with success or polled' };
-  return verdictOf(findings.of('duplicate'), exercised);
+  return verdictOf(
+    findings.of('duplicate'),
+    exercised,
+    records === 0 ? 'no record was sent with success or polled' : undefined,
+  );
 }
 
 function describe(

@@ -35,6 +35,9 @@ export function checkOffsetAgreement(history: History): Verdict {
     }
   }
   const exercised = { offsets, seenAgain };
-  if (offsets === 0) return { verdict: 'vacuous', exercised, reason: 'no offset was told to anyone' };
-  return verdictOf(findings.of('inconsistent-offsets'), exercised);
+  return verdictOf(
+    findings.of('inconsistent-offsets'),
+    exercised,
+    offsets === 0 ? 'no offset was told to anyone' : undefined,
+  );
 }

@@ -43,8 +43,7 @@ export function checkDetectorAccuracy(history: History): Verdict {
     return troubled > toleratedMicros * NANOS_PER_MICRO ? [] : [describeHaste(declaration, troubled)];
   });
   const exercised = { troubles: troubles.length, declarations: declarations.length };
-  if (troubles.length === 0) return { verdict: 'vacuous', exercised, reason: 'there was no fault' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, troubles.length === 0 ? 'there was no fault' : undefined);
 }
 
 /** The intervals with active faults; overlapping faults are merged. */

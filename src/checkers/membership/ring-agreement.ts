@@ -56,8 +56,7 @@ export function checkRingAgreement(history: History): Verdict {
   }
   const keys = Object.keys(statements[0]?.owners ?? {}).length;
   const exercised = { nodes: names.length, keys, deadNodes: dead.length };
-  if (names.length < 2) return { verdict: 'vacuous', exercised, reason: 'fewer than two nodes stated their ring' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, names.length < 2 ? 'fewer than two nodes stated their ring' : undefined);
 }
 
 /** Servers that were down all the time since the heal. */

@@ -35,8 +35,7 @@ export function checkNoPhantomValues(history: History): Verdict {
     }
   }
   const exercised = { reads, values };
-  if (values === 0) return { verdict: 'vacuous', exercised, reason: 'no read returned a value' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, values === 0 ? 'no read returned a value' : undefined);
 }
 
 function judgeValue(

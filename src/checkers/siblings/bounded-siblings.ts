@@ -54,9 +54,7 @@ export function checkBoundedSiblings(history: History): Verdict {
     lastValues: last.values,
   };
   anomalies.push(...last.anomalies);
-  if (contested === 0 && anomalies.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no register was read after two writes' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, contested === 0 ? 'no register was read after two writes' : undefined);
 }
 
 /**

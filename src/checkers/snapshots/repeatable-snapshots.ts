@@ -48,8 +48,7 @@ export function checkRepeatableSnapshots(history: History): Verdict {
     }
   }
   const exercised = { snapshotReads: reads.length, repeatedTimestamps: repeated, onOtherReplica };
-  if (repeated === 0) return { verdict: 'vacuous', exercised, reason: 'no key was read twice at the same timestamp' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(anomalies, exercised, repeated === 0 ? 'no key was read twice at the same timestamp' : undefined);
 }
 
 function describeChange(key: unknown, timestamp: number, before: SnapshotValue, now: SnapshotValue): Anomaly {

@@ -57,9 +57,11 @@ export function checkBoundedStaleness(history: History): Verdict {
       if (isPast(found)) anomalies.push(describe(read, value, found));
     }
   }
-  if (exercised.readsPastBound === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no key was read that had lost a value for longer than the bound' };
-  return verdictOf(anomalies, exercised);
+  return verdictOf(
+    anomalies,
+    exercised,
+    exercised.readsPastBound === 0 ? 'no key was read that had lost a value for longer than the bound' : undefined,
+  );
 }
 
 /**

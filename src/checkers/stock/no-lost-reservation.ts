@@ -44,9 +44,11 @@ export function checkNoLostReservation(history: History): Verdict {
     for (const [reservation] of shownOf(reading)) checkShown(bookings.get(reservation), reservation, read, findings);
   });
   const exercised = { readings: readings.length, reservationsSought: compared };
-  if (compared === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no reading of the stock had a reservation to show' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    compared === 0 && findings.all().length === 0 ? 'no reading of the stock had a reservation to show' : undefined,
+  );
 }
 
 function shownOf({ reserved, sold }: StockReading): Units {

@@ -44,9 +44,13 @@ export function checkNoOversell(history: History): Verdict {
     attempts.some(({ completion }) => completion?.['error'] === 'sold out'),
   ).length;
   const exercised = { items: stock.size, reservations: intervals.length, soldOut, readings: readings.length };
-  if (findings.all().length === 0 && (intervals.length === 0 || stock.size === 0))
-    return { verdict: 'vacuous', exercised, reason: 'nothing was reserved, or no server stated its stock' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    findings.all().length === 0 && (intervals.length === 0 || stock.size === 0)
+      ? 'nothing was reserved, or no server stated its stock'
+      : undefined,
+  );
 }
 
 function addOversold(

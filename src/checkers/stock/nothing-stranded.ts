@@ -45,9 +45,13 @@ export function checkNothingStranded(history: History): Verdict {
     }
   }
   const exercised = { finalReadings: readings, lapsed };
-  if (findings.all().length === 0 && (readings === 0 || lapsed === 0))
-    return { verdict: 'vacuous', exercised, reason: 'no reservation’s time ended, or no stock was read after that' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    findings.all().length === 0 && (readings === 0 || lapsed === 0)
+      ? 'no reservation’s time ended, or no stock was read after that'
+      : undefined,
+  );
 }
 
 function tellStranded(

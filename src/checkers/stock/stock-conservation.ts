@@ -31,9 +31,13 @@ export function checkStockConservation(history: History): Verdict {
     for (const level of levelsOf(statement)) checkReading(statement, level, stock, findings);
   const moved = readings.filter(({ reading }) => reading.available < reading.stock).length;
   const exercised = { readings: readings.length, readingsOfMovedUnits: moved, statements: statements.length };
-  if (findings.all().length === 0 && (moved === 0 || stock.size === 0))
-    return { verdict: 'vacuous', exercised, reason: 'no reading showed units reserved or sold, or none was stated' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    findings.all().length === 0 && (moved === 0 || stock.size === 0)
+      ? 'no reading showed units reserved or sold, or none was stated'
+      : undefined,
+  );
 }
 
 function checkReading(

@@ -44,9 +44,11 @@ export function checkCompleteTimelines(history: History): Verdict {
   for (const timeline of timelines) judge.compare(timeline);
   const { findings, owed } = judge;
   const exercised = { finalTimelines: timelines.length, owed };
-  if (owed === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody who read in the end was owed a tweet' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    owed === 0 && findings.all().length === 0 ? 'nobody who read in the end was owed a tweet' : undefined,
+  );
 }
 
 class FinalTimelines {

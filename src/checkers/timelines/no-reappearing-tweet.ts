@@ -63,6 +63,5 @@ export function checkNoReappearingTweet(history: History): Verdict {
     session.last = timeline;
   }
   const exercised = { gone };
-  if (gone === 0) return { verdict: 'vacuous', exercised, reason: 'no deleted tweet had gone from a timeline' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, gone === 0 ? 'no deleted tweet had gone from a timeline' : undefined);
 }

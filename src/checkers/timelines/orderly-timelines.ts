@@ -24,9 +24,13 @@ export function checkOrderlyTimelines(history: History): Verdict {
   for (const timeline of timelines) checkTimeline(timeline, written, findings);
   const shown = timelines.reduce((sum, { tweets }) => sum + tweets.length, 0);
   const exercised = { timelines: timelines.length, tweetsShown: shown };
-  if (timelines.every(({ tweets }) => tweets.length < 2) && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no timeline had two tweets' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    timelines.every(({ tweets }) => tweets.length < 2) && findings.all().length === 0
+      ? 'no timeline had two tweets'
+      : undefined,
+  );
 }
 
 function checkTimeline(

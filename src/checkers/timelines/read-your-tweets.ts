@@ -51,9 +51,11 @@ export function checkReadYourTweets(history: History): Verdict {
       }));
   }
   const exercised = { ownTweetsExpected: expected };
-  if (expected === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody read on a device after he had tweeted there' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    expected === 0 ? 'nobody read on a device after he had tweeted there' : undefined,
+  );
 }
 
 function sessionOf({ invoke }: Invocation): string {

@@ -58,6 +58,5 @@ export function checkTimeOrderedIds(history: History): Verdict {
       }));
   }
   const exercised = { ids: tweets.length, compared };
-  if (tweets.length < 2) return { verdict: 'vacuous', exercised, reason: 'there were no two tweets' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, tweets.length < 2 ? 'there were no two tweets' : undefined);
 }

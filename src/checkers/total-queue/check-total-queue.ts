@@ -83,14 +83,13 @@ export function checkTotalQueue(history: History): Verdict {
       exercised,
       reason: 'no enqueue was acknowledged and nothing came out, so nothing was observed',
     };
-  if (!isDrained && left.length > 0)
-    return {
-      verdict: 'vacuous',
-      exercised,
-      reason:
-        'the queue was not drained, so what is left may still be in it: dequeue until it is empty at the end, or drain it',
-    };
-  return verdictOf([], exercised);
+  return verdictOf(
+    [],
+    exercised,
+    !isDrained && left.length > 0
+      ? 'the queue was not drained, so what is left may still be in it: dequeue until it is empty at the end, or drain it'
+      : undefined,
+  );
 }
 
 const MEANINGS: Readonly<Record<string, string>> = {

@@ -22,9 +22,11 @@ export function checkUniqueIds(history: History): Verdict {
   }
   const repeated = [...byId.values()].filter(({ length }) => length > 1);
   const exercised = { generated, ids: byId.size };
-  if (generated < 2)
-    return { verdict: 'vacuous', exercised, reason: 'fewer than two ids were generated, so none could be repeated' };
-  return verdictOf(tellRepeated(repeated), exercised);
+  return verdictOf(
+    tellRepeated(repeated),
+    exercised,
+    generated < 2 ? 'fewer than two ids were generated, so none could be repeated' : undefined,
+  );
 }
 
 function tellRepeated(repeated: readonly (readonly Invocation[])[]): readonly Anomaly[] {

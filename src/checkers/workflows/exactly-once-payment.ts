@@ -44,7 +44,9 @@ export function checkPayments(history: History): Verdict {
         operations: indicesOf(read),
       }));
   const exercised = { payments: payments.size };
-  if (payments.size === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nothing was paid' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    payments.size === 0 && findings.all().length === 0 ? 'nothing was paid' : undefined,
+  );
 }

@@ -56,7 +56,9 @@ export function checkSignalDelivery(history: History): Verdict {
       findings.add('unseen-signal', () => ({ message: `${story} was seen by no decision, ${shown}.`, operations }));
   }
   const exercised = { signals, workflows: received.size };
-  if (signals === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no accepted signal was looked up at the end' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    signals === 0 && findings.all().length === 0 ? 'no accepted signal was looked up at the end' : undefined,
+  );
 }

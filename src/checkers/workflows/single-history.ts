@@ -65,8 +65,7 @@ export function checkSingleHistory(history: History): Verdict {
   }
   for (const reading of longest.values()) checkSteps(reading, findings);
   const exercised = { workflows: longest.size, readAgain: compared };
-  if (longest.size === 0) return { verdict: 'vacuous', exercised, reason: 'no history was read' };
-  return verdictOf(findings.all(), exercised);
+  return verdictOf(findings.all(), exercised, longest.size === 0 ? 'no history was read' : undefined);
 }
 
 function keepLonger(longest: Map<string, WorkflowReading>, reading: WorkflowReading): void {
