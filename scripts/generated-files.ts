@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { groupBy } from '../src/group-by.ts';
-import type { Fields } from '../src/nemesis/fault-definition.ts';
+import type { FaultFields } from '../src/nemesis/fault-definition.ts';
 import { FAULTS } from '../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../src/nemesis/faults/partition.ts';
 import { SCOPES } from '../src/nemesis/targets.ts';
@@ -50,13 +50,13 @@ async function generateCaseSchema(): Promise<string> {
   schema.definitions.plan.properties.faults.items.oneOf = [...kindsByFields].map(([fields, faults]) =>
     faultSchema(
       faults.map(({ kind }) => kind),
-      JSON.parse(fields) as Fields,
+      JSON.parse(fields) as FaultFields,
     ),
   );
   return formatted(path, JSON.stringify(schema, null, 2));
 }
 
-function faultSchema(kinds: readonly string[], fields: Fields): object {
+function faultSchema(kinds: readonly string[], fields: FaultFields): object {
   const interval = { id: 'count', atMicros: 'micros', durationMicros: 'micros' };
   const all = Object.entries({ ...interval, ...fields });
   return {

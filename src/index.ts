@@ -36,7 +36,7 @@ export type {
   Violated,
 } from './checkers/verdict.ts';
 export type { Guarantee } from './checkers/guarantee.ts';
-export type { Measure, Tradeoff } from './checkers/tradeoff.ts';
+export type { Measure, Tradeoff } from './checkers/guarantee.ts';
 export { assertHolds, ViolationError } from './claims/assert-holds.ts';
 export { judge } from './claims/judge.ts';
 export type { GuaranteeJudgement, Judgement, Price, TradeoffMeasure } from './claims/judgement.ts';

@@ -1,7 +1,7 @@
 import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import { showValue } from './describe.ts';
-import { identityOf } from './identity.ts';
+import { identityOf } from '../history/canonical.ts';
 import { type Anomaly, type Exercised, overallVerdict, type Verdict } from './verdict.ts';
 
 interface Judged {

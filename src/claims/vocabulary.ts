@@ -1,6 +1,5 @@
 import type { FaultKind } from '../nemesis/faults/catalogue.ts';
-import type { Guarantee } from '../checkers/guarantee.ts';
-import type { Tradeoff } from '../checkers/tradeoff.ts';
+import type { Guarantee, Tradeoff } from '../checkers/guarantee.ts';
 
 /**
  * The choice under a partition: CP refuses requests that it can't serve consistently, AP answers and converges later.

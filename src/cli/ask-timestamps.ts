@@ -18,7 +18,7 @@ import { readHistory, readOperations, type ReadOptions } from '../history/read.t
 /** Spanner's guarantee beyond all isolation levels. Only timestamps can decide it. */
 export const EXTERNAL_CONSISTENCY = 'external-consistency';
 
-interface Question {
+interface TimestampsCheck {
   readonly name: string;
   readonly judge: (history: History) => Verdict;
   /**
@@ -70,7 +70,7 @@ function byTimestamps<V extends Verdict | undefined>(verdict: V): V {
   return isDecided ? { ...verdict, assumed: ['timestamps'] } : verdict;
 }
 
-function questionOf(given: string): Question {
+function questionOf(given: string): TimestampsCheck {
   if (given === EXTERNAL_CONSISTENCY)
     return {
       name: given,

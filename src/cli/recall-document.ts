@@ -1,7 +1,12 @@
 import { join } from 'node:path';
 import { caseOf, writeCase } from '../search/case-file.ts';
-import { median } from '../search/recall/median.ts';
-import type { CleanRecall, Recall, RecallOptions, VariantRecall } from '../search/recall/recall.ts';
+import {
+  type CleanRecall,
+  median,
+  type Recall,
+  type RecallOptions,
+  type VariantRecall,
+} from '../search/recall/recall.ts';
 import { runPlan } from '../search/run-plan.ts';
 import { failsAlikeAfresh } from './replay-afresh.ts';
 

@@ -1,5 +1,5 @@
 import { formatTable } from '../reporters/text/table.ts';
-import { median } from '../search/recall/median.ts';
+import { median } from '../search/recall/recall.ts';
 import type { RecallCases, RecallDocument, VariantEntry } from './recall-document.ts';
 
 const MILLIS_PER_SECOND = 1000;

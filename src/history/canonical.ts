@@ -116,3 +116,8 @@ export function sameValue(a: unknown, b: unknown): boolean {
 function canonicalScalar(value: unknown): unknown {
   return value ?? null;
 }
+
+/** A `Map` key under which equal JSON values are equal: primitives as they are, all else as canonical text. */
+export function identityOf(value: unknown): unknown {
+  return typeof value === 'object' && value !== null ? canonicalText(value) : value;
+}

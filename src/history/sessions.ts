@@ -4,12 +4,12 @@ import { HistoryError, show } from './history-error.ts';
 import { readJson } from './json/read-json.ts';
 import { forEachLine } from './source.ts';
 
-type Step = readonly [f: string, key: unknown, value: unknown];
+type MicroOperation = readonly [f: string, key: unknown, value: unknown];
 
 interface Transaction {
   readonly session: number;
   readonly line: number;
-  readonly steps: Step[];
+  readonly steps: MicroOperation[];
   readonly isCommitted: boolean;
 }
 
@@ -22,7 +22,11 @@ function handOver(transactions: Iterable<Transaction>, sink: RecordSink): void {
   const written = new Set(
     all.flatMap(({ steps }) => steps.filter(([f, , value]) => f === 'w' && value === 0).map(([, key]) => key)),
   );
-  const read = ([f, key, value]: Step): Step => [f, key, f === 'r' && value === 0 && !written.has(key) ? null : value];
+  const read = ([f, key, value]: MicroOperation): MicroOperation => [
+    f,
+    key,
+    f === 'r' && value === 0 && !written.has(key) ? null : value,
+  ];
   for (const { session, line, steps, isCommitted } of all)
     sink({ process: session, type: isCommitted ? 'ok' : 'fail', f: 'txn', value: steps.map(read) }, line);
 }
@@ -100,7 +104,7 @@ export async function readDbcop(chunks: AsyncIterable<Buffer>, sink: RecordSink)
   handOver(transactions, sink);
 }
 
-function stepOf(event: unknown, line: number): Step {
+function stepOf(event: unknown, line: number): MicroOperation {
   const { Read: read, Write: written, write, variable: key, value } = isPlainObject(event) ? event : {};
   // Older versions have `{"write": true, "variable": 0, "value": 1, "success": true}`.
   if (typeof write === 'boolean') return [write ? 'w' : 'r', key, value ?? 0];
@@ -159,7 +163,7 @@ export async function readDbcopBinary(chunks: AsyncIterable<Buffer>, sink: Recor
   }
 
   /** Undefined for an event that failed. */
-  function readEvent(): Step | undefined {
+  function readEvent(): MicroOperation | undefined {
     const f = readFlag() ? 'w' : 'r';
     const [variable, value] = [integerOf(readInteger()), integerOf(readInteger())];
     return readFlag() ? [f, variable, value] : undefined;

@@ -8,7 +8,7 @@ import { missingFor } from './doctor.ts';
 import { type FaultValue, type LiveFault, resolveFault } from './faults.ts';
 import { type Recorded, Recorder } from './recorder.ts';
 import { type Store, type StoreClient, StoreError } from './store.ts';
-import { type Question, type Workload, workloadOf } from './workload.ts';
+import { type WorkloadCheck, type Workload, workloadOf } from './workload.ts';
 
 /** Options of a live run. */
 export interface LiveOptions {
@@ -32,7 +32,7 @@ export interface LiveOptions {
 /** The result of a live run. */
 export interface LiveRun {
   readonly history: History;
-  readonly question: Question;
+  readonly question: WorkloadCheck;
   /** The reason why a passing verdict would prove little; undefined for a meaningful run. */
   readonly whyVacuous: string | undefined;
   /** Faults that this machine doesn't support, with reasons. */

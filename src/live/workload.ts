@@ -13,7 +13,7 @@ import {
 } from './store.ts';
 
 /** The check for the history of a workload, as options of `capcheck check`. */
-export interface Question {
+export interface WorkloadCheck {
   readonly spec?: string;
   readonly independent?: true;
   readonly workload?: string;
@@ -24,7 +24,7 @@ export interface Question {
 /** The operations of a run's clients, and the check of their history. */
 export interface Workload {
   readonly name: string;
-  readonly question: Question;
+  readonly question: WorkloadCheck;
   /** Performs the next operation of a client. */
   perform(client: StoreClient, record: RecordedClient, call: CallSettings): Promise<Recorded<unknown>>;
   /** Reads all data, after the last fault. */
@@ -68,7 +68,7 @@ export function workloadOf(client: StoreClient, store: Store, setting: string, r
  */
 class Registers implements Workload {
   readonly name = 'registers';
-  readonly question: Question;
+  readonly question: WorkloadCheck;
   readonly #random: Random;
   readonly #hasCas: boolean;
   /** The last value that a client read from each key, which compare-and-sets expect. */
@@ -121,7 +121,7 @@ class Registers implements Workload {
 /** Adds elements to a set, and reads all of them at the end. */
 class AddAndReadAll implements Workload {
   readonly name = 'set';
-  readonly question: Question = { spec: 'set' };
+  readonly question: WorkloadCheck = { spec: 'set' };
   #value = 0;
 
   perform(client: StoreClient, record: RecordedClient, call: CallSettings): Promise<Recorded<unknown>> {
@@ -141,7 +141,7 @@ class AddAndReadAll implements Workload {
  */
 class AppendAndReadLogs implements Workload {
   readonly name = 'logs';
-  readonly question: Question = { claim: 'kafka' };
+  readonly question: WorkloadCheck = { claim: 'kafka' };
   readonly #random: Random;
   readonly #partitions: number;
   #value = 0;
@@ -181,7 +181,7 @@ class AppendAndReadLogs implements Workload {
  */
 class ListAppend implements Workload {
   readonly name = 'list-append';
-  readonly question: Question;
+  readonly question: WorkloadCheck;
   readonly #random: Random;
   #value = 0;
 

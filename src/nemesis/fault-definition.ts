@@ -24,16 +24,16 @@ export interface FieldTypes {
   readonly grudge: Grudge;
 }
 
-export type Fields = Readonly<Record<string, keyof FieldTypes>>;
+export type FaultFields = Readonly<Record<string, keyof FieldTypes>>;
 
 /** Fields of a fault that has targets but no amounts. */
 export type OnTargets = { readonly targets: 'targets' };
 
 /** The values of such fields. */
-export type Values<F extends Fields> = { readonly [Name in keyof F]: FieldTypes[F[Name]] };
+export type Values<F extends FaultFields> = { readonly [Name in keyof F]: FieldTypes[F[Name]] };
 
 /** A fault in a plan. Plain data. */
-export type PlannedFault<Kind extends string, F extends Fields> = Interval & { readonly kind: Kind } & Values<F>;
+export type PlannedFault<Kind extends string, F extends FaultFields> = Interval & { readonly kind: Kind } & Values<F>;
 
 /** Input for drawing a fault: the cluster, the contract's bounds, and the preset's scopes and shapes. */
 export interface Draw {
@@ -72,7 +72,7 @@ export interface RecordedFault {
 export type FaultFamily = 'message' | 'link' | 'load' | 'process' | 'disk-delay' | 'disk-damage';
 
 /** The definition of a kind of fault. */
-export interface FaultDefinition<Kind extends string, F extends Fields> {
+export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly kind: Kind;
   /** Singular and plural, as in `2 crashes`. */
   readonly nouns: readonly [one: string, several: string];

@@ -1,6 +1,6 @@
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import type { FaultDefinition, Fields } from '../nemesis/fault-definition.ts';
+import type { FaultDefinition, FaultFields } from '../nemesis/fault-definition.ts';
 import { findFault } from '../nemesis/faults/catalogue.ts';
 import type { Topology } from '../simulation/topology.ts';
 import { countOf, durationText, listText, words } from '../text/plain-text.ts';
@@ -143,10 +143,10 @@ export function nounsOfFault(kind: string): readonly [one: string, several: stri
 }
 
 /** Groups of fault kinds with a common colour. */
-export type FaultGroup = FaultDefinition<string, Fields>['group'];
+export type FaultGroup = FaultDefinition<string, FaultFields>['group'];
 
 /** State of a fault's target servers. */
-export type ServerState = NonNullable<FaultDefinition<string, Fields>['serverState']>;
+export type ServerState = NonNullable<FaultDefinition<string, FaultFields>['serverState']>;
 
 /** The group of a kind. Unknown kinds of later versions or other tools are in the group `process`. */
 export function faultGroupOf(kind: string): FaultGroup {

@@ -9,11 +9,11 @@ import { count, describeExercised } from './text/words.ts';
 import { escapeXmlAttribute, escapeXmlText } from './text/xml.ts';
 
 /** The JUnit outcomes other than passed. */
-type Outcome = 'failure' | 'error' | 'skipped';
+type JunitResult = 'failure' | 'error' | 'skipped';
 
 interface Case {
   readonly name: string;
-  readonly outcome: Outcome | 'passed';
+  readonly outcome: JunitResult | 'passed';
   readonly title?: string;
   readonly text?: string;
 }
@@ -115,7 +115,7 @@ function formatSuite({ name, cases }: Suite): readonly string[] {
 }
 
 function countsOf(cases: readonly Case[]): string {
-  const times = (kind: Outcome): number => cases.filter(({ outcome }) => outcome === kind).length;
+  const times = (kind: JunitResult): number => cases.filter(({ outcome }) => outcome === kind).length;
   return `tests="${cases.length}" failures="${times('failure')}" errors="${times('error')}"`;
 }
 

@@ -1,4 +1,8 @@
-import { type Findings, judgeColumns, verdictOn } from '../checkers/linearizability/check-linearizability.ts';
+import {
+  type LinearizabilityResult,
+  judgeColumns,
+  verdictOn,
+} from '../checkers/linearizability/check-linearizability.ts';
 import { partitionCalls } from '../checkers/linearizability/partition.ts';
 import { joinFindings, type Part, partsOf } from '../checkers/linearizability/parts.ts';
 import { specOf } from '../checkers/linearizability/specs/catalog.ts';
@@ -36,9 +40,13 @@ export async function checkInParts(columns: Columns, options: PartsOptions, work
   return verdictOn(joinFindings(parts, found), options);
 }
 
-async function inThreads(parts: readonly Part[], options: PartsOptions, workers: number): Promise<readonly Findings[]> {
+async function inThreads(
+  parts: readonly Part[],
+  options: PartsOptions,
+  workers: number,
+): Promise<readonly LinearizabilityResult[]> {
   const { Piscina } = await import('piscina');
-  const pool = new Piscina<PartRequest, Findings>({
+  const pool = new Piscina<PartRequest, LinearizabilityResult>({
     filename: new URL('./part-worker.js', import.meta.url).href,
     minThreads: workers,
     maxThreads: workers,

@@ -1,5 +1,5 @@
 import { groupBy } from '../group-by.ts';
-import { median } from './recall/median.ts';
+import { median } from './recall/recall.ts';
 import type { RunResult } from './run-result.ts';
 
 /** Hits of one coverage mark in a campaign. */

@@ -1,7 +1,7 @@
-import { type Findings, judgeColumns } from '../checkers/linearizability/check-linearizability.ts';
+import { type LinearizabilityResult, judgeColumns } from '../checkers/linearizability/check-linearizability.ts';
 import type { PartRequest } from './part-request.ts';
 
 /** Entry point of a worker thread. */
-export default function work({ columns, options }: PartRequest): Findings {
+export default function work({ columns, options }: PartRequest): LinearizabilityResult {
   return judgeColumns(columns, options);
 }

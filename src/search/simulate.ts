@@ -2,7 +2,7 @@ import { History } from '../history/history.ts';
 import { systemNamed } from '../models/registry.ts';
 import type { System } from '../models/system.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
-import type { EventLog } from '../simulation/event-log.ts';
+import type { EventLog } from '../simulation/digest.ts';
 import { type Deviation, Deviations, type TimeWindow } from '../simulation/deviations.ts';
 import { withGuards } from '../simulation/guards.ts';
 import { LinkPriorities } from '../simulation/link-priorities.ts';

@@ -1,5 +1,6 @@
 import type { Kernel } from './kernel.ts';
 import { type Need, type TaskRunner, Wait } from './task.ts';
+import type { Node } from './node.ts';
 
 /** Listener of a future. `isLast` is true if the current event does nothing after the call. */
 type Listener<T> = (value: T, isLast: boolean) => void;
@@ -122,5 +123,19 @@ export class SleepWait extends Wait<void> {
 
   need(): Need {
     return { from: [], count: 0, timeoutMicros: this.#micros };
+  }
+}
+
+/** A request to another node and its future reply. A crash of the caller drops it. */
+export class Call extends Future<unknown> {
+  readonly caller: Node;
+  readonly callee: Node;
+  readonly epoch: number;
+
+  constructor(kernel: Kernel, caller: Node, callee: Node) {
+    super(kernel);
+    this.caller = caller;
+    this.callee = callee;
+    this.epoch = caller.epoch;
   }
 }

@@ -1,6 +1,5 @@
-import { Call } from './call.ts';
+import { Call, Future, FutureWait, SleepWait } from './future.ts';
 import { CLOCK_START_MICROS } from './clock.ts';
-import { Future, FutureWait, SleepWait } from './future.ts';
 import { hashText, mix } from './hash.ts';
 import type { Node } from './node.ts';
 import { type QuorumResult, QuorumWait } from './quorum.ts';

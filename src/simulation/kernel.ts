@@ -1,11 +1,9 @@
-import type { Call } from './call.ts';
+import { type Call, Future } from './future.ts';
 import { Coverage } from './coverage.ts';
 import type { Deviations } from './deviations.ts';
-import { Digest } from './digest.ts';
-import type { EventLog } from './event-log.ts';
+import { Digest, type EventLog } from './digest.ts';
 import { EventQueue } from './event-queue.ts';
 import { EventRing } from './event-ring.ts';
-import { Future } from './future.ts';
 import { hashText, mix } from './hash.ts';
 import { KeyedRandom } from './keyed-random.ts';
 import { Network } from './network.ts';

@@ -1,4 +1,4 @@
-import type { Call } from './call.ts';
+import type { Call } from './future.ts';
 import { type Disturbance, disturbedArrivals } from './disturbance.ts';
 import { mix } from './hash.ts';
 import type { Kernel } from './kernel.ts';

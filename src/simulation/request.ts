@@ -1,4 +1,4 @@
-import type { Call } from './call.ts';
+import type { Call } from './future.ts';
 import type { Network } from './network.ts';
 import type { Node } from './node.ts';
 import type { Task } from './task.ts';

@@ -1,6 +1,6 @@
 import { Clock, CLOCK_START_MICROS } from './clock.ts';
 import { Disk } from './disk.ts';
-import type { EventLog } from './event-log.ts';
+import type { EventLog } from './digest.ts';
 import { hashText, mix } from './hash.ts';
 import { Host } from './host.ts';
 import { Kernel } from './kernel.ts';

@@ -1,5 +1,4 @@
-import type { Call } from './call.ts';
-import type { Future } from './future.ts';
+import type { Call, Future } from './future.ts';
 import type { Node } from './node.ts';
 
 /** Number of waits that were created but not yielded, to detect a forgotten `yield*`. */

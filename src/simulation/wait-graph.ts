@@ -1,6 +1,5 @@
 import type { WaitingTask } from '../history/waiting-task.ts';
-import { Call } from './call.ts';
-import type { Future } from './future.ts';
+import { Call, type Future } from './future.ts';
 import type { Simulation } from './simulation.ts';
 import type { TaskRunner } from './task.ts';
 

@@ -1,6 +1,6 @@
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import type { Plan } from '../../src/search/plan.ts';
-import type { Best } from '../../src/search/shrink/step.ts';
+import type { Best } from '../../src/search/shrink/pass.ts';
 import type { PlannedOperation } from '../../src/workloads/planned-operation.ts';
 
 const PLACE = { rack: 'r', zone: 'z', region: 'e' };

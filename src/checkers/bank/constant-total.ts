@@ -27,10 +27,13 @@ export function checkConstantTotal(history: History): Verdict {
     transfers: transfers.length,
     readsDuringTransfers: reads.filter((read) => transfers.some((transfer) => overlap(read, transfer))).length,
   };
-  if (first === undefined || others.length === 0 || transfers.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'balances were not read twice, or nothing was transferred' };
-  const anomalies = others.flatMap((read) => compareTotals(first, read) ?? []);
-  return verdictOf(anomalies, exercised);
+  const anomalies = first === undefined ? [] : others.flatMap((read) => compareTotals(first, read) ?? []);
+  const isIdle = others.length === 0 || transfers.length === 0;
+  return verdictOf(
+    anomalies,
+    exercised,
+    isIdle ? 'balances were not read twice, or nothing was transferred' : undefined,
+  );
 }
 
 function compareTotals(first: Invocation, read: Invocation): Anomaly | undefined {

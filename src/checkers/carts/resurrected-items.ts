@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.ts';
 import { describeInvocation } from '../describe.ts';
 import { groupBy } from '../../group-by.ts';
-import type { Measure, Tradeoff } from '../tradeoff.ts';
+import type { Measure, Tradeoff } from '../guarantee.ts';
 import { readCartItems, readCartViews } from './updates.ts';
 
 /** The cost of merging carts by union, as Dynamo does (DeCandia et al., SOSP 2007, section 4.4). */

@@ -1,6 +1,6 @@
 import { showValue } from '../describe.ts';
 import { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { parseWorkloadLevel, type WorkloadLevels, workloadVerdict } from '../isolation/level.ts';
 import type { Verdict } from '../verdict.ts';
 import { HistoryError, show } from '../../history/history-error.ts';

@@ -43,9 +43,5 @@ export function checkImmutableCells(history: History): Verdict {
       }));
   }
   const exercised = { cells: first.size, seenAgain: sightings };
-  return verdictOf(
-    findings.all(),
-    exercised,
-    sightings === 0 && findings.all().length === 0 ? 'no cell was seen twice' : undefined,
-  );
+  return verdictOf(findings.all(), exercised, sightings === 0 ? 'no cell was seen twice' : undefined);
 }

@@ -34,7 +34,7 @@ export function checkIndexAgreement(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    exercised.entries === 0 && findings.all().length === 0 ? 'the index listed nothing at the end' : undefined,
+    exercised.entries === 0 ? 'the index listed nothing at the end' : undefined,
   );
 }
 

@@ -2,8 +2,7 @@ import type { History } from '../../history/history.ts';
 import { finalPhaseStart } from '../cluster/final-phase.ts';
 import { describeInvocation, indicesOf, showText } from '../describe.ts';
 import { Findings } from '../findings.ts';
-import type { Guarantee } from '../guarantee.ts';
-import type { Measure, Tradeoff } from '../tradeoff.ts';
+import type { Guarantee, Measure, Tradeoff } from '../guarantee.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { type CellReading, type CellWrite, readCellReadings, readCellWrites } from './cell-history.ts';
 

@@ -61,9 +61,5 @@ export function checkTriggerDelivery(history: History): Verdict {
       }));
   }
   const exercised = { cells: triggered.size, repeated: again };
-  return verdictOf(
-    findings.all(),
-    exercised,
-    triggered.size === 0 && findings.all().length === 0 ? 'no trigger ran' : undefined,
-  );
+  return verdictOf(findings.all(), exercised, triggered.size === 0 ? 'no trigger ran' : undefined);
 }

@@ -72,12 +72,12 @@ function ringOf(server: string, statement: Operation): Ring {
   throw new HistoryError(`${show(statement.value)} is no ring; expected ${SHAPE}`, { operation: statement.index });
 }
 
-interface Findings {
+interface ReplicationAnomalies {
   readonly checked: number;
   readonly anomalies: readonly Anomaly[];
 }
 
-function findThinUpdates(history: History, { writeQuorum }: Ring): Findings {
+function findThinUpdates(history: History, { writeQuorum }: Ring): ReplicationAnomalies {
   const disruptedAt = firstDisruption(history);
   const anomalies: Anomaly[] = [];
   let checked = 0;
@@ -131,7 +131,7 @@ function findMisplaced(
  * a core of the cluster healed, only orders to leave count, and only those to its servers: a joining server copies data
  * from all others, so it may wait for one that never recovers.
  */
-function findIgnoredOrders(history: History, rings: readonly Ring[]): Findings {
+function findIgnoredOrders(history: History, rings: readonly Ring[]): ReplicationAnomalies {
   const orders = new Map<string, Operation>();
   for (const order of [...history.observations('join'), ...history.observations('leave')]) {
     const before = orders.get(String(order.value));

@@ -41,16 +41,16 @@ export function readReplicaStates(history: History): ReadonlyMap<string, readonl
   return states;
 }
 
-type Stated = Pick<ReplicaState, 'owners' | 'siblings' | 'clock'>;
+type ReportedKey = Pick<ReplicaState, 'owners' | 'siblings' | 'clock'>;
 
-function reportedKeys(statement: Operation): Readonly<Record<string, Stated>> {
+function reportedKeys(statement: Operation): Readonly<Record<string, ReportedKey>> {
   const { keys } = fieldsOf(statement, SHAPE);
-  const isStated = (state: unknown): state is Stated => {
-    const { owners, siblings, clock } = (state ?? {}) as Partial<Stated>;
+  const isStated = (state: unknown): state is ReportedKey => {
+    const { owners, siblings, clock } = (state ?? {}) as Partial<ReportedKey>;
     return Array.isArray(owners) && Array.isArray(siblings) && typeof clock === 'string';
   };
   if (typeof keys === 'object' && keys !== null && Object.values(keys).every(isStated))
-    return keys as Record<string, Stated>;
+    return keys as Record<string, ReportedKey>;
   throw new HistoryError(`${show(statement.value)} is no replica state; expected ${SHAPE}`, {
     operation: statement.index,
   });

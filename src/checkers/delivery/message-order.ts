@@ -37,11 +37,7 @@ export function checkMessageOrder(history: History): Verdict {
   }
   checkGaps(chats, messages, findings);
   const exercised = { chats: chats.size, pairs };
-  return verdictOf(
-    findings.all(),
-    exercised,
-    pairs === 0 && findings.all().length === 0 ? 'nobody was shown two messages of one sender' : undefined,
-  );
+  return verdictOf(findings.all(), exercised, pairs === 0 ? 'nobody was shown two messages of one sender' : undefined);
 }
 
 /** The displayed messages of each chat (one sender, one recipient), each message once. */

@@ -54,7 +54,7 @@ export function checkSessionIsolation(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    exercised.othersLive === 0 && findings.all().length === 0 ? 'no session crashed beside another' : undefined,
+    exercised.othersLive === 0 ? 'no session crashed beside another' : undefined,
   );
 }
 

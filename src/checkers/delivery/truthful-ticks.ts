@@ -84,7 +84,7 @@ export function checkTruthfulTicks(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    seen.delivered + seen.read === 0 && findings.all().length === 0 ? 'no sender ever saw a second tick' : undefined,
+    seen.delivered + seen.read === 0 ? 'no sender ever saw a second tick' : undefined,
   );
 }
 

@@ -1,5 +1,5 @@
 import { describeInvocation, showValue } from '../describe.ts';
-import type { Measure, Tradeoff } from '../tradeoff.ts';
+import type { Measure, Tradeoff } from '../guarantee.ts';
 import { fieldsOf, resultOf } from '../values.ts';
 import type { History } from '../../history/history.ts';
 import { findNearbyDrivers } from './reports.ts';

@@ -7,7 +7,7 @@ import { Findings } from '../findings.ts';
 import { fieldsOf, resultOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { findNearbyDrivers } from './reports.ts';
-import { answeredAt, readTrips, type TripStatement } from './trips.ts';
+import { answeredAt, readTrips, type TripReport } from './trips.ts';
 
 export const NO_IDLE_DRIVER: Guarantee = {
   name: 'no-idle-driver',
@@ -61,7 +61,7 @@ export function checkNoIdleDriver(history: History): Verdict {
 }
 
 /** By trip. Trips that got no driver are left out. */
-function readHolds(history: History, trips: ReadonlyMap<string, readonly TripStatement[]>): ReadonlyMap<unknown, Hold> {
+function readHolds(history: History, trips: ReadonlyMap<string, readonly TripReport[]>): ReadonlyMap<unknown, Hold> {
   const holds = new Map<unknown, Hold>();
   for (const { invoke } of history.of('dispatch')) {
     const { trip } = invoke.value as { readonly trip: string };

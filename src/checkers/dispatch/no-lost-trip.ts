@@ -3,7 +3,7 @@ import type { Guarantee } from '../guarantee.ts';
 import type { History } from '../../history/history.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import { readTrips, answeredAt, type TripStatement } from './trips.ts';
+import { readTrips, answeredAt, type TripReport } from './trips.ts';
 
 export const NO_LOST_TRIP: Guarantee = {
   name: 'no-lost-trip',
@@ -28,7 +28,7 @@ export function checkNoLostTrip(history: History): Verdict {
   for (const statements of readTrips(history).values()) {
     trips++;
     let told = 0;
-    let known: TripStatement | undefined;
+    let known: TripReport | undefined;
     for (const later of statements.toSorted((a, b) => a.invocation.invoke.index - b.invocation.invoke.index)) {
       for (; told < statements.length; told++) {
         const statement = statements[told];
@@ -50,14 +50,14 @@ export function checkNoLostTrip(history: History): Verdict {
   );
 }
 
-function contradictionOf(known: TripStatement, later: TripStatement): string | undefined {
+function contradictionOf(known: TripReport, later: TripReport): string | undefined {
   if (later.status === 'unknown') return 'lost-trip';
   if (known.driver !== later.driver) return 'other-driver';
   return known.status === 'ended' && later.status !== 'ended' ? 'revived-trip' : undefined;
 }
 
-function describeContradiction(kind: string, known: TripStatement, later: TripStatement): Anomaly {
-  const show = ({ driver, status }: TripStatement): string =>
+function describeContradiction(kind: string, known: TripReport, later: TripReport): Anomaly {
+  const show = ({ driver, status }: TripReport): string =>
     `it is ${words(status)}${driver === null ? '' : `, with driver ${driver}`}`;
   return {
     kind,

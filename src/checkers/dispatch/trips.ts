@@ -6,7 +6,7 @@ const SHAPE = '{ trip, driver, status: "unknown" | "unmatched" | "under-way" | "
 const STATUSES: readonly unknown[] = ['unknown', 'unmatched', 'under-way', 'ended'];
 
 /** The state of a trip, as a successful operation returned it. */
-export interface TripStatement {
+export interface TripReport {
   readonly invocation: Invocation;
   readonly trip: string;
   /** Null if no driver is assigned. */
@@ -16,8 +16,8 @@ export interface TripStatement {
 }
 
 /** All returned states of trips, by trip, in the order of the completions. */
-export function readTrips(history: History): ReadonlyMap<string, readonly TripStatement[]> {
-  const trips = new Map<string, TripStatement[]>();
+export function readTrips(history: History): ReadonlyMap<string, readonly TripReport[]> {
+  const trips = new Map<string, TripReport[]>();
   const told = history.of('dispatch', 'end-trip', 'trip').filter(({ outcome }) => outcome === 'ok');
   for (const invocation of told.toSorted((a, b) => answeredAt(a) - answeredAt(b))) {
     const statement = statementOf(invocation);
@@ -28,11 +28,11 @@ export function readTrips(history: History): ReadonlyMap<string, readonly TripSt
   return trips;
 }
 
-function statementOf(invocation: Invocation): TripStatement {
+function statementOf(invocation: Invocation): TripReport {
   const told = invocation.completion ?? invocation.invoke;
   const { trip, driver, status } = fieldsOf(told, SHAPE);
   if (typeof trip === 'string' && (typeof driver === 'string' || driver === null) && STATUSES.includes(status))
-    return { invocation, trip, driver, status: status as TripStatement['status'] };
+    return { invocation, trip, driver, status: status as TripReport['status'] };
   throw new HistoryError(`${show(told.value)} is no trip; expected ${SHAPE}`, {
     operation: told.index,
     field: 'value',

@@ -38,7 +38,7 @@ export function checkNoOverCapture(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    counts.capture === 0 && findings.all().length === 0 ? 'nothing was captured under an authorization' : undefined,
+    counts.capture === 0 ? 'nothing was captured under an authorization' : undefined,
   );
 }
 

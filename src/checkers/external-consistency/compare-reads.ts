@@ -2,7 +2,7 @@ import { show } from '../isolation/describe.ts';
 import type { KeyState, UnknownCommits, Version } from './sweep.ts';
 import { type Access, indexOf, introduce, name, type TimestampedOperation, type WriterIndex } from './timestamped.ts';
 import type { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 
 export interface ReadContext {
   readonly writers: WriterIndex;

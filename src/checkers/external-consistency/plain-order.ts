@@ -1,6 +1,6 @@
 import { type Access, accessesOf, TimestampScale } from './timestamped.ts';
-import { double } from '../grow.ts';
-import { identityOf } from '../identity.ts';
+import { double } from '../capacity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { Exercised } from '../verdict.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 

@@ -10,7 +10,7 @@ import {
   Writers,
 } from './timestamped.ts';
 import type { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 
 /**
  * Replays all operations in timestamp order and compares every read with the commits below it: strictly below the

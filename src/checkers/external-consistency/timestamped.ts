@@ -1,4 +1,4 @@
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { add, type Integer, isInteger } from '../integer.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';

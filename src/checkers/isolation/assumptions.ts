@@ -1,4 +1,4 @@
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { UNUSABLE } from './dependencies.ts';
 import { citedIndex } from './describe.ts';
 import { IsolationError } from './level.ts';

@@ -1,5 +1,5 @@
 import type { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { citedIndex, introduce, nameOf, show, showKey } from './describe.ts';
 import { DISORDERED, IN_ORDER, type ListVersions, UNREAD, type UsableReads } from './list-versions.ts';
 import {

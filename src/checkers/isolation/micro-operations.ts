@@ -1,7 +1,7 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { Workload } from './transactions.ts';
 
 export type MicroOperation = readonly [f: string, key: unknown, value?: unknown];

@@ -1,5 +1,5 @@
-import { double } from '../grow.ts';
-import { identityOf } from '../identity.ts';
+import { double } from '../capacity.ts';
+import { identityOf, sameValue } from '../../history/canonical.ts';
 import {
   type MicroOperation,
   microOperations,
@@ -9,7 +9,6 @@ import {
   refuseOtherWork,
 } from './micro-operations.ts';
 import { READ, ReadListsBuilder, type Transactions, type Workload, WRITE } from './transactions.ts';
-import { sameValue } from '../../history/canonical.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';

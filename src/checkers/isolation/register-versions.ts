@@ -1,6 +1,6 @@
 import type { Findings } from '../findings.ts';
 import { buildGraph, EdgeList, findComponents } from '../graph/graph.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { VersionEdge } from './assumptions.ts';
 import {
   addFan,

@@ -1,6 +1,5 @@
-import { double } from '../grow.ts';
-import { identityOf } from '../identity.ts';
-import { powerOfTwoFrom } from '../power-of-two.ts';
+import { double, powerOfTwoFrom } from '../capacity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { Outcome } from '../../history/history.ts';
 
 export type Workload = 'list-append' | 'rw-register' | 'key-value';

@@ -68,7 +68,7 @@ const DEFAULT_STEPS = 100_000_000;
 const DEFAULT_BYTES = 2 ** 30;
 
 /** The verdicts on the objects of a history, as plain data that can be sent to another thread. */
-export interface Findings {
+export interface LinearizabilityResult {
   readonly exercised: Exercised;
   readonly orders: readonly ObjectOrder[];
   readonly violations: readonly FoundViolation[];
@@ -85,7 +85,7 @@ export interface Findings {
 }
 
 /** @throws HistoryError for an operation, a value or an initial state that the spec does not know */
-export function judgeColumns(columns: Columns, options: LinearizabilityOptions): Findings {
+export function judgeColumns(columns: Columns, options: LinearizabilityOptions): LinearizabilityResult {
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const apart = withoutDrains(columns, spec);
   return apart === undefined
@@ -93,7 +93,7 @@ export function judgeColumns(columns: Columns, options: LinearizabilityOptions):
     : joinFindings([apart], [judgeCalls(apart.columns, spec, options)]);
 }
 
-function judgeCalls(given: Columns, spec: Spec, options: LinearizabilityOptions): Findings {
+function judgeCalls(given: Columns, spec: Spec, options: LinearizabilityOptions): LinearizabilityResult {
   const columns = withOwners(given, spec);
   const { partitions, ok, fail, info } = partitionCalls(columns, spec, options.fs);
   const initial = initialOf(spec, options.initial);
@@ -134,7 +134,7 @@ function judgeCalls(given: Columns, spec: Spec, options: LinearizabilityOptions)
 }
 
 /** The verdict on the whole history. */
-export function verdictOn(findings: Findings, options: LinearizabilityOptions): Verdict {
+export function verdictOn(findings: LinearizabilityResult, options: LinearizabilityOptions): Verdict {
   const { exercised, orders, violations, undecided, fallbacks, leftOut, hints } = findings;
   const assumed = [
     ...leftOut.map((name) => `${name}, which was left out, changed nothing`),

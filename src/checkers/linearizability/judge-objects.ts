@@ -24,7 +24,7 @@ interface JudgeOptions {
 }
 
 /** The verdicts on all objects of a history. */
-interface Judgement {
+interface ObjectVerdicts {
   /** The linearizable objects, each with a linearization: rows of its calls. */
   readonly objects: readonly { readonly partition: Partition; readonly order: ArrayLike<number> }[];
   readonly violations: readonly FoundViolation[];
@@ -47,7 +47,7 @@ export function judgeObjects(
   partitions: readonly Partition[],
   spec: Spec,
   options: JudgeOptions,
-): Judgement {
+): ObjectVerdicts {
   const values = new ValueNumbers(columns.values);
   const components = partitions.map((partition): readonly Component[] =>
     spec.footprint === undefined ? [{ partition }] : componentsOf(partition, spec, values),

@@ -1,5 +1,5 @@
 import type { Core } from './certificate.ts';
-import type { Findings } from './check-linearizability.ts';
+import type { LinearizabilityResult } from './check-linearizability.ts';
 import type { Columns } from '../../history/columns.ts';
 
 /** Some of the objects of a history, as a separate history for one thread. */
@@ -87,7 +87,7 @@ class Renumbering {
 }
 
 /** Merges the findings on the parts of a history. */
-export function joinFindings(parts: readonly Part[], found: readonly Findings[]): Findings {
+export function joinFindings(parts: readonly Part[], found: readonly LinearizabilityResult[]): LinearizabilityResult {
   const exercised: Record<string, number> = {};
   const fallbacks = new Map<string, number>();
   for (const findings of found) {

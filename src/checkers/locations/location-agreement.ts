@@ -27,7 +27,7 @@ const SHAPE = '{ stored: { driver: [version, cell or null] }, indexed: { driver:
 type Last = readonly [version: number, cell: string | null];
 type Locations = Readonly<Record<string, Last>>;
 
-interface Statement {
+interface LocationsReport {
   readonly server: string;
   readonly stored: Locations;
   readonly indexed: Locations;
@@ -72,7 +72,7 @@ function lastAcknowledged(history: History): ReadonlyMap<string, readonly [versi
 function findLost(
   acknowledged: ReadonlyMap<string, readonly [version: number, report: Invocation]>,
   newest: ReadonlyMap<string, Last>,
-  statements: readonly Statement[],
+  statements: readonly LocationsReport[],
 ): readonly Anomaly[] {
   return [...acknowledged].flatMap(([driver, [version, report]]) => {
     const stored = newest.get(driver)?.[0];
@@ -89,7 +89,7 @@ function findLost(
 }
 
 function compare(
-  { server, indexed, index }: Statement,
+  { server, indexed, index }: LocationsReport,
   newest: ReadonlyMap<string, Last>,
   isComplete: boolean,
 ): readonly Anomaly[] {
@@ -113,7 +113,7 @@ function compare(
 }
 
 /** The last report of each server about its locations. */
-function readStatements(history: History): readonly Statement[] {
+function readStatements(history: History): readonly LocationsReport[] {
   const latest = new Map(history.observations('locations').map((statement) => [String(statement.process), statement]));
   return [...latest].map(([server, statement]) => {
     const { stored, indexed } = fieldsOf(statement, SHAPE);

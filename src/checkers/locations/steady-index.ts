@@ -23,7 +23,7 @@ export const STEADY_INDEX: Guarantee = {
 const SHAPE = '{ cell, drivers: [[driver, version], …], index, isStale }';
 
 /** An answer of an index, with the location versions of the drivers in it. */
-interface Look {
+interface IndexAnswer {
   readonly invocation: Invocation;
   readonly index: string;
   readonly cell: string;
@@ -72,7 +72,7 @@ export function checkSteadyIndex(history: History): Verdict {
 }
 
 function compare(
-  { invocation, cell, drivers }: Look,
+  { invocation, cell, drivers }: IndexAnswer,
   before: ReadonlyMap<string, Shown>,
   reports: ReadonlyMap<unknown, readonly Report[]>,
   findings: Findings,
@@ -103,7 +103,7 @@ function compare(
   return compared;
 }
 
-function remember(shown: Map<string, Map<string, Shown>>, { invocation, index, cell, drivers }: Look): void {
+function remember(shown: Map<string, Map<string, Shown>>, { invocation, index, cell, drivers }: IndexAnswer): void {
   const known = shown.get(index) ?? new Map<string, Shown>();
   shown.set(index, known);
   for (const [driver, version] of drivers) {
@@ -118,8 +118,8 @@ function remember(shown: Map<string, Map<string, Shown>>, { invocation, index, c
 }
 
 /** Successful lookups in the order of their invocations, without stale answers. */
-function readLooks(history: History): readonly Look[] {
-  return history.of('nearby').flatMap((invocation): readonly Look[] => {
+function readLooks(history: History): readonly IndexAnswer[] {
+  return history.of('nearby').flatMap((invocation): readonly IndexAnswer[] => {
     if (invocation.outcome !== 'ok') return [];
     const result = resultOf(invocation);
     const { cell, drivers, index, isStale } = fieldsOf(result, SHAPE);
@@ -130,7 +130,7 @@ function readLooks(history: History): readonly Look[] {
         operation: result.index,
         field: 'value',
       });
-    return isStale === true ? [] : [{ invocation, index, cell, drivers: drivers as Look['drivers'] }];
+    return isStale === true ? [] : [{ invocation, index, cell, drivers: drivers as IndexAnswer['drivers'] }];
   });
 }
 

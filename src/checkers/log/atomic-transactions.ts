@@ -2,7 +2,7 @@ import type { Guarantee } from '../guarantee.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
 import { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { readFinalPolls } from './final-polls.ts';
 import { type LogOperation, readLogOperations, readPartitions } from './log-history.ts';
@@ -53,7 +53,7 @@ export function checkAtomicTransactions(history: History): Verdict {
   return verdictOf(
     [...findings.of('torn-transaction'), ...findings.of('precommitted-read')],
     exercised,
-    ofSeveral === 0 && findings.all().length === 0 ? 'no transaction sent several records' : undefined,
+    ofSeveral === 0 ? 'no transaction sent several records' : undefined,
   );
 }
 

@@ -2,7 +2,7 @@ import type { Guarantee } from '../guarantee.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
 import { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { readFinalPolls } from './final-polls.ts';
 import { readLogOperations, readPartitions } from './log-history.ts';

@@ -23,7 +23,7 @@ export const MINIMUM_IN_SYNC: Guarantee = {
 const SHAPE = '{ partition, inSync: [server, …], minimum }';
 
 /** The in-sync replicas of a partition, as its leader reports them. */
-interface Statement {
+interface InSyncReport {
   readonly index: number;
   readonly inSync: number;
   readonly minimum: number;
@@ -67,14 +67,17 @@ export function checkMinimumInSync(history: History): Verdict {
 }
 
 /** The observation of too few replicas that was valid from invocation to completion; undefined if there is none. */
-function belowThroughout(statements: readonly Statement[], { invoke, completion }: Invocation): Statement | undefined {
+function belowThroughout(
+  statements: readonly InSyncReport[],
+  { invoke, completion }: Invocation,
+): InSyncReport | undefined {
   const next = partitionPoint(0, statements.length, (at) => statements[at]!.index < invoke.index);
   const held = statements[next - 1];
   if (held === undefined || !isBelow(held)) return undefined;
   return (statements[next]?.index ?? Infinity) > (completion?.index ?? Infinity) ? held : undefined;
 }
 
-function isBelow({ inSync, minimum }: Statement): boolean {
+function isBelow({ inSync, minimum }: InSyncReport): boolean {
   return inSync < minimum;
 }
 
@@ -82,8 +85,8 @@ function isBelow({ inSync, minimum }: Statement): boolean {
  * Observations by server and partition, in history order. Consecutive ones on the same side of the minimum are merged
  * into the first.
  */
-function readStatements(history: History): ReadonlyMap<string, readonly Statement[]> {
-  const statements = new Map<string, Statement[]>();
+function readStatements(history: History): ReadonlyMap<string, readonly InSyncReport[]> {
+  const statements = new Map<string, InSyncReport[]>();
   for (const operation of history.observations('in-sync-replicas')) {
     const { partition, inSync, minimum } = fieldsOf(operation, SHAPE);
     if (!Array.isArray(inSync) || typeof minimum !== 'number') throw unexpected(operation);

@@ -60,11 +60,10 @@ export function checkNoLostRecord(history: History): Verdict {
   }
   findRemovedEarly(history, retention, findings);
   const exercised = { acknowledged, judged, missing, removed, finalReads: finalReads.size };
-  if (judged === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no acknowledged record was before one that somebody polled' };
   return verdictOf(
     KINDS.flatMap((kind) => findings.of(kind)),
     exercised,
+    judged === 0 ? 'no acknowledged record was before one that somebody polled' : undefined,
   );
 }
 

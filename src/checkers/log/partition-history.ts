@@ -1,5 +1,5 @@
 import type { Invocation } from '../../history/history.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { PolledRun, SentStep } from './steps.ts';
 
 /** The offset of a record, and the first operation that reported it. */

@@ -79,11 +79,10 @@ export function checkRecordOrder(history: History): Verdict {
   }
   const { polls, sends, intSendSkips, skipsOfRemoved } = walk;
   const exercised = { polls, sends, intSendSkips, skipsOfRemoved };
-  if (polls + sends === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no process sent or polled two records of a partition' };
   return verdictOf(
     KINDS.flatMap((kind) => walk.findings.of(kind)),
     exercised,
+    polls + sends === 0 ? 'no process sent or polled two records of a partition' : undefined,
   );
 }
 

@@ -5,7 +5,7 @@ import { citedIndex, introduce, nameOf, show, showKey } from '../isolation/descr
 import { readTransactions } from '../isolation/read-transactions.ts';
 import { READ, WRITE, type Transactions } from '../isolation/transactions.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { Verdict } from '../verdict.ts';
 
 const LEVELS: WorkloadLevels = { workload: 'long-fork', forbiddenBy: ['prefix', 'repeatable-read'] };

@@ -23,7 +23,7 @@ export const RING_AGREEMENT: Guarantee = {
 const SHAPE = '{ members: [server, …], owners: { key: server } }';
 
 /** The ring as one node reported it. */
-interface RingStatement {
+interface RingReport {
   readonly server: string;
   readonly members: readonly string[];
   readonly owners: Readonly<Record<string, string>>;
@@ -42,7 +42,7 @@ export function checkRingAgreement(history: History): Verdict {
   const names = statements.map(({ server }) => server);
   const dead = deadSinceHeal(history);
   const anomalies: Anomaly[] = [];
-  const rings = new Map<string, RingStatement>();
+  const rings = new Map<string, RingReport>();
   for (const statement of statements) {
     const members = new Set(statement.members);
     const missing = names.filter((name) => !members.has(name));
@@ -71,12 +71,12 @@ function deadSinceHeal(history: History): readonly string[] {
 }
 
 /** The last reported ring of each node. */
-function readRings(history: History): readonly RingStatement[] {
+function readRings(history: History): readonly RingReport[] {
   const latest = new Map(history.observations('ring').map((statement) => [String(statement.process), statement]));
   return [...latest].map(([server, statement]) => ({ server, ...ringOf(statement), index: statement.index }));
 }
 
-function ringOf(statement: Operation): Pick<RingStatement, 'members' | 'owners'> {
+function ringOf(statement: Operation): Pick<RingReport, 'members' | 'owners'> {
   const { members, owners } = fieldsOf(statement, SHAPE);
   const areNames = (values: unknown): boolean =>
     typeof values === 'object' && values !== null && Object.values(values).every((name) => typeof name === 'string');
@@ -88,7 +88,7 @@ function ringOf(statement: Operation): Pick<RingStatement, 'members' | 'owners'>
   });
 }
 
-function describeMissing({ server, index }: RingStatement, missing: readonly string[]): Anomaly {
+function describeMissing({ server, index }: RingReport, missing: readonly string[]): Anomaly {
   return {
     kind: 'dead-for-ever',
     message: `${server} holds ${missing.join(' and ')} for dead when the time to recover was over, although ${missing.length === 1 ? 'it runs' : 'they run'}.`,
@@ -96,7 +96,7 @@ function describeMissing({ server, index }: RingStatement, missing: readonly str
   };
 }
 
-function describeKept({ server, index }: RingStatement, kept: readonly string[]): Anomaly {
+function describeKept({ server, index }: RingReport, kept: readonly string[]): Anomaly {
   return {
     kind: 'kept-though-dead',
     message: `${server} still has ${kept.join(' and ')} in its ring when the time to recover was over, although ${kept.length === 1 ? 'it has' : 'they have'} not run since the heal.`,
@@ -104,7 +104,7 @@ function describeKept({ server, index }: RingStatement, kept: readonly string[])
   };
 }
 
-function findDispute(a: RingStatement, b: RingStatement): readonly Anomaly[] {
+function findDispute(a: RingReport, b: RingReport): readonly Anomaly[] {
   const key = Object.keys(a.owners).find((each) => a.owners[each] !== b.owners[each]);
   if (key === undefined) return [];
   return [

@@ -2,7 +2,7 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { describeInvocation, showValue } from '../describe.ts';
 import { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
 import { resultOf } from '../values.ts';
 import type { Verdict } from '../verdict.ts';

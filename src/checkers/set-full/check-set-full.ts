@@ -1,5 +1,5 @@
 import { HINT_ON_FAIL, showValue } from '../describe.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';

@@ -1,7 +1,7 @@
 import { describeInvocation } from '../describe.ts';
 import { clientOf, readTopology } from '../cluster/topology.ts';
 import { finalInvocations } from '../cluster/final-phase.ts';
-import type { Measure, Tradeoff } from '../tradeoff.ts';
+import type { Measure, Tradeoff } from '../guarantee.ts';
 import { pairOf, resultOf, siblingsOf } from '../values.ts';
 import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';

@@ -2,9 +2,8 @@ import { readCartItems, readCartViews, readPuts, readSiblings } from '../carts/u
 import { clientOf, readTopology } from '../cluster/topology.ts';
 import { firstDisruption } from '../cluster/first-disruption.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee, Measure, Tradeoff } from '../guarantee.ts';
 import { verdictOf } from '../verdict.ts';
-import type { Measure, Tradeoff } from '../tradeoff.ts';
 import { pairOf, resultOf } from '../values.ts';
 import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
@@ -52,7 +51,7 @@ function measureStaleOwnReads(history: History): Measure {
   return measure(lookForOwnUpdates(history));
 }
 
-function lookForOwnUpdates(history: History): readonly Look[] {
+function lookForOwnUpdates(history: History): readonly ComparedRead[] {
   const topology = readTopology(history);
   const sessionOf = ({ invoke }: Invocation): number | string =>
     topology === undefined ? invoke.process : clientOf(topology, invoke.process);
@@ -62,24 +61,24 @@ function lookForOwnUpdates(history: History): readonly Look[] {
   }));
 }
 
-function measure(looks: readonly Look[]): Measure {
+function measure(looks: readonly ComparedRead[]): Measure {
   const bound = looks.filter(({ due }) => due.length > 0);
   const stale = bound.filter(isStale);
   return { observed: stale.length, of: bound.length, example: stale[0] === undefined ? undefined : describe(stale[0]) };
 }
 
-function isStale({ due }: Look): boolean {
+function isStale({ due }: ComparedRead): boolean {
   return due.some(({ isSeen }) => !isSeen);
 }
 
-function describe({ read, due }: Look): string {
+function describe({ read, due }: ComparedRead): string {
   const missed = due.find(({ isSeen }) => !isSeen)?.update;
   const what = missed === undefined ? 'an update' : describeInvocation(missed);
   return `${describeInvocation(read)} misses ${what}, acknowledged before it began (operation ${missed?.completion?.index})`;
 }
 
 /** A read, and the acknowledged updates that a read of the newest state would return. */
-interface Look {
+interface ComparedRead {
   readonly read: Invocation;
   readonly due: readonly { readonly update: Invocation; readonly isSeen: boolean }[];
 }
@@ -88,11 +87,11 @@ interface Look {
  * Finds for every successful read the updates that a fresh read must return: acknowledged before the read began, and
  * not undone before it completed.
  */
-function lookForUpdates(history: History): readonly Look[] {
+function lookForUpdates(history: History): readonly ComparedRead[] {
   return [...lookIntoCarts(history), ...lookIntoSiblings(history), ...lookIntoRegisters(history)];
 }
 
-function lookIntoCarts(history: History): readonly Look[] {
+function lookIntoCarts(history: History): readonly ComparedRead[] {
   const items = groupBy(readCartItems(history).values(), ({ cart }) => cart);
   return readCartViews(history.of('cart')).map(({ cart, items: seen, read }) => ({
     read,
@@ -104,7 +103,7 @@ function lookIntoCarts(history: History): readonly Look[] {
   }));
 }
 
-function lookIntoSiblings(history: History): readonly Look[] {
+function lookIntoSiblings(history: History): readonly ComparedRead[] {
   const puts = readPuts(history);
   return readSiblings(history.of('get')).map(({ key, siblings, operation: read }) => {
     const known = puts.get(key) ?? [];
@@ -117,7 +116,7 @@ function lookIntoSiblings(history: History): readonly Look[] {
   });
 }
 
-function lookIntoRegisters(history: History): readonly Look[] {
+function lookIntoRegisters(history: History): readonly ComparedRead[] {
   const writes = groupBy(
     history
       .of('write', 'cas')

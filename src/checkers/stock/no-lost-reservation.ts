@@ -47,7 +47,7 @@ export function checkNoLostReservation(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    compared === 0 && findings.all().length === 0 ? 'no reading of the stock had a reservation to show' : undefined,
+    compared === 0 ? 'no reading of the stock had a reservation to show' : undefined,
   );
 }
 

@@ -23,7 +23,7 @@ export const RESERVATION_LIFE_CYCLE: Guarantee = {
 };
 
 /** One way in which a reservation ended: confirmation, cancellation or expiry. */
-interface Ending {
+interface ReservationOutcome {
   readonly words: string;
   readonly operations: readonly number[];
   /** Index of the operation that reports it. */
@@ -65,7 +65,7 @@ function requestOf({ invoke }: Invocation): unknown {
 }
 
 /** One ending for each successful request (retries count once), and one for the expiry. */
-function endingsOf({ confirms, cancels, expiries }: Booking): readonly Ending[] {
+function endingsOf({ confirms, cancels, expiries }: Booking): readonly ReservationOutcome[] {
   const byRequest = new Map<string, Invocation>();
   for (const end of [...confirms, ...cancels].filter(isOk)) {
     const name = `${end.invoke.f} ${String(requestOf(end))}`;
@@ -78,11 +78,15 @@ function endingsOf({ confirms, cancels, expiries }: Booking): readonly Ending[] 
   return expired === undefined ? endings : [...endings, endingByTime(expired)];
 }
 
-function endingByTime({ index }: Operation): Ending {
+function endingByTime({ index }: Operation): ReservationOutcome {
   return { words: `the end of its time (observation ${index})`, operations: [index], reportedAt: index };
 }
 
-function checkEndings({ reservation, attempts }: Booking, endings: readonly Ending[], findings: Findings): void {
+function checkEndings(
+  { reservation, attempts }: Booking,
+  endings: readonly ReservationOutcome[],
+  findings: Findings,
+): void {
   const [first, second] = endings;
   if (first === undefined) return;
   if (second !== undefined)

@@ -44,11 +44,7 @@ export function checkCompleteTimelines(history: History): Verdict {
   for (const timeline of timelines) judge.compare(timeline);
   const { findings, owed } = judge;
   const exercised = { finalTimelines: timelines.length, owed };
-  return verdictOf(
-    findings.all(),
-    exercised,
-    owed === 0 && findings.all().length === 0 ? 'nobody who read in the end was owed a tweet' : undefined,
-  );
+  return verdictOf(findings.all(), exercised, owed === 0 ? 'nobody who read in the end was owed a tweet' : undefined);
 }
 
 class FinalTimelines {

@@ -5,7 +5,7 @@ import {
 } from '../external-consistency/plain-order.ts';
 import { readTimestamped, type TimestampedOperation, Writers } from '../external-consistency/timestamped.ts';
 import { Findings } from '../findings.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import {
   compareEvents,
   eventsOf,

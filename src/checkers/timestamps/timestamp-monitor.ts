@@ -6,7 +6,7 @@ import {
   TimestampScale,
   type WriterIndex,
 } from '../external-consistency/timestamped.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { Integer } from '../integer.ts';
 import {
   compareEvents,

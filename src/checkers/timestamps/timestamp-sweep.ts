@@ -2,7 +2,7 @@ import { show } from '../isolation/describe.ts';
 import type { ReadContext } from '../external-consistency/compare-reads.ts';
 import { Sweep, UnknownCommits } from '../external-consistency/sweep.ts';
 import { indexOf, introduce, name, type TimestampedOperation } from '../external-consistency/timestamped.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import {
   baseOf,
   IsolationError,

@@ -1,5 +1,5 @@
 import { showValue } from '../describe.ts';
-import { identityOf } from '../identity.ts';
+import { identityOf } from '../../history/canonical.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import type { History, Invocation } from '../../history/history.ts';
 

@@ -44,9 +44,5 @@ export function checkPayments(history: History): Verdict {
         operations: indicesOf(read),
       }));
   const exercised = { payments: payments.size };
-  return verdictOf(
-    findings.all(),
-    exercised,
-    payments.size === 0 && findings.all().length === 0 ? 'nothing was paid' : undefined,
-  );
+  return verdictOf(findings.all(), exercised, payments.size === 0 ? 'nothing was paid' : undefined);
 }

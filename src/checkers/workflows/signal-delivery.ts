@@ -59,6 +59,6 @@ export function checkSignalDelivery(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    signals === 0 && findings.all().length === 0 ? 'no accepted signal was looked up at the end' : undefined,
+    signals === 0 ? 'no accepted signal was looked up at the end' : undefined,
   );
 }

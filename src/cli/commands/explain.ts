@@ -94,7 +94,7 @@ async function explain(path: string, options: ExplainCommandOptions, terminal: T
   return exitCodeOf(told.result.judgement.verdict);
 }
 
-interface Effort {
+interface ExplainBudget {
   readonly futures: number;
   readonly steps: number;
   readonly workers: number;
@@ -102,7 +102,7 @@ interface Effort {
 
 async function search(
   { recorded, signature }: FailingCase,
-  { futures, steps, workers }: Effort,
+  { futures, steps, workers }: ExplainBudget,
   terminal: Terminal,
 ): Promise<Explanation | undefined> {
   const prober = startProber(workers);

@@ -15,7 +15,7 @@ import { askedFromOutside, isInsideNamespaces, runInsideNamespaces, whyNoNamespa
 import { type LiveOptions, type LiveRun, runStore } from '../../live/run-store.ts';
 import type { Store } from '../../live/store.ts';
 import { STORES } from '../../live/stores/catalogue.ts';
-import type { Question } from '../../live/workload.ts';
+import type { WorkloadCheck } from '../../live/workload.ts';
 import { historyPageName } from '../../report/document.tsx';
 import { type Comparison, differencesOf, twinPage } from '../../report/twin-page.tsx';
 import { writeHistoryPage } from '../../report/write-report.ts';
@@ -238,7 +238,7 @@ function reportTwin(store: string, comparison: Comparison, folder: string, termi
 }
 
 /** The question as flags of `capcheck check`. */
-function flagsOf(question: Question): string {
+function flagsOf(question: WorkloadCheck): string {
   return Object.entries(question)
     .map(([flag, value]) => (value === true ? `--${flag}` : `--${flag} ${value}`))
     .join(' ');

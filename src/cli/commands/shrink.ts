@@ -95,7 +95,7 @@ async function shrink(path: string, options: ShrinkOptions, terminal: Terminal):
   return EXIT_INTERRUPTED;
 }
 
-interface Effort {
+interface ShrinkBudget {
   readonly budget: number;
   readonly workers: number;
   readonly terminal: Terminal;
@@ -106,7 +106,7 @@ async function search(
   plan: Plan,
   signature: Signature,
   files: ShrinkFiles,
-  { budget, workers, terminal }: Effort,
+  { budget, workers, terminal }: ShrinkBudget,
 ): Promise<Shrunk | undefined> {
   const journal = new Journal(files.journalFile, plan, signature);
   const prober = startProber(workers);

@@ -2,7 +2,7 @@ import { CLAIM } from './claim.ts';
 import { HOUR_MICROS } from './config.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
@@ -51,8 +51,6 @@ interface Begun {
   signals: number;
 }
 
-type Drawn = readonly [f: string, value: unknown];
-
 /** Draws the start of trips and passes, signals to them, and reads of their histories. */
 export function drawCadenceOperations(
   random: Random,
@@ -63,22 +61,25 @@ export function drawCadenceOperations(
   const begun: Begun[] = [];
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
-    const start = (): Drawn => {
+    const start = (): DrawnOperation => {
       const type = random.percent(80) ? 'trip' : 'pass';
       const workflow = `${type}-${id}`;
       begun.push({ workflow, type, signals: 0 });
       return ['start-workflow', { workflow, workflowType: type, input: { rider: `rider-${id}` } }];
     };
     const recent = begun.slice(-RECENT);
-    const signal = (): Drawn => {
+    const signal = (): DrawnOperation => {
       const chosen = random.pick(recent);
       const names = SIGNALS[chosen.type];
       const next = random.percent(90) ? chosen.signals++ : random.below(names.length);
       const name = names[Math.min(next, names.length - 1)];
       return ['signal-workflow', { workflow: chosen.workflow, signal: name, request: `s${id}` }];
     };
-    const cancel = (): Drawn => ['cancel-workflow', { workflow: random.pick(recent).workflow, request: `s${id}` }];
-    const [f, value] = mix<Drawn>(random, [
+    const cancel = (): DrawnOperation => [
+      'cancel-workflow',
+      { workflow: random.pick(recent).workflow, request: `s${id}` },
+    ];
+    const [f, value] = mix<DrawnOperation>(random, [
       [25, start],
       [50, recent.length === 0 ? start : signal],
       [5, recent.length === 0 ? start : cancel],

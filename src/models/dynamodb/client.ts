@@ -21,7 +21,7 @@ interface NewSession extends Session {
 }
 
 /** A step of a transaction: reads a list, or appends an element. */
-type Step = readonly [step: 'r' | 'append', key: string, element: unknown];
+type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unknown];
 
 const NO_ANSWER = 'no answer, or an internal server error';
 
@@ -48,7 +48,7 @@ export class Application implements Client {
 
   perform({ f, value }: PlannedOperation): Task<Completion> {
     if (f === 'query') return this.#query((value as { readonly group: number }).group);
-    if (f === 'txn') return this.#transact(value as readonly Step[]);
+    if (f === 'txn') return this.#transact(value as readonly MicroOperation[]);
     if (f === 'put-session') return this.#putSession(value as NewSession);
     if (f === 'get-session') return this.#getSession(value as Session);
     const [key, argument] = value as readonly [string, unknown];
@@ -73,7 +73,7 @@ export class Application implements Client {
   }
 
   /** TransactGetItems if all steps are reads, TransactWriteItems if all are appends. */
-  *#transact(steps: readonly Step[]): Task<Completion> {
+  *#transact(steps: readonly MicroOperation[]): Task<Completion> {
     if (steps.some(([step]) => step === 'append')) {
       const token = `${this.#host.name}/${++this.#transactions}`;
       const appends = steps.map(([, key, element]) => [key, element] as const);

@@ -1,5 +1,5 @@
 import { DELETION_MICROS, EXPIRY_SCAN_MICROS } from './config.ts';
-import type { Outcome, PutItem } from './messages.ts';
+import type { WriteResult, PutItem } from './messages.ts';
 import type { Table } from './table.ts';
 import type { Mechanisms } from './variants.ts';
 import type { Host } from '../../simulation/host.ts';
@@ -13,9 +13,14 @@ export class ExpiryScan {
   readonly #host: Host;
   readonly #table: Table;
   readonly #mechanisms: Mechanisms;
-  readonly #put: (write: PutItem) => Task<Outcome | undefined>;
+  readonly #put: (write: PutItem) => Task<WriteResult | undefined>;
 
-  constructor(host: Host, table: Table, mechanisms: Mechanisms, put: (write: PutItem) => Task<Outcome | undefined>) {
+  constructor(
+    host: Host,
+    table: Table,
+    mechanisms: Mechanisms,
+    put: (write: PutItem) => Task<WriteResult | undefined>,
+  ) {
     this.#host = host;
     this.#table = table;
     this.#mechanisms = mechanisms;

@@ -136,14 +136,14 @@ export interface Adopt extends Message {
   readonly range: KeyRange;
   readonly items: readonly MergeItem[];
   /** Outcomes of writes that were served before the split, because the network may deliver them again. */
-  readonly outcomes: readonly (readonly [id: string, outcome: Outcome])[];
+  readonly outcomes: readonly (readonly [id: string, outcome: WriteResult])[];
   readonly isLast: boolean;
 }
 
 export type AdoptReply = { readonly status: 'adopted' | 'taken' | 'unknown' } | NotLeading;
 
 /** The outcome of a write in the log. */
-export type Outcome = 'done' | 'condition-failed' | 'conflict' | 'moved';
+export type WriteResult = 'done' | 'condition-failed' | 'conflict' | 'moved';
 
 /** Leader of a partition → metadata service: the partition's key range. */
 export interface Publish extends Message {

@@ -5,7 +5,7 @@ import type {
   AdoptReply,
   GetItem,
   InspectItem,
-  Outcome,
+  WriteResult,
   Publish,
   StorageReply,
   StorageRequest,
@@ -169,7 +169,7 @@ export class PartitionReplica implements LogOwner {
   }
 
   /** Undefined if the outcome is unknown. */
-  *#apply(id: string, write: Write): Task<Outcome | undefined> {
+  *#apply(id: string, write: Write): Task<WriteResult | undefined> {
     const at = this.#host.now();
     const command: Command = { type: 'write', id, at, write, sent: this.#replicator.sent };
     return (yield* this.log.propose(command)) ? this.#table.outcomeOf(id) : undefined;

@@ -1,4 +1,4 @@
-import type { Adopt, FinishItem, MergeItem, Outcome, PrepareItem, PutItem, Write } from './messages.ts';
+import type { Adopt, FinishItem, MergeItem, WriteResult, PrepareItem, PutItem, Write } from './messages.ts';
 import { contains, isInLedger, type KeyRange, SPARE_PARTITION } from './partition-map.ts';
 import type { Host } from '../../simulation/host.ts';
 
@@ -52,7 +52,7 @@ export class Table {
   readonly #stampWrite: StampWrite;
   readonly #items = new Map<string, Item>();
   /** Outcomes by request. The network may deliver a request twice, so it may be in the log twice. */
-  readonly #outcomes = new Map<string, Outcome>();
+  readonly #outcomes = new Map<string, WriteResult>();
   /** Items that are reserved for a transaction. */
   readonly #prepared = new Map<string, PrepareItem>();
   /** All changes of items in the order of this log, including those from other regions. */
@@ -85,7 +85,7 @@ export class Table {
     return { value, at: stamp?.at ?? 0, prepared: this.#prepared.get(key) ?? null };
   }
 
-  outcomeOf(id: string): Outcome | undefined {
+  outcomeOf(id: string): WriteResult | undefined {
     return this.#outcomes.get(id);
   }
 
@@ -94,7 +94,7 @@ export class Table {
     return (this.#outcomes.get(id) ?? 'moved') !== 'moved';
   }
 
-  get outcomes(): readonly (readonly [string, Outcome])[] {
+  get outcomes(): readonly (readonly [string, WriteResult])[] {
     return [...this.#outcomes];
   }
 
@@ -129,7 +129,7 @@ export class Table {
     }
   }
 
-  #write(write: Write, at: number): Outcome {
+  #write(write: Write, at: number): WriteResult {
     if (!this.has(write.key)) return 'moved';
     if (write.type === 'put') return this.#put(write, at);
     if (write.type === 'prepare') return this.#prepare(write);
@@ -138,7 +138,7 @@ export class Table {
     return 'done';
   }
 
-  #put({ key, value, condition, expiresAt }: PutItem, at: number): Outcome {
+  #put({ key, value, condition, expiresAt }: PutItem, at: number): WriteResult {
     const held = this.#items.get(key);
     if (condition !== null && condition.value !== (held?.value ?? null)) return 'condition-failed';
     const item = {
@@ -150,14 +150,14 @@ export class Table {
     return 'done';
   }
 
-  #prepare(write: PrepareItem): Outcome {
+  #prepare(write: PrepareItem): WriteResult {
     const { at, prepared } = this.stateOf(write.key);
     if (prepared !== null || write.at <= at) return 'conflict';
     this.#prepared.set(write.key, write);
     return 'done';
   }
 
-  #finish({ key, transaction, isCommitted }: FinishItem): Outcome {
+  #finish({ key, transaction, isCommitted }: FinishItem): WriteResult {
     const prepared = this.#prepared.get(key);
     if (prepared?.transaction === transaction) {
       this.#prepared.delete(key);

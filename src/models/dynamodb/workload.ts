@@ -2,7 +2,7 @@ import { CLAIM } from './claim.ts';
 import { GROUPS } from './replicator.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import { stagger } from '../../workloads/stagger.ts';
@@ -43,9 +43,6 @@ const KEYS = ['cart', 'door', 'order', 'visit'] as const;
 /** Conditional puts expect one of this number of latest values. */
 const RECENT = 4;
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
-
 /** The lists that only transactions of one region use. They are in different partitions. */
 function listsOf(region: string): readonly string[] {
   return [`bill-${region}`, `seats-${region}`];
@@ -61,13 +58,13 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
 }
 
 /** A transaction that reads both lists or appends to both. */
-function drawTransaction(random: Random, region: string, id: number): Drawn {
+function drawTransaction(random: Random, region: string, id: number): DrawnOperation {
   const isReading = random.percent(50);
   return ['txn', listsOf(region).map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
 }
 
 /** Every client has a session of its own, and renews it before or after it expires. */
-function drawSession(random: Random, client: string, id: number): Drawn {
+function drawSession(random: Random, client: string, id: number): DrawnOperation {
   const session = `session-${client}`;
   if (random.percent(50)) return ['get-session', { session, token: null }];
   return ['put-session', { session, token: `t${id}`, lifeMicros: random.between(100_000, 2_000_000) }];
@@ -94,7 +91,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
       spreadMicros: 3 * paceMicros,
     });
     const key = random.pick(KEYS);
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [hasTransactions ? 60 : 0, () => drawTransaction(random, region, id)],
       [hasSessions ? 50 : 0, () => drawSession(random, client, id)],
       [25, () => ['read', [key, null]]],

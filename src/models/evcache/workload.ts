@@ -1,7 +1,7 @@
 import { CLAIM } from './claim.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
@@ -41,9 +41,6 @@ export const PHASES: Phases = phasesOf({
 
 const KEYS = ['profile', 'queue', 'rating', 'title', 'token', 'trailer'] as const;
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
-
 /** Redirects an operation to the hot key. */
 export function onHotKey(operation: PlannedOperation): PlannedOperation {
   return { ...operation, value: [KEYS[0], (operation.value as readonly unknown[])[1]] };
@@ -55,7 +52,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
     const key = random.pick(KEYS);
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [60, () => ['get', [key, null]]],
       [30, () => ['put', [key, id]]],
       [10, () => ['delete', [key, null]]],

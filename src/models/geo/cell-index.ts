@@ -29,7 +29,7 @@ interface District {
 }
 
 /** A cell and the coarser cells that contain it. */
-interface Place {
+interface CellAncestry {
   readonly cell: string;
   readonly district: string;
   readonly quarter: string;
@@ -43,7 +43,7 @@ export class CellIndex {
   /** The latest location of each driver, which determines the bucket. */
   readonly #latest = new Map<string, Location>();
   /** By cell: the cells that a lookup covers. Cached, since riders look up the same cells repeatedly. */
-  readonly #covered = new Map<string, readonly Place[]>();
+  readonly #covered = new Map<string, readonly CellAncestry[]>();
 
   constructor(host: Host, mechanisms: Mechanisms) {
     this.#host = host;
@@ -105,7 +105,7 @@ export class CellIndex {
     return bucket;
   }
 
-  #bucketsToRead(place: Place): readonly Bucket[] {
+  #bucketsToRead(place: CellAncestry): readonly Bucket[] {
     const district = this.#districts.get(place.district);
     if (district === undefined) return [];
     const quarter = district.quarters.get(place.quarter);
@@ -147,7 +147,7 @@ export class CellIndex {
   }
 }
 
-function placeOf(cell: string): Place {
+function placeOf(cell: string): CellAncestry {
   return {
     cell,
     district: cellToParent(cell, DISTRICT_RESOLUTION),

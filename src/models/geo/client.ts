@@ -24,7 +24,7 @@ export interface Report {
 }
 
 /** Value of `nearby`. */
-interface Question {
+interface NearbyQuery {
   readonly cell: string;
   /** Number of people who send the same request, including the client. */
   readonly crowd?: number;
@@ -60,7 +60,7 @@ export class PhoneClient implements Client {
       case 'locate':
         return this.#locate(value as Report);
       case 'nearby':
-        return this.#look(value as Question);
+        return this.#look(value as NearbyQuery);
       case 'ride':
       case 'travel':
         return this.#book(value as Journey);
@@ -83,7 +83,7 @@ export class PhoneClient implements Client {
     return { type: 'info', value, error: 'no server answered' };
   }
 
-  *#look(value: Question): Task<Completion> {
+  *#look(value: NearbyQuery): Task<Completion> {
     const message = { kind: 'nearby', cell: value.cell } as const;
     for (let other = 1; other < (value.crowd ?? 1); other++)
       this.#host.spawn('somebody else', this.#ask(message, this.#mechanisms.triesOfCrowd));

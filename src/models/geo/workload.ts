@@ -5,7 +5,7 @@ import type { Report } from './client.ts';
 import type { MapData, Placed } from './messages.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
@@ -51,8 +51,6 @@ export function atStadium(operation: PlannedOperation): PlannedOperation {
   return f === 'nearby' ? { ...operation, value: { cell: STADIUM.cell, crowd: BLOCK } } : operation;
 }
 
-type Drawn = readonly [f: string, value: unknown];
-
 /** Draws reports of moving drivers, lookups, map updates, and trips within and between regions. */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
@@ -60,7 +58,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const nth = id % clients.length;
     const { name: client = '', region = '' } = clients[nth] ?? {};
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [43, () => ['locate', drawReport(random, nth, id + 1)]],
       [33, () => ['nearby', { cell: random.pick(cells) }]],
       [4, () => ['publish-map', drawMap(random, id + 1)]],

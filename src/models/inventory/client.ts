@@ -5,7 +5,7 @@ import {
   READER_TIMEOUT_MICROS,
   SHOP_TRY_MICROS,
 } from './config.ts';
-import type { Question, ShopReply } from './messages.ts';
+import type { CustomerRequest, ShopReply } from './messages.ts';
 import { backOffMicros } from '../parts/back-off.ts';
 import { Connector, type Reconnect } from '../parts/connections.ts';
 import type { Host } from '../../simulation/host.ts';
@@ -49,7 +49,7 @@ export class Customer implements Client {
   }
 }
 
-function questionOf(f: string, value: unknown): Question {
+function questionOf(f: string, value: unknown): CustomerRequest {
   if (f === 'stock') return { kind: 'stock', item: (value as { readonly item: string }).item };
   if (f === 'reserve') {
     const { request, item, units } = value as ReserveValue;
@@ -84,7 +84,7 @@ export class ShopSession {
    * Sends a request until its result is final or the timeout has passed. With `isPatient` false, it accepts the first
    * `unavailable`, unless an earlier attempt may have had an effect.
    */
-  *ask(question: Question, timeoutMicros: number, isPatient: boolean): Task<Answer> {
+  *ask(question: CustomerRequest, timeoutMicros: number, isPatient: boolean): Task<Answer> {
     const deadline = this.#host.now() + timeoutMicros;
     let answer: Answer = { status: 'unavailable', why: 'no shop took the order' };
     for (let attempt = 0; this.#host.now() < deadline; attempt++) {
@@ -100,7 +100,7 @@ export class ShopSession {
   }
 
   /** Sends a request to one shop, and selects the shop for the next try. */
-  *#try(question: Question, patienceMicros: number): Task<Reply> {
+  *#try(question: CustomerRequest, patienceMicros: number): Task<Reply> {
     const shop = this.#shop;
     const message = { connection: this.#connector.next(shop), ...question };
     const reply = yield* this.#host.call<ShopReply | Reconnect>(shop, message, patienceMicros);

@@ -61,7 +61,7 @@ export interface Expire extends Message {
 }
 
 /** Requests of customers. */
-export type Question = Reserve | EndReservation | AskStock;
+export type CustomerRequest = Reserve | EndReservation | AskStock;
 
 export type Order = Reserve | EndReservation | Expire;
 
@@ -169,7 +169,7 @@ export type StoreReply =
   | { readonly status: 'unknown' }
   | NotLeading;
 
-export type ShopMessage = (Question & { readonly connection: Connection }) | Expire | YieldStripe;
+export type ShopMessage = (CustomerRequest & { readonly connection: Connection }) | Expire | YieldStripe;
 
 export type LockMessage = AcquireLock | RenewLocks | ReleaseLock;
 

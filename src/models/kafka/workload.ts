@@ -6,6 +6,7 @@ import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import { reserve } from '../../workloads/reserve.ts';
 import { stagger } from '../../workloads/stagger.ts';
+import type { DrawnOperation } from '../../workloads/mix.ts';
 
 const SERVERS = 3;
 const CLIENTS = 9;
@@ -71,7 +72,7 @@ export function drawOperations(random: Random, topology: Topology, count: number
       operations.push({ id: operations.length, client, phase: 'chaos', thinkMicros, f, value });
     }
   }
-  const add = (client: string, thinkMicros: number, [f, value]: Drawn): void => {
+  const add = (client: string, thinkMicros: number, [f, value]: DrawnOperation): void => {
     operations.push({ id: operations.length, client, phase: 'final', thinkMicros, f, value });
   };
   for (const client of workers) for (let nth = 0; nth < FINAL_PROCESSING; nth++) add(client, 10_000, PROCESS);
@@ -87,12 +88,9 @@ function drawThinkMicros(random: Random, meanMicros: number): number {
   return stagger(random, { burstPercent: 50, burstMicros: 2_000, spreadMicros: 4 * meanMicros });
 }
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
+const PROCESS: DrawnOperation = ['process', [['poll']]];
 
-const PROCESS: Drawn = ['process', [['poll']]];
-
-function drawOperation(random: Random, number: number): Drawn {
+function drawOperation(random: Random, number: number): DrawnOperation {
   const kind = random.below(100);
   if (kind < 40) {
     const partition = random.pick(ORDERS);
@@ -107,6 +105,6 @@ function drawSends(random: Random, number: number, partitionOf: () => string): u
   return Array.from({ length: records }, (_, nth) => ['send', partitionOf(), number * BATCH_AT_MOST + nth]);
 }
 
-function drawAssignment(random: Random): Drawn {
+function drawAssignment(random: Random): DrawnOperation {
   return ['assign', random.shuffle(POLLED).slice(0, random.between(1, POLLED.length))];
 }

@@ -2,7 +2,7 @@ import { Bus } from './bus.ts';
 import { type Config, OBJECTIVE } from './config.ts';
 import { Dependency } from './dependency.ts';
 import { LoadShedder } from './load-shedder.ts';
-import type { GatewayReply, GatewayRequest, Look, Play, Profile, Renew } from './messages.ts';
+import type { GatewayReply, GatewayRequest, GetProfile, Play, Profile, Renew } from './messages.ts';
 import { Registry } from './registry.ts';
 import type { Mechanisms } from './variants.ts';
 import type { Host } from '../../simulation/host.ts';
@@ -80,7 +80,7 @@ export class Gateway implements Program {
   }
 
   #look(profile: string): Task<Profile | undefined> {
-    const message: Look = { kind: 'look', profile };
+    const message: GetProfile = { kind: 'look', profile };
     return this.#profiles.call<Profile>(message);
   }
 }

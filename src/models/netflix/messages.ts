@@ -36,7 +36,7 @@ export type GatewayReply =
   | { readonly status: 'unavailable' };
 
 /** Gateway → profile server; answered by a `Profile`. */
-export interface Look extends Message {
+export interface GetProfile extends Message {
   readonly kind: 'look';
   readonly profile: string;
 }
@@ -60,4 +60,4 @@ export interface Consume extends Message {
   readonly views: readonly View[];
 }
 
-export type ProfileRequest = Look | Consume;
+export type ProfileRequest = GetProfile | Consume;

@@ -2,7 +2,7 @@ import { CLAIM } from './claim.ts';
 import { OBJECTIVE } from './config.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import { stagger } from '../../workloads/stagger.ts';
@@ -44,9 +44,6 @@ export function onHotProfile(operation: PlannedOperation): PlannedOperation {
   return { ...operation, value: { ...(operation.value as object), profile: PROFILES[0] } };
 }
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
-
 /**
  * Draws home pages, and playback of titles. In the final phase each device plays one more title and reads the views of all
  * profiles.
@@ -57,7 +54,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
     const client = clients[id % clients.length]?.name ?? '';
     const profile = random.pick(PROFILES);
     const thinkMicros = stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros: 3 * paceMicros });
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [50, () => ['browse', { profile }]],
       [50, () => ['play', { profile, title: zipf(random, TITLES), view: `v${id}` }]],
     ]);

@@ -1,7 +1,7 @@
 import { CLAIM } from './claim.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
@@ -48,8 +48,6 @@ export function inOnePlace(operation: PlannedOperation): PlannedOperation {
 /** Number of drivers. There are few, so that riders compete for them. Each client is the phone of some drivers. */
 const DRIVERS = 8;
 
-type Drawn = readonly [f: string, value: unknown];
-
 /** Draws location reports, and trips that begin and mostly end. At the end, every client looks up every trip. */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
@@ -60,17 +58,17 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
     const client = clients[nth]?.name ?? '';
     const own = underWay.get(client) ?? [];
     underWay.set(client, own);
-    const locate = (): Drawn => {
+    const locate = (): DrawnOperation => {
       const driver = nth + clients.length * random.below(Math.ceil((DRIVERS - nth) / clients.length));
       return ['locate', { driver: `d${driver + 1}`, cell: random.pick(CELLS) }];
     };
-    const dispatch = (): Drawn => {
+    const dispatch = (): DrawnOperation => {
       const trip = `t${id}`;
       trips.push(trip);
       own.push(trip);
       return ['dispatch', { trip, cell: random.pick(CELLS) }];
     };
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [40, locate],
       [25, dispatch],
       [20, () => (own.length < 2 ? locate() : ['end-trip', { trip: own.shift() }])],

@@ -2,7 +2,7 @@ import { CLAIM } from './claim.ts';
 import { positiveSettings, type Settings } from '../system.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
@@ -52,8 +52,6 @@ const COLUMNS = ['base', 'status'] as const;
 const SEASON = 40;
 const TRIPS_AT_ONCE = 3;
 
-type Drawn = readonly [f: string, value: unknown];
-
 /** Draws operations on few trips by several clients, so that some write the same cell. Shards move meanwhile. */
 export function drawSchemalessOperations(
   random: Random,
@@ -69,13 +67,13 @@ export function drawSchemalessOperations(
     const client = clients[id % clients.length]?.name ?? '';
     const row = `trip-${Math.floor(id / SEASON)}${'abc'[random.below(TRIPS_AT_ONCE)]}`;
     const column = random.pick(COLUMNS);
-    const write = (): Drawn => {
+    const write = (): DrawnOperation => {
       const latest = refs.get(`${row}/${column}`) ?? 0;
       const ref = latest === 0 || random.percent(60) ? latest + 1 : latest;
       refs.set(`${row}/${column}`, ref);
       return ['write-cell', { row, column, ref, body: [random.pick(DRIVERS), id] }];
     };
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [50, write],
       [25, () => ['read-row', { row }]],
       [15, () => ['read-latest', { row, column }]],
@@ -95,10 +93,13 @@ function drawFinal(
 ): readonly PlannedOperation[] {
   const writes = chaos.filter(({ f }) => f === 'write-cell');
   const rows = new Set(writes.map(({ value }) => (value as { readonly row: string }).row));
-  const drawn: readonly Drawn[] = [
-    ...clients.map(({ name }): Drawn => ['write-cell', { row: 'last', column: name, ref: 1, body: [null, name] }]),
-    ...[...rows].map((row): Drawn => ['read-row', { row }]),
-    ...DRIVERS.map((driver): Drawn => ['find-cells', { driver }]),
+  const drawn: readonly DrawnOperation[] = [
+    ...clients.map(({ name }): DrawnOperation => [
+      'write-cell',
+      { row: 'last', column: name, ref: 1, body: [null, name] },
+    ]),
+    ...[...rows].map((row): DrawnOperation => ['read-row', { row }]),
+    ...DRIVERS.map((driver): DrawnOperation => ['find-cells', { driver }]),
   ];
   return drawn.map(([f, value], nth): PlannedOperation => {
     const client = clients[nth % clients.length]?.name ?? '';

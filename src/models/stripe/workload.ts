@@ -3,7 +3,7 @@ import { AUTHORIZATION_MICROS, RETRY_WINDOW_MICROS } from './config.ts';
 import { PaymentDrawing } from './draw-payments.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
+import { type DrawnOperation, mix } from '../../workloads/mix.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import { stagger } from '../../workloads/stagger.ts';
@@ -79,9 +79,6 @@ const JOURNAL_EVERY = 40;
 const JOURNALS_AT_MOST = 25;
 const LATE_RETRIES = 9;
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
-
 /** Draws payments and their repetitions, settings, transactions on lists of bookings, and reads of balances. */
 export function drawStripeOperations(random: Random, topology: Topology, count: number): readonly PlannedOperation[] {
   const payments = new PaymentDrawing();
@@ -104,9 +101,9 @@ function drawChaos(
   });
 }
 
-function drawOperation(random: Random, id: number, payments: PaymentDrawing): Drawn {
+function drawOperation(random: Random, id: number, payments: PaymentDrawing): DrawnOperation {
   if (id % JOURNAL_EVERY === JOURNAL_EVERY - 1 && id < JOURNAL_EVERY * JOURNALS_AT_MOST) return ['journal', null];
-  return mix<Drawn>(random, [
+  return mix<DrawnOperation>(random, [
     [52, () => payments.draw(random, id)],
     [10, () => ['write', [random.pick(SETTINGS), id]]],
     [12, () => ['read', [random.pick(SETTINGS), null]]],
@@ -136,7 +133,7 @@ function drawFinal(
   { certain }: PaymentDrawing,
 ): readonly PlannedOperation[] {
   const operations: PlannedOperation[] = [];
-  const plan = (client: number, thinkMicros: number, [f, value]: Drawn): void => {
+  const plan = (client: number, thinkMicros: number, [f, value]: DrawnOperation): void => {
     const { name = '' } = clients[client % clients.length] ?? {};
     operations.push({ id: count + operations.length, client: name, phase: 'final', thinkMicros, f, value });
   };

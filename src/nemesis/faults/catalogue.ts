@@ -1,5 +1,5 @@
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { Draw, Effect, FaultDefinition, FaultFamily, Fields, PlannedFault } from '../fault-definition.ts';
+import type { Draw, Effect, FaultDefinition, FaultFamily, FaultFields, PlannedFault } from '../fault-definition.ts';
 import * as clients from './clients.ts';
 import * as clock from './clock.ts';
 import * as connections from './connections.ts';
@@ -35,7 +35,7 @@ export type FaultKind = Fault['kind'];
 export type FaultOf<Kind extends FaultKind> = Extract<Fault, { readonly kind: Kind }>;
 
 /** A definition of any kind. */
-interface AnyDefinition extends Omit<FaultDefinition<FaultKind, Fields>, 'draw' | 'begin'> {
+interface AnyDefinition extends Omit<FaultDefinition<FaultKind, FaultFields>, 'draw' | 'begin'> {
   draw(draw: Draw): object;
   begin(simulation: Simulation, fault: Fault): Effect;
 }

@@ -166,7 +166,7 @@ function isNamed(items: unknown): boolean {
 /** Maximum client count to test. With more, each process counts as a client. */
 const MOST_TRIED = 1000;
 
-interface Span {
+interface TimeRange {
   readonly process: number;
   readonly first: number;
   last: number;
@@ -186,8 +186,8 @@ export function clientCount(history: History): number {
 }
 
 /** Sorted by process number. */
-function spansOf({ invocations }: History): readonly Span[] {
-  const spans = new Map<number, Span>();
+function spansOf({ invocations }: History): readonly TimeRange[] {
+  const spans = new Map<number, TimeRange>();
   for (const { invoke, completion, outcome } of invocations) {
     const process = Number(invoke.process);
     const last = completion?.index ?? Infinity;
@@ -200,8 +200,8 @@ function spansOf({ invocations }: History): readonly Span[] {
 }
 
 /** Whether each process with a predecessor begins after that one has ended. */
-function fits(spans: readonly Span[], count: number): boolean {
-  const latest = new Map<number, Span>();
+function fits(spans: readonly TimeRange[], count: number): boolean {
+  const latest = new Map<number, TimeRange>();
   const areInTurn = spans.every((span) => {
     const before = latest.get(span.process % count);
     latest.set(span.process % count, span);

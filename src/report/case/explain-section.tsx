@@ -1,7 +1,7 @@
 import { scaleLinear } from 'd3-scale';
 import { curveStepAfter, line } from 'd3-shape';
 import type { VNode } from 'preact';
-import type { Explanation, LikelihoodPoint, Link, NearestPassing } from '../../search/explain/explanation.ts';
+import type { Explanation, LikelihoodPoint, CausalEvent, NearestPassing } from '../../search/explain/explanation.ts';
 import type { PlanSize, ShrunkFrom } from '../../search/shrink/shrunk-from.ts';
 import { ScrollTable, ValueCell } from '../document.tsx';
 import { PLOT, PlotFrame } from '../plots/frame.tsx';
@@ -74,7 +74,7 @@ function Necessary({ view, explanation }: ExplainProps & { readonly explanation:
 const MOST = 60;
 
 /** The causal steps from the faults to the anomaly, sorted by time. */
-function Links({ view, links }: { readonly view: CaseView; readonly links: readonly Link[] }): VNode | null {
+function Links({ view, links }: { readonly view: CaseView; readonly links: readonly CausalEvent[] }): VNode | null {
   if (links.length === 0) return null;
   return (
     <details>

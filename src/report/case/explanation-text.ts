@@ -1,4 +1,4 @@
-import type { Explanation, Link, NearestPassing } from '../../search/explain/explanation.ts';
+import type { Explanation, CausalEvent, NearestPassing } from '../../search/explain/explanation.ts';
 import { countOfFaults, faultText } from '../faults.ts';
 import { observedSentence } from '../../text/observed-sentence.ts';
 import { operationSentence } from '../../text/operation-sentence.ts';
@@ -59,7 +59,7 @@ function operationThings(view: CaseView, { operations }: Explanation): readonly 
 const LONGEST_STATE = 120;
 
 /** A causal step, without its time. */
-export function linkSentence(view: CaseView, link: Link): string {
+export function linkSentence(view: CaseView, link: CausalEvent): string {
   if (link.kind === 'line') return entrySentence(view, link.line);
   if (link.kind === 'state')
     return `${link.node} notes ${link.name}: ${clipped(plainValue(JSON.parse(link.value)), LONGEST_STATE)}`;

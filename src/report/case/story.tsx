@@ -20,7 +20,7 @@ const MOST_RELATED = 8;
 /** More faults than these are summarized in one step. */
 const MOST_FAULTS = 4;
 
-interface Step {
+interface StoryEntry {
   readonly atNanos: number;
   readonly content: VNode;
 }
@@ -97,7 +97,7 @@ function violationEnd({ citations }: CaseView): number {
  * small run; otherwise those in the first sentences; otherwise, if few are cited, the last ones on the keys that the
  * checker names.
  */
-function otherSteps(view: CaseView, citedCount: number): readonly Step[] {
+function otherSteps(view: CaseView, citedCount: number): readonly StoryEntry[] {
   const { history, citations, failure } = view;
   const end = violationEnd(view);
   const others = history.invocations.filter(({ invoke }) => citations.of(invoke) === undefined && invoke.time < end);
@@ -138,7 +138,7 @@ function namedIn(view: CaseView): ReadonlySet<number> {
  * Faults that began before the end of the violation: the necessary ones, if known. Otherwise those that were active
  * during the cited operations or, if none was, the last two before them, which may have left effects.
  */
-function faultSteps(view: CaseView): readonly Step[] {
+function faultSteps(view: CaseView): readonly StoryEntry[] {
   const { cited } = view.citations;
   const end = violationEnd(view);
   const { needed } = view;
@@ -188,7 +188,7 @@ function standingOf({ needed, failure }: CaseView): string {
   return failure?.neededKinds === undefined ? 'are needed' : 'are of the kinds that are needed';
 }
 
-function faultStep(view: CaseView, fault: FaultInterval): Step {
+function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
   const { fromNanos, toNanos, stop, number } = fault;
   const length = view.isTimed
     ? durationText(Math.round((toNanos - fromNanos) / 1000))
@@ -233,7 +233,7 @@ function sentenceOf({ witness }: CaseView): string {
   return witness?.anomaly.message ?? '';
 }
 
-function citedStep(view: CaseView, group: Alike): Step {
+function citedStep(view: CaseView, group: Alike): StoryEntry {
   const [cited] = group;
   const { first } = cited;
   return {

@@ -8,7 +8,7 @@ import { valueText } from '../../text/values.ts';
 import { type Lane, type LaneItem, lanesOf, type Window, windowsAround } from '../timeline/layout.ts';
 
 /** Position of an item: its lane, and its index in the lane. */
-export interface Place {
+export interface LanePosition {
   readonly lane: number;
   readonly nth: number;
 }
@@ -27,7 +27,7 @@ export class PageModel {
   readonly trace: TraceView | undefined;
   /** Linearization points, by the index of the invocation. */
   readonly points: ReadonlyMap<number, number>;
-  #places: ReadonlyMap<number, Place> | undefined;
+  #places: ReadonlyMap<number, LanePosition> | undefined;
   #rows: ReadonlyMap<number, OperationRow> | undefined;
 
   constructor(subject: PageSubject) {
@@ -41,14 +41,14 @@ export class PageModel {
     this.start = this.#around();
   }
 
-  placeOf(index: number): Place | undefined {
+  placeOf(index: number): LanePosition | undefined {
     this.#places ??= new Map(
       this.lanes.flatMap(({ items }, lane) => items.map((item, nth) => [item.first.index, { lane, nth }] as const)),
     );
     return this.#places.get(index);
   }
 
-  itemAt({ lane, nth }: Place): LaneItem | undefined {
+  itemAt({ lane, nth }: LanePosition): LaneItem | undefined {
     return this.lanes[lane]?.items[nth];
   }
 

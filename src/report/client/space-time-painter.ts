@@ -202,7 +202,7 @@ const LEAST_ROOM = 30;
 const LABEL_SHARES = [0.5, 0.32, 0.68];
 
 /** Style of an arrow. */
-interface Look {
+interface ArrowStyle {
   readonly colour: ColourName;
   readonly opacity: number;
   readonly width: number;
@@ -210,14 +210,14 @@ interface Look {
   readonly hasHeads: boolean;
 }
 
-const UPKEEP: Look = { colour: 'strong-rule', opacity: 0.4, width: 0.75, dashes: [], hasHeads: false };
-const OTHERS: Look = { colour: 'quiet', opacity: 0.4, width: 1, dashes: [], hasHeads: true };
-const LOST: Look = { colour: 'bad', opacity: 0.5, width: 1, dashes: [5, 3], hasHeads: false };
-const LATE: Look = { colour: 'info', opacity: 0.55, width: 1, dashes: [], hasHeads: true };
-const DOUBLED: Look = { colour: 'messages', opacity: 0.55, width: 1, dashes: [1, 2], hasHeads: true };
-const CHOSEN: Look = { colour: 'focus', opacity: 1, width: 2, dashes: [], hasHeads: true };
+const UPKEEP: ArrowStyle = { colour: 'strong-rule', opacity: 0.4, width: 0.75, dashes: [], hasHeads: false };
+const OTHERS: ArrowStyle = { colour: 'quiet', opacity: 0.4, width: 1, dashes: [], hasHeads: true };
+const LOST: ArrowStyle = { colour: 'bad', opacity: 0.5, width: 1, dashes: [5, 3], hasHeads: false };
+const LATE: ArrowStyle = { colour: 'info', opacity: 0.55, width: 1, dashes: [], hasHeads: true };
+const DOUBLED: ArrowStyle = { colour: 'messages', opacity: 0.55, width: 1, dashes: [1, 2], hasHeads: true };
+const CHOSEN: ArrowStyle = { colour: 'focus', opacity: 1, width: 2, dashes: [], hasHeads: true };
 
-const EARLIER: Pick<Look, 'opacity' | 'width' | 'hasHeads'> = { opacity: 0.35, width: 0.75, hasHeads: false };
+const EARLIER: Pick<ArrowStyle, 'opacity' | 'width' | 'hasHeads'> = { opacity: 0.35, width: 0.75, hasHeads: false };
 
 /** End points of an arrow, in pixels. */
 interface Line {
@@ -241,7 +241,7 @@ export class ArrowPainter {
 
   /** Draws messages of other operations thinly, and those without an operation even fainter. */
   drawOthers(arrows: readonly Arrow[]): void {
-    const byLook = new Map<Look, Arrow[]>([UPKEEP, OTHERS, DOUBLED, LATE, LOST].map((look) => [look, []]));
+    const byLook = new Map<ArrowStyle, Arrow[]>([UPKEEP, OTHERS, DOUBLED, LATE, LOST].map((look) => [look, []]));
     for (const arrow of arrows) byLook.get(quietLook(arrow))?.push(arrow);
     for (const [look, drawn] of byLook) this.#draw(drawn, look);
   }
@@ -262,7 +262,7 @@ export class ArrowPainter {
   }
 
   /** Draws all arrows in one path, for speed: each frame can have thousands. */
-  #draw(arrows: readonly Arrow[], look: Look): void {
+  #draw(arrows: readonly Arrow[], look: ArrowStyle): void {
     if (arrows.length === 0) return;
     const { context, palette } = this.#surface;
     context.strokeStyle = palette[look.colour];
@@ -322,14 +322,14 @@ export class ArrowPainter {
   }
 }
 
-function quietLook({ delivery, isDelayed, message }: Arrow): Look {
+function quietLook({ delivery, isDelayed, message }: Arrow): ArrowStyle {
   if (delivery === 'lost') return LOST;
   if (isDelayed) return LATE;
   if (delivery === 'doubled') return DOUBLED;
   return message.operation < 0 ? UPKEEP : OTHERS;
 }
 
-function chosenLook(arrow: Arrow): Look {
+function chosenLook(arrow: Arrow): ArrowStyle {
   if (arrow.delivery === 'delivered' && !arrow.isDelayed) return CHOSEN;
   const { colour, dashes, hasHeads } = quietLook(arrow);
   return { ...CHOSEN, colour, dashes, hasHeads };

@@ -102,7 +102,7 @@ function readPalette(): Palette {
 }
 
 /** Position of a text, in pixels. */
-interface Place {
+interface TextPosition {
   readonly left: number;
   readonly top: number;
   readonly right: number;
@@ -111,7 +111,7 @@ interface Place {
 
 /** Prevents overlapping texts in a picture. Earlier texts have priority. */
 export class LabelPlaces {
-  readonly #taken: Place[] = [];
+  readonly #taken: TextPosition[] = [];
 
   /** Reserves a rectangle if it is free. Returns whether it was. */
   take(left: number, top: number, width: number, height: number): boolean {
@@ -122,7 +122,7 @@ export class LabelPlaces {
   }
 }
 
-function covers(a: Place, b: Place): boolean {
+function covers(a: TextPosition, b: TextPosition): boolean {
   return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
 }
 

@@ -2,7 +2,7 @@ import { type FaultGroup, faultGroupOf, type FaultInterval } from '../faults.ts'
 import { clipped } from '../../text/plain-text.ts';
 import { packRows, ticksOf } from '../timeline/layout.ts';
 import { LanePainter } from './lane-painter.ts';
-import type { PageModel, Place } from './page-model.ts';
+import type { PageModel, LanePosition } from './page-model.ts';
 import type { PageState } from './page-state.ts';
 import { Scale } from './scale.ts';
 import { type ColourName, FONT, type Surface } from './surface.ts';
@@ -75,7 +75,7 @@ export class TimelinePicture {
   }
 
   /** The operation at a point, or the nearest one within a few pixels. */
-  find(x: number, y: number, scrolled: number): Place | undefined {
+  find(x: number, y: number, scrolled: number): LanePosition | undefined {
     const lane = y < this.#top ? -1 : Math.floor((y - this.#top + scrolled) / LANE);
     const found = this.#model.lanes[lane];
     if (found === undefined) return undefined;

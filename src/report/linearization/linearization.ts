@@ -71,7 +71,7 @@ function allPoints(history: History, { orders }: LinearizationCertificate, endNa
   );
 }
 
-function spanFinder({ invocations }: History): (index: number) => Span | undefined {
+function spanFinder({ invocations }: History): (index: number) => TimedOperation | undefined {
   const byIndex = new Map<number, Invocation>(invocations.map((one) => [one.invoke.index, one]));
   return (index) => {
     const found = byIndex.get(index);
@@ -83,7 +83,7 @@ function spanFinder({ invocations }: History): (index: number) => Span | undefin
 }
 
 /** An operation of an order, with its interval in nanoseconds. */
-interface Span {
+interface TimedOperation {
   readonly index: number;
   readonly fromNanos: number;
   /** Infinity for an unknown outcome. */
@@ -101,7 +101,7 @@ export interface Point {
  * Linearization points for an order of operations, evenly spaced within the limits of real time. The order must agree
  * with real time.
  */
-export function pointsOf(order: readonly Span[], endNanos: number): readonly Point[] {
+export function pointsOf(order: readonly TimedOperation[], endNanos: number): readonly Point[] {
   const latest = new Float64Array(order.length);
   let least = endNanos;
   for (let nth = order.length - 1; nth >= 0; nth--) {
@@ -126,7 +126,7 @@ const MOST_CONFIGURATIONS = 20_000;
 const MOST_ORDERS = 4;
 
 /** A step of an order: an operation that takes effect, and the state after it. */
-export interface Step {
+export interface Transition {
   /** Position in the core. */
   readonly operation: number;
   readonly state: unknown;
@@ -145,7 +145,7 @@ export interface Blocked {
 /** A partial linearization that can't be extended in a useful way. */
 export interface PartialOrder {
   readonly initial: unknown;
-  readonly steps: readonly Step[];
+  readonly steps: readonly Transition[];
   readonly blocked: readonly Blocked[];
 }
 
@@ -252,7 +252,7 @@ function longestOrders(
 }
 
 function orderOf(operations: readonly CoreOperation[], end: Configuration, spec: Spec): PartialOrder {
-  const steps: Step[] = [];
+  const steps: Transition[] = [];
   let at: Configuration = end;
   while (at.before !== undefined && at.last !== undefined) {
     steps.push({ operation: at.last, state: at.state });

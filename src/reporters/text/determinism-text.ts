@@ -1,4 +1,4 @@
-import type { LoggedEvent } from '../../simulation/event-log.ts';
+import type { LoggedEvent } from '../../simulation/digest.ts';
 import type { Nondeterminism } from '../../search/determinism/prove-determinism.ts';
 import { nameSetting } from './reproduce.ts';
 

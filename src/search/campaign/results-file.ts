@@ -24,7 +24,7 @@ class ConflictingResultsError extends Error {
 }
 
 /** The position of a result in the file, in bytes. */
-interface Place {
+interface ByteRange {
   readonly offset: number;
   readonly bytes: number;
 }
@@ -41,7 +41,7 @@ export class ResultsFile {
   /** Whether the last line was torn when the file was opened. */
   readonly wasTorn: boolean;
   readonly #file: number;
-  readonly #places: Map<number, Place>;
+  readonly #places: Map<number, ByteRange>;
   /** Undefined for a file opened for reading. */
   readonly #lock: ResultsLock | undefined;
   #bytes: number;
@@ -188,7 +188,7 @@ function withLock(path: string, open: (lock: ResultsLock) => ResultsFile): Resul
 interface Loaded {
   readonly head: ResultsHead;
   readonly numbers: RunNumbers;
-  readonly places: Map<number, Place>;
+  readonly places: Map<number, ByteRange>;
   /** Size up to the end of the last complete line. */
   readonly bytes: number;
 }
@@ -196,7 +196,7 @@ interface Loaded {
 function load(path: string, file: number): Loaded {
   let head: ResultsHead | undefined;
   let numbers: RunNumbers | undefined;
-  const places = new Map<number, Place>();
+  const places = new Map<number, ByteRange>();
   let end = 0;
   let nth = 0;
   for (const { text, offset, bytes, isWhole } of readLines(file)) {
@@ -232,7 +232,7 @@ function load(path: string, file: number): Loaded {
   return { head, numbers, places, bytes: end };
 }
 
-function readText(file: number, { offset, bytes }: Place): string {
+function readText(file: number, { offset, bytes }: ByteRange): string {
   const text = Buffer.alloc(bytes);
   readSync(file, text, 0, bytes, offset);
   return text.toString('utf8');

@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { LoggedEvent } from '../../simulation/event-log.ts';
+import type { LoggedEvent } from '../../simulation/digest.ts';
 import type { PlanRequest } from '../plan.ts';
 import { type Divergence, findDivergence } from '../replay.ts';
 import { runProcess } from '../run-process.ts';

@@ -1,6 +1,6 @@
 import { systemNamed } from '../../models/registry.ts';
 import type { System } from '../../models/system.ts';
-import { EventLog, type LoggedEvent } from '../../simulation/event-log.ts';
+import { EventLog, type LoggedEvent } from '../../simulation/digest.ts';
 import { NondeterminismError } from '../../simulation/guards.ts';
 import { UnknownNameError } from '../../unknown-name-error.ts';
 import { drawPlan } from '../draw-plan.ts';

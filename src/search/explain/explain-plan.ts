@@ -9,7 +9,7 @@ import { evidenceOf } from '../shrink/probe.ts';
 import type { Prober } from '../shrink/prober.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import { findAnomaly, type Signature } from '../shrink/signature.ts';
-import type { Best } from '../shrink/step.ts';
+import type { Best } from '../shrink/pass.ts';
 import type {
   ConditionNecessity,
   Explanation,
@@ -21,7 +21,7 @@ import { linksOf } from './links.ts';
 import { findNearestPassing, type PassingPlan } from './nearest-passing.ts';
 
 /** Options of an explanation. */
-export interface ExplainOptions extends LikelihoodEffort {
+export interface ExplainOptions extends LikelihoodBudget {
   readonly signature: Signature;
   readonly prober: Prober;
   /** The record of shrinking, if the plan was shrunk. */
@@ -176,7 +176,7 @@ interface RunStep {
 }
 
 /** Numbers of steps to test and of random futures after each. */
-export interface LikelihoodEffort {
+export interface LikelihoodBudget {
   readonly futures: number;
   readonly steps: number;
 }
@@ -190,7 +190,7 @@ async function measureLikelihood(
   plan: Plan,
   history: History,
   witness: readonly number[],
-  { futures, steps }: LikelihoodEffort,
+  { futures, steps }: LikelihoodBudget,
   shows: Shows,
 ): Promise<readonly LikelihoodPoint[]> {
   const all = stepsOf(history, Math.max(0, ...witness));

@@ -36,7 +36,7 @@ export interface LikelihoodPoint {
 }
 
 /** One event in the chain from the faults to the anomaly. Times are microseconds since the start. */
-export type Link =
+export type CausalEvent =
   | { readonly kind: 'line'; readonly atMicros: number; readonly line: number }
   | {
       readonly kind: 'message';
@@ -96,7 +96,7 @@ export interface Explanation {
   readonly likelihood: readonly LikelihoodPoint[];
   /** Index in `likelihood` of the point with the steepest rise before it; null if it never rises. */
   readonly jump: number | null;
-  readonly links: readonly Link[];
+  readonly links: readonly CausalEvent[];
   readonly nearestPassing: NearestPassing | null;
   /** Number of runs for this explanation. */
   readonly runs: number;

@@ -1,7 +1,7 @@
 import type { History } from '../../history/history.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
 import type { Run } from '../simulate.ts';
-import type { Link } from './explanation.ts';
+import type { CausalEvent } from './explanation.ts';
 
 const NANOS_PER_MICRO = 1000;
 /** Maximum number of links. A case with more is too large to explain and must be shrunk first. */
@@ -12,17 +12,17 @@ const MOST_LINKS = 80;
  * witness, and the messages and state changes that they caused. For a witness without client operations, such as two
  * overlapping leases, the annotations of its servers are included.
  */
-export function linksOf(run: Run, witness: readonly number[]): readonly Link[] {
+export function linksOf(run: Run, witness: readonly number[]): readonly CausalEvent[] {
   const { history, trace } = run;
   const { invocations, servers } = citedBy(history, witness);
   const lastMicros = Math.max(0, ...witness.map((line) => microsOf(history, line)));
   const lines = history.operations
     .filter(({ index, process, f }) => isFault(process, f) || invocations.has(index) || witness.includes(index))
-    .map(({ index }): Link => ({ kind: 'line', atMicros: microsOf(history, index), line: index }));
+    .map(({ index }): CausalEvent => ({ kind: 'line', atMicros: microsOf(history, index), line: index }));
   const messages = (trace?.messages ?? []).filter(({ operation }) => invocations.has(operation)).map(linkOfMessage);
   const marks = (trace?.annotations ?? [])
     .filter(({ operation, node, name }) => invocations.has(operation) || (servers.has(node) && name !== 'clock'))
-    .map(({ micros, node, name, value }): Link => ({ kind: 'state', atMicros: micros, node, name, value }));
+    .map(({ micros, node, name, value }): CausalEvent => ({ kind: 'state', atMicros: micros, node, name, value }));
   return [...lines, ...messages, ...marks]
     .filter(({ atMicros }) => atMicros <= lastMicros)
     .sort((a, b) => a.atMicros - b.atMicros)
@@ -48,7 +48,7 @@ function isFault(process: number | string, f: string): boolean {
   return process === 'nemesis' && (f.startsWith('start-') || f.startsWith('stop-'));
 }
 
-function linkOfMessage({ sentMicros, from, to, kind, arrivals }: TracedMessage): Link {
+function linkOfMessage({ sentMicros, from, to, kind, arrivals }: TracedMessage): CausalEvent {
   const arrivedMicros = arrivals.find(({ isLost }) => !isLost)?.micros ?? null;
   return { kind: 'message', atMicros: sentMicros, from, to, message: kind, arrivedMicros };
 }

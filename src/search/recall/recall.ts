@@ -165,3 +165,8 @@ function startPool(workers: number): Piscina<RecallTask, RecallOutcome> {
   const filename = new URL('./recall-worker.js', import.meta.url).href;
   return new Piscina<RecallTask, RecallOutcome>({ filename, minThreads: workers, maxThreads: workers });
 }
+
+/** The median, or the lower of two middle values; undefined for an empty list. */
+export function median(values: readonly number[]): number | undefined {
+  return values.toSorted((a, b) => a - b)[(values.length - 1) >> 1];
+}

@@ -2,7 +2,7 @@ import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import type { Grudge, PartitionShape } from '../../nemesis/faults/partition.ts';
 import type { Plan } from '../plan.ts';
 import type { ObservedFault } from './probe.ts';
-import { type Best, dropInChunks, type Pass, tryEach } from './step.ts';
+import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 
 /** Minimum duration of a shortened fault. */
 const SHORTEST_MICROS = 10_000;

@@ -1,6 +1,6 @@
 import type { Plan } from '../plan.ts';
 import { withoutServer } from './faults.ts';
-import { dropInChunks, type Pass, tryEach } from './step.ts';
+import { dropInChunks, type Pass, tryEach } from './pass.ts';
 
 /** Minimum number of voters in a shrunk cluster. With fewer, a majority is trivial. */
 const FEWEST_VOTERS = 3;

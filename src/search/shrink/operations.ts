@@ -1,7 +1,7 @@
 import { groupBy } from '../../group-by.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Plan } from '../plan.ts';
-import { type Best, dropInChunks, type Pass, tryEach } from './step.ts';
+import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 
 /** Drops operations in chunks. */
 export const dropOperations: Pass = {

@@ -110,7 +110,7 @@ function isResolved(value: unknown): value is { readonly fault: number } & Reado
 }
 
 /** The interval of an operation, in microseconds. `endMicros` is null for an operation without completion. */
-export interface Span {
+export interface OperationTiming {
   readonly startMicros: number;
   readonly endMicros: number | null;
   /** Indices of its entries in the history. */
@@ -121,7 +121,7 @@ export interface Span {
  * The intervals of all invoked operations, by their id in the plan. Edits of a plan use them to keep other operations
  * at their times.
  */
-export type Timing = ReadonlyMap<number, Span>;
+export type Timing = ReadonlyMap<number, OperationTiming>;
 
 function timingOf({ history, invokedAt }: Run): Timing {
   const { operations, pairs } = history;
@@ -130,7 +130,7 @@ function timingOf({ history, invokedAt }: Run): Timing {
     return time === undefined ? null : time / NANOS_PER_MICRO;
   };
   return new Map(
-    [...invokedAt].map(([id, invoked]): [number, Span] => {
+    [...invokedAt].map(([id, invoked]): [number, OperationTiming] => {
       const completed = pairs[invoked] ?? -1;
       const lines = completed < 0 ? [invoked] : [invoked, completed];
       return [id, { startMicros: timeOf(invoked) ?? 0, endMicros: timeOf(completed), lines }];

@@ -8,7 +8,7 @@ import { dropUnneeded, dropClients, dropOperations, dropSteps, numberValues } fr
 import type { Probe } from './probe.ts';
 import type { Prober } from './prober.ts';
 import type { Signature } from './signature.ts';
-import type { Best, Pass, Step } from './step.ts';
+import type { Best, Pass, Trial } from './pass.ts';
 import { dropPriorities, narrowTime, roundTimes, steadyLatency } from './time.ts';
 
 /** Options of shrinking. */
@@ -91,17 +91,17 @@ class Search {
 
   async #walk(pass: Pass, from: Best): Promise<Best> {
     let best = from;
-    let step = this.#nextOpen(pass.begin(best));
-    while (step !== undefined && !this.#isOver) {
-      const { candidate } = step;
-      this.#lookAhead(step);
+    let trial = this.#nextOpen(pass.begin(best));
+    while (trial !== undefined && !this.#isOver) {
+      const { candidate } = trial;
+      this.#lookAhead(trial);
       const tried = bestOf(candidate, await this.#probe(candidate));
       const found = tried !== undefined && (await this.#lacksServers(candidate, from)) ? undefined : tried;
       this.#runs++;
       this.#decided.add(keyOf(candidate));
       if (found !== undefined) best = found;
       this.#options.onDecision?.({ plan: best.plan, runs: this.#runs, pass: pass.name }, found !== undefined);
-      step = this.#nextOpen(found === undefined ? step.onFailure() : step.onSuccess(found));
+      trial = this.#nextOpen(found === undefined ? trial.onFailure() : trial.onSuccess(found));
     }
     return best;
   }
@@ -122,20 +122,23 @@ class Search {
     return evidence !== undefined;
   }
 
-  /** The first step whose plan was not tried yet and is within the contract. */
-  #nextOpen(from: Step | undefined): Step | undefined {
-    let step = from;
-    while (step !== undefined && (this.#decided.has(keyOf(step.candidate)) || !this.#isWithinContract(step.candidate)))
-      step = step.onFailure();
-    return step;
+  /** The first trial whose plan was not tried yet and is within the contract. */
+  #nextOpen(from: Trial | undefined): Trial | undefined {
+    let trial = from;
+    while (
+      trial !== undefined &&
+      (this.#decided.has(keyOf(trial.candidate)) || !this.#isWithinContract(trial.candidate))
+    )
+      trial = trial.onFailure();
+    return trial;
   }
 
-  #lookAhead(from: Step): void {
-    let step: Step | undefined = from;
-    for (let nth = 0; step !== undefined && nth < this.#options.prober.workers; nth++) {
+  #lookAhead(from: Trial): void {
+    let trial: Trial | undefined = from;
+    for (let nth = 0; trial !== undefined && nth < this.#options.prober.workers; nth++) {
       // An error is reported when this result is used.
-      void this.#probe(step.candidate).catch(() => undefined);
-      step = this.#nextOpen(step.onFailure());
+      void this.#probe(trial.candidate).catch(() => undefined);
+      trial = this.#nextOpen(trial.onFailure());
     }
   }
 

@@ -1,7 +1,7 @@
 import { groupBy } from '../../group-by.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
 import type { Plan } from '../plan.ts';
-import { type Best, type Pass, tryEach } from './step.ts';
+import { type Best, type Pass, tryEach } from './pass.ts';
 
 /** Gaps up to this length are not shortened. */
 const SMALLEST_GAP_MICROS = 50_000;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EXPONENTIAL_QUANTILES } from '../../../src/simulation/exponential.ts';
+import { EXPONENTIAL_QUANTILES } from '../../../src/simulation/keyed-random.ts';
 
 test('is -ln(1 - u) at the midpoints of 256 steps, to half a unit of rounding', () => {
   expect(EXPONENTIAL_QUANTILES).toHaveLength(256);

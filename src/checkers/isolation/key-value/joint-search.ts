@@ -96,7 +96,7 @@ function countClauses({ opKind, opKey, keys }: Transactions, reads: readonly Ope
 }
 
 /** An answer of yes adds the edge from `from` to `to`; for writers of a key, no adds the opposite one. */
-interface Question {
+interface EdgeChoice {
   readonly from: number;
   readonly to: number;
   readonly label: number;
@@ -113,7 +113,7 @@ class Problem implements Questions {
   readonly #transactions: Transactions;
   /** The transactions that write each key, unless they failed. */
   readonly #writers: readonly (readonly number[])[];
-  readonly #questions: Question[] = [];
+  readonly #questions: EdgeChoice[] = [];
   /** Whether a read saw a version: questions by version. */
   readonly #sources: readonly (readonly [open: OpenRead, questions: ReadonlyMap<number, number>])[];
   /** Which of two writers comes first, and whether a reader comes before a writer: questions by both transactions. */
@@ -182,11 +182,11 @@ class Problem implements Questions {
     return undefined;
   }
 
-  #ask(question: Question): number {
+  #ask(question: EdgeChoice): number {
     return this.#questions.push(question) - 1;
   }
 
-  #sourceOf(read: number, version: number, isLikely: boolean): Question {
+  #sourceOf(read: number, version: number, isLikely: boolean): EdgeChoice {
     const { opTransaction, opKey } = this.#transactions;
     const reader = opTransaction[read]!;
     const from = version === INITIAL ? reader : opTransaction[version]!;

@@ -1,4 +1,4 @@
-import { identityOf } from '../../identity.ts';
+import { identityOf } from '../../../history/canonical.ts';
 import type { InitialValues } from '../read-transactions.ts';
 import { READ, type Transactions } from '../transactions.ts';
 import { agrees, Increment } from './values.ts';
@@ -21,7 +21,7 @@ type Changes = readonly (readonly [key: number, value: unknown])[];
  * A step of the replay. A serial transaction is one step; one on a snapshot reads at its start and writes at its
  * commit.
  */
-interface Step {
+interface ReplayEvent {
   readonly transaction: number;
   readonly what: 'all' | 'start' | 'commit';
 }
@@ -32,10 +32,10 @@ interface Moment {
   readonly completed: number;
   /** All transactions invoked before this one are done. */
   readonly low: number;
-  readonly choices: readonly Step[];
+  readonly choices: readonly ReplayEvent[];
   next: number;
   /** The last step, and the values of the keys before it. */
-  done: Step | undefined;
+  done: ReplayEvent | undefined;
   before: Changes;
 }
 
@@ -118,15 +118,15 @@ class Replay {
     open.sort((a, b) => completedAt[a]! - completedAt[b]!);
     const commits = open.filter((t) => this.#started.has(t));
     const starts = open.filter((t) => !this.#started.has(t));
-    const choices: readonly Step[] = [
-      ...commits.map((transaction): Step => ({ transaction, what: 'commit' })),
-      ...starts.map((transaction): Step => ({ transaction, what: this.#hasSnapshots ? 'start' : 'all' })),
-      ...this.#unknown.filter(isOpen).map((transaction): Step => ({ transaction, what: 'all' })),
+    const choices: readonly ReplayEvent[] = [
+      ...commits.map((transaction): ReplayEvent => ({ transaction, what: 'commit' })),
+      ...starts.map((transaction): ReplayEvent => ({ transaction, what: this.#hasSnapshots ? 'start' : 'all' })),
+      ...this.#unknown.filter(isOpen).map((transaction): ReplayEvent => ({ transaction, what: 'all' })),
     ];
     return { completed, low, choices, next: 0, done: undefined, before: [] };
   }
 
-  #take(step: Step, moment: Moment): boolean {
+  #take(step: ReplayEvent, moment: Moment): boolean {
     const { transaction, what } = step;
     const changes = what === 'commit' ? this.#started.get(transaction)! : this.#execute(transaction);
     if (changes === undefined) return false;
@@ -189,7 +189,7 @@ class Replay {
   }
 }
 
-function hashOfStep({ transaction, what }: Step): number {
+function hashOfStep({ transaction, what }: ReplayEvent): number {
   return mix(3 * transaction + (what === 'start' ? 1 : what === 'commit' ? 2 : 3));
 }
 

@@ -1,4 +1,4 @@
-import { identityOf } from '../../identity.ts';
+import { identityOf } from '../../../history/canonical.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import type { InitialValues } from '../read-transactions.ts';
 import { laterWrite, READ, type Transactions, WRITE } from '../transactions.ts';

@@ -130,7 +130,7 @@ export class Search {
   /** The linearization that was found: rows of the calls that took effect. */
   order(): number[] {
     const store = this.#store;
-    const path: Step[] = [];
+    const path: PathEntry[] = [];
     for (let entry = this.#goal; entry !== NONE; entry = store.parentOf(entry))
       path.push({ state: store.stateOf(entry), row: store.rowOf(entry) });
     return linearizationAlong(path.reverse(), this.#cursor);
@@ -251,7 +251,7 @@ export class Search {
 }
 
 /** A configuration on the path to a linearization: its state, and the call that led there, or NONE. */
-interface Step {
+interface PathEntry {
   readonly state: number;
   readonly row: number;
 }
@@ -260,7 +260,7 @@ interface Step {
  * The linearization that a path stands for: its calls, the read-only ones in between as soon as they are possible, and each
  * overwritten one right before the call that overwrote it.
  */
-function linearizationAlong(path: readonly Step[], cursor: Cursor): number[] {
+function linearizationAlong(path: readonly PathEntry[], cursor: Cursor): number[] {
   const order: number[] = [];
   const overwriterOf = new Map<number, number>();
   const overwrittenBy = new Map<number, number[]>();

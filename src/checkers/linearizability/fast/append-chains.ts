@@ -15,7 +15,7 @@ export interface AppendChain {
 }
 
 /** A prefix of a chain: its first `level` pieces. */
-export interface Place {
+export interface ChainPrefix {
   readonly chain: AppendChain;
   readonly level: number;
 }
@@ -42,7 +42,7 @@ export class AppendChains {
   /** The first chain is that of the initial text. */
   readonly chains: AppendChain[];
   /** For each piece, the places where it was appended. */
-  readonly places: Map<string, Place[]> = new Map();
+  readonly places: Map<string, ChainPrefix[]> = new Map();
   readonly #pieces: TextPieces;
   readonly #initial: string;
   readonly #writers: Writers;
@@ -62,7 +62,7 @@ export class AppendChains {
   }
 
   /** Adds a text that was read. Shorter texts have to come first. */
-  add(text: string, reader: number): Place | Impossible {
+  add(text: string, reader: number): ChainPrefix | Impossible {
     const chain = this.#chainFor(text);
     if (chain === undefined) return thinAir;
     if (!text.startsWith(chain.text)) return this.#differing(text, chain);
@@ -102,7 +102,7 @@ export class AppendChains {
     return chain;
   }
 
-  #tooOften(piece: string, places: readonly Place[], last: AppendChain, text: string): Impossible {
+  #tooOften(piece: string, places: readonly ChainPrefix[], last: AppendChain, text: string): Impossible {
     const others = places.map(({ chain }) => chain).filter((chain) => chain !== last);
     const roots = [text, ...others.map((chain) => chain.text)].map((whole) => this.rootOf(whole));
     return {
@@ -182,21 +182,21 @@ const MOST_ASSIGNMENTS = 64;
 export function assignmentsOf(
   calls: CallTable,
   chains: readonly AppendChain[],
-  places: ReadonlyMap<string, readonly Place[]>,
+  places: ReadonlyMap<string, readonly ChainPrefix[]>,
   { appends }: Writers,
   readers: Readers,
 ): readonly Assignment[] | undefined {
   const rowsOf = new Map(chains.map((chain) => [chain, new Array<number>(chain.pieces.length)]));
   const windows = new Map(chains.map((chain) => [chain, windowsOf(calls, chain, readers.get(chain) ?? [])]));
-  let partial: readonly (readonly (readonly [Place, number])[])[] = [[]];
+  let partial: readonly (readonly (readonly [ChainPrefix, number])[])[] = [[]];
   for (const [piece, spots] of places) {
     const rows = appends.get(piece)!;
     if (rows.length === 1) {
-      const [{ chain, level }] = spots as readonly [Place];
+      const [{ chain, level }] = spots as readonly [ChainPrefix];
       rowsOf.get(chain)![level - 1] = rows[0]!;
       continue;
     }
-    let ways: readonly (readonly (readonly [Place, number])[])[] = [[]];
+    let ways: readonly (readonly (readonly [ChainPrefix, number])[])[] = [[]];
     for (const place of spots) {
       const { latestCall, earliestReturn } = windows.get(place.chain)!;
       const fits = (row: number): boolean =>

@@ -1,4 +1,4 @@
-import { identityOf } from '../../identity.ts';
+import { identityOf } from '../../../history/canonical.ts';
 import { type CallTable, NEVER, NONE, pointOf, PointOrder, sortedRows, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, type FastViolation, inapplicable, violation } from './fast-checker.ts';
 import { partitionPoint } from '../../../binary-search.ts';

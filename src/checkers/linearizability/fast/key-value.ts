@@ -5,7 +5,7 @@ import {
   AppendChains,
   type Assignment,
   assignmentsOf,
-  type Place,
+  type ChainPrefix,
   TextPieces,
   type Writers,
 } from './append-chains.ts';
@@ -120,14 +120,14 @@ class KeyValueOrder {
   readonly #calls: CallTable;
   readonly #chains: AppendChains;
   /** Indexed by the row of a read. */
-  readonly #places = new Map<number, Place>();
+  readonly #places = new Map<number, ChainPrefix>();
 
   constructor(calls: CallTable, chains: AppendChains) {
     this.#calls = calls;
     this.#chains = chains;
   }
 
-  addRead(row: number, place: Place): void {
+  addRead(row: number, place: ChainPrefix): void {
     const levels = this.readers.get(place.chain) ?? [];
     if (levels.length === 0) this.readers.set(place.chain, levels);
     (levels[place.level] ??= []).push(row);
@@ -183,7 +183,7 @@ class KeyValueOrder {
   }
 
   /** The violation if the later of two calls of a chain returned before the earlier one was invoked. */
-  #broken(pair: readonly [number, number], places: ReadonlyMap<number, Place>, assignment: Assignment): Ordering {
+  #broken(pair: readonly [number, number], places: ReadonlyMap<number, ChainPrefix>, assignment: Assignment): Ordering {
     const [isEarlierRead, isLaterRead] = pair.map((row) => this.#calls.f[row] === GET);
     const anomaly = isEarlierRead ? 'stale-read' : isLaterRead ? 'future-read' : 'incompatible-order';
     return { anomaly, rows: this.#shown(pair, places, assignment) };
@@ -193,7 +193,7 @@ class KeyValueOrder {
    * Adds to some rows those that prove their position in the chain: the root, the last append before each, and the
    * longest read.
    */
-  #shown(rows: readonly number[], places: ReadonlyMap<number, Place>, assignment: Assignment): readonly number[] {
+  #shown(rows: readonly number[], places: ReadonlyMap<number, ChainPrefix>, assignment: Assignment): readonly number[] {
     const around = rows.flatMap((row) => {
       const place = places.get(row);
       if (place === undefined) return [row];

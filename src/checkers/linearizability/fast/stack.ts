@@ -11,7 +11,7 @@ import {
 import { BitTree } from './bit-tree.ts';
 import { barriersOf, itemIntervals, type ItemIntervals } from './collection-items.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
-import { powerOfTwoFrom } from '../../power-of-two.ts';
+import { powerOfTwoFrom } from '../../capacity.ts';
 import { partitionPoint } from '../../../binary-search.ts';
 
 const POP = 0;

@@ -36,11 +36,12 @@ test('an account that is missing is seen, even where the total is right', () => 
   expect(messageOf(verdict)).toMatch(/found other accounts than client 0's reading of all balances/);
 });
 
-test('without a transfer or a second reading nothing is shown; a refused transfer is none', () => {
+test('without a transfer or a second reading nothing is shown, unless money is gone all the same', () => {
   expect(summaryOf(checkConstantTotal(bank().perform(0, 'transfer', TRANSFER).history()))).toBe('vacuous');
   const refused = bank()
     .invoke(0, 'transfer', TRANSFER)
     .complete(0, 'fail')
     .perform(1, 'balances', ASKED, { a: 1, b: 1 });
-  expect(summaryOf(checkConstantTotal(refused.history()))).toBe('vacuous');
+  expect(checkConstantTotal(refused.history()).exercised['transfers']).toBe(0);
+  expect(summaryOf(checkConstantTotal(refused.history()))).toBe('violated wrong-total');
 });

@@ -1,13 +1,16 @@
 import { expect, test } from 'vitest';
 import type { Core } from '../../../../src/checkers/linearizability/certificate.ts';
-import { type Findings, verdictOn } from '../../../../src/checkers/linearizability/check-linearizability.ts';
+import {
+  type LinearizabilityResult,
+  verdictOn,
+} from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import { joinFindings, type Part } from '../../../../src/checkers/linearizability/parts.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { columnsOf } from '../../../../src/history/columns.ts';
 
 const part = (...rows: readonly number[]): Part => ({ columns: columnsOf(historyOf()), rows: Int32Array.from(rows) });
 
-const findings = (changed: Partial<Findings>): Findings => ({
+const findings = (changed: Partial<LinearizabilityResult>): LinearizabilityResult => ({
   exercised: {},
   canBreak: false,
   leftOut: [],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkDetectorAccuracy } from '../../../../src/checkers/membership/detector-accuracy.ts';
-import { FALSE_DEATHS } from '../../../../src/checkers/membership/false-deaths.ts';
+import { FALSE_DEATHS } from '../../../../src/checkers/membership/detector-quality.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
@@ -41,6 +41,11 @@ test('trouble is forgotten after a while, adds up, and counts while it lasts', (
 
 test('without a fault nothing is shown by silence', () => {
   expect(summaryOf(checkDetectorAccuracy(new Recording().history()))).toBe('vacuous');
+});
+
+test('a declaration without any fault is the hastiest of all', () => {
+  const history = new Recording().observe('s1', 'declared-dead', DEAD).history();
+  expect(summaryOf(checkDetectorAccuracy(history))).toBe('violated hasty-death');
 });
 
 test('who was declared dead while it ran is counted', () => {

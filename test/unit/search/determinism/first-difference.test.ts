@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { contextOf, findFirstDifference } from '../../../../src/search/determinism/prove-determinism.ts';
-import type { LoggedEvent } from '../../../../src/simulation/event-log.ts';
+import type { LoggedEvent } from '../../../../src/simulation/digest.ts';
 
 const logOf = (...texts: readonly string[]): readonly LoggedEvent[] =>
   texts.map((text, nth) => ({ event: nth + 1, text, digest: `d${nth}` }));

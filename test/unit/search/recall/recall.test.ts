@@ -4,8 +4,7 @@ import { formatRecall, formatRecallPage } from '../../../../src/cli/recall-text.
 import { DYNAMO } from '../../../../src/models/dynamo/dynamo.ts';
 import type { System } from '../../../../src/models/system.ts';
 import { threadCpuMicros } from '../../../../src/search/recall/recall-task.ts';
-import { median } from '../../../../src/search/recall/median.ts';
-import { recall, type RecallOptions } from '../../../../src/search/recall/recall.ts';
+import { median, recall, type RecallOptions } from '../../../../src/search/recall/recall.ts';
 
 const EFFORT: RecallOptions = {
   ...{ ranges: 2, seeds: 30, operations: 60, cleanSeeds: 2, shrinkBudget: 300, workers: 1 },

@@ -4,7 +4,7 @@ import type { Plan } from '../../../../src/search/plan.ts';
 import { fixFaults, mergeFaults, simplerValues, withoutServer } from '../../../../src/search/shrink/faults.ts';
 import { dropIdleClients, dropServers } from '../../../../src/search/shrink/nodes.ts';
 import { dropSteps, keepOperations, numberValues } from '../../../../src/search/shrink/operations.ts';
-import type { Best, Pass } from '../../../../src/search/shrink/step.ts';
+import type { Best, Pass } from '../../../../src/search/shrink/pass.ts';
 import { narrowTime, roundTimes } from '../../../../src/search/shrink/time.ts';
 import { bestOf, crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 

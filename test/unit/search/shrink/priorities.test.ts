@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Plan } from '../../../../src/search/plan.ts';
 import { dropIdleClients, dropServers } from '../../../../src/search/shrink/nodes.ts';
-import type { Best, Pass } from '../../../../src/search/shrink/step.ts';
+import type { Best, Pass } from '../../../../src/search/shrink/pass.ts';
 import { dropPriorities, narrowTime } from '../../../../src/search/shrink/time.ts';
 import { bestOf, crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Plan } from '../../../../src/search/plan.ts';
 import { dropOperations } from '../../../../src/search/shrink/operations.ts';
-import type { Pass } from '../../../../src/search/shrink/step.ts';
+import type { Pass } from '../../../../src/search/shrink/pass.ts';
 import { bestOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 
 /** Goes through a pass as the search does; how many plans it tried, and the last one that showed the anomaly. */

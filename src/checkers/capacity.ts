@@ -7,3 +7,8 @@ export function double<Column extends Uint8Array | Int32Array | Float64Array>(
   to.set(from);
   return to;
 }
+
+/** The smallest power of two that is not less than `least`, a positive 32-bit integer. */
+export function powerOfTwoFrom(least: number): number {
+  return least <= 1 ? 1 : 2 ** (32 - Math.clz32(least - 1));
+}

@@ -1,5 +1,5 @@
 import { Cluster } from '../cluster/cluster.ts';
-import type { Measure, Tradeoff } from '../tradeoff.ts';
+import type { Measure, Tradeoff } from '../guarantee.ts';
 import { readDeclarations } from './declarations.ts';
 import type { History } from '../../history/history.ts';
 
