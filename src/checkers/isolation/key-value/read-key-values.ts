@@ -1,10 +1,11 @@
-import { compareCanonically, identityOf } from '../../../history/canonical.ts';
+import { compareCanonically } from '../../../history/canonical.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
+import { identityOf } from '../../identity.ts';
 import { TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';
-import { asksSame, keysOf, perKey, refuseStep, showsEnd, type MicroOperation } from './steps.ts';
+import { asksSame, keysOf, perKey, refuseStep, showsEnd, type KeyValueStep } from './steps.ts';
 
 /** Single operations with the value `[key, argument]`. Each is a transaction. */
 const SINGLE: Readonly<Record<string, string>> = { read: 'r', write: 'w', inc: 'inc', delete: 'delete' };
@@ -36,16 +37,16 @@ export function readKeyValues({ operations, pairs, hasRealTime }: History): Tran
 }
 
 /** Undefined if the operation is not a transaction. */
-function stepsOf({ process, f, value }: Operation, operation: number): readonly MicroOperation[] | undefined {
+function stepsOf({ process, f, value }: Operation, operation: number): readonly KeyValueStep[] | undefined {
   if (typeof process !== 'number') return undefined;
   const steps = toSteps(f, value);
   for (const step of steps ?? []) refuseStep(step, { operation, field: 'value' });
   return steps;
 }
 
-function toSteps(f: string, value: unknown): readonly MicroOperation[] | undefined {
+function toSteps(f: string, value: unknown): readonly KeyValueStep[] | undefined {
   if (!Array.isArray(value)) return undefined;
-  if (value.every((step): step is MicroOperation => Array.isArray(step) && typeof step[0] === 'string')) return value;
+  if (value.every((step): step is KeyValueStep => Array.isArray(step) && typeof step[0] === 'string')) return value;
   const [key, content] = value as readonly unknown[];
   if (value.length !== 2) return undefined;
   if (f === 'cas') return Array.isArray(content) ? [['cas', key, ...(content as readonly unknown[])]] : undefined;
@@ -53,8 +54,8 @@ function toSteps(f: string, value: unknown): readonly MicroOperation[] | undefin
 }
 
 function refuseOtherSteps(
-  requested: readonly MicroOperation[] | undefined,
-  done: readonly MicroOperation[],
+  requested: readonly KeyValueStep[] | undefined,
+  done: readonly KeyValueStep[],
   operation: number,
 ): void {
   if (requested === undefined || requested.length === 0) return;

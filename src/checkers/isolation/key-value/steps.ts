@@ -1,11 +1,12 @@
-import { identityOf, sameValue } from '../../../history/canonical.ts';
+import { sameValue } from '../../../history/canonical.ts';
 import { HistoryError, type HistoryPlace, show } from '../../../history/history-error.ts';
+import { identityOf } from '../../identity.ts';
 import { type Integer, isInteger } from '../../integer.ts';
 import type { MicroOperation } from '../micro-operations.ts';
 import { ABSENT, ANY_INTEGER, compare, Condition, Increment, isPredicate, matches, type Predicate } from './values.ts';
 
 /** A step of a transaction, as the history records it: `["range", from, to, rows]`. */
-export type MicroOperation = readonly unknown[];
+export type KeyValueStep = readonly unknown[];
 
 /** The keys that a step over several keys may cover. */
 interface KeySpace {
@@ -21,9 +22,9 @@ interface StepKind {
   readonly form: string;
   /** Number of elements in the request; the next element is the result. */
   readonly asked: number;
-  readonly fits: (step: MicroOperation) => boolean;
+  readonly fits: (step: KeyValueStep) => boolean;
   /** @param isWritten whether the transaction has written the key before */
-  readonly perKey: (step: MicroOperation, isWritten: boolean, space: KeySpace) => readonly MicroOperation[];
+  readonly perKey: (step: KeyValueStep, isWritten: boolean, space: KeySpace) => readonly MicroOperation[];
 }
 
 const KINDS: Readonly<Record<string, StepKind>> = {
@@ -118,12 +119,12 @@ export function isOwnStep(name: unknown): boolean {
   return name !== 'r' && name !== 'w' && typeof name === 'string' && Object.hasOwn(KINDS, name);
 }
 
-function kindOf([name]: MicroOperation): StepKind {
+function kindOf([name]: KeyValueStep): StepKind {
   return KINDS[name as string]!;
 }
 
 /** @throws HistoryError if a step has an unknown name or another form */
-export function refuseStep(step: MicroOperation, place: HistoryPlace): void {
+export function refuseStep(step: KeyValueStep, place: HistoryPlace): void {
   const name = String(step[0]);
   if (!Object.hasOwn(KINDS, name))
     throw new HistoryError(`${show(step)} is no step of key-value, which has ${Object.keys(KINDS).join(', ')}`, place);
@@ -131,23 +132,23 @@ export function refuseStep(step: MicroOperation, place: HistoryPlace): void {
 }
 
 /** Whether two steps have the same request, regardless of their results. */
-export function asksSame(a: MicroOperation, b: MicroOperation): boolean {
+export function asksSame(a: KeyValueStep, b: KeyValueStep): boolean {
   const { asked } = kindOf(a);
   return sameValue(a.slice(0, asked), b.slice(0, asked));
 }
 
 /** The keys that a step names; for steps with rows, the keys of the rows. */
-export function keysOf(step: MicroOperation): readonly unknown[] {
+export function keysOf(step: KeyValueStep): readonly unknown[] {
   const rows = rowsOf(step);
   return rows === undefined ? [step[1]] : rows.map(([key]) => key);
 }
 
 /** Whether a range returned its end key. */
-export function showsEnd(step: MicroOperation): boolean {
+export function showsEnd(step: KeyValueStep): boolean {
   return step[0] === 'range' && rowsOf(step)!.some(([key]) => compare(key, step[2]) === 0);
 }
 
-function rowsOf(step: MicroOperation): readonly Row[] | undefined {
+function rowsOf(step: KeyValueStep): readonly Row[] | undefined {
   if (step[0] !== 'range' && step[0] !== 'predicate') return undefined;
   return (step[kindOf(step).asked] ?? []) as readonly Row[];
 }
@@ -156,7 +157,7 @@ function rowsOf(step: MicroOperation): readonly Row[] | undefined {
  * Converts steps into reads and writes of single keys. `needs` is a read that the effect of the transaction depends on:
  * with another result, it would not have committed, or would have written something else.
  */
-export function perKey(steps: readonly MicroOperation[], space: KeySpace): readonly MicroOperation[] {
+export function perKey(steps: readonly KeyValueStep[], space: KeySpace): readonly MicroOperation[] {
   const written = new Set<unknown>();
   return steps.flatMap((step) => {
     const key = identityOf(step[1]);
