@@ -26,5 +26,7 @@ export interface Tradeoff {
   readonly name: string;
   /** Defines what is counted, and relative to what. */
   readonly meaning: string;
+  /** `observed / of` as text with its unit, for a built-in measure that is no share. */
+  readonly rate?: (ratio: number) => string;
   readonly measure: (history: History) => Measure;
 }

@@ -62,7 +62,7 @@ import { LOCATION_AGREEMENT } from '../checkers/locations/location-agreement.ts'
 import { REGIONAL_REFUSAL } from '../checkers/locations/regional-refusal.ts';
 import { STEADY_INDEX } from '../checkers/locations/steady-index.ts';
 import { DETECTOR_ACCURACY } from '../checkers/membership/detector-accuracy.ts';
-import { FALSE_DEATHS } from '../checkers/membership/detector-quality.ts';
+import { DETECTION_TIME, FALSE_DEATH_RATE, FALSE_DEATHS } from '../checkers/membership/detector-quality.ts';
 import { RING_AGREEMENT } from '../checkers/membership/ring-agreement.ts';
 import { NO_PHANTOM_VALUES } from '../checkers/phantoms/no-phantom-values.ts';
 import { BOUNDED_SIBLINGS } from '../checkers/siblings/bounded-siblings.ts';
@@ -88,6 +88,7 @@ import { SIGNAL_DELIVERY } from '../checkers/workflows/signal-delivery.ts';
 import { SINGLE_HISTORY } from '../checkers/workflows/single-history.ts';
 import type { Claim } from './vocabulary.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
+import type { TradeoffMeasure } from './judgement.ts';
 
 /** All built-in guarantees. Claims refer to them by name. */
 export const GUARANTEES: readonly Guarantee[] = [
@@ -185,6 +186,8 @@ export const TRADEOFFS: readonly Tradeoff[] = [
   OVERRULED_WRITES,
   MISSED_DRIVERS,
   FALSE_DEATHS,
+  FALSE_DEATH_RATE,
+  DETECTION_TIME,
   LOST_SINGLE_COPIES,
   LOST_UPDATES,
 ];
@@ -227,6 +230,15 @@ export function findGuarantee(name: string, claim: Pick<Claim, 'guarantees'> | u
 export function findTradeoff(name: string, claim: Pick<Claim, 'tradeoffs'> | undefined): Tradeoff | undefined {
   const own = claim?.tradeoffs.filter((tradeoff) => typeof tradeoff !== 'string') ?? [];
   return [...own, ...TRADEOFFS].find((known) => known.name === name);
+}
+
+/** The measure of a built-in trade-off with its unit, such as `2.4 s on average`; undefined if it is a share. */
+export function rateText({
+  name,
+  observed,
+  of,
+}: Pick<TradeoffMeasure, 'name' | 'observed' | 'of'>): string | undefined {
+  return of === 0 ? undefined : findTradeoff(name, undefined)?.rate?.(observed / of);
 }
 
 /** The explanation that a guarantee gives for a kind of anomaly; undefined for a kind that it does not list. */

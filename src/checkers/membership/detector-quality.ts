@@ -10,6 +10,45 @@ export const FALSE_DEATHS: Tradeoff = {
   measure: measureFalseDeaths,
 };
 
+/** This and `DETECTION_TIME` follow Chen, Toueg and Aguilera, "On the Quality of Service of Failure Detectors", 2002. */
+export const FALSE_DEATH_RATE: Tradeoff = {
+  name: 'false-death-rate',
+  meaning: 'declarations that a running node is dead, per second until the heal',
+  rate: (perSecond) => `${Math.round(perSecond * 3600)} an hour`,
+  measure(history) {
+    const end = history.nemesis().find(({ f }) => f === 'heal') ?? history.operations.at(-1);
+    return { ...measureFalseDeaths(history), of: Math.round((end?.time ?? 0) / 1e9) };
+  },
+};
+
+/** The cost of a failure detector with a long timeout. */
+export const DETECTION_TIME: Tradeoff = {
+  name: 'detection-time',
+  meaning: 'milliseconds from the failure of a node until it was first declared dead, per detected failure',
+  rate: (millis) => `${(millis / 1000).toFixed(1)} s on average`,
+  measure: measureDetectionTime,
+};
+
+function measureDetectionTime(history: History): Measure {
+  const { states = [], topology } = Cluster.of(history) ?? {};
+  const millisByFailure = new Map<string, number>();
+  let example: string | undefined;
+  for (const { member, index, nanos } of readDeclarations(history)) {
+    const server = topology?.servers.findIndex(({ name }) => name === member) ?? -1;
+    const lastAlive = states.findLast(({ from, live }) => from < index && live[server] === 1);
+    const failure = `${member} ${lastAlive?.until}`;
+    if (lastAlive === undefined || lastAlive.until > index || millisByFailure.has(failure)) continue;
+    const millis = Math.round((nanos - lastAlive.untilNanos) / 1e6);
+    millisByFailure.set(failure, millis);
+    example ??= `${member} was declared dead ${millis} ms after it had stopped (operation ${index})`;
+  }
+  return {
+    observed: [...millisByFailure.values()].reduce((sum, millis) => sum + millis, 0),
+    of: millisByFailure.size,
+    example,
+  };
+}
+
 function measureFalseDeaths(history: History): Measure {
   const cluster = Cluster.of(history);
   const declarations = readDeclarations(history);

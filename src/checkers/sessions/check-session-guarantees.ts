@@ -1,10 +1,11 @@
-import { showValue } from '../describe.ts';
+import { showKey, showValue } from '../describe.ts';
 import { Findings } from '../findings.ts';
-import { type Verdict, verdictOf } from '../verdict.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
-import type { Operation } from '../../history/operation.generated.ts';
+import type { Operation, Process } from '../../history/operation.generated.ts';
+import { partitionPoint } from '../../binary-search.ts';
 
 /** Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994. */
 export const SESSION_GUARANTEES = [
@@ -20,99 +21,166 @@ export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
  * A version of a register: a value and its writer. The initial version (null, without a writer) precedes all others.
  */
 interface Version {
+  readonly key: unknown;
   readonly value: unknown;
   readonly writer: Invocation | undefined;
-  /** The newest version that the client had read before it wrote this one. */
-  readonly basis: Version | undefined;
 }
 
-/** The newest versions that a client has written and read, by the order of the writes' invocations. */
-interface Session {
-  written: Version | undefined;
-  read: Version | undefined;
-  /** The newest basis among the versions that the client has read, and the version with that basis. */
-  basis: { readonly of: Version; readonly version: Version } | undefined;
+/** The versions of one register that a client has written, or those that it has read. */
+class Accesses {
+  /** Each access to a version newer than all before, with its index in the history. */
+  readonly #newest: { readonly index: number; readonly version: Version }[] = [];
+  readonly #firstAt = new Map<Version, number>();
+
+  add(index: number, version: Version): void {
+    if (!this.#firstAt.has(version)) this.#firstAt.set(version, index);
+    const newest = this.#newest.at(-1)?.version;
+    if (newest === undefined || writtenAt(version) > writtenAt(newest)) this.#newest.push({ index, version });
+  }
+
+  newestBefore(index: number): Version | undefined {
+    return this.#newest[partitionPoint(0, this.#newest.length, (nth) => this.#newest[nth]!.index < index) - 1]?.version;
+  }
+
+  hasBefore(index: number, version: Version): boolean {
+    return (this.#firstAt.get(version) ?? Infinity) < index;
+  }
 }
+
+/** The last write of each process that a client has read. */
+type Seen = Map<Process, Version>;
+
+/** A client's session on one register. */
+interface Session {
+  readonly written: Accesses;
+  readonly read: Accesses;
+  readonly seen: Seen;
+}
+
+/** The guarantees by which a write comes after earlier accesses of its client. */
+const PROPAGATED = [
+  ['monotonic-writes', 'written'],
+  ['writes-follow-reads', 'read'],
+] as const;
+
+const WHY_VACUOUS: Readonly<Record<SessionGuarantee, string>> = {
+  'read-your-writes': 'no client read a register that it had written before',
+  'monotonic-reads': 'no client read a register again in which it had found a written value',
+  'monotonic-writes': 'no client saw a write and then read a register that its writer had written before',
+  'writes-follow-reads': 'no client saw a write and then read a register that its writer had read before',
+};
 
 /**
  * Checks the four session guarantees for registers: `read` and `write` of a value, or of `[key, value]` if there are
- * several. A version is certainly older than another if its write was acknowledged before the other's began; only such
- * pairs are compared. O(n).
+ * several. A client that has seen a write must also see, in every register, what the writer had written (monotonic
+ * writes) or read (writes follow reads) before. A version is certainly older than another if its write was acknowledged
+ * before the other's began; only such pairs are compared. O(n log n) for a fixed number of processes on each register.
  *
  * @returns a verdict for each guarantee
  * @throws HistoryError if a value is written twice, because reads could not be attributed
  */
 export function checkSessionGuarantees(history: History): Readonly<Record<SessionGuarantee, Verdict>> {
-  const findings = new Findings();
-  const versions = new Map<string, Version>();
-  const sessions = new Map<string, Session>();
-  const exercised = { reads: 0, writes: 0, compared: 0 };
-  const writers = writersOf(history);
-  for (const operation of inOrderOfReturns(history)) {
-    const { invoke, completion, outcome } = operation;
-    const [key, value] = accessOf(outcome === 'ok' && invoke.f === 'read' ? completion! : invoke);
-    const name = `${canonicalText(key)} ${invoke.process}`;
-    const session = sessions.get(name) ?? { written: undefined, read: undefined, basis: undefined };
-    sessions.set(name, session);
-    const version = versionOf(key, value);
-    if (invoke.f === 'write') {
-      exercised.writes++;
-      session.written = newer(session.written, version);
-    } else if (outcome === 'ok') {
-      exercised.reads++;
-      if (session.written !== undefined || session.read !== undefined) exercised.compared++;
-      compare(session, version, operation, findings);
-      session.read = newer(session.read, version);
-      const { basis } = version;
-      if (basis !== undefined && newer(session.basis?.version, basis) === basis)
-        session.basis = { of: version, version: basis };
+  const check = new SessionCheck(writersOf(history));
+  for (const operation of inOrderOfReturns(history)) check.add(operation);
+  return {
+    'read-your-writes': check.verdictOn('read-your-writes'),
+    'monotonic-reads': check.verdictOn('monotonic-reads'),
+    'monotonic-writes': check.verdictOn('monotonic-writes'),
+    'writes-follow-reads': check.verdictOn('writes-follow-reads'),
+  };
+}
+
+class SessionCheck {
+  readonly #writers: ReadonlyMap<string, Invocation>;
+  readonly #versions = new Map<string, Version>();
+  /** By key, then by process. */
+  readonly #sessions = new Map<string, Map<Process, Session>>();
+  /** By reader, over all registers. */
+  readonly #seen = new Map<Process, Seen>();
+  readonly #findings = new Findings();
+  readonly #counts = { reads: 0, writes: 0 };
+  readonly #compared = new Map<SessionGuarantee, number>();
+
+  constructor(writers: ReadonlyMap<string, Invocation>) {
+    this.#writers = writers;
+  }
+
+  add({ invoke, completion, outcome }: Invocation): void {
+    if (invoke.f === 'read' && outcome !== 'ok') return;
+    const access = invoke.f === 'read' ? completion! : invoke;
+    const [key, value] = accessOf(access);
+    const name = `${canonicalText(key)} ${canonicalText(value)}`;
+    const version = entryOf(this.#versions, name, () => ({ key, value, writer: this.#writers.get(name) }));
+    const sessions = entryOf(this.#sessions, canonicalText(key), () => new Map<Process, Session>());
+    const own = entryOf(sessions, invoke.process, (): Session => ({
+      written: new Accesses(),
+      read: new Accesses(),
+      seen: new Map(),
+    }));
+    this.#counts[invoke.f === 'read' ? 'reads' : 'writes']++;
+    if (invoke.f === 'write') return own.written.add(access.index, version);
+    const seen = entryOf(this.#seen, invoke.process, (): Seen => new Map());
+    this.#compareWithOwn(access, version, own);
+    this.#compareWithWriters(access, version, sessions, seen);
+    own.read.add(access.index, version);
+    for (const latest of [seen, own.seen]) see(latest, version);
+  }
+
+  verdictOn(guarantee: SessionGuarantee): Verdict {
+    const compared = this.#compared.get(guarantee) ?? 0;
+    const anomalies = this.#findings.all().filter(({ kind }) => kind === guarantee);
+    return verdictOf(anomalies, { ...this.#counts, compared }, compared === 0 ? WHY_VACUOUS[guarantee] : undefined);
+  }
+
+  #compareWithOwn(read: Operation, version: Version, own: Session): void {
+    for (const [guarantee, accesses, why] of [
+      ['read-your-writes', own.written, 'which the client itself had written'],
+      ['monotonic-reads', own.read, 'which the client had read before'],
+    ] as const) {
+      const due = accesses.newestBefore(read.index);
+      if (due?.writer === undefined) continue;
+      this.#count(guarantee);
+      if (isOlder(version, due)) this.#findings.add(guarantee, () => witness(read, version, [due], why));
     }
   }
-  const verdictOn = (guarantee: SessionGuarantee): Verdict => {
-    const count = findings.counts.get(guarantee) ?? 0;
-    const anomalies = findings.of(guarantee).map((anomaly) => ({ ...anomaly, count }));
-    if (anomalies.length > 0 || exercised.compared > 0) return verdictOf(anomalies, exercised);
-    return { verdict: 'vacuous', exercised, reason: 'no client read a register that it had read or written before' };
-  };
-  return {
-    'read-your-writes': verdictOn('read-your-writes'),
-    'monotonic-reads': verdictOn('monotonic-reads'),
-    'monotonic-writes': verdictOn('monotonic-writes'),
-    'writes-follow-reads': verdictOn('writes-follow-reads'),
-  };
 
-  /** Creates versions on first use, because a write may be read before it is acknowledged. */
-  function versionOf(key: unknown, value: unknown): Version {
-    const name = `${canonicalText(key)} ${canonicalText(value)}`;
-    const known = versions.get(name);
-    if (known !== undefined) return known;
-    const writer = writers.get(name);
-    const basis = writer && sessions.get(`${canonicalText(key)} ${writer.invoke.process}`)?.read;
-    const version = { value, writer, basis };
-    versions.set(name, version);
-    return version;
+  #compareWithWriters(read: Operation, version: Version, sessions: ReadonlyMap<Process, Session>, seen: Seen): void {
+    const seenHere = sessions.get(read.process)!.seen;
+    for (const [guarantee, verb] of PROPAGATED) {
+      for (const [process, { [verb]: accesses }] of sessions) {
+        const [write, writeHere] = [seen.get(process), seenHere.get(process)];
+        const due = write && accesses.newestBefore(writtenAt(write));
+        if (write === undefined || due === undefined) continue;
+        if (due.writer !== undefined || writeHere !== undefined) this.#count(guarantee);
+        if (isOlder(version, due)) {
+          const why = `which process ${process} had ${verb} before it wrote ${showVersion(write)}, and the client had read that`;
+          this.#findings.add(guarantee, () => witness(read, version, [due, write], why));
+          break;
+        }
+        if (writeHere !== undefined && accesses.hasBefore(writtenAt(writeHere), version)) {
+          const why = `which the client had read before and whose writer had ${verb} the older one first`;
+          this.#findings.add(guarantee, () => witness(read, version, [writeHere], why));
+          break;
+        }
+      }
+    }
+  }
+
+  #count(guarantee: SessionGuarantee): void {
+    this.#compared.set(guarantee, (this.#compared.get(guarantee) ?? 0) + 1);
   }
 }
 
-function compare(session: Session, version: Version, read: Invocation, findings: Findings): void {
-  const told = (seen: Version, what: string): { message: string; operations: readonly number[] } => ({
-    message: `${describeRead(read)} returned ${showValue(version.value)}, which is older than ${showValue(seen.value)}, ${what}`,
-    operations: [...(seen.writer === undefined ? [] : [seen.writer.invoke.index]), read.completion!.index],
-  });
-  const { written, read: seen, basis } = session;
-  if (written !== undefined && isOlder(version, written))
-    findings.add('read-your-writes', () => told(written, 'which the client itself had written'));
-  if (seen !== undefined && isOlder(version, seen)) {
-    findings.add('monotonic-reads', () => told(seen, 'which the client had read before'));
-    if (version.writer !== undefined && version.writer.invoke.process === seen.writer!.invoke.process)
-      findings.add('monotonic-writes', () =>
-        told(seen, 'which the client had read before and the same writer wrote later'),
-      );
-  }
-  if (basis !== undefined && (version === basis.version || isOlder(version, basis.version)))
-    findings.add('writes-follow-reads', () =>
-      told(basis.of, 'which the client had read before and whose writer had seen the older one'),
-    );
+function see(seen: Seen, version: Version): void {
+  const process = version.writer?.invoke.process;
+  if (process === undefined) return;
+  const latest = seen.get(process);
+  if (latest === undefined || writtenAt(version) > writtenAt(latest)) seen.set(process, version);
+}
+
+function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value): Value {
+  if (!map.has(key)) map.set(key, make());
+  return map.get(key)!;
 }
 
 /** Whether a version was certainly overwritten by the other: its write completed before the other's began. */
@@ -122,9 +190,9 @@ function isOlder(version: Version, other: Version): boolean {
   return version.writer.outcome === 'ok' && version.writer.completion!.index < other.writer.invoke.index;
 }
 
-/** The version whose write was invoked later. */
-function newer(a: Version | undefined, b: Version): Version {
-  return a === undefined || (b.writer?.invoke.index ?? -1) > (a.writer?.invoke.index ?? -1) ? b : a;
+/** Index of the invocation of a version's write; -1 if it has none. */
+function writtenAt({ writer }: Version): number {
+  return writer?.invoke.index ?? -1;
 }
 
 /** The write of each value, by key and value. */
@@ -162,6 +230,19 @@ function accessOf({ value, ...operation }: Operation): readonly [key: unknown, v
   return Array.isArray(value) && value.length === 2 ? (value as [unknown, unknown]) : [null, value];
 }
 
-function describeRead({ completion }: Invocation): string {
-  return `a read of process ${completion!.process} (operation ${completion!.index})`;
+/** @param writes the version that the read missed, and the write that made it due */
+function witness(
+  read: Operation,
+  version: Version,
+  writes: readonly [Version, ...Version[]],
+  why: string,
+): Omit<Anomaly, 'kind'> {
+  return {
+    message: `a read of process ${read.process} (operation ${read.index}) returned ${showVersion(version)}, which is older than ${showValue(writes[0].value)}, ${why}`,
+    operations: [...writes.map(writtenAt), read.index],
+  };
+}
+
+function showVersion({ key, value }: Version): string {
+  return key === null ? showValue(value) : `${showKey(key)} = ${showValue(value)}`;
 }

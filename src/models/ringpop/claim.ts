@@ -17,7 +17,7 @@ export const CLAIM: Claim = {
     'minority-refuses',
     'liveness',
   ],
-  tradeoffs: ['missed-drivers', 'false-deaths'],
+  tradeoffs: ['missed-drivers', 'false-deaths', 'false-death-rate', 'detection-time'],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key', 'membership-change'],
     clockOffsetMicros: SECOND_MICROS,

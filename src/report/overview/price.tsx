@@ -1,5 +1,5 @@
 import type { VNode } from 'preact';
-import { findTradeoff } from '../../claims/guarantees.ts';
+import { findTradeoff, rateText } from '../../claims/guarantees.ts';
 import type { Price, TradeoffMeasure } from '../../claims/judgement.ts';
 import { scoreRuns } from '../../claims/scorecard.ts';
 import type { CapChoice } from '../../claims/vocabulary.ts';
@@ -131,14 +131,15 @@ function afterwardsText(
       .filter(({ observed }) => observed > 0)
       .map(({ name, observed, of }) => {
         const without = calm?.find((measure) => measure.name === name);
-        const beside =
-          without === undefined || without.of === 0
-            ? ''
-            : ` (without faults ${shareText(without.observed, without.of)})`;
-        return `${words(name)} ${shareText(observed, of)}${beside}`;
+        const beside = without === undefined || without.of === 0 ? '' : ` (without faults ${measureText(without)})`;
+        return `${words(name)} ${measureText({ name, observed, of })}${beside}`;
       }),
   ];
   return parts.length === 0 ? 'nothing to make up for' : parts.join('; ');
+}
+
+function measureText(measure: Omit<TradeoffMeasure, 'example'>): string {
+  return rateText(measure) ?? shareText(measure.observed, measure.of);
 }
 
 interface TradeoffTableProps {
@@ -165,7 +166,7 @@ export function TradeoffTable({ view, rows }: TradeoffTableProps): VNode | null 
             </th>
             <th scope="col">observed</th>
             <th scope="col">of</th>
-            <th scope="col">share</th>
+            <th scope="col">share or rate</th>
             <th scope="col" class="prose">
               what is counted
             </th>
@@ -178,9 +179,7 @@ export function TradeoffTable({ view, rows }: TradeoffTableProps): VNode | null 
               <th scope="row">{words(measure.name)}</th>
               <td data-label="observed">{countText(measure.observed)}</td>
               <td data-label="of">{countText(measure.of)}</td>
-              <td data-label="share">
-                {measure.of === 0 ? 'never exercised' : shareText(measure.observed, measure.of)}
-              </td>
+              <td data-label="share or rate">{measure.of === 0 ? 'never exercised' : measureText(measure)}</td>
               <td class="prose">{findTradeoff(measure.name, view.factsOf(system)?.claim)?.meaning}</td>
             </tr>
           ))}

@@ -3,6 +3,7 @@ import type { Price } from '../../claims/judgement.ts';
 import type { GuaranteeScore, Score } from '../../claims/scorecard.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
+import { rateText } from '../../claims/guarantees.ts';
 
 /** The scorecard of a system: a line for each guarantee, the observed trade-offs, and the availability. */
 export function formatScore(heading: string, score: Score): string {
@@ -13,7 +14,8 @@ export function formatScore(heading: string, score: Score): string {
     describeExercised(guarantee.exercised),
   ]);
   const tradeoffs = score.tradeoffs.map(
-    ({ name, observed, of }) => `  ${name}: ${observed} of ${of} (measured, not judged)`,
+    ({ name, observed, of }) =>
+      `  ${name}: ${rateText({ name, observed, of }) ?? `${observed} of ${of}`} (measured, not judged)`,
   );
   return [heading, ...formatTable(rows, '  '), ...tradeoffs, `  price: ${describePrice(score.price)}`, ''].join('\n');
 }

@@ -1,8 +1,13 @@
 import { expect, test } from 'vitest';
 import { checkDetectorAccuracy } from '../../../../src/checkers/membership/detector-accuracy.ts';
-import { FALSE_DEATHS } from '../../../../src/checkers/membership/detector-quality.ts';
+import {
+  DETECTION_TIME,
+  FALSE_DEATH_RATE,
+  FALSE_DEATHS,
+} from '../../../../src/checkers/membership/detector-quality.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
+import { rateText } from '../../../../src/claims/guarantees.ts';
 
 const DEAD = { member: 's2', toleratedMicros: 100_000 };
 
@@ -59,4 +64,20 @@ test('who was declared dead while it ran is counted', () => {
     of: 2,
     example: 's3 declared s2 dead while it ran (operation 4)',
   });
+});
+
+test('a failure is detected once, by the first declaration; false ones count by the hour', () => {
+  const history = new Recording()
+    .start('crash', 1, { targets: ['s2'] })
+    .wait(2_499)
+    .observe('s1', 'declared-dead', DEAD)
+    .wait(500)
+    .observe('s3', 'declared-dead', DEAD)
+    .stop('crash', 1)
+    .observe('s3', 'declared-dead', DEAD)
+    .wait(57_000)
+    .heal()
+    .history();
+  const texts = [DETECTION_TIME, FALSE_DEATH_RATE].map(({ name, measure }) => rateText({ name, ...measure(history) }));
+  expect(texts).toEqual(['2.5 s on average', '60 an hour']);
 });

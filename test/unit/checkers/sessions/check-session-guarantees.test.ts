@@ -5,7 +5,7 @@ import {
 } from '../../../../src/checkers/sessions/check-session-guarantees.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
-const write = (process: number, value: number): string[] => [
+const write = (process: number, value: number | string): string[] => [
   `${process} invoke write ${value}`,
   `${process} ok write ${value}`,
 ];
@@ -29,6 +29,27 @@ test.each<readonly [what: string, broken: readonly string[], lines: readonly str
     'an answer is seen without what it answers',
     ['monotonic-reads', 'writes-follow-reads'],
     [...write(1, 1), ...read(2, '1'), ...write(2, 2), ...read(3, '2'), ...read(3, '1')],
+  ],
+  [
+    'the second of two writes is seen without the first, in another register',
+    ['monotonic-writes'],
+    [...write(1, '["photo",1]'), ...write(1, '["album",2]'), ...read(2, '["album",2]'), ...read(2, '["photo",null]')],
+  ],
+  [
+    'a reply is seen without the post, in another register',
+    ['writes-follow-reads'],
+    [
+      ...write(1, '["post",1]'),
+      ...read(2, '["post",1]'),
+      ...write(2, '["reply",2]'),
+      ...read(3, '["reply",2]'),
+      ...read(3, '["post",null]'),
+    ],
+  ],
+  [
+    'the first of two writes may be seen without the second',
+    [],
+    [...write(1, '["photo",1]'), ...write(1, '["album",2]'), ...read(2, '["photo",1]'), ...read(2, '["album",null]')],
   ],
   [
     'writes that overlap have no order',
