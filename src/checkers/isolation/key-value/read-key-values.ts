@@ -1,8 +1,7 @@
-import { compareCanonically } from '../../../history/canonical.ts';
+import { compareCanonically, identityOf } from '../../../history/canonical.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { identityOf } from '../../identity.ts';
 import { TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';
 import { asksSame, keysOf, perKey, refuseStep, showsEnd, type KeyValueStep } from './steps.ts';

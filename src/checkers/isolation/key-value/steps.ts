@@ -1,6 +1,5 @@
-import { sameValue } from '../../../history/canonical.ts';
+import { identityOf, sameValue } from '../../../history/canonical.ts';
 import { HistoryError, type HistoryPlace, show } from '../../../history/history-error.ts';
-import { identityOf } from '../../identity.ts';
 import { type Integer, isInteger } from '../../integer.ts';
 import type { MicroOperation } from '../micro-operations.ts';
 import { ABSENT, ANY_INTEGER, compare, Condition, Increment, isPredicate, matches, type Predicate } from './values.ts';
