@@ -13,7 +13,9 @@ import { INDEX_AGREEMENT } from '../checkers/cells/index-agreement.ts';
 import { NO_LOST_CELL, OVERRULED_WRITES } from '../checkers/cells/no-lost-cell.ts';
 import { TRIGGER_DELIVERY } from '../checkers/cells/trigger-delivery.ts';
 import { NO_LOST_COMMIT } from '../checkers/commits/no-lost-commit.ts';
-import { COHERENT_ZONES } from '../checkers/convergence/coherent-zones.ts';
+import { COHERENT_ZONES } from '../checkers/caches/coherent-zones.ts';
+import { NO_NEEDLESS_MISS } from '../checkers/caches/no-needless-miss.ts';
+import { SILENT_SHADOW } from '../checkers/caches/silent-shadow.ts';
 import { CONVERGENCE } from '../checkers/convergence/convergence.ts';
 import { CONFIGURED_REPLICATION } from '../checkers/convergence/configured-replication.ts';
 import { REPLICA_AGREEMENT } from '../checkers/convergence/replica-agreement.ts';
@@ -110,6 +112,8 @@ export const GUARANTEES: readonly Guarantee[] = [
   REGIONAL_AVAILABILITY,
   NO_NEEDLESS_THROTTLING,
   COHERENT_ZONES,
+  NO_NEEDLESS_MISS,
+  SILENT_SHADOW,
   BOUNDED_STALENESS,
   NO_LOST_ADDITION,
   CONVERGENCE,

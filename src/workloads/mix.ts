@@ -16,6 +16,3 @@ export function mix<T>(random: Random, shares: readonly Share<T>[]): T {
   }
   throw new RangeError('nothing to mix');
 }
-
-/** An operation as a workload draws it: its name and argument. */
-export type DrawnOperation = readonly [f: string, value: unknown];

@@ -22,3 +22,6 @@ export interface Completion {
   readonly error?: string;
   readonly extra?: Readonly<Record<string, unknown>>;
 }
+
+/** An operation as a workload draws it: its name and argument. */
+export type DrawnOperation = readonly [f: string, value: unknown];

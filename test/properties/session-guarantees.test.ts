@@ -8,10 +8,11 @@ import {
 import type { History } from '../../src/history/history.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
+import { checkStaleness, type StalenessBound } from '../../src/checkers/staleness/bounded-staleness.ts';
 
 /** Each event begins an operation of its process, or ends it. A read returns any value whose write has begun. */
 const histories = fc
-  .array(fc.tuple(fc.nat(2), fc.boolean(), fc.constantFrom('x', 'y'), fc.nat(3)), { maxLength: 50, size: 'max' })
+  .array(fc.tuple(fc.nat(2), fc.boolean(), fc.constantFrom('x', 'y'), fc.nat(4)), { maxLength: 50, size: 'max' })
   .map((events) => {
     const recording = new Recording();
     const values: Record<string, unknown[]> = { x: [], y: [] };
@@ -30,8 +31,17 @@ const histories = fc
     return recording.history();
   });
 
-function isBroken(guarantee: SessionGuarantee, history: History): boolean {
-  const all = history.invocations.map(({ invoke, completion }) => {
+interface Access {
+  readonly f: string;
+  readonly process: unknown;
+  readonly key: string;
+  readonly value: number | null;
+  readonly from: number;
+  readonly until: number;
+}
+
+function accessesOf(history: History): readonly Access[] {
+  return history.invocations.map(({ invoke, completion }) => {
     const [key, value] = (completion ?? invoke).value as [string, number | null];
     return {
       f: invoke.f,
@@ -42,7 +52,10 @@ function isBroken(guarantee: SessionGuarantee, history: History): boolean {
       until: completion?.index ?? Infinity,
     };
   });
-  type Access = (typeof all)[number];
+}
+
+function isBroken(guarantee: SessionGuarantee, history: History): boolean {
+  const all = accessesOf(history);
   const writeOf = ({ value }: Access): Access | undefined => all.find((it) => it.f === 'write' && it.value === value);
   const before = (later: Access, f: string): Access[] =>
     all.filter((it) => it.f === f && it.process === later.process && it.until < later.from);
@@ -73,3 +86,26 @@ test.each(SESSION_GUARANTEES)('%s: in one pass as by all pairs and triples of op
     2_000,
   );
 });
+
+test.each<StalenessBound>([{ versions: 0 }, { versions: 1 }, { micros: 5_000 }])(
+  'staleness within %j: in one pass as by counting anew for each read',
+  (bound) => {
+    const isWrong = (history: History): boolean => {
+      const done = accessesOf(history).filter(({ until }) => until < Infinity);
+      const writes = accessesOf(history).filter(({ f }) => f === 'write');
+      return done
+        .filter(({ f }) => f === 'read')
+        .some((read) => {
+          const written = writes.find(({ value }) => value === read.value)?.until ?? -1;
+          const missed = writes.filter(
+            ({ key, from, until }) => key === read.key && from > written && until < read.from,
+          );
+          // Lines are a millisecond apart.
+          return 'versions' in bound
+            ? missed.length > bound.versions
+            : missed.some(({ until }) => (read.from - until) * 1000 > bound.micros);
+        });
+    };
+    expectAgreement(histories, (history) => checkStaleness(history, bound), isWrong, 2_000);
+  },
+);

@@ -110,3 +110,28 @@ function stateOf(
   }
   return { live, lossy, links, partitions: faults.filter(({ kind }) => kind === 'partition').length };
 }
+
+/** An interval with at least one active fault, in nanoseconds. */
+interface FaultInterval {
+  readonly from: number;
+  until: number;
+}
+
+/** The intervals with active faults; overlapping faults are merged. */
+export function readFaultIntervals(history: History, ignoredKinds: readonly string[] = []): readonly FaultInterval[] {
+  const intervals: FaultInterval[] = [];
+  const active = new Set<string>();
+  for (const event of history.nemesis()) {
+    const fault = faultEventOf(event);
+    if (fault === undefined || ignoredKinds.includes(fault.kind)) continue;
+    if (fault.isStart) {
+      if (active.size === 0) intervals.push({ from: event.time, until: Infinity });
+      active.add(fault.key);
+      continue;
+    }
+    active.delete(fault.key);
+    const latest = intervals.at(-1);
+    if (active.size === 0 && latest !== undefined) latest.until = event.time;
+  }
+  return intervals;
+}

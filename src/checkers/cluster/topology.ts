@@ -5,6 +5,8 @@ import { HistoryError, show } from '../../history/history-error.ts';
 export interface RecordedServer {
   readonly name: string;
   readonly votes: boolean;
+  readonly zone?: string;
+  readonly region?: string;
   /** The quorum that the server belongs to; undefined if there is only one. */
   readonly quorum: string | undefined;
 }
@@ -35,7 +37,7 @@ export function readTopology(history: History): RecordedTopology | undefined {
       field: 'value',
     });
   return {
-    servers: (servers as readonly RecordedServer[]).map(({ name, votes, quorum }) => ({ name, votes, quorum })),
+    servers: [...(servers as readonly RecordedServer[])],
     clients: (clients as readonly { name: string }[]).map(({ name }) => name),
     homes: (clients as readonly { home: string }[]).map(({ home }) => home),
     quorums: (clients as readonly { quorum?: string }[]).map(({ quorum }) => quorum),

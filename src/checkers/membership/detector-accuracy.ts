@@ -1,8 +1,8 @@
 import type { Guarantee } from '../guarantee.ts';
-import { faultEventOf } from '../../history/fault-event.ts';
 import type { History } from '../../history/history.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { type Declaration, readDeclarations } from './declarations.ts';
+import { readFaultIntervals } from '../cluster/fault-states.ts';
 
 export const DETECTOR_ACCURACY: Guarantee = {
   name: 'detector-accuracy',
@@ -20,19 +20,13 @@ const NANOS_PER_MICRO = 1000;
  */
 const MEMORY = 8;
 
-/** An interval with at least one active fault, in nanoseconds. */
-interface Trouble {
-  readonly from: number;
-  until: number;
-}
-
 /**
  * Checks eventual accuracy of failure detectors (Chandra and Toueg, "Unreliable failure detectors", JACM 1996) in a
  * quantified form: a member may be declared dead only after faults that lasted, in total, longer than the time that the
  * detector tolerates. Sound but incomplete: every fault counts, whichever node it affected. O(n log n).
  */
 export function checkDetectorAccuracy(history: History): Verdict {
-  const troubles = readTroubles(history);
+  const troubles = readFaultIntervals(history);
   const declarations = readDeclarations(history);
   const anomalies = declarations.flatMap((declaration) => {
     const { nanos, toleratedMicros } = declaration;
@@ -44,25 +38,6 @@ export function checkDetectorAccuracy(history: History): Verdict {
   });
   const exercised = { troubles: troubles.length, declarations: declarations.length };
   return verdictOf(anomalies, exercised, troubles.length === 0 ? 'there was no fault' : undefined);
-}
-
-/** The intervals with active faults; overlapping faults are merged. */
-function readTroubles(history: History): readonly Trouble[] {
-  const troubles: Trouble[] = [];
-  const active = new Set<string>();
-  for (const event of history.nemesis()) {
-    const fault = faultEventOf(event);
-    if (fault === undefined) continue;
-    if (fault.isStart) {
-      if (active.size === 0) troubles.push({ from: event.time, until: Infinity });
-      active.add(fault.key);
-      continue;
-    }
-    active.delete(fault.key);
-    const latest = troubles.at(-1);
-    if (active.size === 0 && latest !== undefined) latest.until = event.time;
-  }
-  return troubles;
 }
 
 function describeHaste({ by, member, toleratedMicros, index }: Declaration, troubledNanos: number): Anomaly {

@@ -196,7 +196,7 @@ function writtenAt({ writer }: Version): number {
 }
 
 /** The write of each value, by key and value. */
-function writersOf({ invocations }: History): ReadonlyMap<string, Invocation> {
+export function writersOf({ invocations }: History): ReadonlyMap<string, Invocation> {
   const writers = new Map<string, Invocation>();
   for (const operation of invocations) {
     if (operation.invoke.f !== 'write' || operation.outcome === 'fail') continue;
@@ -225,7 +225,7 @@ function inOrderOfReturns({ invocations }: History): readonly Invocation[] {
 }
 
 /** The key and the value; the key is null if there is only one register. */
-function accessOf({ value, ...operation }: Operation): readonly [key: unknown, value: unknown] {
+export function accessOf({ value, ...operation }: Operation): readonly [key: unknown, value: unknown] {
   if (operation['key'] !== undefined) return [operation['key'], value];
   return Array.isArray(value) && value.length === 2 ? (value as [unknown, unknown]) : [null, value];
 }

@@ -5,6 +5,8 @@ import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import { partitionPoint } from '../../binary-search.ts';
+import { accessOf, writersOf } from '../sessions/check-session-guarantees.ts';
 
 export const BOUNDED_STALENESS: Guarantee = {
   name: 'bounded-staleness',
@@ -64,10 +66,49 @@ export function checkBoundedStaleness(history: History): Verdict {
   );
 }
 
+/** How far a read may be behind: in time, or in versions (k-atomicity: Aiyer, Alvisi and Bazzi, DISC 2005). */
+export type StalenessBound = { readonly micros: number } | { readonly versions: number };
+
 /**
- * The writes that were certainly replaced, by key and value. One backward pass tracks the earliest completion of a
- * later update.
+ * Checks bounded staleness of registers: `read` and `write` of a value, or of `[key, value]`. A value is replaced by each
+ * acknowledged write that began after its own had ended; one that nobody wrote counts as the initial value. When a read
+ * begins, its value may have been replaced for at most so long, or so often. Sound but incomplete: concurrent writes don't
+ * replace each other. O(n × (log n + versions)).
+ *
+ * @throws HistoryError if a value is written twice, because reads could not be attributed
  */
+export function checkStaleness(history: History, bound: StalenessBound): Verdict {
+  const [times, nanos] = 'versions' in bound ? [bound.versions + 1, -Infinity] : [1, bound.micros * NANOS_PER_MICRO];
+  const writers = writersOf(history);
+  const byKey = groupBy([...writers.values()], ({ invoke }) => canonicalText(accessOf(invoke)[0]));
+  const replacers = new Map([...byKey].map(([key, writes]) => [key, replacersAmong(writes, times)]));
+  const reads = history.of('read').filter(({ outcome }) => outcome === 'ok');
+  const exercised = { reads: reads.length, readsPastBound: 0 };
+  const anomalies: Anomaly[] = [];
+  for (const read of reads) {
+    const [key, value] = accessOf(resultOf(read));
+    const replacerOf = replacers.get(canonicalText(key));
+    const isPast = (by: Invocation | undefined): by is Invocation =>
+      endOf(by) < read.invoke.index && resultOf(by!).time + nanos < read.invoke.time;
+    if (isPast(replacerOf?.get(undefined))) exercised.readsPastBound++;
+    const write = writers.get(`${canonicalText(key)} ${canonicalText(value)}`);
+    const by = replacerOf?.get(write);
+    if (!isPast(by)) continue;
+    const how =
+      'versions' in bound
+        ? `which was at least ${times} ${times === 1 ? 'version' : 'versions'} behind since ${describeInvocation(by)}`
+        : `which ${describeInvocation(by)} had replaced ${Math.ceil((read.invoke.time - resultOf(by).time) / 1e6)} ms before`;
+    const message = `${describeInvocation(read)} returned ${showValue(value)}, ${how}.`;
+    anomalies.push({ kind: 'stale-beyond-bound', message, operations: indicesOf(...(write ? [write] : []), by, read) });
+  }
+  return verdictOf(
+    anomalies,
+    exercised,
+    exercised.readsPastBound === 0 ? 'no read came late enough to exceed the bound' : undefined,
+  );
+}
+
+/** The puts that were certainly replaced, by key and value. */
 function findReplaced(history: History): ReadonlyMap<string, ReadonlyMap<string, Replaced>> {
   const updates = groupBy(history.of('put', 'delete'), ({ invoke }) => canonicalText(pairOf(invoke)[0]));
   return new Map([...updates].map(([key, all]) => [key, replacedAmong(all)]));
@@ -75,21 +116,36 @@ function findReplaced(history: History): ReadonlyMap<string, ReadonlyMap<string,
 
 function replacedAmong(updates: readonly Invocation[]): ReadonlyMap<string, Replaced> {
   const replaced = new Map<string, Replaced>();
-  const byEnd = updates
-    .filter(({ outcome, invoke }) => outcome === 'ok' && invoke.f === 'put')
-    .toSorted((a, b) => endOf(b) - endOf(a));
-  let next = updates.length - 1;
-  let first: Invocation | undefined;
-  for (const write of byEnd) {
-    for (; next >= 0 && (updates[next]?.invoke.index ?? 0) > endOf(write); next--) {
-      const update = updates[next];
-      if (update?.outcome === 'ok' && endOf(update) < endOf(first)) first = update;
-    }
-    if (first?.completion === undefined) continue;
-    const [, value] = pairOf(write.invoke);
-    replaced.set(canonicalText(value), { write, by: first, atNanos: first.completion.time });
-  }
+  for (const [write, by] of replacersAmong(updates, 1))
+    if (write?.invoke.f === 'put')
+      replaced.set(canonicalText(pairOf(write.invoke)[1]), { write, by, atNanos: resultOf(by).time });
   return replaced;
+}
+
+/**
+ * For each acknowledged update of a key, and under `undefined` for its initial value, the update with which it had been
+ * replaced so many times. One backward pass keeps the earliest completions of later updates.
+ */
+function replacersAmong(
+  updates: readonly Invocation[],
+  times: number,
+): ReadonlyMap<Invocation | undefined, Invocation> {
+  const replacers = new Map<Invocation | undefined, Invocation>();
+  const earlier = updates.filter(({ outcome }) => outcome === 'ok');
+  const earliest: Invocation[] = [];
+  for (const write of [...earlier.toSorted((a, b) => endOf(b) - endOf(a)), undefined]) {
+    while (earlier.length > 0 && (write === undefined || earlier.at(-1)!.invoke.index > endOf(write))) {
+      const later = earlier.pop()!;
+      earliest.splice(
+        partitionPoint(0, earliest.length, (nth) => endOf(earliest[nth]) < endOf(later)),
+        0,
+        later,
+      );
+      earliest.splice(times);
+    }
+    if (earliest.length === times) replacers.set(write, earliest.at(-1)!);
+  }
+  return replacers;
 }
 
 function endOf(invocation: Invocation | undefined): number {

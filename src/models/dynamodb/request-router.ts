@@ -130,6 +130,7 @@ export class RequestRouter {
     const deadline = this.#host.now() + STORAGE_TRY_MICROS;
     const isReading = action.type === 'get' || action.type === 'inspect';
     const tryMicros = isReading ? STORAGE_READ_MICROS : STORAGE_TRY_MICROS;
+    let refusals = 0;
     for (let nth = this.#host.randomBelow(this.#members.length); this.#host.now() < deadline; nth++) {
       const partition = this.#map.find(action.key);
       if (partition === undefined) {
@@ -147,7 +148,7 @@ export class RequestRouter {
       const patience = Math.min(tryMicros, deadline - this.#host.now());
       const reply = yield* this.#host.call<StorageReply>(server, message, patience);
       if (reply === undefined) this.#leaders.delete(partition);
-      else if (reply.status === 'not-leading') this.#heed(partition, reply.leader);
+      else if (reply.status === 'not-leading') yield* this.#heed(partition, reply.leader, refusals++);
       else if (reply.status !== 'moved') {
         this.#leaders.set(partition, server);
         return reply;
@@ -156,9 +157,11 @@ export class RequestRouter {
     return { status: 'unknown' };
   }
 
-  #heed(partition: string, leader: string | null): void {
+  /** Notes a hint. After more than one refusal an election is going on, or hints lead in a circle, so it backs off. */
+  *#heed(partition: string, leader: string | null, refusals: number): Task<void> {
     if (leader === null) this.#leaders.delete(partition);
     else this.#leaders.set(partition, leader);
+    if (refusals > 0) yield* this.#host.sleep(refusals * ROUTER_PAUSE_MICROS);
   }
 
   /** Renews what is known of one partition. */

@@ -17,6 +17,8 @@ export class Cache {
   #forgottenUntil = 0;
   /** The same for entries that a restart may have lost. 0 after a copy of them has arrived. */
   #coldUntil: number;
+  /** Such entries that arrived before the copy. Only the copy tells whether they are still the newest. */
+  readonly #postponed: Entry[] = [];
 
   constructor(host: Host, config: Config, mechanisms: Mechanisms) {
     this.#host = host;
@@ -49,7 +51,8 @@ export class Cache {
     if (held !== undefined && !isLater(entry.version, held.version)) return;
     this.#entries.delete(entry.key);
     if (this.#isExpired(entry)) return;
-    if (entry.isLost === true || entry.version.at <= this.#coldUntil) return this.#forget(entry);
+    if (entry.isLost === true) return this.#forget(entry);
+    if (entry.version.at <= this.#coldUntil) return void this.#postponed.push(entry);
     if (entry.version.at <= this.#forgottenUntil) return;
     this.#entries.set(entry.key, entry);
     if (this.#entries.size > this.#config.capacity) this.#evict();
@@ -60,6 +63,7 @@ export class Cache {
     this.#coldUntil = 0;
     this.#forgottenUntil = Math.max(this.#forgottenUntil, ...copies.map(({ forgottenUntil }) => forgottenUntil));
     for (const { entries } of copies) for (const entry of entries) this.put(entry);
+    for (const entry of this.#postponed.splice(0)) this.put(entry);
   }
 
   #evict(): void {

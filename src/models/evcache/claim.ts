@@ -5,8 +5,16 @@ import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Reads are answered as long as one server is in reach. What was replaced or deleted may be served for as long as an entry lives, and no longer; soon after the faults end no two zones have different values. Entries may be missing at any time.',
-  guarantees: ['available-reads', 'bounded-staleness', 'coherent-zones', 'no-phantom-values', 'liveness'],
+    'Reads are answered as long as one server is in reach. What was replaced or deleted may be served for as long as an entry lives, and no longer; soon after the faults end no two zones have different values. Entries may be missing, but not because a single zone has failed.',
+  guarantees: [
+    'available-reads',
+    'bounded-staleness',
+    'coherent-zones',
+    'no-needless-miss',
+    'silent-shadow',
+    'no-phantom-values',
+    'liveness',
+  ],
   tradeoffs: [],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],

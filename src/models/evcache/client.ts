@@ -1,4 +1,4 @@
-import { type Config, JOURNAL_COPIES, READ_PATIENCE_MICROS, WRITE_MICROS, SERVER_MICROS } from './config.ts';
+import { type Config, JOURNAL_COPIES, READ_PATIENCE_MICROS, WRITE_MICROS, SERVER_MICROS, SHADOW } from './config.ts';
 import type { Confirm, Entry, Get, Put, Replay, Version } from './messages.ts';
 import type { RegionPlacement } from './placement.ts';
 import type { Mechanisms } from './variants.ts';
@@ -64,10 +64,13 @@ export class CacheClient implements Client {
     const deadline = this.#host.now() + READ_PATIENCE_MICROS;
     const owners = this.#region.ownersOf(key, this.#zone);
     const servers = [this.#region, ...this.#elsewhere].flatMap((region) => region.serversFor(key, this.#zone));
+    if (this.#mechanisms.isShadowAFallback) servers.splice(1, 0, SHADOW);
+    this.#host.send(SHADOW, message);
     let isMissing = false;
     for (let nth = 0; this.#host.now() < deadline && !(isMissing && nth >= owners.length); nth++) {
       const server = servers[nth % servers.length] ?? '';
       const entry = yield* this.#host.call<Entry | null>(server, message, SERVER_MICROS);
+      if (entry === undefined && this.#mechanisms.isTimeoutAMiss) return { type: 'ok', value: [key, []] };
       if (entry === undefined) continue;
       isMissing = true;
       if (entry === null) continue;
@@ -77,7 +80,7 @@ export class CacheClient implements Client {
         const filling: Replay = { kind: 'replay', entry: { ...entry, version: this.#nextVersion() } };
         this.#host.send(owners[0] ?? '', filling);
       }
-      return { type: 'ok', value: [key, entry.value === null ? [] : [entry.value]] };
+      return { type: 'ok', value: [key, entry.value === null ? [] : [entry.value]], extra: { node: server } };
     }
     return isMissing ? { type: 'ok', value: [key, []] } : { type: 'fail', value: [key, null], error: NO_ANSWER };
   }
@@ -89,6 +92,7 @@ export class CacheClient implements Client {
     const need = Math.max(JOURNAL_COPIES, owners.length - this.#config.missingAnswers);
     const message: Put = { kind: 'put', entry };
     const asked = owners.map((server) => [server, this.#host.ask<true>(server, message)] as const);
+    this.#host.send(SHADOW, message);
     this.#host.spawn('confirm', this.#confirm(entry, asked));
     const answers = yield* this.#host.collect(asked, need, WRITE_MICROS, () => true, message.kind);
     if (answers.accepted.length >= JOURNAL_COPIES) return { type: 'ok', value: [key, value] };

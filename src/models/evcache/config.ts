@@ -29,3 +29,5 @@ export const JOURNAL_COPIES = 2;
 export const REPLAY_MICROS = 500_000;
 /** Timeout for another region, which reads a changed value before it answers. */
 export const RELAY_MICROS = 500_000;
+/** Name of the shadow cluster's only server. */
+export const SHADOW = 'shadow';

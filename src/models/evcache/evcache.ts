@@ -1,8 +1,8 @@
 import { CLAIM } from './claim.ts';
 import { CacheClient } from './client.ts';
-import { JOURNAL_COPIES, readConfig } from './config.ts';
+import { JOURNAL_COPIES, readConfig, SHADOW } from './config.ts';
 import { type Placement, placementOf, regionOf } from './placement.ts';
-import { CacheServer } from './server.ts';
+import { CacheServer, ShadowServer } from './server.ts';
 import { EVCACHE_VARIANTS, mechanismsOf } from './variants.ts';
 import { drawOperations, drawTopology, PHASES } from './workload.ts';
 import type { System } from '../system.ts';
@@ -43,6 +43,8 @@ export const EVCACHE: System = {
         return new CacheServer(host, own, others(place.region), config, mechanisms);
       });
     }
+    const aside = { rack: SHADOW, zone: SHADOW, region: servers[0]?.region ?? SHADOW };
+    simulation.addNode(SHADOW, aside, 'client', (host) => new ShadowServer(host, config, mechanisms));
     addClients(simulation, plan, PHASES, (host, { zone, region }) => {
       const elsewhere = [...others(region).values()];
       return new CacheClient(host, zone, regionOf(placement, region), elsewhere, config, mechanisms);

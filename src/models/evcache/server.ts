@@ -46,8 +46,10 @@ export class CacheServer implements Program {
   }
 
   start(): void {
-    if (this.#host.restarts === 0) this.#host.observe('entry-life', { micros: this.#config.lifeMicros });
-    else this.#host.spawn('warm up', warmUp(this.#host, this.#region, this.#cache, this.#journal, this.#mechanisms));
+    const { lifeMicros: micros, capacity } = this.#config;
+    if (this.#host.restarts === 0) this.#host.observe('entry-life', { micros, capacity });
+    else if (this.#mechanisms.hasWarmUp)
+      this.#host.spawn('warm up', warmUp(this.#host, this.#region, this.#cache, this.#journal, this.#mechanisms));
     this.#host.spawn('replay', this.#replay());
   }
 
@@ -144,5 +146,26 @@ export class CacheServer implements Program {
     this.#host.sometimes('evcache: a changed value is gone before another region reads it', isGone);
     const entry: Entry = isGone ? { key, value: null, version, isLost: true } : found;
     return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host));
+  }
+}
+
+/** A cluster on trial, with a copy of all traffic. Nobody waits for it or repairs it, so nobody may read from it. */
+export class ShadowServer implements Program {
+  readonly #host: Host;
+  readonly #cache: Cache;
+
+  constructor(host: Host, config: Config, mechanisms: Mechanisms) {
+    this.#host = host;
+    this.#cache = new Cache(host, config, mechanisms);
+  }
+
+  start(): void {
+    this.#host.observe('shadow', null);
+  }
+
+  receive(request: Request): void {
+    const message = request.message as Get | Put;
+    if (message.kind === 'put') this.#cache.put(message.entry);
+    else request.reply(this.#cache.get(message.key) ?? null);
   }
 }

@@ -15,6 +15,12 @@ export interface Mechanisms {
   stampCopied(entry: Entry, host: Host): Entry;
   /** The same for an entry from another region. */
   stampRelayed(entry: Entry, host: Host): Entry;
+  /** Whether a reader gives up when its own zone does not answer. */
+  readonly isTimeoutAMiss: boolean;
+  /** Whether a restarted server copies the entries of other zones. */
+  readonly hasWarmUp: boolean;
+  /** Whether readers take the shadow cluster for one more zone. */
+  readonly isShadowAFallback: boolean;
 }
 
 const CORRECT: Mechanisms = {
@@ -24,6 +30,9 @@ const CORRECT: Mechanisms = {
   fillsOwnZone: false,
   stampCopied: (entry) => entry,
   stampRelayed: (entry) => entry,
+  isTimeoutAMiss: false,
+  hasWarmUp: true,
+  isShadowAFallback: false,
 };
 
 function asNew(entry: Entry, host: Host): Entry {
@@ -82,6 +91,30 @@ const VARIANTS: readonly EvcacheVariant[] = [
     guarantee: 'coherent-zones',
     preset: 'everything',
     mechanisms: { stampRelayed: asNew },
+  },
+  {
+    name: 'timeout-is-a-miss',
+    mistake: 'A reader whose own zone does not answer reports a miss, instead of asking another zone.',
+    anomaly: 'miss storm: while one zone is down, all its reads go to the database',
+    guarantee: 'no-needless-miss',
+    preset: 'chaos-gorilla',
+    mechanisms: { isTimeoutAMiss: true },
+  },
+  {
+    name: 'no-warm-up',
+    mistake: 'A restarted server begins empty, and waits for new writes.',
+    anomaly: 'a cold zone: its hit rate does not recover',
+    guarantee: 'no-needless-miss',
+    preset: 'chaos-gorilla',
+    mechanisms: { hasWarmUp: false },
+  },
+  {
+    name: 'reads-from-shadow',
+    mistake: 'The shadow cluster is in the list of zones on which readers fall back.',
+    anomaly: 'a cluster on trial serves real users',
+    guarantee: 'silent-shadow',
+    preset: 'chaos-gorilla',
+    mechanisms: { isShadowAFallback: true },
   },
 ];
 

@@ -1,8 +1,8 @@
 import { CLAIM } from './claim.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { type DrawnOperation, mix } from '../../workloads/mix.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { mix } from '../../workloads/mix.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
 const CLIENTS = 6;
@@ -46,16 +46,20 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
   return { ...operation, value: [KEYS[0], (operation.value as readonly unknown[])[1]] };
 }
 
-/** Draws mostly reads, as usual for a cache. At the end, every client reads every key. Values are unique. */
+/**
+ * Draws mostly reads, as usual for a cache. One key after the other gets no more updates, since each update repairs what
+ * went wrong before. At the end, every client reads every key. Values are unique.
+ */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
     const key = random.pick(KEYS);
+    const isSettled = id > (count * (KEYS.length + 1 - KEYS.indexOf(key))) / KEYS.length;
     const [f, value] = mix<DrawnOperation>(random, [
       [60, () => ['get', [key, null]]],
-      [30, () => ['put', [key, id]]],
-      [10, () => ['delete', [key, null]]],
+      [isSettled ? 0 : 30, () => ['put', [key, id]]],
+      [isSettled ? 0 : 10, () => ['delete', [key, null]]],
     ]);
     return { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros), f, value };
   });

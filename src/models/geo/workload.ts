@@ -5,8 +5,8 @@ import type { Report } from './client.ts';
 import type { MapData, Placed } from './messages.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { type DrawnOperation, mix } from '../../workloads/mix.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { mix } from '../../workloads/mix.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
 const REGIONS = ['west', 'east'] as const;

@@ -2,11 +2,10 @@ import { CLAIM } from './claim.ts';
 import { BILLS, ORDERS } from './config.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import { reserve } from '../../workloads/reserve.ts';
 import { stagger } from '../../workloads/stagger.ts';
-import type { DrawnOperation } from '../../workloads/mix.ts';
 
 const SERVERS = 3;
 const CLIENTS = 9;

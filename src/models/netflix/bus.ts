@@ -4,6 +4,7 @@ import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
 
 const BATCH = 64;
+const LINGER_MICROS = 100_000;
 const TRY_MICROS = 400_000;
 const IDLE_WAIT_MICROS = 3_600_000_000;
 
@@ -26,6 +27,12 @@ export class Bus {
   *publish(view: View): Task<void> {
     this.#log.append(view);
     yield* this.#log.settle();
+  }
+
+  /** Keeps the event in memory first, as a producer does that fills batches. */
+  *publishLater(view: View): Task<void> {
+    yield* this.#host.sleep(LINGER_MICROS);
+    yield* this.publish(view);
   }
 
   *#deliverTo(consumer: string): Task<void> {

@@ -48,7 +48,7 @@ export class Device implements Client {
       return { type: 'ok', value: { ...asked, titles: reply.titles }, extra: { node, isDegraded: reply.isDegraded } };
     if (reply.status === 'activity')
       return { type: 'ok', value: { ...asked, views: reply.views }, extra: { node: reply.server } };
-    return { type: 'ok', value, extra: { node } };
+    return { type: 'ok', value, extra: { node, encoding: reply.encoding, plan: reply.plan } };
   }
 
   aimAtHotKey(operation: PlannedOperation): PlannedOperation {

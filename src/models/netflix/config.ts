@@ -40,6 +40,9 @@ export const INSTANCE_TRY_MICROS = 80_000;
 export const RETRY_PERCENT = 20;
 export const RETRY_RESERVE = 3;
 
+/** Time for which a gateway serves a record of the catalog or of billing without asking again. */
+export const FRESH_MICROS = 5_000_000;
+
 /** Interval and length of the leases of instances. */
 export const RENEW_MICROS = 500_000;
 export const LEASE_MICROS = 1_600_000;

@@ -29,10 +29,11 @@ export class Dependency {
     this.#config = config;
     this.#mechanisms = mechanisms;
     this.#breaker = new CircuitBreaker(config, mechanisms);
+    this.#describe();
   }
 
   /** Reports the thresholds of the breaker and of the retry budget, for `breaker-contract` and `bounded-retries`. */
-  describe(): void {
+  #describe(): void {
     const { windowMicros, leastCalls, failurePercent, sleepMicros } = this.#config;
     const breaker = { windowMicros, leastCalls, failurePercent, sleepMicros };
     const retries = { retryPercent: RETRY_PERCENT, retryReserve: RETRY_RESERVE };

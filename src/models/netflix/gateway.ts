@@ -1,6 +1,7 @@
 import { Bus } from './bus.ts';
 import { type Config, OBJECTIVE } from './config.ts';
 import { Dependency } from './dependency.ts';
+import { EdgeCache } from './edge-cache.ts';
 import { LoadShedder } from './load-shedder.ts';
 import type { GatewayReply, GatewayRequest, GetProfile, Play, Profile, Renew } from './messages.ts';
 import { Registry } from './registry.ts';
@@ -21,6 +22,9 @@ export class Gateway implements Program {
   readonly #shedder: LoadShedder;
   readonly #registry: Registry;
   readonly #profiles: Dependency;
+  readonly #catalog: EdgeCache;
+  readonly #billing: EdgeCache;
+  readonly #mechanisms: Mechanisms;
 
   /**
    * @param consumers the profile servers of all regions
@@ -37,12 +41,15 @@ export class Gateway implements Program {
     this.#bus = new Bus(host, consumers);
     this.#shedder = new LoadShedder(host, config, mechanisms);
     this.#registry = new Registry(host, profileServers);
-    this.#profiles = new Dependency(host, 'profiles', this.#registry, config, mechanisms);
+    this.#mechanisms = mechanisms;
+    const dependency = (name: string): Dependency => new Dependency(host, name, this.#registry, config, mechanisms);
+    this.#profiles = dependency('profiles');
+    this.#catalog = new EdgeCache(host, dependency('catalog'), 'get-encoding');
+    this.#billing = new EdgeCache(host, dependency('billing'), 'get-plan');
   }
 
   start(): void {
     if (this.#host.restarts === 0) this.#host.observe('objective', OBJECTIVE);
-    this.#profiles.describe();
   }
 
   receive(request: Request): void {
@@ -64,13 +71,17 @@ export class Gateway implements Program {
   }
 
   *#play({ view, profile, title }: Play): Task<GatewayReply> {
-    yield* this.#bus.publish({ view, profile, title });
-    return { status: 'playing' };
+    const [encoding, plan] = [this.#catalog.get(title), this.#billing.get(profile)];
+    if ((encoding.isFailed || plan.isFailed) && !this.#mechanisms.isStaleServed) return UNAVAILABLE;
+    if (this.#mechanisms.isPublishedFirst) yield* this.#bus.publish({ view, profile, title });
+    else this.#host.spawn('publish', this.#bus.publishLater({ view, profile, title }));
+    // Without a record, playback fails open: at the quality that every title has and every viewer may see.
+    return { status: 'playing', encoding: encoding.value ?? 'sd', plan: plan.value ?? 'basic' };
   }
 
   *#browse(name: string): Task<GatewayReply> {
     const profile = yield* this.#look(name);
-    if (profile === undefined) return POPULAR;
+    if (profile === undefined) return this.#mechanisms.hasFallback ? POPULAR : UNAVAILABLE;
     return { status: 'page', titles: profile.recommended, isDegraded: false };
   }
 

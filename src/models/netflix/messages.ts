@@ -28,7 +28,8 @@ export interface Activity extends Message {
 export type GatewayRequest = Play | Browse | Activity;
 
 export type GatewayReply =
-  | { readonly status: 'playing' }
+  /** The best encoding of the title, and the viewer's plan. */
+  | { readonly status: 'playing'; readonly encoding: string; readonly plan: string }
   /** A home page. `isDegraded` if it is not personalised. */
   | { readonly status: 'page'; readonly titles: readonly string[]; readonly isDegraded: boolean }
   /** `server` is the profile server that has the views. */
@@ -60,4 +61,10 @@ export interface Consume extends Message {
   readonly views: readonly View[];
 }
 
-export type ProfileRequest = GetProfile | Consume;
+/** Gateway → the catalog, for a title, or billing, for a profile. Both services run on the profile servers. */
+export interface GetRecord extends Message {
+  readonly kind: 'get-encoding' | 'get-plan';
+  readonly key: string;
+}
+
+export type ProfileRequest = GetProfile | GetRecord | Consume;

@@ -8,6 +8,8 @@ import type { Task } from '../../simulation/task.ts';
 
 const LOG = 'views';
 const RECOMMENDATIONS = 3;
+/** Catalog and billing do not change during a run, and are the same for all titles and viewers. */
+const RECORDS = { 'get-encoding': '4k', 'get-plan': 'premium' } as const;
 
 /** Stores the views of each profile and recommends titles. The bus can deliver a view more than once. */
 export class ProfileServer implements Program {
@@ -31,6 +33,7 @@ export class ProfileServer implements Program {
   receive(request: Request): void {
     const message = request.message as ProfileRequest;
     if (message.kind === 'look') return request.reply(this.#look(message.profile));
+    if (message.kind !== 'consume') return request.reply(RECORDS[message.kind]);
     this.#host.spawn('consume', this.#consume(message)).onResolved((isDone) => request.reply(isDone));
   }
 

@@ -17,6 +17,12 @@ export interface Mechanisms {
   readonly areRetriesBudgeted: boolean;
   /** Whether a gateway rejects requests that it can't serve in time. */
   readonly isLoadShed: boolean;
+  /** Whether popular titles replace a home page that no profile server delivers. */
+  readonly hasFallback: boolean;
+  /** Whether playback goes on while the catalog or billing does not answer. */
+  readonly isStaleServed: boolean;
+  /** Whether an event is durable on the bus before the device has its answer. */
+  readonly isPublishedFirst: boolean;
 }
 
 const CORRECT: Mechanisms = {
@@ -28,6 +34,9 @@ const CORRECT: Mechanisms = {
   isLostProbeReported: true,
   areRetriesBudgeted: true,
   isLoadShed: true,
+  hasFallback: true,
+  isStaleServed: true,
+  isPublishedFirst: true,
 };
 
 interface NetflixVariant extends Variant {
@@ -99,6 +108,30 @@ const VARIANTS: readonly NetflixVariant[] = [
     guarantee: 'goodput-recovery',
     preset: 'retry-storm',
     mechanisms: { isLoadShed: false },
+  },
+  {
+    name: 'no-fallback',
+    mistake: 'A gateway refuses the home page when it gets no recommendations.',
+    anomaly: 'the failure of an optional service is an outage',
+    guarantee: 'total-availability',
+    preset: 'core-heal',
+    mechanisms: { hasFallback: false },
+  },
+  {
+    name: 'no-stale-if-error',
+    mistake: 'A gateway refuses playback when it could not renew a record of the catalog or of billing.',
+    anomaly: 'nobody can watch while billing is down, although the gateways have all that they need',
+    guarantee: 'total-availability',
+    preset: 'core-heal',
+    mechanisms: { isStaleServed: false },
+  },
+  {
+    name: 'published-after-reply',
+    mistake: 'A gateway answers first, and keeps the event in memory until it publishes a batch.',
+    anomaly: 'lost event: a title that was watched is not in the profile',
+    guarantee: 'exactly-once-views',
+    preset: 'chaos-monkey',
+    mechanisms: { isPublishedFirst: false },
   },
 ];
 

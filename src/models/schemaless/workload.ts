@@ -2,8 +2,8 @@ import { CLAIM } from './claim.ts';
 import { positiveSettings, type Settings } from '../system.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { type DrawnOperation, mix } from '../../workloads/mix.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { mix } from '../../workloads/mix.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
 const ZONES = 3;

@@ -3,8 +3,8 @@ import { AUTHORIZATION_MICROS, RETRY_WINDOW_MICROS } from './config.ts';
 import { PaymentDrawing } from './draw-payments.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { type DrawnOperation, mix } from '../../workloads/mix.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { mix } from '../../workloads/mix.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 import { stagger } from '../../workloads/stagger.ts';
 

@@ -12,6 +12,8 @@ const TRY_MICROS = 500_000;
 const PATIENCE_MICROS = 8_000_000;
 /** Delay before a retry after a refusal. */
 const REFUSED_MICROS = 100_000;
+/** Share of the reads that a load balancer sends to any server. A session that never moves can't show a stale one. */
+const REBALANCED_PERCENT = 25;
 const NO_ANSWER = 'no server answered';
 
 interface Value {
@@ -25,6 +27,7 @@ interface Value {
 export class UserClient implements Client {
   readonly #host: Host;
   readonly #servers: Failover;
+  readonly #names: readonly string[];
   readonly #timelineLength: number;
   readonly #mechanisms: Mechanisms;
   readonly #devices = new Map<number, Device>();
@@ -33,6 +36,7 @@ export class UserClient implements Client {
   constructor(host: Host, servers: readonly string[], timelineLength: number, mechanisms: Mechanisms) {
     this.#host = host;
     this.#servers = new Failover(host, servers);
+    this.#names = servers;
     this.#timelineLength = timelineLength;
     this.#mechanisms = mechanisms;
   }
@@ -76,6 +80,8 @@ export class UserClient implements Client {
   }
 
   *#read(app: Device, value: Value): Task<Completion> {
+    if (this.#host.randomBelow(100) < REBALANCED_PERCENT)
+      this.#servers.preferred = this.#names[this.#host.randomBelow(this.#names.length)]!;
     const message: Read = { kind: 'read', user: value.user };
     const reply = yield* this.#ask<Timeline>(message);
     if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };

@@ -50,7 +50,7 @@ export class HomeTimelines {
   }
 
   read(user: string): Timeline {
-    const authors = this.#graph.authorsFor(user);
+    const authors = this.#lists.has(user) || this.#mechanisms.isRebuildMerged ? this.#graph.authorsFor(user) : [];
     const list = this.#lists.get(user) ?? this.renew(user);
     const isMerged = (author: string): boolean =>
       this.#mechanisms.isMergedByTweet || this.#graph.isCelebrity(author, this.#config.celebrityFollowers);

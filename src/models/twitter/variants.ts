@@ -30,6 +30,8 @@ export interface Mechanisms {
   readonly isShownKept: boolean;
   /** Whether an app remembers deleted tweets. */
   readonly isGoneKept: boolean;
+  /** Whether the read that rebuilds a lost timeline merges the tweets of celebrities, too. */
+  readonly isRebuildMerged: boolean;
 }
 
 const CORRECT: Mechanisms = {
@@ -46,6 +48,7 @@ const CORRECT: Mechanisms = {
   newestFirst,
   isShownKept: true,
   isGoneKept: true,
+  isRebuildMerged: true,
 };
 
 interface TwitterVariant extends Variant {
@@ -151,6 +154,14 @@ const VARIANTS: readonly TwitterVariant[] = [
     guarantee: 'no-reappearing-tweet',
     preset: 'gameday',
     mechanisms: { isGoneKept: false },
+  },
+  {
+    name: 'rebuilt-without-celebrities',
+    mistake: 'A read that has to rebuild a lost timeline returns it without merging the tweets of celebrities.',
+    anomaly: 'after a restart, tweets of celebrities are missing',
+    guarantee: 'complete-timelines',
+    preset: 'chaos-monkey',
+    mechanisms: { isRebuildMerged: false },
   },
 ];
 

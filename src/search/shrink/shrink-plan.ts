@@ -107,12 +107,11 @@ class Search {
   }
 
   /**
-   * Whether a plan of the correct system fails only because a necessary server was removed: it fails without any fault,
+   * Whether a plan fails only because a necessary server was removed: it fails without any fault,
    * while the plan with this server doesn't.
    */
   async #lacksServers(candidate: Plan, { plan: before }: Best): Promise<boolean> {
-    if (candidate.variant !== null || candidate.topology.servers.length === before.topology.servers.length)
-      return false;
+    if (candidate.topology.servers.length === before.topology.servers.length) return false;
     return (await this.#failsWithoutFaults(candidate)) && !(await this.#failsWithoutFaults(before));
   }
 

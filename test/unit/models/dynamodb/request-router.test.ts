@@ -6,7 +6,7 @@ import { Sdk } from '../../../../src/models/dynamodb/sdk.ts';
 import { LocalCopy } from '../../../../src/models/dynamodb/table.ts';
 import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 
@@ -40,4 +40,21 @@ test('a read passes by a storage node that does not answer, wherever the router 
   };
   clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(60_000_000);
   expect(outcomes).toEqual(Array.from({ length: READS }, () => 'done'));
+});
+
+test.each([null, 'silent'])('a router backs off while nobody leads, with the hint %s', (leader) => {
+  let refusals = 0;
+  function* work(host: Host): Task<void> {
+    yield* host.call('router', { kind: 'replicate', items: [{ type: 'merge', key: 'cart' }] } as Message, 1_000_000);
+  }
+  const receive = (request: Request, host: Host): void => {
+    if (host.name === 'router')
+      return new RequestRouter(host, STORAGE, new LocalCopy(host), mechanismsOf(null)).receive(request);
+    if (request.message.kind !== 'storage') return request.reply(FIRST_RANGES);
+    refusals++;
+    request.reply({ status: 'not-leading', leader });
+  };
+  clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(2_000_000);
+  // Pauses of 0, 15, 30 … 135 ms are the first to exceed its 600 ms.
+  expect(refusals).toBe(10);
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkCoherentZones } from '../../../../src/checkers/convergence/coherent-zones.ts';
+import { checkCoherentZones } from '../../../../src/checkers/caches/coherent-zones.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 

@@ -45,7 +45,8 @@ export function checkCoherentZones(history: History): Verdict {
   return verdictOf(anomalies, exercised, compared === 0 ? 'no two copies had an entry for the same key' : undefined);
 }
 
-function entriesOf(statement: Operation): Readonly<Record<string, { readonly value: unknown }>> {
+/** The entries of an observation `cached`, by key. */
+export function entriesOf(statement: Operation): Readonly<Record<string, { readonly value: unknown }>> {
   const { entries } = fieldsOf(statement, SHAPE);
   const isEntry = (entry: unknown): boolean => typeof entry === 'object' && entry !== null && 'value' in entry;
   if (typeof entries === 'object' && entries !== null && Object.values(entries).every(isEntry))

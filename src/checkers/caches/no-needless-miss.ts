@@ -1,0 +1,149 @@
+import { partitionPoint } from '../../binary-search.ts';
+import { groupBy } from '../../group-by.ts';
+import { sameValue } from '../../history/canonical.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { readCore } from '../cluster/core.ts';
+import { readFaultIntervals, statesDuring } from '../cluster/fault-states.ts';
+import { describeInvocation, indicesOf, showKey } from '../describe.ts';
+import { Findings } from '../findings.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { fieldsOf, pairOf, resultOf, siblingsOf } from '../values.ts';
+import { type Verdict, verdictOf } from '../verdict.ts';
+import { entriesOf } from './coherent-zones.ts';
+
+export const NO_NEEDLESS_MISS: Guarantee = {
+  name: 'no-needless-miss',
+  promise:
+    'The failure of one zone costs no hits: readers fall back on other zones, and the zone gets its entries back.',
+  anomalies: {
+    'needless-miss': 'A read found nothing, although a server in its reach had the entry.',
+    'cold-zone': 'A zone still lacked an entry long after all faults were over.',
+  },
+  check: checkNoNeedlessMiss,
+};
+
+/** Margin for the clocks of writers, which order the updates of a key and end the life of an entry. */
+const CLOCK_NANOS = 100_000_000;
+/** Faults that `Cluster` accounts for, or that delay no answer. Under any other, a server may answer too late. */
+const PLAIN_FAULTS = [
+  'partition',
+  'crash',
+  'power-loss',
+  'mid-write-power-loss',
+  'pause',
+  'clock-offset',
+  'clock-drift',
+  'hot-key',
+];
+
+/** The put whose entry is certainly the newest of a key, and not expired, at a time in nanoseconds. */
+type CurrentPut = (key: string, nanos: number) => Invocation | undefined;
+
+/**
+ * Checks the hit rate of a cache with room for all keys. Servers report `entry-life` { micros, capacity }; a `get` that
+ * found an entry names its `node`. Sound but incomplete. O(reads × servers × faults).
+ */
+export function checkNoNeedlessMiss(history: History): Verdict {
+  const cluster = Cluster.of(history);
+  const [settings] = history.observations('entry-life');
+  const { micros, capacity = 0 } = settings === undefined ? {} : fieldsOf(settings, '{ micros, capacity }');
+  const updates = groupBy(history.of('put', 'delete'), ({ invoke }) => String(pairOf(invoke)[0]));
+  if (cluster === undefined || updates.size > Number(capacity))
+    return { verdict: 'vacuous', exercised: {}, reason: 'any entry may have been evicted' };
+  const currentPut: CurrentPut = (key, nanos) => {
+    const all = updates.get(key) ?? [];
+    const begun = partitionPoint(0, all.length, (nth) => all[nth]!.invoke.time <= nanos);
+    const last = all[begun - 1];
+    if (last?.invoke.f !== 'put') return undefined;
+    const earliest = last.invoke.time - CLOCK_NANOS;
+    const isNewest = (all[begun - 2]?.invoke.time ?? -Infinity) < earliest;
+    return isNewest && nanos < earliest + Number(micros) * 1000 ? last : undefined;
+  };
+  const findings = new Findings();
+  const dueHits = judgeReads(history, cluster, currentPut, findings);
+  const dueCopies = judgeZones(history, cluster, [...updates.keys()], currentPut, findings);
+  return verdictOf(
+    findings.all(),
+    { dueHits, dueCopies },
+    dueHits + dueCopies === 0 ? 'no entry had to be found' : undefined,
+  );
+}
+
+/** A read must hit if a server in its reach has served the current entry before. Returns the number of such reads. */
+function judgeReads(history: History, cluster: Cluster, currentPut: CurrentPut, findings: Findings): number {
+  const disturbed = readFaultIntervals(history, PLAIN_FAULTS);
+  /** For each put, the last read that each server has answered with it. */
+  const hits = new Map<Invocation, Map<unknown, Invocation>>();
+  let due = 0;
+  for (const read of history.of('get').filter(({ outcome }) => outcome === 'ok')) {
+    const result = resultOf(read);
+    const [key, [value]] = siblingsOf(result);
+    const put = currentPut(String(key), result.time);
+    if (put === undefined) continue;
+    const byServer = hits.get(put) ?? new Map<unknown, Invocation>();
+    const hit = [...byServer.values()].find((earlier) => couldServeAgain(cluster, earlier, read));
+    if (sameValue(value, pairOf(put.invoke)[1])) hits.set(put, byServer.set(result['node'], read));
+    if (hit === undefined || disturbed.some(({ from, until }) => from <= result.time && until >= read.invoke.time))
+      continue;
+    due++;
+    if (result['node'] !== undefined) continue;
+    findings.add('needless-miss', () => ({
+      message: `${describeInvocation(read)} found nothing, although ${String(resultOf(hit)['node'])} was in its reach and had served the entry to ${describeInvocation(hit)}.`,
+      operations: indicesOf(put, hit, read),
+    }));
+  }
+  return due;
+}
+
+/** Whether the server of an earlier hit has run since, is in the reader's region, and was linked to it throughout. */
+function couldServeAgain(cluster: Cluster, hit: Invocation, read: Invocation): boolean {
+  const { servers, homes } = cluster.topology;
+  const server = servers.findIndex(({ name }) => name === resultOf(hit)['node']);
+  const home = servers.findIndex(({ name }) => name === homes[cluster.clientOf(read)]);
+  return (
+    resultOf(hit).index < read.invoke.index &&
+    servers[server]?.region === servers[home]?.region &&
+    statesDuring(cluster.states, hit.invoke, read.completion).every(({ live }) => live[server] === 1) &&
+    cluster
+      .statesDuring(read)
+      .every(({ links }) => links[home * servers.length + server] === 1 && links[server * servers.length + home] === 1)
+  );
+}
+
+/**
+ * In the end, each zone must have every current entry, if at most one zone has failed; with several regions none, since a
+ * value may be gone before another region reads it. Returns the number of such copies.
+ */
+function judgeZones(
+  history: History,
+  cluster: Cluster,
+  keys: readonly string[],
+  currentPut: CurrentPut,
+  findings: Findings,
+): number {
+  const { servers } = cluster.topology;
+  const failed = servers.filter((_, server) => cluster.states.some(({ live }) => live[server] === 0));
+  const tolerated = new Set(servers.map(({ region }) => region)).size === 1 ? 1 : 0;
+  if (readCore(history) !== undefined || new Set(failed.map(({ zone }) => zone)).size > tolerated) return 0;
+  const zones = groupBy(
+    history.observations('cached'),
+    ({ process }) => servers.find(({ name }) => name === process)?.zone,
+  );
+  let due = 0;
+  for (const [zone, reports] of zones) {
+    const cached = new Set(reports.flatMap((report) => Object.keys(entriesOf(report))));
+    for (const key of keys) {
+      const put = currentPut(key, reports[0]!.time);
+      // A server that fails during a put may confirm it, and then copy from zones that don't have it yet.
+      if (put?.outcome !== 'ok' || cluster.statesDuring(put).length > 1) continue;
+      due++;
+      if (cached.has(key)) continue;
+      findings.add('cold-zone', () => ({
+        message: `Zone ${zone} had no entry for ${showKey(key)} when the time to recover was over, although ${describeInvocation(put)} was acknowledged.`,
+        operations: [...indicesOf(put), ...reports.map(({ index }) => index)],
+      }));
+    }
+  }
+  return due;
+}

@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { FRESH_MICROS, readConfig } from '../../../../src/models/netflix/config.ts';
+import { Dependency } from '../../../../src/models/netflix/dependency.ts';
+import { EdgeCache } from '../../../../src/models/netflix/edge-cache.ts';
+import { Registry } from '../../../../src/models/netflix/registry.ts';
+import { mechanismsOf } from '../../../../src/models/netflix/variants.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import type { Request } from '../../../../src/simulation/request.ts';
+import type { Task } from '../../../../src/simulation/task.ts';
+import { clusterWithTask } from '../../../helpers/cluster.ts';
+
+const CONFIG = readConfig({ workMicros: 1, leastCalls: 9, sleepMicros: 1, callsAtOnce: 9, mostAttempts: 1 });
+
+test('one request fills a record, which is served while it is fresh, and while its renewal fails', () => {
+  const answers = ['old', undefined, 'new'];
+  const served: unknown[] = [];
+  function* work(host: Host): Task<void> {
+    const origin = new Dependency(host, 'catalog', new Registry(host, ['n2']), CONFIG, mechanismsOf(null));
+    const cache = new EdgeCache(host, origin, 'get-encoding');
+    for (const micros of [0, 0, 100_000, FRESH_MICROS, 100_000, 100_000]) {
+      yield* host.sleep(micros);
+      served.push(cache.get('dark').value);
+    }
+  }
+  const receive = (request: Request): void => {
+    const answer = answers.shift();
+    if (answer !== undefined) request.reply(answer);
+  };
+  clusterWithTask(work, receive, { names: ['n1', 'n2'] }).kernel.runUntil(2 * FRESH_MICROS);
+  expect(served).toEqual([undefined, undefined, 'old', 'old', 'old', 'new']);
+});
