@@ -7,7 +7,7 @@ import type { TimeWindow } from '../../simulation/deviations.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
 import { mix } from '../../workloads/mix.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
 const ZONES = [
@@ -55,9 +55,6 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
   return operation;
 }
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
-
 /**
  * Draws operations on few keys by several clients, so that writes are concurrent. Servers may join and leave meanwhile.
  */
@@ -73,13 +70,13 @@ function drawChaos(random: Random, topology: Topology, count: number): PlannedOp
   return Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
     const planned = { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros) } as const;
-    const add = (): Drawn => {
+    const add = (): DrawnOperation => {
       const addition = { cart: random.pick(CARTS), item: `i${id}` };
       added.push(addition);
       return ['add', addition];
     };
     const known = added.slice(-RECENT);
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [45, add],
       [15, known.length === 0 ? add : () => ['remove', random.pick(known)]],
       [12, () => ['cart', { cart: random.pick(CARTS), items: null }]],

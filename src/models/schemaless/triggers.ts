@@ -51,6 +51,8 @@ interface Offset {
 
 /** Maximum duration of a trigger. */
 const WORK_MICROS = 2_000;
+/** Maximum time to connect to the service that the triggers of a batch call. */
+const CONNECT_MICROS = 100_000;
 
 /**
  * Runs a trigger for every cell, at least once and in the order of each shard. Offsets are saved after the trigger has
@@ -102,6 +104,7 @@ export class TriggerRunner implements Program {
 
   *#runTriggers(cells: PollReply['cells']): Task<void> {
     if (!this.#mechanisms.isOffsetSavedAfterwards) yield* this.#save(cells);
+    yield* this.#host.sleep(this.#host.randomBelow(CONNECT_MICROS));
     for (const { shard, position, cell } of cells) {
       yield* this.#host.sleep(1 + this.#host.randomBelow(WORK_MICROS));
       const { row, column, ref, body } = cell;

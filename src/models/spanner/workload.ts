@@ -1,4 +1,4 @@
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import { mix } from '../../workloads/mix.ts';
 import type { Random } from '../../workloads/random.ts';
 import { stagger } from '../../workloads/stagger.ts';
@@ -36,7 +36,7 @@ export function drawSpannerOperations(
   const perUser = Math.ceil(count / users.length);
   const thinkMicros = Math.floor(CHAOS_MICROS / perUser);
   const operations: PlannedOperation[] = [];
-  const add = (client: string, phase: 'chaos' | 'final', think: number, [f, value]: Drawn): void => {
+  const add = (client: string, phase: 'chaos' | 'final', think: number, [f, value]: DrawnOperation): void => {
     operations.push({ id: operations.length, client, phase, thinkMicros: think, f, value });
   };
   for (const { name } of users) {
@@ -76,19 +76,16 @@ function drawThinkMicros(random: Random, meanMicros: number): number {
   return stagger(random, { burstPercent: 50, burstMicros: 500, spreadMicros: 4 * meanMicros });
 }
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
-
 /** A read that verifies an operation immediately: its keys at its own timestamp, or the same register again. */
-function secondLook([f, value]: Drawn): Drawn | undefined {
+function secondLook([f, value]: DrawnOperation): DrawnOperation | undefined {
   if (f === 'read' || f === 'write') return ['read', [(value as readonly unknown[])[0], null]];
   if (f !== 'txn') return undefined;
   const keys = new Set((value as readonly MicroOperation[]).map(([, key]) => key));
   return ['snapshot', [...keys].map((key): MicroOperation => ['r', key, null])];
 }
 
-function drawOperation(random: Random, pickKey: PickKey, unique: string, number: number): Drawn {
-  return mix<Drawn>(random, [
+function drawOperation(random: Random, pickKey: PickKey, unique: string, number: number): DrawnOperation {
+  return mix<DrawnOperation>(random, [
     [20, () => ['read', [pickKey(REGISTERS), null]]],
     [18, () => ['write', [pickKey(REGISTERS), unique]]],
     [30, () => ['txn', drawSteps(random, pickKey, number)]],
@@ -125,7 +122,7 @@ function drawTransfer(random: Random): unknown {
  * Most runs split tablets and merge them again. Half of the merges follow quickly, so that late copies of requests
  * arrive after them.
  */
-function drawSplits(random: Random, add: (thinkMicros: number, drawn: Drawn) => void): void {
+function drawSplits(random: Random, add: (thinkMicros: number, drawn: DrawnOperation) => void): void {
   if (!random.percent(70)) return;
   for (let rounds = random.between(1, SPLITS_AT_MOST); rounds > 0; rounds--) {
     const at = random.pick(SPLIT_KEYS);
@@ -135,19 +132,19 @@ function drawSplits(random: Random, add: (thinkMicros: number, drawn: Drawn) => 
 }
 
 /** Final reads of everything, to detect lost writes. */
-function finalReads(): readonly Drawn[] {
+function finalReads(): readonly DrawnOperation[] {
   return [
     ['txn', LISTS.map((key) => ['r', key, null])],
-    ...REGISTERS.map((key): Drawn => ['read', [key, null]]),
+    ...REGISTERS.map((key): DrawnOperation => ['read', [key, null]]),
     ['balances', Object.fromEntries(ACCOUNTS.map((account) => [account, null]))],
   ];
 }
 
 /** Final updates of every key, also after locked reads: a store that only answers snapshots has not recovered. */
-function finalWrites(number: number): readonly Drawn[] {
+function finalWrites(number: number): readonly DrawnOperation[] {
   const steps = LISTS.flatMap((key, nth): readonly MicroOperation[] => [
     ['r', key, null],
     ['append', key, number * MICRO_OPERATIONS_AT_MOST + nth],
   ]);
-  return [...REGISTERS.map((key): Drawn => ['write', [key, `last of ${key}`]]), ['txn', steps]];
+  return [...REGISTERS.map((key): DrawnOperation => ['write', [key, `last of ${key}`]]), ['txn', steps]];
 }

@@ -4,7 +4,7 @@ import type { SendValue } from './device.ts';
 import { hashText } from '../../simulation/hash.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Random } from '../../workloads/random.ts';
 
 /** The regions with their zones and shards. */
@@ -91,9 +91,6 @@ const READING_MICROS = 500_000;
 const LATE_ALBUMS = 6;
 const LATE_ALBUM = 5;
 
-/** An operation: its name and argument. */
-type Drawn = readonly [f: string, value: unknown];
-
 /** Draws messages and albums, opened chats, and devices that are temporarily offline. */
 export function drawWhatsappOperations(random: Random, topology: Topology, count: number): readonly PlannedOperation[] {
   const chaos = drawChaos(random.stream('chaos'), topology, count);
@@ -115,7 +112,7 @@ function drawChaos(random: Random, { clients }: Topology, count: number): readon
  * Draws an operation. Users write to their neighbours in the list, so that chats have messages from both sides. The direct
  * neighbours live in the other region, those two places away in the same one.
  */
-function drawOperation(random: Random, id: number, user: string, users: readonly string[]): Drawn {
+function drawOperation(random: Random, id: number, user: string, users: readonly string[]): DrawnOperation {
   const kind = random.below(100);
   const other =
     users[(users.indexOf(user) + random.pick([1, 2, users.length - 1, users.length - 2])) % users.length] ?? user;
@@ -145,7 +142,7 @@ function makeMessages(from: string, to: string, id: number, count: number): Send
 function drawFinal(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const operations: PlannedOperation[] = [];
   const users = clients.map(({ name }) => name);
-  const plan = (client: string, thinkMicros: number, [f, value]: Drawn): void => {
+  const plan = (client: string, thinkMicros: number, [f, value]: DrawnOperation): void => {
     operations.push({ id: count + operations.length, client, phase: 'final', thinkMicros, f, value });
   };
   const idOfNext = (): number => count + operations.length;
