@@ -135,7 +135,7 @@ function findLostPuts(history: History, isPromised: IsPromised): Search {
   const used = new Set<SiblingsRead>();
   let additions = 0;
   for (const [key, puts] of readPuts(history)) {
-    for (const put of puts) {
+    for (const put of puts.filter(({ isDeletion }) => !isDeletion)) {
       if (put.operation.outcome !== 'ok' || mayBeReplaced(put, puts) || !isPromised(put.operation)) continue;
       const later = (reads.get(key) ?? []).filter(
         ({ operation }) => operation.invoke.index > (put.operation.completion?.index ?? Infinity),

@@ -53,10 +53,11 @@ export function readCartViews(reads: readonly Invocation[]): readonly CartView[]
     .map((read) => ({ ...cartItemsOf(resultOf(read)), read }));
 }
 
-/** A write to a register that keeps siblings. Values are unique. */
+/** A write to a register that keeps siblings. Values are unique; that of a deletion is one that no read returns. */
 export interface Put {
   readonly key: string;
   readonly value: string;
+  readonly isDeletion: boolean;
   /**
    * The values that the client had last read or written there. The put replaces them, and everything that they had
    * replaced.
@@ -73,14 +74,14 @@ export interface SiblingsRead {
 }
 
 /**
- * Puts that did not fail, by key, in the order of their invocations. A client's session continues when its process
+ * Puts and deletions that did not fail, by key, in the order of their invocations. A client's session continues when its process
  * changes; without a topology, each process is a session.
  */
 export function readPuts(history: History): ReadonlyMap<string, readonly Put[]> {
   const topology = readTopology(history);
   const puts = new Map<string, Put[]>();
   const seenBy = new Map<string, readonly string[]>();
-  for (const operation of history.of('put', 'get')) {
+  for (const operation of history.of('put', 'delete', 'get')) {
     const { invoke, outcome } = operation;
     const key = canonicalText(pairOf(invoke)[0]);
     const session = `${topology === undefined ? invoke.process : clientOf(topology, invoke.process)} ${key}`;
@@ -89,7 +90,9 @@ export function readPuts(history: History): ReadonlyMap<string, readonly Put[]> 
       continue;
     }
     if (outcome === 'fail') continue;
-    const put: Put = { key, value: canonicalText(pairOf(invoke)[1]), seen: seenBy.get(session) ?? [], operation };
+    const isDeletion = invoke.f === 'delete';
+    const value = isDeletion ? `tombstone ${invoke.index}` : canonicalText(pairOf(invoke)[1]);
+    const put: Put = { key, value, isDeletion, seen: seenBy.get(session) ?? [], operation };
     if (outcome === 'ok') seenBy.set(session, [put.value]);
     const known = puts.get(key);
     if (known === undefined) puts.set(key, [put]);

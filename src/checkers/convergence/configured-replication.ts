@@ -81,7 +81,7 @@ function findThinUpdates(history: History, { writeQuorum }: Ring): ReplicationAn
   const disruptedAt = firstDisruption(history);
   const anomalies: Anomaly[] = [];
   let checked = 0;
-  for (const update of history.of('add', 'remove', 'put')) {
+  for (const update of history.of('add', 'remove', 'put', 'delete')) {
     const holders = update.completion?.['durableOn'];
     if (update.outcome !== 'ok' || !Array.isArray(holders) || (update.completion?.index ?? Infinity) > disruptedAt)
       continue;

@@ -82,7 +82,9 @@ interface FinalReads {
 
 /** Compares final reads of objects that no longer change. */
 function compareFinalReads(history: History): FinalReads {
-  const changed = new Set(finalInvocations(history, 'put', 'add', 'remove').map((update) => objectOf(update)));
+  const changed = new Set(
+    finalInvocations(history, 'put', 'delete', 'add', 'remove').map((update) => objectOf(update)),
+  );
   const firstReads = new Map<string, Invocation>();
   const anomalies: Anomaly[] = [];
   let reads = 0;
@@ -103,7 +105,7 @@ function compareFinalReads(history: History): FinalReads {
 
 /** The register or cart that an operation accesses. */
 function objectOf({ invoke }: Invocation): string {
-  if (invoke.f === 'get' || invoke.f === 'put') return `register ${canonicalText(pairOf(invoke)[0])}`;
+  if (['get', 'put', 'delete'].includes(invoke.f)) return `register ${canonicalText(pairOf(invoke)[0])}`;
   return `cart ${canonicalText(fieldsOf(invoke, '{ cart }')['cart'])}`;
 }
 

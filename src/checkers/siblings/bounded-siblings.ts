@@ -1,4 +1,5 @@
 import type { Guarantee } from '../guarantee.ts';
+import { groupBy } from '../../group-by.ts';
 import type { History } from '../../history/history.ts';
 import { restedOnLostDisk } from '../carts/single-copies.ts';
 import { type Put, readPuts, readSiblings, type SiblingsRead } from '../carts/updates.ts';
@@ -15,6 +16,7 @@ export const BOUNDED_SIBLINGS: Guarantee = {
     'sibling-explosion': 'A read returned the same value more than once, as if there had been several writes of it.',
     'false-sibling': 'A read returned a value beside one that was written in its place.',
     'lost-sibling': 'A value is gone, although nobody who had seen it wrote there since.',
+    'resurrected-value': 'A value that was deleted or replaced is back for good.',
   },
   check: checkBoundedSiblings,
 };
@@ -23,7 +25,7 @@ export const BOUNDED_SIBLINGS: Guarantee = {
  * Checks that siblings are the values that no writer has merged yet. A read must not return a value twice, nor more
  * siblings than writes had begun: version clocks that report a value as concurrent with itself make siblings grow
  * without bound. A write replaces the values that its client had last read or written, with everything that those had
- * replaced. Replaced values must not be siblings of it; all others must remain until the final reads. O(values), and
+ * replaced. Replaced values must not be siblings of it, nor be in the final reads; all others must be there. O(values), and
  * O(writes since the oldest sibling) for each read of several.
  */
 export function checkBoundedSiblings(history: History): Verdict {
@@ -36,7 +38,9 @@ export function checkBoundedSiblings(history: History): Verdict {
   for (const read of reads) {
     const written = puts.get(read.key) ?? new Map<string, Put>();
     const end = read.operation.completion?.index ?? Infinity;
-    const begun = [...written.values()].filter(({ operation }) => operation.invoke.index < end).length;
+    const begun = [...written.values()].filter(
+      ({ operation, isDeletion }) => !isDeletion && operation.invoke.index < end,
+    ).length;
     if (begun > 1) contested++;
     if (read.siblings.length > 1) withSiblings++;
     most = Math.max(most, read.siblings.length);
@@ -45,7 +49,7 @@ export function checkBoundedSiblings(history: History): Verdict {
     const replaced = findReplaced(read.siblings, written);
     if (replaced !== undefined) anomalies.push(describeReplaced(read, replaced));
   }
-  const last = findLostSiblings(history, puts);
+  const last = checkFinalReads(history, puts);
   const exercised = {
     reads: reads.length,
     readsAfterSeveralWrites: contested,
@@ -76,27 +80,32 @@ function findReplaced(siblings: readonly string[], written: ReadonlyMap<string, 
   return undefined;
 }
 
-/** Looks in the final reads for every acknowledged value that no writer had seen. */
-function findLostSiblings(
+/** Looks in the final reads for every acknowledged value that no writer had seen, and for those that one had. */
+function checkFinalReads(
   history: History,
   puts: ReadonlyMap<string, ReadonlyMap<string, Put>>,
 ): { readonly values: number; readonly anomalies: readonly Anomaly[] } {
   const [isInCore, isOnLostDisk] = [reachesCore(history), restedOnLostDisk(history)];
   const anomalies: Anomaly[] = [];
   let values = 0;
-  const lastValues = new Map<string, readonly Put[]>();
+  const reads = groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
   for (const [key, written] of puts) {
-    const replaced = new Set([...written.values()].flatMap(({ seen }) => seen));
-    const isDue = ({ value, operation }: Put): boolean =>
-      operation.outcome === 'ok' && !replaced.has(value) && isInCore(operation) && !isOnLostDisk(operation);
-    lastValues.set(key, [...written.values()].filter(isDue));
-  }
-  for (const read of readSiblings(finalInvocations(history, 'get')))
-    for (const put of lastValues.get(read.key) ?? []) {
-      if ((put.operation.completion?.index ?? Infinity) > read.operation.invoke.index) continue;
-      values++;
-      if (!read.siblings.includes(put.value)) anomalies.push(describeLost(read, put));
+    const all = [...written.values()];
+    const replaced = new Set(all.flatMap(({ seen }) => seen));
+    const due = all.filter(
+      ({ operation }) => operation.outcome === 'ok' && isInCore(operation) && !isOnLostDisk(operation),
+    );
+    for (const read of reads.get(key) ?? []) {
+      const before = due.filter(
+        ({ operation }) => (operation.completion?.index ?? Infinity) < read.operation.invoke.index,
+      );
+      const last = before.filter(({ value, isDeletion }) => !isDeletion && !replaced.has(value));
+      values += last.length;
+      for (const put of last) if (!read.siblings.includes(put.value)) anomalies.push(describeLost(read, put));
+      const undone = before.find(({ seen }) => seen.some((value) => read.siblings.includes(value)));
+      if (undone !== undefined) anomalies.push(describeResurrected(read, undone));
     }
+  }
   return { values, anomalies };
 }
 
@@ -122,5 +131,14 @@ function describeLost({ operation }: SiblingsRead, lost: Put): Anomaly {
     kind: 'lost-sibling',
     message: `${describeInvocation(lost.operation)} was acknowledged (operation ${lost.operation.completion?.index}) and nobody who had seen it wrote there since, but ${describeInvocation(operation)} does not return it (operation ${operation.completion?.index}).`,
     operations: indicesOf(lost.operation, operation),
+  };
+}
+
+function describeResurrected({ operation, siblings }: SiblingsRead, undone: Put): Anomaly {
+  const value = undone.seen.find((seen) => siblings.includes(seen));
+  return {
+    kind: 'resurrected-value',
+    message: `${describeInvocation(undone.operation)} was acknowledged (operation ${undone.operation.completion?.index}) and its client had seen ${value}, but ${describeInvocation(operation)} still returns that after the recovery (operation ${operation.completion?.index}).`,
+    operations: indicesOf(undone.operation, operation),
   };
 }

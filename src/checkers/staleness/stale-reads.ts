@@ -110,7 +110,10 @@ function lookIntoSiblings(history: History): readonly ComparedRead[] {
     return {
       read,
       due: known
-        .filter(({ operation }) => isAcknowledgedBefore(operation, read) && isLast(operation, known, read))
+        .filter(
+          ({ operation, isDeletion }) =>
+            !isDeletion && isAcknowledgedBefore(operation, read) && isLast(operation, known, read),
+        )
         .map(({ operation, value }) => ({ update: operation, isSeen: siblings.includes(value) })),
     };
   });

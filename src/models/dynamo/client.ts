@@ -1,5 +1,5 @@
 import type { Config } from './config.ts';
-import type { Get, GetReply, Put, PutReply, Refusal } from './messages.ts';
+import { type Get, type GetReply, type Put, type PutReply, type Refusal, type Reserve, TOMBSTONE } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import { onHotKey } from './workload.ts';
 import { addDot, type Dot, type DotSet, NO_DOTS } from '../parts/dotted-versions.ts';
@@ -41,6 +41,8 @@ export class ShopClient implements Client {
         const [key, written] = value as readonly [string, number];
         return this.#put(key, written);
       }
+      case 'delete':
+        return this.#put((value as readonly [string, null])[0], TOMBSTONE);
       case 'cart': {
         const { cart } = value as { readonly cart: string };
         return this.#read(cart, value, (carts) => ({ cart, items: union(carts) }));
@@ -50,7 +52,7 @@ export class ShopClient implements Client {
         return this.#read(key, value, (values) => [key, values]);
       }
       default:
-        throw new RangeError(`a shop can't perform "${f}"; it can add, remove, cart, put and get`);
+        throw new RangeError(`a shop can't perform "${f}"; it can add, remove, cart, put, delete and get`);
     }
   }
 
@@ -68,8 +70,9 @@ export class ShopClient implements Client {
   }
 
   /** Writes a register, replacing exactly the versions that this client last saw. */
-  *#put(key: string, value: number): Task<Completion> {
-    const dot = this.#session.nextDot(key);
+  *#put(key: string, value: number | typeof TOMBSTONE): Task<Completion> {
+    const dot = yield* this.#session.reserve(key);
+    if ('refused' in dot) return { type: 'fail', value: [key, value], error: dot.refused };
     const context = this.#seen.get(key) ?? null;
     const reply = yield* this.#session.put(key, dot, context, value);
     if ('refused' in reply) return { type: 'info', value: [key, value], error: reply.refused };
@@ -77,13 +80,13 @@ export class ShopClient implements Client {
     return { type: 'ok', value: [key, value], extra: { durableOn: reply.durableOn } };
   }
 
-  /** Read-modify-write of a cart, replacing exactly the versions that were read. */
+  /** Read-modify-write of a cart, replacing exactly the versions that were read. The union hides repeated puts. */
   *#change(value: CartChange, change: (carts: readonly unknown[]) => unknown): Task<Completion> {
     const { cart } = value;
     const basis = yield* this.#mechanisms.readForWrite(this.#session, cart);
     if ('refused' in basis) return { type: 'fail', value, error: basis.refused };
     this.#host.sometimes('a client merged siblings', basis.values.length > 1);
-    const reply = yield* this.#session.put(cart, this.#session.nextDot(cart), basis.context, change(basis.values));
+    const reply = yield* this.#session.put(cart, null, basis.context, change(basis.values));
     if ('refused' in reply) return { type: 'info', value, error: reply.refused };
     return { type: 'ok', value, extra: { durableOn: reply.durableOn } };
   }
@@ -94,15 +97,11 @@ function union(carts: readonly unknown[]): readonly string[] {
   return [...new Set((carts as readonly (readonly string[])[]).flat())].sort();
 }
 
-/**
- * A client's connection to the cluster. Retries alternate between the local coordinator and the others. Puts carry a
- * dot chosen by the client, so that a repeated put creates only one version.
- */
+/** A client's connection to the cluster. Retries alternate between the local coordinator and the others. */
 export class Session {
   readonly #host: Host;
   readonly #config: Config;
   readonly #coordinators: readonly string[];
-  readonly #counts = new Map<string, number>();
   #preferred = 0;
 
   constructor(host: Host, config: Config, coordinators: readonly string[]) {
@@ -122,18 +121,16 @@ export class Session {
   }
 
   /** Writes a key through the coordinator that answered last. After a refusal, the outcome is unknown. */
-  put(key: string, dot: Dot, context: DotSet | null, value: unknown): Task<PutReply | Refusal> {
+  put(key: string, dot: Dot | null, context: DotSet | null, value: unknown): Task<PutReply | Refusal> {
     return this.#request({ kind: 'put', key, dot, context, value }, this.#preferred, this.#config.requestTimeoutMicros);
   }
 
-  /** The dot for this client's next write to a key. */
-  nextDot(key: string): Dot {
-    const count = (this.#counts.get(key) ?? 0) + 1;
-    this.#counts.set(key, count);
-    return { actor: this.#host.name, count };
+  /** Has a coordinator name the next version of a key. */
+  reserve(key: string): Task<Dot | Refusal> {
+    return this.#request({ kind: 'reserve', key }, this.#preferred, this.#config.requestTimeoutMicros);
   }
 
-  *#request<R extends object>(message: Get | Put, first: number, timeoutMicros: number): Task<R | Refusal> {
+  *#request<R extends object>(message: Get | Reserve | Put, first: number, timeoutMicros: number): Task<R | Refusal> {
     const { tryTimeoutMicros } = this.#config;
     let refusal: Refusal = { refused: 'no coordinator answered' };
     for (let turn = 0; turn * tryTimeoutMicros < timeoutMicros; turn++) {

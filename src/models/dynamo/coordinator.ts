@@ -1,9 +1,19 @@
 import type { Config } from './config.ts';
 import type { Membership } from './membership.ts';
-import type { Fetch, Get, GetReply, Put, PutReply, Refusal, Repair, Store } from './messages.ts';
+import {
+  type Fetch,
+  type Get,
+  type GetReply,
+  liveValues,
+  type Put,
+  type PutReply,
+  type Refusal,
+  type Repair,
+  type Store,
+} from './messages.ts';
 import type { Replica } from './replica.ts';
 import type { Mechanisms } from './variants.ts';
-import { contextOf, identityOf, type Siblings } from '../parts/dotted-versions.ts';
+import { contextOf, type Dot, identityOf, type Siblings } from '../parts/dotted-versions.ts';
 import type { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
@@ -19,6 +29,9 @@ export class WriteCoordinator {
   readonly #mechanisms: Mechanisms;
   readonly #membership: Membership;
   readonly #replica: Replica;
+  readonly #actor: string;
+  /** Number of versions of each key that this actor has named. */
+  readonly #counts = new Map<string, number>();
 
   constructor(host: Host, config: Config, mechanisms: Mechanisms, membership: Membership, replica: Replica) {
     this.#host = host;
@@ -26,12 +39,20 @@ export class WriteCoordinator {
     this.#mechanisms = mechanisms;
     this.#membership = membership;
     this.#replica = replica;
+    this.#actor = mechanisms.actorOf(host);
+  }
+
+  /** Names a new version of a key (section 4.4). */
+  nextDot(key: string): Dot {
+    const count = (this.#counts.get(key) ?? 0) + 1;
+    this.#counts.set(key, count);
+    return { actor: this.#actor, count };
   }
 
   *put({ key, dot, context, value }: Put): Task<PutReply | Refusal> {
     const host = this.#host;
     const seen = this.#mechanisms.contextOfPut(context, () => contextOf(this.#replica.lookUp(key)));
-    const siblings = [{ dot, context: seen, value, writtenMicros: host.now() }];
+    const siblings = [{ dot: dot ?? this.nextDot(key), context: seen, value, writtenMicros: host.now() }];
     const owners = this.#membership.owners(key);
     const standIns = this.#standInsFor(key);
     const holders = new Set<string>();
@@ -154,7 +175,9 @@ export class ReadCoordinator {
     if (!isQuorum && !this.#mechanisms.isSloppy) return { refused: 'fewer than R replicas answered' };
     host.sometimes('a read was answered by fewer than R servers', !isQuorum);
     const merged = this.#merge(answers, this.#replica.lookUp(key));
-    return { values: merged.map(({ value }) => value), context: contextOf(merged) };
+    const values = liveValues(merged);
+    host.sometimes('a read met a tombstone', values.length < merged.length);
+    return { values, context: contextOf(merged) };
   }
 
   /** Read repair: waits for the remaining answers, and sends the merged versions to owners that lack them. */

@@ -25,6 +25,7 @@ export class HandOff {
   *run(): Task<void> {
     for (;;) {
       yield* this.#host.sleep(this.#config.handoffMicros);
+      this.#replica.collectTombstones();
       for (const target of this.#replica.hints.targets())
         if (this.#membership.isReachable(target)) yield* this.#deliverHints(target);
       if (this.#membership.status !== 'joining') yield* this.#handOverForeignKeys();

@@ -18,17 +18,32 @@ export interface Get extends Message {
 }
 
 export interface GetReply {
-  /** Values of all siblings, in the order of their dots. */
+  /** Values of all siblings but tombstones, in the order of their dots. */
   readonly values: readonly unknown[];
   /** Causal context for a later put of the reader. */
   readonly context: DotSet;
 }
 
-/** Client → coordinator; answered by `GetReply` or `Refusal`. A repeated put carries the same dot. */
+/** Client → coordinator; answered by a new `Dot`, under which a put stays one version however often it is sent. */
+export interface Reserve extends Message {
+  readonly kind: 'reserve';
+  readonly key: string;
+}
+
+/** The value of a version that deletes those in its context. */
+export const TOMBSTONE = null;
+
+/** The values of the versions that are no tombstones. */
+export function liveValues(siblings: Siblings<unknown>): readonly unknown[] {
+  return siblings.map(({ value }) => value).filter((value) => value !== TOMBSTONE);
+}
+
+/** Client → coordinator; answered by `PutReply` or `Refusal`. */
 export interface Put extends Message {
   readonly kind: 'put';
   readonly key: string;
-  readonly dot: Dot;
+  /** A reserved dot. Without one, each copy of the request becomes a version of its own. */
+  readonly dot: Dot | null;
   /** Causal context of the writer; null if it has not read the key. */
   readonly context: DotSet | null;
   readonly value: unknown;
@@ -105,4 +120,16 @@ export interface RingChangeOrder extends Message {
 }
 
 export type DynamoMessage =
-  Get | Put | Fetch | Store | Repair | Handoff | Gossip | News | Hashes | Exchange | Transfer | RingChangeOrder;
+  | Get
+  | Reserve
+  | Put
+  | Fetch
+  | Store
+  | Repair
+  | Handoff
+  | Gossip
+  | News
+  | Hashes
+  | Exchange
+  | Transfer
+  | RingChangeOrder;

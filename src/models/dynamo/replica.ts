@@ -1,4 +1,4 @@
-import type { Entry, Store } from './messages.ts';
+import { type Entry, liveValues, type Store, TOMBSTONE } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import type { Siblings } from '../parts/dotted-versions.ts';
 import { HINTS, HintStore } from '../parts/hint-store.ts';
@@ -30,6 +30,16 @@ export class Replica {
     else this.hints.hold(hintFor, key, siblings);
     yield* this.#host.sync(hintFor === null ? STORE : HINTS);
     return true;
+  }
+
+  /** Forgets keys and hints that consist of tombstones whose grace period is over. */
+  collectTombstones(): void {
+    const before = this.#host.now() - this.#mechanisms.graceMicros;
+    const isOver = (siblings: Siblings<unknown>): boolean =>
+      siblings.every(({ value, writtenMicros }) => value === TOMBSTONE && writtenMicros < before);
+    for (const key of this.store.keys()) if (isOver(this.store.get(key))) this.store.drop(key);
+    for (const target of this.hints.targets())
+      for (const [key, held] of this.hints.heldFor(target)) if (isOver(held)) this.hints.release(target, key, held);
   }
 
   /** Merges entries from other servers. Returns once they are durable. */
@@ -94,7 +104,7 @@ export class ReplicaStore {
   #change(key: string, siblings: Siblings<unknown>): void {
     if (siblings === this.get(key)) return;
     this.#set(key, siblings);
-    this.#host.annotate('state', () => ({ key, value: siblings.map(({ value }) => value) }));
+    this.#host.annotate('state', () => ({ key, value: liveValues(siblings) }));
     this.#write({ key, siblings });
   }
 

@@ -3,7 +3,7 @@ import type { Config } from './config.ts';
 import { ReadCoordinator, WriteCoordinator } from './coordinator.ts';
 import { HandOff } from './hand-off.ts';
 import { Gossiper, Membership, type Seed } from './membership.ts';
-import type { DynamoMessage } from './messages.ts';
+import { type DynamoMessage, liveValues } from './messages.ts';
 import { Replica } from './replica.ts';
 import { RingChange } from './ring-change.ts';
 import type { Mechanisms } from './variants.ts';
@@ -56,6 +56,8 @@ export class DynamoServer implements Program {
     switch (message.kind) {
       case 'get':
         return this.#answerWhenDone(request, this.#reads.get(message));
+      case 'reserve':
+        return request.reply(this.#writes.nextDot(message.key));
       case 'put':
         return this.#answerWhenDone(request, this.#writes.put(message));
       case 'fetch':
@@ -98,7 +100,7 @@ export class DynamoServer implements Program {
     const owned = this.#replica.store.keys().filter((key) => this.#membership.owns(key));
     const states = owned.sort().map((key) => {
       const siblings = this.#replica.store.get(key);
-      const values = siblings.map(({ value }) => value);
+      const values = liveValues(siblings);
       return [key, { owners: this.#membership.owners(key), siblings: values, clock: formatDots(contextOf(siblings)) }];
     });
     this.#host.observe('replica-state', { keys: Object.fromEntries(states) });

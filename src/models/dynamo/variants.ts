@@ -19,6 +19,10 @@ import type { Task } from '../../simulation/task.ts';
 export interface Mechanisms {
   /** The hash by which a server places nodes and keys on the ring. */
   ringHash(host: Host): RingHash;
+  /** The name under which a starting server counts versions. It must be new, since the counts are not on disk. */
+  actorOf(host: Host): string;
+  /** How long tombstones are kept: longer than any replica is away. */
+  readonly graceMicros: number;
   /** Merges incoming versions into the stored ones. */
   merge(stored: Siblings<unknown>, incoming: Siblings<unknown>): Siblings<unknown>;
   /** The versions that read repair writes to stale replicas. */
@@ -43,8 +47,14 @@ interface WriteBasis {
   readonly context: DotSet | null;
 }
 
+/** Cassandra's default for `gc_grace_seconds`. */
+const TEN_DAYS_MICROS = 864_000_000_000;
+const ACTORS = 2 ** 30;
+
 const CORRECT: Mechanisms = {
   ringHash: () => hashText,
+  actorOf: (host) => `${host.name}-${host.randomBelow(ACTORS).toString(36)}`,
+  graceMicros: TEN_DAYS_MICROS,
   merge: mergeSiblings,
   repairWith: (_answers, merged) => merged,
   applyRepair: mergeSiblings,
@@ -132,6 +142,23 @@ const VARIANTS: readonly DynamoVariant[] = [
     guarantee: 'no-lost-addition',
     preset: 'everything',
     mechanisms: { repairWith: oldestAnswer, applyRepair: (_stored, repair) => repair },
+  },
+  {
+    name: 'actor-reused',
+    mistake:
+      'A restarted server counts versions from one again under its old name, so replicas take new writes for old ones.',
+    anomaly: 'lost addition',
+    guarantee: 'no-lost-addition',
+    preset: 'chaos-monkey',
+    mechanisms: { actorOf: (host) => host.name },
+  },
+  {
+    name: 'tombstones-collected-early',
+    mistake: 'The record of a deletion is dropped after half a second, before a replica that was away has seen it.',
+    anomaly: 'a deleted value comes back',
+    guarantee: 'bounded-siblings',
+    preset: 'split-brain',
+    mechanisms: { graceMicros: 500_000 },
   },
 ];
 

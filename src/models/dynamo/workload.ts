@@ -67,6 +67,7 @@ function drawChaos(random: Random, topology: Topology, count: number): PlannedOp
   const { clients } = topology;
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
   const added: { cart: string; item: string }[] = [];
+  const lastCold = new Map<string, string>();
   return Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
     const planned = { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros) } as const;
@@ -75,12 +76,18 @@ function drawChaos(random: Random, topology: Topology, count: number): PlannedOp
       added.push(addition);
       return ['add', addition];
     };
+    const putCold = (): Drawn => {
+      const key = random.pick(COLD_REGISTERS);
+      lastCold.set(client, key);
+      return ['put', [key, id]];
+    };
     const known = added.slice(-RECENT);
-    const [f, value] = mix<DrawnOperation>(random, [
-      [45, add],
+    const [f, value] = mix<Drawn>(random, [
+      [41, add],
       [15, known.length === 0 ? add : () => ['remove', random.pick(known)]],
       [12, () => ['cart', { cart: random.pick(CARTS), items: null }]],
-      [8, () => ['put', [random.pick(COLD_REGISTERS), id]]],
+      [8, putCold],
+      [4, () => ['delete', [lastCold.get(client) ?? random.pick(REGISTERS), null]]],
       [12, () => ['put', [random.pick(REGISTERS), id]]],
       [8, () => ['get', [random.pick(REGISTERS), null]]],
     ]);

@@ -88,3 +88,18 @@ test('a value that is gone although its successor had never seen it', () => {
     /^client 0's write of 1 to x .* was acknowledged .* nobody who had seen it wrote there since/,
   );
 });
+
+test.each([
+  { outcome: 'ok', left: [2], summary: 'holds' },
+  { outcome: 'ok', left: [1, 2], summary: 'violated resurrected-value' },
+  { outcome: 'ok', left: [], summary: 'violated lost-sibling' },
+  { outcome: 'info', left: [2], summary: 'holds' },
+  { outcome: 'info', left: [1, 2], summary: 'holds' },
+  { outcome: 'fail', left: [2], summary: 'violated lost-sibling' },
+] as const)(
+  'a deletion by the writer of 1 ends as $outcome, and $left is left: $summary',
+  ({ outcome, left, summary }) => {
+    const recording = written().invoke(0, 'delete', ['x', null]).complete(0, outcome).final();
+    expect(summaryOf(checkBoundedSiblings(recording.perform(1, ...get(...left)).history()))).toBe(summary);
+  },
+);

@@ -12,6 +12,7 @@ const MARKS = [
   'a key went to its new owners',
   'a put was answered after an earlier coordinator was not heard',
   'a range went to a joining server',
+  'a read met a tombstone',
   'a read was answered by fewer than R servers',
   'a server joined the ring',
   'a server left the ring',

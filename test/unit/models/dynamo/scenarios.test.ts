@@ -79,7 +79,10 @@ describe('a server that lost its disk', () => {
 
   test('is filled again by the other owners', () => {
     const run = play({ operations, faults });
-    expect(statedBy(run, key).get('n3')).toMatchObject({ siblings: [7], clock: `${CLIENT.name}:1` });
+    expect(statedBy(run, key).get('n3')).toMatchObject({
+      siblings: [7],
+      clock: expect.stringMatching(`^${HOME}-\\w+:1$`),
+    });
     expect(run.coverage['an emptied server learned from others what it was']).toBe(1);
   });
 
@@ -145,12 +148,40 @@ describe('a changing ring', () => {
 });
 
 describe('a put that is sent again', () => {
-  const pause: Fault = { kind: 'pause', id: 1, atMicros: SECOND - 1, durationMicros: 3 * SECOND, targets: [HOME] };
+  const stall: Fault = { kind: 'pause', id: 1, atMicros: SECOND + 1_000, durationMicros: 3 * SECOND, targets: [HOME] };
 
   test('stays one version, although two coordinators wrote it', () => {
-    const run = play({ operations: [chaos(SECOND, 'put', ['x', 7]), final('get', ['x', null])], faults: [pause] });
+    const run = play({ operations: [chaos(SECOND, 'put', ['x', 7]), final('get', ['x', null])], faults: [stall] });
     expect(run.coverage['a put was answered after an earlier coordinator was not heard']).toBe(1);
     expect(completionsOf(run, 'get')).toMatchObject([{ type: 'ok', value: ['x', [7]] }]);
+  });
+});
+
+describe('a coordinator that restarts between two writes', () => {
+  const operations = [chaos(SECOND, 'put', ['x', 1]), chaos(3 * SECOND, 'put', ['x', 2]), final('get', ['x', null])];
+
+  test.each(['crash', 'disk-loss'] as const)('after a %s must name the second one differently', (kind) => {
+    const faults: Fault[] = [{ kind, id: 1, atMicros: 2 * SECOND, durationMicros: SECOND, targets: [HOME] }];
+    expect(completionsOf(play({ operations, faults }), 'get')).toMatchObject([{ value: ['x', [2]] }]);
+    const stated = statedBy(play({ variant: 'actor-reused', operations, faults }), 'x');
+    expect([...stated.values()].map(({ siblings }) => siblings)).toContainEqual([1]);
+  });
+});
+
+describe('a deletion that an owner misses', () => {
+  const key = keyOwnedBy(HOME, false);
+  const operations = [chaos(1_000, 'put', [key, 7]), chaos(SECOND, 'delete', [key, null]), final('get', [key, null])];
+  const faults = preferenceList(key).slice(0, 1).map(isolate);
+
+  test('reaches it later', () => {
+    const run = play({ operations, faults });
+    expect([...statedBy(run, key).values()].map(({ siblings }) => siblings)).toEqual([[], [], []]);
+    expect(completionsOf(run, 'get')).toMatchObject([{ value: [key, []] }]);
+  });
+
+  test('is undone by it if the tombstones are gone by then', () => {
+    const run = play({ variant: 'tombstones-collected-early', operations, faults });
+    expect(completionsOf(run, 'get')).toMatchObject([{ value: [key, [7]] }]);
   });
 });
 
