@@ -89,6 +89,8 @@ function fieldsSentence({ invoke }: Invocation, value: Readonly<Record<string, u
     return paymentSentence(invoke.f, invoke.value);
   if ('amount' in value && 'from' in value)
     return `moves ${shown(value['amount'])} from ${shown(value['from'])} to ${shown(value['to'])}`;
+  if (invoke.f === 'move' && 'at' in value && 'from' in value)
+    return `moves the replica of key ${shown(value['at'])} away from ${shown(value['from'])}`;
   if (invoke.f === 'balances') {
     const total = Object.values(value).reduce((sum: number, balance) => sum + Number(balance), 0);
     return isKnown ? `reads all balances, ${total} in total` : 'reads all balances';

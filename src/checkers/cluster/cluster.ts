@@ -1,16 +1,18 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { type FaultState, readFaultStates, statesDuring } from './fault-states.ts';
 import { canReachAnyone, isMinority, serversHeard, serversInReach } from './sides.ts';
-import { clientOf, readTopology, type RecordedTopology } from './topology.ts';
+import { clientOf, readTopology, readVoters, type RecordedTopology, type RecordedVoters } from './topology.ts';
 
 /** The connectivity of a cluster over time, as a history records it. */
 export class Cluster {
   readonly topology: RecordedTopology;
   readonly states: readonly FaultState[];
+  readonly #voters: readonly RecordedVoters[];
   readonly #minorities = new Map<string, boolean>();
 
   constructor(history: History, topology: RecordedTopology) {
     this.topology = topology;
+    this.#voters = readVoters(history);
     this.states = readFaultStates(history, topology);
   }
 
@@ -38,7 +40,7 @@ export class Cluster {
     const key = `${home} ${quorum} ${first.from} ${last.from}`;
     const known = this.#minorities.get(key);
     if (known !== undefined) return known;
-    const isCutOff = isMinority(this.topology, serversInReach(this.topology, states, home), quorum);
+    const isCutOff = this.#isMinority(states, serversInReach(this.topology, states, home), quorum);
     this.#minorities.set(key, isCutOff);
     return isCutOff;
   }
@@ -47,7 +49,16 @@ export class Cluster {
   isDeaf(client: number, states: readonly FaultState[]): boolean {
     const home = this.topology.homes[client];
     if (home === undefined || states.length === 0) return false;
-    return isMinority(this.topology, serversHeard(this.topology, states, home), this.topology.quorums[client]);
+    return this.#isMinority(states, serversHeard(this.topology, states, home), this.topology.quorums[client]);
+  }
+
+  /** Where replicas move, a side is a minority if it is one of all voters that a group had during these states. */
+  #isMinority(states: readonly FaultState[], side: readonly number[], quorum: string | undefined): boolean {
+    const [begin, end] = [states[0]?.from ?? 0, states.at(-1)?.until ?? Infinity];
+    const current = this.#voters.filter(({ from, until }) => from < end && until > begin);
+    if (current.length === 0) return isMinority(this.topology, side, quorum);
+    const names = side.map((server) => this.topology.servers[server]?.name);
+    return current.every(({ voters }) => 2 * names.filter((name) => voters.includes(name)).length <= voters.length);
   }
 
   /** Whether a client could reach at least one server in each of these states. */

@@ -1,5 +1,6 @@
 import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
+import { fieldsOf } from '../values.ts';
 
 /** A server as the topology records it. */
 export interface RecordedServer {
@@ -42,6 +43,30 @@ export function readTopology(history: History): RecordedTopology | undefined {
     homes: (clients as readonly { home: string }[]).map(({ home }) => home),
     quorums: (clients as readonly { quorum?: string }[]).map(({ quorum }) => quorum),
   };
+}
+
+/** The voters of a group whose replicas move, and the indices of the history between which they could decide. */
+export interface RecordedVoters {
+  readonly voters: readonly unknown[];
+  readonly from: number;
+  readonly until: number;
+}
+
+/** Reads what leaders state when they are elected. Voters count until their group has a leader for later slots. */
+export function readVoters(history: History): readonly RecordedVoters[] {
+  const shape = '{ group, voters, fromSlot }';
+  const stated = history.observations('voters').map((statement) => {
+    const { group, voters, fromSlot } = fieldsOf(statement, shape);
+    if (Array.isArray(voters) && typeof fromSlot === 'number')
+      return { group, voters, fromSlot, from: statement.index };
+    throw new HistoryError(`${show(statement.value)} names no voters; expected ${shape}`, {
+      operation: statement.index,
+    });
+  });
+  return stated.map(({ group, voters, fromSlot, from }) => {
+    const next = stated.find((other) => other.group === group && other.fromSlot > fromSlot);
+    return { voters, from, until: next?.from ?? Infinity };
+  });
 }
 
 function isListOfObjects(value: unknown): value is readonly object[] {

@@ -1,4 +1,4 @@
-import type { DoneReply, MergeRequest, SnapshotReply, SnapshotRequest, SplitRequest } from './messages.ts';
+import type { DoneReply, MergeRequest, MoveRequest, SnapshotReply, SnapshotRequest, SplitRequest } from './messages.ts';
 import { type Attempt, Session, Transaction } from './transaction.ts';
 import { onHotKey } from './workload.ts';
 import type { Host } from '../../simulation/host.ts';
@@ -59,6 +59,7 @@ export class SpannerClient implements Client {
         return this.#balances(operation, Object.keys(value as object));
       case 'split':
       case 'merge':
+      case 'move':
         return this.#reshard(operation);
       default:
         throw new Error(`a spanner client knows no operation ${f}`);
@@ -179,16 +180,17 @@ export class SpannerClient implements Client {
   }
 
   /**
-   * Splits a tablet at a key, or merges the tablet that starts there into the one below. Names of new groups are
-   * unique.
+   * Splits a tablet at a key, merges the tablet that starts there into the one below, or moves a replica of the key's
+   * tablet. Names of new groups are unique.
    */
   *#reshard({ f, id, value }: PlannedOperation): Task<Completion> {
-    const { at } = value as { readonly at: string };
+    const { at, from } = value as { readonly at: string; readonly from?: string };
     const deadline = this.#deadline();
     const group = yield* this.#session.locate(at, deadline);
     if (group === undefined) return { type: 'fail', value, error: 'no server knows the key' };
-    const request: SplitRequest | MergeRequest =
+    const change: SplitRequest | MergeRequest =
       f === 'split' ? { kind: 'split', group, at, into: `s${id}` } : { kind: 'merge', group, at };
+    const request = from === undefined ? change : ({ kind: 'move', group, from } satisfies MoveRequest);
     const reply = yield* this.#session.ask<DoneReply>(group, request, deadline);
     if (reply === undefined) return { type: 'info', value, error: 'no leader answered' };
     return reply.status === 'ok' ? { type: 'ok', value } : { type: 'fail', value, error: reply.why };

@@ -1,7 +1,7 @@
 import type { Message } from '../../simulation/request.ts';
 import type { NotLeading } from '../parts/leader-session.ts';
 import type { LockOwner } from '../parts/lock-table.ts';
-import type { Handover, Write } from './tablet.ts';
+import type { Handover, TabletState, Write } from './tablet.ts';
 
 /** Reads a key under a shared lock, at the leader of its group. */
 export interface ReadRequest extends Message {
@@ -46,6 +46,8 @@ export interface SnapshotRequest extends Message {
   readonly keys: readonly string[];
   readonly at: number | null;
   readonly stalenessMicros: number;
+  /** Set by a server that has no replica of the keys. */
+  readonly isForwarded?: true;
 }
 
 /** Coordinator → participant: phase one. */
@@ -96,6 +98,22 @@ export interface AbsorbRequest extends Message {
   readonly handover: Handover;
 }
 
+/** Moves a group's replica from one server to one that has none. */
+export interface MoveRequest extends Message {
+  readonly kind: 'move';
+  readonly group: string;
+  readonly from: string;
+}
+
+/** Leader → servers without a replica: the keys and servers of its group, as of a slot of the log. Not answered. */
+export interface Placement extends Message {
+  readonly kind: 'placement';
+  readonly group: string;
+  readonly slot: number;
+  readonly voters: readonly string[];
+  readonly outline: TabletState;
+}
+
 /** Requests that only the leader of the named group can serve. */
 export type GroupRequest =
   | CommitRequest
@@ -104,9 +122,10 @@ export type GroupRequest =
   | OutcomeRequest
   | SplitRequest
   | MergeRequest
+  | MoveRequest
   | AbsorbRequest;
 
-export type SpannerRequest = ReadRequest | LocateRequest | ReleaseRequest | SnapshotRequest | GroupRequest;
+export type SpannerRequest = ReadRequest | LocateRequest | ReleaseRequest | SnapshotRequest | Placement | GroupRequest;
 
 /** The request had no effect: a lock was not granted in time, or the transaction was wounded. */
 export type Refused = { readonly status: 'refused'; readonly why: string };
@@ -141,5 +160,5 @@ export type PrepareTransactionReply =
 export type OutcomeReply =
   { readonly status: 'ended'; readonly timestamp: number | null } | { readonly status: 'open' } | NotLeading;
 
-/** Splits, merges, decisions and hand-overs. */
+/** Splits, merges, moves, decisions and hand-overs. */
 export type DoneReply = { readonly status: 'ok' } | Refused | NotLeading;

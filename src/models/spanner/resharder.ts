@@ -1,5 +1,5 @@
 import type { Task } from '../../simulation/task.ts';
-import type { AbsorbRequest, DoneReply, MergeRequest, SplitRequest } from './messages.ts';
+import type { AbsorbRequest, DoneReply, MergeRequest, MoveRequest, SplitRequest } from './messages.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 
 const DRAIN_TIMEOUT_MICROS = 1_000_000;
@@ -8,8 +8,8 @@ const HANDOVER_TIMEOUT_MICROS = 500_000;
 const HANDOVER_PAUSE_MICROS = 20_000;
 
 /**
- * Splits and merges tablets while transactions run. A logged command moves the keys, once no transaction holds locks on
- * them.
+ * Splits, merges and moves tablets while transactions run. A logged command moves the keys, once no transaction holds
+ * locks on them.
  */
 export class Resharder {
   readonly #manager: TransactionManager;
@@ -36,7 +36,8 @@ export class Resharder {
     if (tablet.hasSplitInto(into)) return { status: 'ok' };
     if (!tablet.canSplitAt(at)) return { status: 'refused', why: `no keys on both sides of ${at}` };
     if (!(yield* this.#drain((key) => key >= at))) return { status: 'refused', why: 'keys stay in use' };
-    const isChosen = yield* replica.propose({ type: 'split', at, into, floor: this.#floor() });
+    const voters = replica.log.options.firstVoters && replica.voters;
+    const isChosen = yield* replica.propose({ type: 'split', at, into, floor: this.#floor(), voters });
     this.#isMoving = undefined;
     if (!isChosen) return { status: 'not-leading', leader: null };
     host.sometimes('spanner: tablet split', !tablet.owns(at));
@@ -56,6 +57,17 @@ export class Resharder {
       if (!tablet.isFrozen) return { status: 'refused', why: 'keys stay in use' };
     }
     return yield* this.#handOver();
+  }
+
+  /** Replaces the replica on a server, if it has one, by a new one on another server. */
+  *move({ from }: MoveRequest): Task<DoneReply> {
+    const { log, voters, environment } = this.#manager.replica;
+    if (!voters.includes(from)) return { status: 'ok' };
+    const to = environment.members.find((server) => !voters.includes(server));
+    if (to === undefined) return { status: 'refused', why: 'every server has a replica' };
+    const next = voters.with(voters.indexOf(from), to);
+    const isChosen = log.leadership !== undefined && (yield* log.leadership.reconfigure(next));
+    return isChosen ? { status: 'ok' } : { status: 'not-leading', leader: null };
   }
 
   /**

@@ -13,7 +13,7 @@ import { contains, type Handover, type KeyRange } from './tablet.ts';
 import { mechanismsOf, SPANNER_VARIANTS } from './variants.ts';
 import { Spanserver } from './spanserver.ts';
 
-import { ACCOUNTS, drawSpannerOperations } from './workload.ts';
+import { ACCOUNTS, drawSpannerOperations, MOVING_REPLICAS } from './workload.ts';
 
 const PHASES: Phases = phasesOf({
   loadAfterHealMicros: 1_500_000,
@@ -22,9 +22,10 @@ const PHASES: Phases = phasesOf({
 });
 const CLIENTS = 6;
 const MASTERS = 3;
+const SPARE_SERVER_PERCENT = 25;
 const GROUPS = [
-  { name: 'g1', origin: openTablet({ low: '', high: 'm' }) },
-  { name: 'g2', origin: openTablet({ low: 'm', high: '' }) },
+  { group: 'g1', origin: openTablet({ low: '', high: 'm' }) },
+  { group: 'g2', origin: openTablet({ low: 'm', high: '' }) },
 ];
 
 /** Spanner: globally consistent transactions over Paxos groups and TrueTime. */
@@ -61,11 +62,12 @@ function openTablet(range: KeyRange): Handover {
 }
 
 /**
- * Three or five zones with one server each, and time masters in the first zones. Mostly in a single region, where a
+ * Three to five zones with one server each, and time masters in the first zones. Mostly in a single region, where a
  * commit takes less time than the clock uncertainty; otherwise spread over three.
  */
 function drawTopology(random: Random): Topology {
-  const zones = random.pick([3, 3, 5]);
+  const replicas = random.pick([3, 3, 5]);
+  const zones = random.stream('spare').percent(SPARE_SERVER_PERCENT) ? MOVING_REPLICAS + 1 : replicas;
   const regions = random.percent(65) ? 1 : 3;
   const place = (zone: number): Omit<PlannedServer, 'name' | 'votes'> => ({
     rack: `zone-${zone}-rack`,
@@ -94,10 +96,12 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan): void {
   const mechanisms = mechanismsOf(variant);
   const members = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const masters = topology.servers.filter(({ votes }) => !votes).map(({ name }) => name);
+  const voters = plan.operations.some(({ f }) => f === 'move') ? members.slice(0, MOVING_REPLICAS) : undefined;
+  const groups = GROUPS.map((group) => ({ ...group, voters }));
   const exactTime = settings['exactTime'] === true ? () => CLOCK_START_MICROS + simulation.kernel.nowMicros : undefined;
   for (const server of topology.servers) {
     const factory = server.votes
-      ? (host: Host) => new Spanserver(host, { members, masters, groups: GROUPS, mechanisms, exactTime })
+      ? (host: Host) => new Spanserver(host, { members, masters, groups, mechanisms, exactTime })
       : (host: Host) => new TimeMaster(host);
     const node = simulation.addNode(server.name, server, 'server', factory);
     if (!server.votes) node.clock.leapSecond = mechanisms.leapSecond;

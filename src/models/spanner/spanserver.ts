@@ -5,7 +5,7 @@ import type { Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
 import type { LogMessage } from '../parts/replicated-log/messages.ts';
 import { TrueTime } from '../parts/true-time.ts';
-import type { Handover } from './tablet.ts';
+import type { Offspring } from './tablet.ts';
 import type { Mechanisms } from './variants.ts';
 import type { GroupRequest, LocateReply, SnapshotReply, SnapshotRequest, SpannerRequest } from './messages.ts';
 import { TabletReplica } from './tablet-replica.ts';
@@ -21,13 +21,13 @@ export interface SpanserverOptions {
   readonly members: readonly string[];
   readonly masters: readonly string[];
   /** The groups of a new cluster, with their keys. */
-  readonly groups: readonly { readonly name: string; readonly origin: Handover }[];
+  readonly groups: readonly Offspring[];
   readonly mechanisms: Mechanisms;
   /** Returns the true time, which replaces TrueTime. */
   readonly exactTime?: (() => number) | undefined;
 }
 
-/** A server: a replica of every group, and a TrueTime clock. */
+/** A server: replicas of groups, the placement of the others, and a TrueTime clock. */
 export class Spanserver implements Program {
   readonly #host: Host;
   readonly #options: SpanserverOptions;
@@ -59,6 +59,8 @@ export class Spanserver implements Program {
       case 'release':
         for (const replica of this.#replicas.values()) replica.manager?.locks.release(message.id);
         return;
+      case 'placement':
+        return this.#replicas.get(message.group)?.hearPlacement(request.from, message);
       case 'read':
         return this.#serve(request, this.#replicaOf(message.key), (manager) => manager.read(message));
       case 'commit':
@@ -67,12 +69,14 @@ export class Spanserver implements Program {
       case 'ending':
       case 'split':
       case 'merge':
+      case 'move':
       case 'absorb':
         return this.#serve(request, this.#replicas.get(message.group), (manager) => serve(manager, message));
       case 'pre-vote':
       case 'prepare':
       case 'accept':
       case 'heartbeat':
+      case 'reconfigured':
       case 'fetch':
         this.#replicas.get(message.group)?.log.receive(request);
     }
@@ -94,12 +98,12 @@ export class Spanserver implements Program {
       yield* this.#clock.sync();
       if (!this.#clock.isReady) yield* this.#host.sleep(FIRST_SYNC_RETRY_MICROS);
     }
-    for (const { name, origin } of this.#options.groups) this.#createGroup(name, origin);
+    for (const group of this.#options.groups) this.#createGroup(group);
     yield* this.#clock.keepSynced();
   }
 
-  #createGroup(name: string, origin: Handover): void {
-    if (this.#replicas.has(name)) return;
+  #createGroup(offspring: Offspring): void {
+    if (this.#replicas.has(offspring.group)) return;
     const replica = new TabletReplica(
       {
         host: this.#host,
@@ -108,17 +112,16 @@ export class Spanserver implements Program {
         members: this.#options.members,
         groupOf: (key) => this.#replicaOf(key)?.group,
         heirOf: (group, low) => this.#heirOf(group, low)?.group,
-        createGroup: (group, handover) => this.#createGroup(group, handover),
+        createGroup: (next) => this.#createGroup(next),
       },
-      name,
-      origin,
+      offspring,
     );
-    this.#replicas.set(name, replica);
+    this.#replicas.set(offspring.group, replica);
     replica.log.start();
   }
 
   #replicaOf(key: string): TabletReplica | undefined {
-    for (const replica of this.#replicas.values()) if (replica.tablet.owns(key)) return replica;
+    for (const replica of this.#replicas.values()) if (replica.outline.owns(key)) return replica;
     return undefined;
   }
 
@@ -129,7 +132,7 @@ export class Spanserver implements Program {
   #heirOf(group: string, low: string): TabletReplica | undefined {
     const replicas = [...this.#replicas.values()];
     return (
-      replicas.find(({ tablet }) => tablet.hasAbsorbed(group)) ?? replicas.find(({ tablet }) => tablet.isBelow(low))
+      replicas.find(({ outline }) => outline.hasAbsorbed(group)) ?? replicas.find(({ outline }) => outline.isBelow(low))
     );
   }
 
@@ -148,7 +151,7 @@ export class Spanserver implements Program {
   }
 
   /** A lock-free snapshot read. It waits until the timestamp is safe, so every replica returns the same values. */
-  *#snapshot({ keys, at, stalenessMicros }: SnapshotRequest): Task<SnapshotReply> {
+  *#snapshot({ keys, at, stalenessMicros, isForwarded }: SnapshotRequest): Task<SnapshotReply> {
     if (!this.#clock.isReady) return { status: 'refused', why: 'no time' };
     const now = this.#clock.now();
     const timestamp = at ?? (stalenessMicros === 0 ? now.latest : now.earliest - stalenessMicros);
@@ -156,6 +159,12 @@ export class Spanserver implements Program {
     for (const key of keys) {
       const replica = this.#replicaOf(key);
       if (replica === undefined) return { status: 'refused', why: `no replica of ${key}` };
+      if (isForwarded !== true && !replica.voters.includes(this.#host.name)) {
+        const reply = yield* this.#forward(key, timestamp, replica);
+        if (reply.status !== 'ok') return reply;
+        values.push(...reply.values);
+        continue;
+      }
       if (!(yield* replica.awaitSafe(timestamp, SAFE_TIMEOUT_MICROS)))
         return { status: 'refused', why: 'not safe yet' };
       if (!replica.tablet.owns(key)) return { status: 'refused', why: `${key} moved` };
@@ -163,6 +172,14 @@ export class Spanserver implements Program {
       values.push(replica.tablet.valueAt(key, timestamp));
     }
     return { status: 'ok', values, timestamp };
+  }
+
+  *#forward(key: string, at: number, { log }: TabletReplica): Task<SnapshotReply> {
+    if (log.leaderHint === undefined) return { status: 'refused', why: `no replica of ${key}` };
+    this.#host.reachable('spanner: snapshot read forwarded');
+    const request: SnapshotRequest = { kind: 'snapshot', keys: [key], at, stalenessMicros: 0, isForwarded: true };
+    const reply = yield* this.#host.call<SnapshotReply>(log.leaderHint, request, SAFE_TIMEOUT_MICROS);
+    return reply ?? { status: 'refused', why: `no answer for ${key}` };
   }
 }
 
@@ -180,6 +197,8 @@ function serve(manager: TransactionManager, request: GroupRequest): Task<unknown
       return manager.split(request);
     case 'merge':
       return manager.merge(request);
+    case 'move':
+      return manager.resharder.move(request);
     case 'absorb':
       return manager.absorb(request);
   }

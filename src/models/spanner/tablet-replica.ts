@@ -1,6 +1,7 @@
 import { type LogOwner, ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
 import type { IntervalClock } from '../parts/true-time.ts';
-import { type Command, type Handover, Tablet, type TabletState } from './tablet.ts';
+import type { Placement } from './messages.ts';
+import { type Command, type Offspring, Tablet, type TabletState } from './tablet.ts';
 import { TransactionManager } from './transaction-manager.ts';
 import type { Mechanisms } from './variants.ts';
 import { Condition } from '../../simulation/condition.ts';
@@ -24,7 +25,7 @@ export interface ReplicaEnvironment {
   /** The group that has absorbed a frozen one whose keys start at `low`, or that should absorb it. */
   heirOf(group: string, low: string): string | undefined;
   /** Starts the replica of a group that was created by a split. */
-  createGroup(name: string, origin: Handover): void;
+  createGroup(offspring: Offspring): void;
 }
 
 /** Servers campaign in this order, the lowest first. It differs between groups, so that several servers lead. */
@@ -45,8 +46,10 @@ export class TabletReplica implements LogOwner {
   #closedTimestamp = 0;
   /** The last timestamp that this replica closed as leader. */
   #lastClosed = 0;
+  /** What a leader last announced while this server had no replica. */
+  #announced: (Placement & { readonly tablet: Tablet }) | undefined = undefined;
 
-  constructor(environment: ReplicaEnvironment, group: string, origin: Handover) {
+  constructor(environment: ReplicaEnvironment, { group, origin, voters }: Offspring) {
     this.environment = environment;
     this.group = group;
     this.tablet = new Tablet(origin, environment.mechanisms);
@@ -57,6 +60,7 @@ export class TabletReplica implements LogOwner {
       {
         group,
         members: environment.members.toSorted((a, b) => preferenceOf(a, group) - preferenceOf(b, group)),
+        firstVoters: voters,
         leaseMicros: LEASE_MICROS,
         heartbeatMicros: HEARTBEAT_MICROS,
         electionMicros: ELECTION_MICROS,
@@ -70,6 +74,47 @@ export class TabletReplica implements LogOwner {
   /** The transaction manager, if this replica leads and its lease is valid. */
   get serving(): TransactionManager | undefined {
     return this.log.holdsLease ? this.manager : undefined;
+  }
+
+  /** The newest that this server knows about the group's keys. */
+  get outline(): Pick<Tablet, 'owns' | 'hasAbsorbed' | 'isBelow'> {
+    return this.#newerPlacement?.tablet ?? this.tablet;
+  }
+
+  /** The newest that this server knows about the servers of the replicas. */
+  get voters(): readonly string[] {
+    return (this.#newerPlacement ?? this.log.configuration).voters;
+  }
+
+  get #newerPlacement(): (Placement & { readonly tablet: Tablet }) | undefined {
+    return (this.#announced?.slot ?? 0) > this.log.chosenUpTo ? this.#announced : undefined;
+  }
+
+  /** A leader tells the servers without a replica, so that they can route requests. */
+  announcePlacement(): void {
+    if (this.serving === undefined) return;
+    const { group, voters, tablet, log, environment } = this;
+    for (const server of environment.members) {
+      if (voters.includes(server)) continue;
+      const placement: Placement = {
+        kind: 'placement',
+        group,
+        slot: log.chosenUpTo,
+        voters,
+        outline: tablet.outline(),
+      };
+      environment.host.send(server, placement);
+    }
+  }
+
+  hearPlacement(leader: string, placement: Placement): void {
+    const { slot, outline } = placement;
+    if (slot < Math.max(this.log.chosenUpTo, this.#announced?.slot ?? 0)) return;
+    const tablet = new Tablet(outline.handover, this.environment.mechanisms);
+    tablet.install(outline);
+    this.#announced = { ...placement, tablet };
+    this.log.noteLeader(leader);
+    for (const offspring of outline.offspring) this.environment.createGroup(offspring);
   }
 
   /** The highest timestamp that must not be assigned any more. */
@@ -106,7 +151,9 @@ export class TabletReplica implements LogOwner {
     const written = this.#keysWritten(chosen);
     const handover = this.tablet.apply(chosen);
     for (const key of written) this.environment.host.annotate('state', () => ({ key, value: this.tablet.latest(key) }));
-    if (chosen.type === 'split' && handover !== undefined) this.environment.createGroup(chosen.into, handover);
+    if (chosen.type === 'split' && handover !== undefined)
+      this.environment.createGroup({ group: chosen.into, origin: handover, voters: chosen.voters });
+    if (chosen.type === 'split' || chosen.type === 'freeze' || chosen.type === 'absorb') this.announcePlacement();
     this.manager?.applied(chosen);
     this.#safer.notify();
   }
@@ -122,7 +169,7 @@ export class TabletReplica implements LogOwner {
   installSnapshot(state: unknown): void {
     const installed = state as TabletState;
     this.tablet.install(installed);
-    for (const { group, origin } of installed.offspring) this.environment.createGroup(group, origin);
+    for (const offspring of installed.offspring) this.environment.createGroup(offspring);
     this.#safer.notify();
   }
 
@@ -153,6 +200,7 @@ export class TabletReplica implements LogOwner {
     if (leadership === undefined || this.log.leadership !== leadership) return;
     this.manager = new TransactionManager(this, leadership.ballot);
     this.manager.start();
+    this.announcePlacement();
   }
 
   /** Spanner's MinNextTS (section 4.2.3): all later commands get higher timestamps. */

@@ -29,6 +29,9 @@ export interface Handover {
   readonly changes: readonly string[];
 }
 
+/** The servers that have the replicas of a group; undefined in a cluster in which all servers have all groups. */
+export type Voters = readonly string[] | undefined;
+
 /** Entries of a group's log. Timestamps are TrueTime's, in microseconds. */
 export type Command =
   | {
@@ -42,7 +45,13 @@ export type Command =
   | { readonly type: 'commit'; readonly id: string; readonly timestamp: number; readonly writes: readonly Write[] }
   | { readonly type: 'decide'; readonly id: string; readonly timestamp: number | null }
   | { readonly type: 'abort'; readonly id: string }
-  | { readonly type: 'split'; readonly at: string; readonly into: string; readonly floor: number }
+  | {
+      readonly type: 'split';
+      readonly at: string;
+      readonly into: string;
+      readonly floor: number;
+      readonly voters?: Voters;
+    }
   | { readonly type: 'freeze'; readonly floor: number }
   | { readonly type: 'absorb'; readonly from: string; readonly handover: Handover };
 
@@ -64,6 +73,7 @@ export interface TabletState {
 export interface Offspring {
   readonly group: string;
   readonly origin: Handover;
+  readonly voters: Voters;
 }
 
 /** The replicated state machine of a group: its keys, prepared transactions and outcomes. */
@@ -154,7 +164,7 @@ export class Tablet {
         if (!this.outcomes.has(command.id)) this.outcomes.set(command.id, null);
         return undefined;
       case 'split':
-        return this.#split(command.at, command.into, command.floor);
+        return this.#split(command);
       case 'freeze':
         this.isFrozen ||= !this.isPrepared(() => true);
         this.#raiseFloor(command.floor);
@@ -173,6 +183,12 @@ export class Tablet {
       outcomes: [...this.outcomes],
       offspring: this.#offspring,
     };
+  }
+
+  /** The state without values and transactions: enough to tell which group has which keys. */
+  outline(): TabletState {
+    const handover = { range: this.range, versions: [], floor: this.floor, changes: [...this.#changes] };
+    return { isFrozen: this.isFrozen, handover, prepared: [], outcomes: [], offspring: this.#offspring };
   }
 
   /** Replaces the state by a later one of the same group. */
@@ -228,7 +244,7 @@ export class Tablet {
   /**
    * Splits the tablet. A repeated request is recognised by the recorded changes, even if the keys have returned since.
    */
-  #split(at: string, into: string, floor: number): Handover | undefined {
+  #split({ at, into, floor, voters }: Extract<Command, { type: 'split' }>): Handover | undefined {
     const isUpper = (key: string): boolean => key >= at;
     if (this.hasSplitInto(into) || !this.canSplitAt(at) || this.isPrepared(isUpper)) return undefined;
     this.#changes.add(splitInto(into));
@@ -237,7 +253,7 @@ export class Tablet {
     const handover = { range, versions, floor: Math.max(floor, this.floor), changes: [...this.#changes] };
     this.store.drop(isUpper);
     this.range = { low: this.range.low, high: at };
-    this.#offspring = [...this.#offspring, { group: into, origin: handover }];
+    this.#offspring = [...this.#offspring, { group: into, origin: handover, voters }];
     return handover;
   }
 

@@ -188,11 +188,12 @@ export class TransactionManager {
     this.locks.protect(transaction.id);
   }
 
-  /** Aborts idle transactions, and asks coordinators for the outcomes of prepared ones. */
+  /** Aborts idle transactions, announces the placement, and asks coordinators for the outcomes of prepared ones. */
   *#cleanUp(): Task<void> {
     while (this.replica.manager === this) {
       yield* this.host.sleep(HOUSEKEEPING_MICROS);
       this.locks.releaseIdle(IDLE_MICROS);
+      this.replica.announcePlacement();
       for (const { transaction, coordinator } of this.replica.tablet.prepared.values())
         this.host.spawn(`resolve ${transaction.id}`, this.#resolve(transaction.id, coordinator));
     }

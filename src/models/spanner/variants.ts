@@ -100,6 +100,15 @@ const VARIANTS: readonly SpannerVariant[] = [
     mechanisms: { log: { ...CORRECT_LOG, isBehind: () => false } },
   },
   {
+    name: 'forgets-voters',
+    mistake:
+      'A restarted replica counts majorities among the servers that its group began with, although replicas have moved since.',
+    anomaly: 'overlapping leases: two majorities without a common server each elect a leader',
+    guarantee: 'lease-disjointness',
+    preset: 'gameday',
+    mechanisms: { log: { ...CORRECT_LOG, isConfigurationRecovered: false } },
+  },
+  {
     name: 'locks-alike',
     mistake: 'A transaction may write a key on which it has only a shared lock.',
     anomaly: 'lost update: two transactions that read the same value both write',

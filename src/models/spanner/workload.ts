@@ -15,6 +15,9 @@ export const ACCOUNTS: readonly string[] = ['a-account', 'd-account', 'x-account
 const SPLIT_KEYS = ['b', 'd', 'w', 'y'] as const;
 const SPLITS_AT_MOST = 6;
 const MERGE_PACE = { burstPercent: 50, burstMicros: 100_000, spreadMicros: 1_500_000 };
+/** Replicas of a group in a cluster with one server more. A majority of the servers then has one of every group. */
+export const MOVING_REPLICAS = 3;
+const MOVE_PACE = { burstPercent: 30, burstMicros: 100_000, spreadMicros: 1_500_000 };
 const CHAOS_MICROS = 10_000_000;
 const MICRO_OPERATIONS_AT_MOST = 4;
 const SECOND_LOOKS_PERCENT = 40;
@@ -23,8 +26,8 @@ const SECOND_LOOKS_PERCENT = 40;
 type PickKey = (keys: readonly string[]) => string;
 
 /**
- * Draws the operations of a run: registers, list-append transactions, a bank, snapshots, splits and merges. With `skewedKeys`,
- * keys are Zipf-distributed.
+ * Draws the operations of a run: registers, list-append transactions, a bank, snapshots, splits, merges and moves. With
+ * `skewedKeys`, keys are Zipf-distributed.
  */
 export function drawSpannerOperations(
   random: Random,
@@ -50,7 +53,22 @@ export function drawSpannerOperations(
         add(name, 'chaos', 100, second);
     }
   }
-  drawSplits(random.stream('admin'), (think, drawn) => add('admin', 'chaos', think, drawn));
+  const moves = random.stream('moves');
+  const servers = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
+  const addMoves = (most: number): void => {
+    if (servers.length !== MOVING_REPLICAS + 1) return;
+    for (let left = moves.between(most >> 1, most); left > 0; left--)
+      add('admin', 'chaos', stagger(moves, MOVE_PACE), [
+        'move',
+        { at: moves.pick(SPLIT_KEYS), from: moves.pick(servers) },
+      ]);
+  };
+  addMoves(2);
+  drawSplits(random.stream('admin'), (think, drawn) => {
+    add('admin', 'chaos', think, drawn);
+    addMoves(1);
+  });
+  addMoves(6);
   for (const { name } of users.slice(0, 2)) for (const drawn of finalReads()) add(name, 'final', 10_000, drawn);
   for (const { name } of users.slice(0, 1))
     for (const drawn of finalWrites(operations.length)) add(name, 'final', 10_000, drawn);

@@ -21,6 +21,8 @@ interface LogClusterOptions {
   readonly resignMicros?: number;
   /** After how many commands a snapshot takes their place. */
   readonly snapshotEvery?: number;
+  /** Whether only three servers vote, and leaders now and then hand the log to any three. */
+  readonly isMoving?: boolean;
   /** How rarely a leader beats while it is idle, and whether it is. */
   readonly idle?: { readonly heartbeatMicros: number; idleMicros(): number };
 }
@@ -119,16 +121,16 @@ export class LogCluster {
     const clock: IntervalClock = {
       now: () => ({ earliest: host.now() - UNCERTAINTY_MICROS, latest: host.now() + UNCERTAINTY_MICROS }),
     };
-    let state: readonly unknown[] = [];
+    let state: readonly (readonly [slot: number, command: unknown])[] = [];
     const owner: LogOwner = {
       apply: (slot, command) => {
-        state = [...state, command];
+        state = [...state, [slot, command]];
         this.#note(slot, command);
       },
       takeSnapshot: () => state,
       installSnapshot: (installed) => {
-        state = installed as readonly unknown[];
-        state.forEach((command, slot) => this.#note(slot, command));
+        state = installed as typeof state;
+        for (const [slot, command] of state) this.#note(slot, command);
       },
       elected: () => void host.spawn('propose', this.#propose(host)),
       deposed: () => undefined,
@@ -136,6 +138,7 @@ export class LogCluster {
     const options = {
       group: 'g',
       members: this.names,
+      firstVoters: this.#options.isMoving === true ? this.names.slice(0, 3) : undefined,
       leaseMicros: LEASE_MICROS,
       heartbeatMicros: 150_000,
       electionMicros: 350_000,
@@ -160,6 +163,10 @@ export class LogCluster {
     const { leadership } = log;
     while (log.leadership === leadership) {
       const command = `${host.name}/${++this.#proposals}`;
+      if (this.#options.isMoving === true && leadership !== undefined && host.randomBelow(8) === 0) {
+        const first = host.randomBelow(this.names.length);
+        host.spawn('move', leadership.reconfigure([...this.names, ...this.names].slice(first, first + 3)));
+      }
       if (yield* log.propose(command)) this.acknowledged.add(command);
       yield* host.sleep(thinkMicros);
     }

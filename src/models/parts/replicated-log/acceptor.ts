@@ -31,7 +31,8 @@ export class Acceptor {
     const records = host.read<AcceptorRecord>(this.#file);
     for (const record of records) {
       this.promised = Math.max(this.promised, record.ballot);
-      if (record.type === 'snapshot') this.#snapshot = { slot: record.slot, state: record.state };
+      if (record.type === 'snapshot')
+        this.#snapshot = { slot: record.slot, state: record.state, configuration: record.configuration };
     }
     for (const record of mechanisms.recoverAccepted(records)) if (record.type === 'accept') this.#remember(record);
   }

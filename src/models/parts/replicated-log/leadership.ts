@@ -5,9 +5,11 @@ import {
   type Ballot,
   ballotAbove,
   type Heartbeat,
+  isReconfiguration,
   type Prepare,
   type PrepareReply,
   type PreVote,
+  type Reconfiguration,
 } from './messages.ts';
 import type { ReplicatedLog } from './replicated-log.ts';
 import type { Task } from '../../../simulation/task.ts';
@@ -19,9 +21,13 @@ const BACK_OFF_AT_MOST = 4;
 export class Leadership {
   readonly ballot: Ballot;
   readonly #log: ReplicatedLog;
-  readonly #reported: readonly AcceptedEntry[];
+  readonly #voters: readonly string[];
+  /** Commands for the next slots that may have been chosen under an earlier leader. */
+  readonly #inherited: readonly unknown[];
   readonly #proposed = new Map<number, unknown>();
   readonly #chosen = new Set<number>();
+  /** Whether a reconfiguration is its last command. It then has no lease, which would not bind the new voters. */
+  #isEnding: boolean;
   #nextSlot: number;
   #leaseFrom: number;
   #leaseUntil: number;
@@ -32,7 +38,9 @@ export class Leadership {
   constructor(log: ReplicatedLog, ballot: Ballot, leaseUntil: number, reported: readonly AcceptedEntry[]) {
     this.#log = log;
     this.ballot = ballot;
-    this.#reported = reported;
+    this.#voters = log.configuration.voters;
+    this.#inherited = inheritedCommands(log, reported);
+    this.#isEnding = this.#inherited.some(isReconfiguration);
     this.#nextSlot = log.chosenUpTo;
     this.#leaseFrom = log.clock.now().latest;
     this.#leaseUntil = leaseUntil;
@@ -40,9 +48,11 @@ export class Leadership {
   }
 
   start(): void {
-    this.#claimLease();
-    this.#log.host.spawn(`take over ${this.#log.options.group}`, this.#takeOver());
-    this.#log.host.spawn(`heartbeats of ${this.#log.options.group}`, this.#beat());
+    const { host, options, configuration } = this.#log;
+    if (options.firstVoters !== undefined) host.observe('voters', { group: options.group, ...configuration });
+    if (!this.#isEnding) this.#claimLease();
+    host.spawn(`take over ${options.group}`, this.#takeOver());
+    host.spawn(`heartbeats of ${options.group}`, this.#beat());
   }
 
   /** Whether this is still the leadership of its replica. */
@@ -52,11 +62,12 @@ export class Leadership {
 
   /** Whether the lease has certainly not expired, by true time. */
   holdsLease(): boolean {
-    return this.isCurrent && this.#log.clock.now().latest < this.#leaseUntil;
+    return this.isCurrent && !this.#isEnding && this.#log.clock.now().latest < this.#leaseUntil;
   }
 
   /** Releases the rest of the lease. */
   releaseLease(): void {
+    if (this.#isEnding) return;
     const until = Math.min(this.#leaseUntil, this.#log.clock.now().latest);
     this.#leaseUntil = 0;
     this.#log.host.observe('lease', { ...this.#claim(until), released: true });
@@ -67,6 +78,21 @@ export class Leadership {
    * unknown.
    */
   *propose(command: unknown): Task<boolean> {
+    return !this.#isEnding && (yield* this.#append(command));
+  }
+
+  /** Hands the group to other voters, once the released lease is over by every clock. Returns as `propose` does. */
+  *reconfigure(nextVoters: readonly string[]): Task<boolean> {
+    if (!this.holdsLease()) return false;
+    const { host, clock } = this.#log;
+    const { latest } = clock.now();
+    this.releaseLease();
+    this.#isEnding = true;
+    while (clock.now().earliest <= latest) yield* host.sleep(latest + 1 - clock.now().earliest);
+    return yield* this.#append({ nextVoters, ballot: this.ballot } satisfies Reconfiguration);
+  }
+
+  *#append(command: unknown): Task<boolean> {
     const slot = this.#nextSlot++;
     this.#proposed.set(slot, command);
     yield* this.#replicate(slot, command);
@@ -79,14 +105,11 @@ export class Leadership {
    * it may serve.
    */
   *#takeOver(): Task<void> {
-    const end = this.#reported.reduce((most, { slot }) => Math.max(most, slot + 1), this.#nextSlot);
-    const pending = [];
-    for (let slot = this.#nextSlot; slot < end; slot++) {
-      const reported = this.#reported.filter((entry) => entry.slot === slot);
-      const command = this.#log.options.mechanisms.commandToPropose(reported);
+    const first = this.#nextSlot;
+    const pending = this.#inherited.map((command, nth) => {
       this.#log.host.sometimes('log: new leader finishes the work of another', command !== null);
-      pending.push(this.#log.host.spawn(`take over slot ${slot}`, this.propose(command)));
-    }
+      return this.#log.host.spawn(`take over slot ${first + nth}`, this.#append(command));
+    });
     for (const result of pending) yield* this.#log.host.wait(result, Infinity, 'the log to be taken over');
     const isDone = yield* this.propose(null);
     if (isDone && this.isCurrent) this.#log.owner.elected();
@@ -106,7 +129,7 @@ export class Leadership {
         chosenUpTo: this.#log.chosenUpTo,
         ...(this.#idleMicros === undefined ? {} : { idleMicros: this.#idleMicros }),
       };
-      const votes = yield* host.quorum<AcceptReply>(options.members, accept, majority, patience, (reply) => reply.isOk);
+      const votes = yield* host.quorum<AcceptReply>(this.#voters, accept, majority, patience, (reply) => reply.isOk);
       if (votes.isReached) return this.#learn(slot);
       this.#heed(votes.rejected);
       patience = Math.min(2 * patience, BACK_OFF_AT_MOST * options.heartbeatMicros);
@@ -159,7 +182,7 @@ export class Leadership {
       ...(idleMicros === undefined ? {} : { idleMicros: idleMicros }),
     };
     const votes = yield* host.quorum<AcceptReply>(
-      options.members,
+      this.#voters,
       heartbeat,
       majority,
       2 * options.heartbeatMicros,
@@ -169,7 +192,7 @@ export class Leadership {
     if (!this.isCurrent) return;
     if (!votes.isReached) return this.#resignIfUnanswered();
     this.#answeredAt = host.now();
-    if (idleMicros === undefined) this.#extendLease(askedAt.earliest + options.leaseMicros);
+    if (idleMicros === undefined && !this.#isEnding) this.#extendLease(askedAt.earliest + options.leaseMicros);
   }
 
   #resignIfUnanswered(): void {
@@ -198,25 +221,47 @@ export class Leadership {
   }
 }
 
+/** The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. */
+function inheritedCommands(
+  { chosenUpTo, options }: ReplicatedLog,
+  reported: readonly AcceptedEntry[],
+): readonly unknown[] {
+  const end = reported.reduce((most, { slot }) => Math.max(most, slot + 1), chosenUpTo);
+  const commands: unknown[] = [];
+  for (let slot = chosenUpTo; slot < end && !isReconfiguration(commands.at(-1)); slot++)
+    commands.push(options.mechanisms.commandToPropose(reported.filter((entry) => entry.slot === slot)));
+  return commands;
+}
+
+/** The pre-vote: whether a majority would follow a new leader. */
+export function* hasSupport({ host, options, configuration, majority }: ReplicatedLog): Task<boolean> {
+  const preVote: PreVote = { kind: 'pre-vote', group: options.group };
+  const support = yield* host.quorum<boolean>(
+    configuration.voters,
+    preVote,
+    majority,
+    options.electionMicros,
+    (isYes) => isYes,
+  );
+  return support.isReached;
+}
+
 /**
- * Campaigns for leadership: a pre-vote, then phase 1 of Paxos. Undefined without a majority, or if others have
+ * Campaigns for leadership: phase 1 of Paxos. Undefined without a majority, or if others have
  * truncated entries that are missing here, because a leader must know every chosen entry. This replica's own promise is
  * durable before the ballot is sent to others, so that no later incarnation uses the same ballot.
  */
 export function* campaign(log: ReplicatedLog): Task<Leadership | undefined> {
-  const { host, clock, majority, acceptor } = log;
+  const { host, clock, majority, acceptor, configuration } = log;
   const { group, members, electionMicros, leaseMicros } = log.options;
-  const preVote: PreVote = { kind: 'pre-vote', group };
-  const support = yield* host.quorum<boolean>(members, preVote, majority, electionMicros, (isYes) => isYes);
-  if (!support.isReached) return undefined;
-  const ballot = ballotAbove(acceptor.promised, members.indexOf(host.name));
+  const ballot = ballotAbove(Math.max(acceptor.promised, configuration.ballot), members.indexOf(host.name));
   const leaseUntil = clock.now().earliest + leaseMicros;
   const prepare: Prepare = { kind: 'prepare', group, ballot, fromSlot: log.chosenUpTo };
   const own = yield* host.call<PrepareReply>(host.name, prepare, electionMicros);
   if (own?.isOk !== true) return undefined;
-  const others = members.filter((member) => member !== host.name);
+  const others = configuration.voters.filter((voter) => voter !== host.name);
   const votes = yield* host.quorum<PrepareReply>(others, prepare, majority - 1, electionMicros, ({ isOk }) => isOk);
-  if (!votes.isReached || acceptor.promised !== ballot) return undefined;
+  if (!votes.isReached || acceptor.promised !== ballot || log.configuration !== configuration) return undefined;
   for (const { from, reply } of votes.accepted)
     if (reply.isOk && log.options.mechanisms.isBehind(log.chosenUpTo, reply.truncatedBelow)) {
       yield* log.catchUpFrom(from, ballot);

@@ -92,9 +92,36 @@ export interface FetchReply {
 export interface LogSnapshot {
   readonly slot: number;
   readonly state: unknown;
+  /** Absent while the group has its first voters. */
+  readonly configuration?: Configuration | undefined;
 }
 
-export type LogMessage = PreVote | Prepare | Accept | Heartbeat | Fetch;
+/** The replicas whose majority chooses commands, from a slot on. */
+export interface Configuration {
+  readonly voters: readonly string[];
+  /** The ballot that proposed it. New voters campaign above it, since the old ones refuse anything lower. */
+  readonly ballot: Ballot;
+  readonly fromSlot: number;
+}
+
+/** The log's own command: all later slots have other voters. */
+export interface Reconfiguration {
+  readonly nextVoters: readonly string[];
+  readonly ballot: Ballot;
+}
+
+export function isReconfiguration(command: unknown): command is Reconfiguration {
+  return typeof command === 'object' && command !== null && 'nextVoters' in command;
+}
+
+/** Tells the voters of a configuration that it has begun, and that the sender has a snapshot for them. Not answered. */
+export interface Reconfigured extends Message {
+  readonly kind: 'reconfigured';
+  readonly group: string;
+  readonly fromSlot: number;
+}
+
+export type LogMessage = PreVote | Prepare | Accept | Heartbeat | Fetch | Reconfigured;
 
 /**
  * A record on an acceptor's disk: a promise, an accepted command with its ballot, or a snapshot that replaces chosen
@@ -117,6 +144,8 @@ export interface LogMechanisms {
   recoverAccepted(records: readonly AcceptorRecord[]): readonly AcceptorRecord[];
   /** Whether a replica lacks truncated entries and therefore must not lead. */
   isBehind(chosenUpTo: number, truncatedBelow: number): boolean;
+  /** Whether a restarted replica takes the voters from its snapshot. */
+  readonly isConfigurationRecovered: boolean;
   /** Whether a lease vote given until `voteUntil` has expired. */
   isVoteOver(voteUntil: number, now: TimeInterval): boolean;
 }
@@ -132,5 +161,6 @@ export const CORRECT_LOG: LogMechanisms = {
   isAcceptSynced: true,
   recoverAccepted: (records) => records,
   isBehind: (chosenUpTo, truncatedBelow) => chosenUpTo < truncatedBelow,
+  isConfigurationRecovered: true,
   isVoteOver: (voteUntil, now) => now.earliest > voteUntil,
 };

@@ -1,17 +1,22 @@
 import { Acceptor, LeaseVotes } from './acceptor.ts';
-import { campaign, type Leadership } from './leadership.ts';
-import type {
-  Accept,
-  Ballot,
-  Fetch,
-  FetchReply,
-  Heartbeat,
-  LogMechanisms,
-  LogMessage,
-  LogSnapshot,
-  Prepare,
-  PrepareReply,
-  PreVote,
+import { campaign, hasSupport, type Leadership } from './leadership.ts';
+import {
+  type Accept,
+  type Ballot,
+  type Configuration,
+  type Fetch,
+  type FetchReply,
+  type Heartbeat,
+  isReconfiguration,
+  type LogMechanisms,
+  type LogMessage,
+  type LogSnapshot,
+  NO_BALLOT,
+  type Prepare,
+  type PrepareReply,
+  type PreVote,
+  type Reconfiguration,
+  type Reconfigured,
 } from './messages.ts';
 import type { IntervalClock } from '../true-time.ts';
 import { Condition } from '../../../simulation/condition.ts';
@@ -44,6 +49,8 @@ export interface LogOptions {
   readonly group: string;
   /** All replicas, including this one, in the same order everywhere. */
   readonly members: readonly string[];
+  /** For a group whose replicas move: the members that vote at first. The others are sent no commands. Needs snapshots. */
+  readonly firstVoters?: readonly string[] | undefined;
   readonly leaseMicros: number;
   readonly heartbeatMicros: number;
   readonly electionMicros: number;
@@ -79,11 +86,13 @@ export class ReplicatedLog {
   /** Chosen commands from slot `#truncatedBelow` on, without gaps. */
   #chosen: unknown[] = [];
   #truncatedBelow = 0;
+  #configuration: Configuration;
   readonly #votes: LeaseVotes;
   #leadership: Leadership | undefined = undefined;
   #leaderHint: string | undefined = undefined;
   #heardAt: number;
   #isFetching = false;
+  #isCampaigning = false;
   /** The timestamp takes effect once all slots below `slot` are applied. */
   #pendingClosed: { readonly timestamp: number; readonly slot: number } | undefined = undefined;
 
@@ -92,6 +101,7 @@ export class ReplicatedLog {
     this.clock = clock;
     this.options = options;
     this.owner = owner;
+    this.#configuration = { voters: options.firstVoters ?? options.members, ballot: NO_BALLOT, fromSlot: 0 };
     this.acceptor = new Acceptor(host, options.group, options.mechanisms);
     this.progress = new Condition(host, `progress of the log of ${options.group}`);
     this.wanted = new Condition(host, `work for the log of ${options.group}`);
@@ -101,7 +111,9 @@ export class ReplicatedLog {
 
   start(): void {
     const { snapshot } = this.acceptor;
-    if (snapshot !== undefined) this.#install(snapshot);
+    const { isConfigurationRecovered } = this.options.mechanisms;
+    if (snapshot !== undefined)
+      this.#install(isConfigurationRecovered ? snapshot : { ...snapshot, configuration: undefined });
     this.host.spawn(`elections of ${this.options.group}`, this.#watchLeader());
   }
 
@@ -120,8 +132,17 @@ export class ReplicatedLog {
     return this.#leadership === undefined ? this.#leaderHint : this.host.name;
   }
 
+  /** The configuration of the next slot. */
+  get configuration(): Configuration {
+    return this.#configuration;
+  }
+
+  get isVoter(): boolean {
+    return this.#configuration.voters.includes(this.host.name);
+  }
+
   get majority(): number {
-    return (this.options.members.length >> 1) + 1;
+    return (this.#configuration.voters.length >> 1) + 1;
   }
 
   /** All slots below it are chosen and applied here. */
@@ -142,6 +163,9 @@ export class ReplicatedLog {
         return this.#onHeartbeat(message, request);
       case 'fetch':
         return request.reply(this.#answerFetch(message));
+      case 'reconfigured':
+        if (this.chosenUpTo < message.fromSlot)
+          this.host.spawn(`fetch ${message.group}`, this.catchUpFrom(request.from, NO_BALLOT));
     }
   }
 
@@ -156,20 +180,49 @@ export class ReplicatedLog {
   choose(command: unknown): void {
     const slot = this.chosenUpTo;
     this.#chosen.push(command);
+    if (isReconfiguration(command)) return this.#reconfigure(command);
     this.owner.apply(slot, command);
     if (this.#chosen.length >= (this.options.snapshotEvery ?? Infinity)) this.#truncate();
     this.progress.notify();
   }
 
+  /**
+   * Ends the leadership with its configuration: the promises of the old voters say nothing about the new ones (Lamport,
+   * Malkhi, Zhou, "Reconfiguring a State Machine", 2010). New voters begin with a snapshot.
+   */
+  #reconfigure({ nextVoters, ballot }: Reconfiguration): void {
+    this.#configuration = { voters: nextVoters, ballot, fromSlot: this.chosenUpTo };
+    this.#truncate();
+    if (this.#leadership === undefined) return;
+    this.host.reachable('log: voters changed');
+    this.stepDown();
+    this.#announceConfiguration();
+    this.host.spawn(`campaign in ${this.options.group}`, this.#campaign());
+  }
+
+  #announceConfiguration(): void {
+    const { voters, fromSlot } = this.#configuration;
+    const message: Reconfigured = { kind: 'reconfigured', group: this.options.group, fromSlot };
+    if (fromSlot > 0) for (const voter of voters) this.host.send(voter, message);
+  }
+
+  /** For a member that does not vote, and so gets no heartbeats: its owner has heard from the leader. */
+  noteLeader(leader: string): void {
+    this.#leaderHint = leader;
+    this.#heardAt = this.host.now();
+  }
+
   #truncate(): void {
-    const snapshot: LogSnapshot = { slot: this.chosenUpTo, state: this.owner.takeSnapshot?.() };
+    const changed = this.#configuration.fromSlot > 0 && { configuration: this.#configuration };
+    const snapshot: LogSnapshot = { slot: this.chosenUpTo, state: this.owner.takeSnapshot?.(), ...changed };
     this.host.reachable('log: truncated');
     this.acceptor.truncate(snapshot);
     this.#truncatedBelow = snapshot.slot;
     this.#chosen = [];
   }
 
-  #install({ slot, state }: LogSnapshot): void {
+  #install({ slot, state, configuration }: LogSnapshot): void {
+    this.#configuration = configuration ?? this.#configuration;
     this.owner.installSnapshot?.(state);
     this.#truncatedBelow = slot;
     this.#chosen = [];
@@ -282,6 +335,7 @@ export class ReplicatedLog {
 
   /**
    * Campaigns after an election timeout without a leader. The timeout differs between replicas, to avoid split votes.
+   * A former voter reminds the new ones instead: it may be the only one that knows of them.
    */
   *#watchLeader(): Task<void> {
     const { electionMicros, members } = this.options;
@@ -290,12 +344,17 @@ export class ReplicatedLog {
       const patience = electionMicros + (rank * electionMicros) / 4 + this.host.randomBelow(electionMicros >> 1);
       yield* this.host.sleep(Math.max(patience >> 1, this.#heardAt - this.host.now()));
       const isQuiet = this.host.now() - this.#heardAt > patience;
-      if (this.#leadership === undefined && isQuiet) yield* this.#campaign();
+      if (this.#leadership !== undefined || !isQuiet) continue;
+      if (!this.isVoter) this.#announceConfiguration();
+      else if (yield* hasSupport(this)) yield* this.#campaign();
     }
   }
 
   *#campaign(): Task<void> {
+    if (!this.isVoter || this.#isCampaigning || this.#leadership !== undefined) return;
+    this.#isCampaigning = true;
     const leadership = yield* campaign(this);
+    this.#isCampaigning = false;
     if (leadership === undefined) return;
     this.host.sometimes('log: leader elected after another', this.#leaderHint !== undefined);
     this.#leaderHint = this.host.name;

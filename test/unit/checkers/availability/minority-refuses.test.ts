@@ -17,6 +17,18 @@ describe('minority-refuses', () => {
     expect(verdict.exercised).toEqual({ partitions: 1, operations: 1, minorityOperations: 1, refused: 0 });
   });
 
+  test('where replicas move, the voters of the time count', () => {
+    const writeAfter = (...configurations: string[][]): string => {
+      const recording = new Recording();
+      configurations.forEach((voters, fromSlot) => recording.observe('s1', 'voters', { group: 'g', voters, fromSlot }));
+      return summaryOf(
+        checkMinorityRefuses(recording.start('partition', 1, ALONE).perform(0, 'write', ['x', 1]).history()),
+      );
+    };
+    expect(writeAfter(['s2'], ['s1'])).toBe('vacuous');
+    expect(writeAfter(['s1'], ['s1', 's2'])).toBe('violated answered-in-minority');
+  });
+
   test('who only hears the majority may answer reads, but not write', () => {
     const unheard = { deaf: { s2: ['s1'], s3: ['s1'] } };
     const read = new Recording().start('partition', 1, unheard).perform(0, 'read', ['x', null], ['x', 1]).history();

@@ -17,21 +17,31 @@ interface Findings {
   /** Commands that their leader knew to be chosen, and that are in no slot. */
   readonly lost: readonly string[];
   readonly chosen: number;
+  readonly acknowledgedAfterHeal: number;
 }
 
-function run(seed: number, servers: number, mechanisms = CORRECT_LOG, snapshotEvery = Infinity): Findings {
+function run(
+  seed: number,
+  servers: number,
+  mechanisms = CORRECT_LOG,
+  snapshotEvery = Infinity,
+  isMoving = false,
+): Findings {
   const faults = drawLogFaults(seed, servers, HEAL_MICROS);
-  const cluster = new LogCluster({ seed, servers, mechanisms, faults, snapshotEvery });
+  const cluster = new LogCluster({ seed, servers, mechanisms, faults, snapshotEvery, isMoving });
   const doubleLeases: number[] = [];
+  let beforeHeal = 0;
   for (let micros = STEP_MICROS; micros <= END_MICROS; micros += STEP_MICROS) {
     cluster.runUntil(micros);
     if (micros === HEAL_MICROS) cluster.nemesis.heal();
+    if (micros <= HEAL_MICROS) beforeHeal = cluster.acknowledged.size;
     if (cluster.holders().length > 1) doubleLeases.push(micros);
   }
   const kept = new Set([...cluster.applied.values()].flatMap((commands) => [...commands]));
   return {
     conflicts: cluster.conflicts,
     doubleLeases,
+    acknowledgedAfterHeal: cluster.acknowledged.size - beforeHeal,
     lost: [...cluster.acknowledged].filter((command) => !kept.has(command)),
     chosen: Math.min(...cluster.names.map((name) => cluster.logOf(name).chosenUpTo)),
   };
@@ -60,11 +70,25 @@ describe('a replicated log under faults', () => {
       const { servers, snapshotEvery } = options;
       for (let seed = 1; seed <= SEEDS; seed++) {
         const { chosen, ...findings } = run(seed, servers, CORRECT_LOG, snapshotEvery);
-        expect({ seed, ...findings }).toEqual({ seed, conflicts: [], doubleLeases: [], lost: [] });
+        expect({ seed, ...findings }).toMatchObject({ seed, conflicts: [], doubleLeases: [], lost: [] });
         expect(chosen, `slots chosen under seed ${seed}`).toBeGreaterThan(20);
       }
     },
   );
+
+  test.each([4, 6])('does so while three voters move among %i servers', (servers) => {
+    for (let seed = 1; seed <= SEEDS; seed++) {
+      const findings = run(seed, servers, CORRECT_LOG, 7, true);
+      expect({ seed, ...findings }).toMatchObject({ seed, conflicts: [], doubleLeases: [], lost: [] });
+      expect(findings.acknowledgedAfterHeal, `commands under seed ${seed}`).toBeGreaterThan(0);
+    }
+  });
+
+  test('disagrees when a restarted replica forgets that the voters have changed', () => {
+    const mechanisms = { ...CORRECT_LOG, isConfigurationRecovered: false };
+    const seeds = Array.from({ length: SEEDS_FOR_MISTAKES }, (_, nth) => nth + 1);
+    expect(seeds.some((seed) => run(seed, 6, mechanisms, 7, true).conflicts.length > 0)).toBe(true);
+  });
 
   test('disagrees when a new leader ignores what was accepted', () => {
     const mechanisms = { ...CORRECT_LOG, commandToPropose: () => null };
