@@ -109,7 +109,8 @@ export interface Step {
     | 'slow-dependency'
     | 'hot-key'
     | 'membership-change'
-    | 'leader-transfer';
+    | 'leader-transfer'
+    | 'hung-disk';
   /**
    * Servers that the fault hits; default `all`. A scope such as `minority` is drawn with the seed; `primaries` are found when the fault begins.
    */

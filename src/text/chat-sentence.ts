@@ -13,6 +13,7 @@ const TICKS: Readonly<Record<string, string>> = {
 const EVENTS: Readonly<Record<string, string>> = {
   started: 'has begun',
   closed: 'was closed',
+  'timed-out': 'was closed, since its device was silent',
   crashed: 'has crashed',
   terminated: 'was ended by its supervisor',
 };
@@ -56,6 +57,8 @@ export const CHAT_STATEMENTS: Readonly<Record<string, (value: Fields) => string 
   radio: ({ isOn }) => (isOn === true ? 'is back on the network' : 'is off the network'),
   session: ({ session, user, event }) =>
     `states that the session ${shown(session)} of ${shown(user)} ${EVENTS[String(event)] ?? `is ${shown(event)}`}`,
+  'hung-up': ({ session }) => `stops using the session ${shown(session)}`,
+  'signed-off': ({ session }) => `delivers no more to the session ${shown(session)}`,
   waiting: ({ items }) => (Array.isArray(items) ? `still has ${waitingText(items)}` : undefined),
 };
 

@@ -7,14 +7,15 @@ import { unexpected } from './messages.ts';
 
 export const SESSION_ISOLATION: Guarantee = {
   name: 'session-isolation',
-  promise: 'When the session of one user crashes, the sessions of others go on.',
+  promise: 'When one session crashes or is closed, the others go on.',
   anomalies: {
     'disturbed-session': 'A session ended because another one had crashed.',
+    'dropped-session': 'A session was ended although its device still used it.',
   },
   check: checkSessionIsolation,
 };
 
-const SHAPE = '{ session, user, incarnation, event: "started" | "closed" | "crashed" | "terminated" }';
+const SHAPE = '{ session, user, incarnation, event: "started" | "closed" | "timed-out" | "crashed" | "terminated" }';
 
 /** An event of a session, as its server reports it. */
 interface SessionEvent {
@@ -37,7 +38,8 @@ export function checkSessionIsolation(history: History): Verdict {
   const live = new Map<string, Map<string, SessionEvent>>();
   const exercised = { sessions: 0, crashes: 0, othersLive: 0 };
   let crash: SessionEvent | undefined;
-  for (const event of readEvents(history)) {
+  const events = readEvents(history);
+  for (const event of events) {
     const others = liveOf(live, event);
     others.delete(event.session);
     if (event.event === 'started') {
@@ -51,11 +53,33 @@ export function checkSessionIsolation(history: History): Verdict {
       else addDisturbed(event, 'crashed', crash, findings);
     } else if (event.event === 'terminated') addDisturbed(event, 'was ended by its supervisor', crash, findings);
   }
+  findDropped(history, events, findings);
   return verdictOf(
     findings.all(),
     exercised,
     exercised.othersLive === 0 ? 'no session crashed beside another' : undefined,
   );
+}
+
+/** A session ends in order: its device hangs up, unless it times out; its server closes it; its shard signs it off. */
+function findDropped(history: History, events: readonly SessionEvent[], findings: Findings): void {
+  const last = new Map<unknown, SessionEvent>(events.map((event) => [event.session, event]));
+  const add = ({ session, user, index }: SessionEvent, other: number, what: string): void =>
+    findings.add('dropped-session', () => ({ message: `${session} of ${user} ${what}.`, operations: [index, other] }));
+  for (const hangUp of history.observations('hung-up')) {
+    const end = last.get(fieldsOf(hangUp, '{ session }')['session']);
+    if (end?.event === 'closed' && end.index < hangUp.index)
+      add(end, hangUp.index, `was closed (observation ${end.index}) while the device still used it`);
+  }
+  for (const signOff of history.observations('signed-off')) {
+    const end = last.get(fieldsOf(signOff, '{ session }')['session']);
+    if (end !== undefined && (end.event === 'started' || end.index > signOff.index))
+      add(
+        end,
+        signOff.index,
+        `was signed off by ${signOff.process} (observation ${signOff.index}) before it had ended`,
+      );
+  }
 }
 
 /** Index at which the first malformed frame was sent on each session. */

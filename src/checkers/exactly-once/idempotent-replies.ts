@@ -14,6 +14,7 @@ export const IDEMPOTENT_REPLIES: Guarantee = {
     'Repeating a request under its idempotency key returns the same answer, and a different request under the same key is refused.',
   anomalies: {
     'differing-replies': 'Two successes under one idempotency key have different answers.',
+    'refused-and-accepted': 'One request was both refused for good and carried out.',
     'mismatch-accepted': 'A second, different request under a key that was already used was not refused.',
     'answer-unlike-request': 'An answer names something else than was asked for.',
   },
@@ -22,7 +23,8 @@ export const IDEMPOTENT_REPLIES: Guarantee = {
 
 /**
  * Checks idempotency keys. All successes under one key return the same answer and had the same parameters; requests
- * with other parameters are refused. Each answer repeats the parameters of its request. O(attempts).
+ * with other parameters are refused. Each answer repeats the parameters of its request. A request that got a
+ * final refusal never succeeds. O(attempts).
  */
 export function checkIdempotentReplies(history: History): Verdict {
   const findings = new Findings();
@@ -35,6 +37,7 @@ export function checkIdempotentReplies(history: History): Verdict {
     compared += Math.max(0, successes.length - 1);
     refused += countRefusedMismatches(attempts);
     compareSuccesses(successes, findings);
+    compareRefusals(attempts, successes, findings);
     for (const success of successes) compareAnswer(success, findings);
   }
   const exercised = { repeatedKeys: repeated, repliesCompared: compared, mismatchesRefused: refused };
@@ -74,6 +77,28 @@ function compareSuccesses([first, ...others]: readonly Invocation[], findings: F
         message: `${describeInvocation(first)} was answered with ${differenceOf(first, other)}, and ${describeInvocation(other)} with ${differenceOf(other, first)}.`,
         operations: indicesOf(first, other),
       }));
+  }
+}
+
+/** Refusals that are the result of a request, unlike those that invite a retry. */
+const FINAL_REFUSALS: ReadonlySet<unknown> = new Set([
+  'sold out',
+  'card declined',
+  'withdrawn before it came',
+  'no such reservation',
+  'its time is over',
+]);
+
+function compareRefusals(attempts: readonly Invocation[], [success]: readonly Invocation[], findings: Findings): void {
+  if (success === undefined) return;
+  for (const attempt of attempts) {
+    const error = attempt.completion?.error;
+    if (attempt.outcome !== 'fail' || !FINAL_REFUSALS.has(error) || parametersOf(attempt) !== parametersOf(success))
+      continue;
+    findings.add('refused-and-accepted', () => ({
+      message: `${describeInvocation(attempt)} was refused (${showValue(error)}), but ${describeInvocation(success)}, the same request, succeeded.`,
+      operations: indicesOf(attempt, success),
+    }));
   }
 }
 

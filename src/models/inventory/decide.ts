@@ -50,7 +50,7 @@ export function decide(held: HeldStripe, order: Order, rules: Rules, supply: Sup
 function decideReserve(
   held: HeldStripe,
   { request, item, units }: Reserve,
-  { catalog }: Rules,
+  { catalog, mechanisms }: Rules,
   supply: Supply,
 ): Decision {
   const known = held.reservations.get(request);
@@ -72,6 +72,7 @@ function decideReserve(
     return change({ free: [[counter, free - units]], reservations: [row] }, answer);
   }
   if (supply === 'unknown') return { do: 'gather' };
+  if (!mechanisms.isRefusalRecorded) return { do: 'answer', answer: { why: 'sold out' } };
   return change({ free: [], reservations: [{ ...row, status: 'refused' }] }, { why: 'sold out' });
 }
 

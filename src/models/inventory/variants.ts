@@ -4,6 +4,8 @@ import { CLOCK_ERROR_MICROS } from './config.ts';
 
 /** The mechanisms that prevent overselling. Each variant replaces one by a wrong version. */
 export interface Mechanisms {
+  /** Whether the answer "sold out" is stored with its request. */
+  readonly isRefusalRecorded: boolean;
   /** The mechanisms of the replicated log. */
   readonly log: LogMechanisms;
   /** Whether free units are checked under the same lock under which they are taken. */
@@ -23,6 +25,7 @@ export interface Mechanisms {
 }
 
 export const CORRECT: Mechanisms = {
+  isRefusalRecorded: true,
   log: CORRECT_LOG,
   isCheckedUnderLock: true,
   isFenced: true,
@@ -93,6 +96,14 @@ const VARIANTS: readonly InventoryVariant[] = [
     guarantee: 'minority-refuses',
     preset: 'split-brain',
     mechanisms: { failsOpen: true },
+  },
+  {
+    name: 'refusal-not-recorded',
+    mistake: 'A shop answers "sold out" without storing that answer.',
+    anomaly: 'a refused request succeeds when it comes again',
+    guarantee: 'idempotent-replies',
+    preset: 'none',
+    mechanisms: { isRefusalRecorded: false },
   },
 ];
 

@@ -20,7 +20,7 @@ export const CLAIM: Claim = {
   ],
   tradeoffs: ['overruled-writes'],
   contract: {
-    faults: [...EVERYDAY_FAULTS, 'disk-loss', 'clock-freeze', 'clock-strobe'],
+    faults: [...EVERYDAY_FAULTS, 'hung-disk', 'disk-loss', 'clock-freeze', 'clock-strobe'],
     clockOffsetMicros: 60 * SECOND_MICROS,
     clockDriftPpm: 50_000,
     disksLost: 1,

@@ -227,7 +227,7 @@ export class StorageServer implements Program {
     // A follower answers even while its leader moves the shard, because its answers may be stale anyway.
     if (refusal?.status === 'moved' || (refusal !== undefined && isLeader)) return refusal;
     const cells = this.#log.table.read(row, latestOf);
-    yield* isLeader ? this.#log.secure() : this.#log.settle();
+    if (this.#mechanisms.areReadsDurable) yield* isLeader ? this.#log.secure() : this.#log.settle();
     return { status: 'found', cells, source: isLeader ? 'leader' : 'follower' };
   }
 

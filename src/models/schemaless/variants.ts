@@ -2,6 +2,8 @@ import type { Variant } from '../system.ts';
 
 /** The mechanisms that make cells durable and immutable. Each variant replaces one by a wrong version. */
 export interface Mechanisms {
+  /** Whether a read waits until the cells that it found are durable. */
+  readonly areReadsDurable: boolean;
   /** Whether a write replaces an existing cell. */
   readonly isOverwriting: boolean;
   /** Whether buffered cells survive a crash. */
@@ -13,6 +15,7 @@ export interface Mechanisms {
 }
 
 const CORRECT: Mechanisms = {
+  areReadsDurable: true,
   isOverwriting: false,
   isBufferOnDisk: true,
   isOffsetSavedAfterwards: true,
@@ -55,6 +58,14 @@ const VARIANTS: readonly SchemalessVariant[] = [
     guarantee: 'index-agreement',
     preset: 'everything',
     mechanisms: { isIndexRepaired: false },
+  },
+  {
+    name: 'read-before-durable',
+    mistake: 'A read returns cells that are not on disk yet.',
+    anomaly: 'a cell that was read is gone after a power loss',
+    guarantee: 'linearizable-cells',
+    preset: 'everything',
+    mechanisms: { areReadsDurable: false },
   },
 ];
 

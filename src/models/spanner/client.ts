@@ -114,7 +114,8 @@ export class SpannerClient implements Client {
         const { underLease } = transaction;
         if (attempt.type === 'committed') {
           this.#lastTimestamp = attempt.timestamp;
-          return { type: 'ok', value: result, extra: { commitTimestamp: attempt.timestamp, underLease } };
+          const prepares = attempt.prepared.length > 0 && { prepareTimestamps: attempt.prepared };
+          return { type: 'ok', value: result, extra: { commitTimestamp: attempt.timestamp, ...prepares, underLease } };
         }
         if (attempt.type === 'unknown')
           return { type: 'info', value, error: 'the outcome of the commit is unknown', extra: { underLease } };

@@ -88,11 +88,12 @@ export class Coordinator {
     if (obstacle !== undefined) return yield* this.#abort(transaction.id, [], obstacle);
     locks.enter(transaction);
     locks.protect(transaction.id);
-    const floor = yield* this.#prepareAll(request, others);
-    if (floor === undefined) return yield* this.#abort(transaction.id, participants, 'a participant refused');
+    const prepared = yield* this.#prepareAll(request, others);
+    if (prepared === undefined) return yield* this.#abort(transaction.id, participants, 'a participant refused');
     if (!this.#manager.isServing) return yield* this.#abort(transaction.id, participants, 'the lease ran out');
     host.sometimes('spanner: transaction over several groups', participants.length > 0);
-    const timestamp = Math.max(this.#manager.nextTimestamp(), floor);
+    const floors = replica.environment.mechanisms.arePreparesHeeded ? prepared : [];
+    const timestamp = Math.max(this.#manager.nextTimestamp(), ...floors);
     this.#manager.assigned(timestamp);
     if (!(yield* this.#decide(transaction.id, timestamp, own.writes))) return NOT_LEADING;
     if (replica.tablet.outcomes.get(transaction.id) === null)
@@ -100,14 +101,14 @@ export class Coordinator {
     yield* this.#commitWait(timestamp);
     locks.release(transaction.id);
     this.#tell(participants, transaction.id, timestamp);
-    return { status: 'committed', timestamp };
+    return { status: 'committed', timestamp, prepared };
   }
 
-  /** Phase one at all participants. Returns the highest prepare timestamp, or undefined if one did not prepare. */
+  /** Phase one at all participants. Returns their prepare timestamps, or undefined if one did not prepare. */
   *#prepareAll(
     { transaction }: CommitRequest,
     others: readonly (readonly [string, Share])[],
-  ): Task<number | undefined> {
+  ): Task<readonly number[] | undefined> {
     const { host, replica } = this.#manager;
     const asked = others.map(([group, share]) => {
       const request: PrepareTransactionRequest = {
@@ -120,13 +121,13 @@ export class Coordinator {
       const task = this.askLeaderOf<PrepareTransactionReply>(request, PREPARE_TIMEOUT_MICROS);
       return host.spawn(`prepare ${transaction.id} at ${group}`, task);
     });
-    let floor = 0;
+    const timestamps: number[] = [];
     for (const answer of asked) {
       const reply = yield* host.wait(answer, Infinity, 'participants to prepare');
       if (reply?.status !== 'prepared') return undefined;
-      floor = Math.max(floor, reply.timestamp);
+      timestamps.push(reply.timestamp);
     }
-    return floor;
+    return timestamps;
   }
 
   /** Logs the decision, which must happen before it is announced. */

@@ -145,9 +145,9 @@ export interface UnderLease {
 export type LocateReply =
   { readonly status: 'ok'; readonly group: string; readonly leader: string | null } | NotLeading;
 
-/** `aborted` is final: the transaction will never commit. */
+/** `aborted` is final: the transaction will never commit. Only a first answer has the timestamps of the prepares. */
 export type CommitReply =
-  | { readonly status: 'committed'; readonly timestamp: number }
+  | { readonly status: 'committed'; readonly timestamp: number; readonly prepared?: readonly number[] }
   | { readonly status: 'aborted'; readonly why: string }
   | NotLeading;
 

@@ -46,7 +46,7 @@ export class TabletReplica implements LogOwner {
   #closedTimestamp = 0;
   /** The last timestamp that this replica closed as leader. */
   #lastClosed = 0;
-  /** What a leader last announced while this server had no replica. */
+  /** The last announcement of a leader while this server had no replica. */
   #announced: (Placement & { readonly tablet: Tablet }) | undefined = undefined;
 
   constructor(environment: ReplicaEnvironment, { group, origin, voters }: Offspring) {

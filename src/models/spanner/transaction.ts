@@ -17,7 +17,7 @@ import type { Task } from '../../simulation/task.ts';
 
 /** Outcome of an attempt to commit. `aborted` is certain. */
 export type Attempt =
-  | { readonly type: 'committed'; readonly timestamp: number }
+  | { readonly type: 'committed'; readonly timestamp: number; readonly prepared: readonly number[] }
   | { readonly type: 'aborted'; readonly why: string }
   | { readonly type: 'unknown' };
 
@@ -81,7 +81,7 @@ export class Transaction {
     if (reply === undefined) return { type: 'unknown' };
     if (reply.status === 'aborted') return { type: 'aborted', why: reply.why };
     this.#host.reachable('spanner: transaction committed');
-    return { type: 'committed', timestamp: reply.timestamp };
+    return { type: 'committed', timestamp: reply.timestamp, prepared: reply.prepared ?? [] };
   }
 }
 

@@ -7,6 +7,8 @@ import type { Task } from '../../simulation/task.ts';
 
 /** The mechanisms that the claim depends on. Each variant replaces one by a wrong version. */
 export interface Mechanisms {
+  /** Whether a commit timestamp is at least that of every prepare. */
+  readonly arePreparesHeeded: boolean;
   readonly log: LogMechanisms;
   readonly locks: LockRules;
   /** Whether a read of a read-write transaction takes a shared lock. */
@@ -28,6 +30,7 @@ export interface Mechanisms {
 
 /** The correct mechanisms (Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012). */
 const CORRECT: Mechanisms = {
+  arePreparesHeeded: true,
   log: CORRECT_LOG,
   locks: CORRECT_LOCK_RULES,
   areReadsLocked: true,
@@ -171,6 +174,14 @@ const VARIANTS: readonly SpannerVariant[] = [
     guarantee: 'external-consistency',
     preset: 'leap-second',
     mechanisms: { leapSecond: 'step' },
+  },
+  {
+    name: 'prepare-timestamps-ignored',
+    mistake: 'The coordinator chooses the commit timestamp by its own clock alone.',
+    anomaly: 'commit-below-prepare: a participant takes a timestamp for safe at which the commit is still missing',
+    guarantee: 'external-consistency',
+    preset: 'everything',
+    mechanisms: { arePreparesHeeded: false },
   },
 ];
 

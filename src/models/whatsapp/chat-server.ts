@@ -41,6 +41,8 @@ export class ChatServer implements Program {
         return request.reply(this.#tree.sessionOf(message.session) !== undefined);
       case 'bye':
       case 'close':
+        if (message.kind === 'bye' && !this.#mechanisms.isByeMatched)
+          return this.#tree.sessionOfUser(request.from)?.close();
         return this.#tree.inSession(message.session, (session) => session.close());
       case 'submit':
         return this.#answer(request, this.#submit(message));
@@ -52,8 +54,12 @@ export class ChatServer implements Program {
     }
   }
 
+  /** Replaces a device's older session. A late or repeated request leaves the present one alone. */
   #connect({ connection }: Connect, user: string): ConnectReply {
-    this.#tree.closeSessionsOf(user);
+    const known = this.#tree.sessionOfUser(user);
+    if (known?.connection === connection) return { status: 'connected', session: known.id };
+    if (known !== undefined && known.connection > connection) return { status: 'busy', retryMicros: 0 };
+    known?.close();
     const retryMicros = this.#tree.admit();
     if (retryMicros > 0) return { status: 'busy', retryMicros };
     const id = `${this.#host.name}.${this.#host.restarts}.${++this.#opened}`;
@@ -131,9 +137,8 @@ class ActorTree {
     open?.self.step(() => procedure(open.session));
   }
 
-  /** Closes a device's older sessions when it reconnects. */
-  closeSessionsOf(user: string): void {
-    for (const { session } of [...this.#open.values()]) if (session.user === user) session.close();
+  sessionOfUser(user: string): Session | undefined {
+    return [...this.#open.values()].find(({ session }) => session.user === user)?.session;
   }
 
   /** Handles a malformed frame in a session, or instead of a hello. */

@@ -134,7 +134,8 @@ export class SessionRegistry {
       if (connection === attachment.connection && session === attachment.session) return true;
       this.#host.sometimes('whatsapp: session replaced by a later one', true);
       known.stop();
-      this.#host.send(server, { kind: 'close', session } as Close);
+      // Of two sessions of one connection, one has ended, and the order of their requests does not tell which.
+      if (connection < attachment.connection) this.#host.send(server, { kind: 'close', session } as Close);
     }
     const inbox = this.#inboxOf(user);
     this.#host.sometimes('whatsapp: device came to a queue that waited', inbox.rows().length > 0);
@@ -146,7 +147,9 @@ export class SessionRegistry {
 
   detach(user: string, session: string): void {
     const known = this.#deliveries.get(user);
-    if (known?.attachment.session === session) known.stop();
+    if (known?.attachment.session !== session) return;
+    this.#host.observe('signed-off', { session: known.attachment.session });
+    known.stop();
   }
 
   /** Must be called when there are new items for a user. */

@@ -75,7 +75,7 @@ export class Link {
   sleep(): void {
     const open = this.#open;
     this.#isAwake = false;
-    this.#open = undefined;
+    this.#hangUp();
     // Whatever still comes on the closed connection is refused.
     this.#connections++;
     if (open !== undefined) this.#sayBye(open);
@@ -108,14 +108,14 @@ export class Link {
   /** Marks a connection as broken. */
   lost(link: OpenLink): void {
     if (this.#open !== link) return;
-    this.#open = undefined;
+    this.#hangUp();
     this.#changed.notify();
   }
 
   /** Switches the radio off for some time. Messages are lost silently. */
   *switchOff(micros: number): Task<void> {
     this.#isRadioOn = false;
-    this.#open = undefined;
+    this.#hangUp();
     this.#host.observe('radio', { user: this.#host.name, isOn: false });
     this.#changed.notify();
     yield* this.#host.sleep(micros);
@@ -140,6 +140,8 @@ export class Link {
     const reply = yield* this.#host.call<ConnectReply>(server, message, CONNECT_TRY_MICROS);
     if (!this.#isRadioOn) return;
     if (reply?.status === 'connected') {
+      // The app went to sleep meanwhile.
+      if (connection !== this.#connections) return this.#sayBye({ server, session: reply.session, connection });
       this.#attempt = 0;
       this.#open = { server, session: reply.session, connection };
       this.#host.sometimes('whatsapp: device reconnected', connection > 1);
@@ -162,6 +164,11 @@ export class Link {
       return this.lost(link);
     }
     if (this.#open === link) yield* this.#changed.wait(nextMicros);
+  }
+
+  #hangUp(): void {
+    if (this.#open !== undefined) this.#host.observe('hung-up', { session: this.#open.session });
+    this.#open = undefined;
   }
 
   #sayBye({ server, session }: OpenLink): void {

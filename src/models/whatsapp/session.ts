@@ -36,19 +36,22 @@ export interface SessionOptions {
 /** The server side of a connection. Each one is an actor. */
 export class Session implements Actor {
   readonly user: string;
+  readonly id: string;
+  readonly connection: number;
   readonly #host: Host;
   readonly #self: Child;
-  readonly #connection: number;
   readonly #shard: LeaderSession;
   readonly #mechanisms: Mechanisms;
   #nextPingMicros = PING_EVERY_MICROS;
   #heardAt: number;
+  #isSilent = false;
 
   constructor(host: Host, self: Child, { user, connection, shard, mechanisms }: SessionOptions) {
     this.#host = host;
     this.#self = self;
+    this.id = self.id;
     this.user = user;
-    this.#connection = connection;
+    this.connection = connection;
     this.#shard = shard;
     this.#mechanisms = mechanisms;
     this.#heardAt = host.now();
@@ -56,12 +59,13 @@ export class Session implements Actor {
 
   start(): void {
     this.#state('started');
-    this.#self.spawn(`session ${this.#self.id}`, this.#keepAttached());
+    this.#self.spawn(`session ${this.id}`, this.#keepAttached());
   }
 
   ended(ending: ExitReason): void {
-    this.#state(ending === 'normal' ? 'closed' : ending);
-    const message: Detach = { kind: 'detach', user: this.user, session: this.#self.id };
+    const closed = this.#isSilent ? 'timed-out' : 'closed';
+    this.#state(ending === 'normal' ? closed : ending);
+    const message: Detach = { kind: 'detach', user: this.user, session: this.id };
     for (const server of this.#shard.servers) this.#host.send(server, message);
   }
 
@@ -85,7 +89,7 @@ export class Session implements Actor {
 
   /** Delivers an item to the device. */
   *deliver(item: Item): Task<DeliverReply> {
-    const message: Show = { kind: 'show', connection: this.#connection, item };
+    const message: Show = { kind: 'show', connection: this.connection, item };
     if (this.#mechanisms.acknowledgedWhen === 'written-to-socket') {
       this.#host.send(this.user, message);
       return 'acknowledged';
@@ -110,22 +114,22 @@ export class Session implements Actor {
       const message: Attach = {
         kind: 'attach',
         user: this.user,
-        session: this.#self.id,
-        connection: this.#connection,
+        session: this.id,
+        connection: this.connection,
       };
       const reply = yield* this.#shard.ask<AttachReply>(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
       if (reply?.status === 'replaced') return this.close();
       if (reply === undefined) continue;
       yield* this.#host.sleep(Math.max(ATTACH_EVERY_MICROS, this.#nextPingMicros >> 1));
       const silence = this.#host.now() - this.#heardAt;
-      const isSilent = silence > this.#nextPingMicros + PING_GRACE_MICROS;
-      this.#host.sometimes('whatsapp: session of a silent device closed', isSilent);
-      if (isSilent) this.close();
+      this.#isSilent = silence > this.#nextPingMicros + PING_GRACE_MICROS;
+      this.#host.sometimes('whatsapp: session of a silent device closed', this.#isSilent);
+      if (this.#isSilent) this.close();
     }
   }
 
-  #state(event: 'started' | 'closed' | 'crashed' | 'terminated'): void {
+  #state(event: 'started' | 'closed' | 'timed-out' | 'crashed' | 'terminated'): void {
     const { restarts } = this.#host;
-    this.#host.observe('session', { session: this.#self.id, user: this.user, incarnation: restarts, event });
+    this.#host.observe('session', { session: this.id, user: this.user, incarnation: restarts, event });
   }
 }

@@ -4,6 +4,8 @@ import type { Host } from '../../simulation/host.ts';
 
 /** The mechanisms that deliver a message exactly once. Each variant replaces one by a wrong version. */
 export interface Mechanisms {
+  /** Whether a good-bye ends only the session that it names. */
+  readonly isByeMatched: boolean;
   /** Generator of message ids. */
   readonly messageIds: (host: Host) => MessageIds;
   /** The moment at which a session acknowledges a message to the device. */
@@ -32,6 +34,7 @@ export interface MessageIds {
 }
 
 const CORRECT: Mechanisms = {
+  isByeMatched: true,
   messageIds: countedIds,
   acceptedWhen: 'stored',
   isBackupSynchronous: true,
@@ -135,6 +138,14 @@ const VARIANTS: readonly WhatsappVariant[] = [
     guarantee: 'no-lost-message',
     preset: 'chaos-monkey',
     mechanisms: { isBackupSynchronous: false },
+  },
+  {
+    name: 'late-good-bye',
+    mistake: 'A good-bye closes whatever session its user has, also one that was opened after it was sent.',
+    anomaly: 'a device loses its new connection',
+    guarantee: 'session-isolation',
+    preset: 'everything',
+    mechanisms: { isByeMatched: false },
   },
 ];
 

@@ -87,6 +87,7 @@ export const FAULTS: readonly AnyDefinition[] = [
   clients.HOT_KEY,
   membership.MEMBERSHIP_CHANGE,
   leaderTransfer.LEADER_TRANSFER,
+  disk.HUNG_DISK,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));

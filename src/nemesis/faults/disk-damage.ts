@@ -1,10 +1,9 @@
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
-import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { Effect, FaultDefinition, OnTargets } from '../fault-definition.ts';
 import { hit, namesOf, nodesOf, type Targets } from '../targets.ts';
-import { Outage } from './restarts.ts';
+import { cyclePower, Outage } from './restarts.ts';
 
 const DAMAGE = purposeOf('damage of a disk');
 const MISSING = purposeOf('where the misdirected write is missing');
@@ -24,19 +23,13 @@ export const LYING_FSYNC: FaultDefinition<'lying-fsync', OnTargets> = {
       simulation,
       targets,
       ({ disk }) => disk.lyingSyncFaults++,
-      (node) => failPower(simulation, node, id),
+      (node) => {
+        node.disk.lyingSyncFaults--;
+        cyclePower(simulation, node, id);
+      },
     ),
   describe: ({ who }) => `Syncs do nothing on ${who}, and then the power fails.`,
 };
-
-function failPower(simulation: Simulation, node: Node, fault: number): void {
-  node.disk.lyingSyncFaults--;
-  const value = { fault, targets: [node.name] };
-  simulation.kernel.withLabel(mix(fault, node.label), () => simulation.losePower(node));
-  simulation.recorder.observe('nemesis', 'start-power-loss', value);
-  simulation.restart(node);
-  simulation.recorder.observe('nemesis', 'stop-power-loss', value);
-}
 
 export const BIT_ROT: FaultDefinition<'bit-rot', OnTargets> = {
   kind: 'bit-rot',

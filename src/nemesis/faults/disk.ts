@@ -4,7 +4,7 @@ import type { Node } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { FaultDefinition, OnTargets } from '../fault-definition.ts';
 import { hit, namesOf, nodesOf } from '../targets.ts';
-import { Outage } from './restarts.ts';
+import { cyclePower, Outage } from './restarts.ts';
 
 const FULL = purposeOf('death of a full disk');
 
@@ -47,6 +47,29 @@ export const STALLED_DISK: FaultDefinition<'stalled-disk', OnTargets> = {
       ({ disk }) => disk.endStall(),
     ),
   describe: ({ who }) => `No sync ends on ${who}.`,
+};
+
+/** Widens the time between a write and its sync, so that others can see what the power loss then takes back. */
+export const HUNG_DISK: FaultDefinition<'hung-disk', OnTargets> = {
+  kind: 'hung-disk',
+  nouns: ['hung disk', 'hung disks'],
+  effect: 'no sync completes',
+  end: 'a short power loss; then syncs work again',
+  frequency: 'common',
+  group: 'process',
+  fields: { targets: 'targets' },
+  draw: ({ targets }) => ({ targets: targets() }),
+  begin: (simulation, { id, targets }) =>
+    hit(
+      simulation,
+      targets,
+      ({ disk }) => disk.beginStall(),
+      (node) => {
+        cyclePower(simulation, node, id);
+        node.disk.endStall();
+      },
+    ),
+  describe: ({ who }) => `No sync ends on ${who}, and then the power fails.`,
 };
 
 export const FULL_DISK: FaultDefinition<'full-disk', OnTargets> = {

@@ -38,6 +38,15 @@ export class Outage {
   }
 }
 
+/** A power loss and an immediate restart, as a part of another fault. */
+export function cyclePower(simulation: Simulation, node: Node, fault: number): void {
+  const value = { fault, targets: [node.name] };
+  simulation.kernel.withLabel(mix(fault, node.label), () => simulation.losePower(node));
+  simulation.recorder.observe('nemesis', 'start-power-loss', value);
+  simulation.restart(node);
+  simulation.recorder.observe('nemesis', 'stop-power-loss', value);
+}
+
 export const RESTART_LOOP: FaultDefinition<'restart-loop', { targets: 'targets'; micros: 'micros' }> = {
   kind: 'restart-loop',
   nouns: ['restart loop', 'restart loops'],

@@ -67,6 +67,7 @@ const OVERLOADS: ReadonlySet<string> = new Set([
   'slow-cpu',
   'slow-disk',
   'stalled-disk',
+  'hung-disk',
 ]);
 
 const BINS = 60;

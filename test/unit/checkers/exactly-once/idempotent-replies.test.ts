@@ -37,3 +37,12 @@ test('keys that are used once show nothing', () => {
   const recording = charged().perform(1, 'charge', order('b'), answer('b'));
   expect(summaryOf(checkIdempotentReplies(recording.history()))).toBe('vacuous');
 });
+
+test.each([
+  ['sold out', 'violated refused-and-accepted'],
+  ['no shop took the order', 'vacuous'],
+])('a success after the refusal "%s": %s', (error, summary) => {
+  const wish = { request: 'r', item: 'a', units: 2 };
+  const recording = new Recording().invoke(0, 'reserve', wish).complete(0, 'fail', wish, { error });
+  expect(summaryOf(checkIdempotentReplies(recording.perform(1, 'reserve', wish).history()))).toBe(summary);
+});

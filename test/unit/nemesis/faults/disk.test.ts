@@ -7,7 +7,7 @@ import { logOf, logOfOther, upTo, write } from '../../../helpers/server-log.ts';
 
 const END_MICROS = 501_000;
 
-function under(kind: 'full-disk' | 'stalled-disk', id = 3): Field {
+function under(kind: 'full-disk' | 'stalled-disk' | 'hung-disk', id = 3): Field {
   return fieldUnder([{ kind, id, atMicros: 1_000, durationMicros: END_MICROS - 1_000, targets: ['s1'] }]);
 }
 
@@ -73,6 +73,20 @@ test('stalled-disk: no sync ends before the fault does', () => {
     .onResolved(() => (endedAt = simulation.kernel.nowMicros));
   simulation.kernel.runUntil(600_000);
   expect(endedAt).toBe(END_MICROS);
+});
+
+test('hung-disk: what was written meanwhile can be read, and is lost in the end', () => {
+  const field = under('hung-disk');
+  const { kernel } = field.simulation;
+  kernel.runUntil(2_000);
+  write(field, 1, 20);
+  kernel.runUntil(END_MICROS - 1);
+  expect(logOf(field)).toEqual(upTo(20));
+  kernel.runUntil(END_MICROS);
+  expect(logOf(field).length).toBeLessThan(20);
+  const sync = field.simulation.nodeNamed('s1').disk.sync();
+  kernel.runUntil(2 * END_MICROS);
+  expect(sync.isDone).toBe(true);
 });
 
 test('other disks stay as they are', () => {
