@@ -85,6 +85,8 @@ export function extraText(fields: Readonly<Record<string, unknown>>): string {
       if (name === 'attempts') return `after ${shown(value)} attempts`;
       if (name === 'underLease' && Array.isArray(value)) return `under ${listText(value.map(leaseText))}`;
       if (value === true) return counterWords(name).replace(/\?$/, '');
+      if (name.endsWith('Timestamps') && Array.isArray(value))
+        return `${counterWords(name)} ${listText(value.map(Number).map(stampText))}`;
       const isStamp = name.endsWith('Timestamp') && typeof value === 'number';
       return `${counterWords(name)} ${isStamp ? stampText(value) : found(value)}`;
     })

@@ -33,9 +33,9 @@ export class Replication {
     for (const [name, follower] of this.#followers) this.#host.spawn(`feed ${name}`, this.#feed(name, follower));
   }
 
-  /** Length of the log that is on all followers. */
+  /** Length of the log that is on the disks of this server and all followers. */
   get everywhere(): number {
-    return Math.min(...this.#lengths());
+    return Math.min(this.#log.durable, ...this.#lengths());
   }
 
   /** Length of the log that is on this server and one follower, or only here if no follower answers. */

@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { simulate } from '../../../../src/search/simulate.ts';
+
+test('a buffer keeps a cell until a leader without followers has it on disk', () => {
+  const place = { rack: 'rack', zone: 'zone', region: 'region' };
+  const storage = ['cells-1a', 'cells-2a', 'cells-3a'].map((name) => ({ name, votes: true, ...place }));
+  const [row, cell] = ['trip-2a', { column: 'base', ref: 1, body: ['ann', 2] }];
+  // A power loss spares some of what is not synced, so one seed may show nothing.
+  for (let seed = 1; seed <= 5; seed++) {
+    const { history } = simulate({
+      format: 'capcheck-plan/1',
+      ...{ system: 'schemaless', variant: null, seed, preset: 'none', pastContract: null },
+      settings: { shards: 8 },
+      topology: {
+        servers: [...storage, { name: 'worker-1', votes: false, ...place }],
+        clients: [{ name: 'c1', home: 'worker-1', ...place }],
+      },
+      operations: [
+        { id: 0, client: 'c1', phase: 'chaos', thinkMicros: 60_000, f: 'write-cell', value: { row, ...cell } },
+        { id: 1, client: 'c1', phase: 'final', thinkMicros: 0, f: 'read-row', value: { row } },
+      ],
+      faults: [{ kind: 'hung-disk', id: 1, atMicros: 50_000, durationMicros: 1_000_000, targets: ['cells-1a'] }],
+    });
+    expect(history.of('read-row')[0]?.completion?.value).toEqual({ row, cells: [cell] });
+  }
+});
