@@ -7,6 +7,8 @@ import type { FaultFields } from '../src/nemesis/fault-definition.ts';
 import { FAULTS } from '../src/nemesis/faults/catalogue.ts';
 import { PARTITION_SHAPES } from '../src/nemesis/faults/partition.ts';
 import { SCOPES } from '../src/nemesis/targets.ts';
+import { formatOverview } from '../src/cli/commands/list.ts';
+import { SYSTEMS } from '../src/models/registry.ts';
 
 interface GeneratedFile {
   /** From the root of the repository. */
@@ -21,6 +23,7 @@ export const GENERATED: readonly GeneratedFile[] = [
   { path: 'docs/nemesis.md', generate: generateFaultTable },
   { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
   { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
+  { path: 'src/cli/overview.generated.ts', generate: generateOverview },
 ];
 
 export function locationOf(path: string): URL {
@@ -35,6 +38,15 @@ function generateTypes(schema: string, isOpen: boolean): Promise<string> {
     style: { printWidth: 120, singleQuote: true, trailingComma: 'all' },
     additionalProperties: isOpen,
   });
+}
+
+/** What `capcheck list` prints, so that it need not load every system. */
+function generateOverview(): Promise<string> {
+  const banner = '// Generated from the systems, presets and incidents by `npm run schema`. Do not edit.';
+  return formatted(
+    'src/cli/overview.generated.ts',
+    `${banner}\nexport const OVERVIEW = \`${formatOverview(SYSTEMS)}\`;`,
+  );
 }
 
 interface CaseSchema {

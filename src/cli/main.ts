@@ -1,6 +1,7 @@
 #!/usr/bin/env node
 import { packageVersion } from '../search/code-version.ts';
 import { redactPasswords } from '../search/engine/bullmq/redis.ts';
+import { OVERVIEW } from './overview.generated.ts';
 import { EXIT_INTERNAL, processTerminal } from './terminal.ts';
 
 const argv = process.argv.slice(2);
@@ -10,8 +11,9 @@ process.on('uncaughtException', (error) => {
   terminal.err(`capcheck: ${redactPasswords(error.stack ?? error.message, argv)}\n`);
   process.exit(EXIT_INTERNAL);
 });
-// The parser of the command line takes longer to load than this takes to answer.
+// The parser of the command line takes longer to load than these take to answer.
 if (argv.length === 1 && ['--version', '-V'].includes(argv[0]!)) terminal.out(`${packageVersion()}\n`);
+else if (argv.length === 1 && argv[0] === 'list') terminal.out(OVERVIEW);
 else {
   const { runCli } = await import('./run-cli.ts');
   process.exitCode = await runCli(argv, terminal);

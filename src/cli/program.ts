@@ -18,7 +18,7 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   list: {
     load: async () => (await import('./commands/list.ts')).addList,
-    examples: ['capcheck list dynamo'],
+    examples: ['capcheck list dynamo', 'capcheck list split-brain leap-second-2012'],
   },
   run: {
     load: async () => (await import('./commands/run.ts')).addRun,

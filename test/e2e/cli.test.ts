@@ -235,9 +235,18 @@ test('capcheck list fits a screen and names every system, preset and incident', 
   const { code, out } = await runBuiltCli(['list'], { cwd: temporaryFolder() });
   expect(code).toBe(0);
   const lines = out.split('\n');
-  expect(lines.length).toBeLessThanOrEqual(50);
-  for (const { name } of [...SYSTEMS, ...PRESETS])
-    expect(lines.some((line) => line.startsWith(`  ${name} `))).toBe(true);
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+  for (const { name } of [...SYSTEMS, ...PRESETS]) expect(out.split(/[\s,]+/)).toContain(name);
+});
+
+test('capcheck list NAME tells what happens in a kind of chaos or an incident, and how to run it', async () => {
+  const { out } = await runBuiltCli(['list', ...PRESETS.map(({ name }) => name)], { cwd: temporaryFolder() });
+  for (const { name, description, kinds, steps } of PRESETS) {
+    const told = out.split('\n\n').find((part) => part.startsWith(`${name}: ${description}`));
+    expect(told).toContain(kinds.join(', '));
+    expect(told).toContain(`${steps === undefined ? '--faults' : '--scenario'} ${name}`);
+  }
 });
 
 test('capcheck list shows systems, claims, variants and presets', async () => {

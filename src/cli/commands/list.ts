@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { GUARANTEES, guaranteesOf, TRADEOFFS, tradeoffsOf } from '../../claims/guarantees.ts';
-import { SYSTEMS, systemNamed } from '../../models/registry.ts';
+import { knownSystems, SYSTEMS, systemNamed } from '../../models/registry.ts';
 import type { System } from '../../models/system.ts';
 import { PRESETS } from '../../nemesis/preset.ts';
 import { SCENARIOS } from '../../nemesis/scenario.ts';
-import { addOptions } from '../arguments.ts';
+import { addOptions, parseName } from '../arguments.ts';
 import { formatTable, wrapLine } from '../../reporters/text/table.ts';
 import type { Terminal } from '../terminal.ts';
 
@@ -14,16 +14,18 @@ export function addList(program: Command, terminal: Terminal, exit: (code: numbe
     .command('list')
     .summary('show what there is to run')
     .description(
-      'Shows the systems, kinds of chaos and incidents that can be run. For a named system, shows what it promises, which faults it survives, and the mistakes that can be planted in it.',
+      'Shows the systems, kinds of chaos and incidents that can be run. For a named system, shows what it promises, which faults it ' +
+        'survives, and the mistakes that can be planted in it; for a kind of chaos or an incident, what happens in it.',
     )
-    .argument('[system...]', 'show the details of these systems');
+    .argument('[name...]', 'show the details of these systems, kinds of chaos or incidents');
   addOptions(command, [{ flags: '--json', help: 'print one JSON document' }]).action(
     (names: readonly string[], { json }: { readonly json?: true }) => {
-      const systems = names.map((name) => systemNamed(name));
-      if (json === true)
-        terminal.out(`${JSON.stringify(describeAll(names.length === 0 ? SYSTEMS : systems), undefined, 2)}\n`);
-      else if (names.length === 0) terminal.out(formatOverview(terminal.columns));
-      else terminal.out(systems.map((system) => `${formatSystem(system, terminal.columns).join('\n')}\n`).join('\n'));
+      const known = [...knownSystems(), ...PRESETS].map(({ name }) => name);
+      for (const name of names) parseName('system, kind of chaos or incident', name, known);
+      const systems = names.length === 0 ? SYSTEMS : knownSystems().filter(({ name }) => names.includes(name));
+      if (json === true) terminal.out(`${JSON.stringify(describeAll(systems), undefined, 2)}\n`);
+      else if (names.length === 0) terminal.out(formatOverview(systems));
+      else terminal.out(names.map((name) => `${formatDetails(name, terminal.columns).join('\n')}\n`).join('\n'));
       exit(0);
     },
   );
@@ -39,43 +41,44 @@ function describeAll(systems: readonly System[]): object {
   };
 }
 
-/** All systems, presets and incidents, on one screen. */
-function formatOverview(columns?: number): string {
-  const line = (text: string): readonly string[] => wrapLine(text, columns ?? Infinity, 2);
-  const systems = SYSTEMS.map(({ name, title, claim }) => [name, claim.cap, title]);
+const SCREEN_COLUMNS = 80;
+
+/** Systems, and the names of all presets and incidents, on one screen. */
+export function formatOverview(systems: readonly System[]): string {
+  const names = (heading: string, entries: readonly { readonly name: string }[]): readonly string[] =>
+    wrapLine(`${heading}: ${entries.map(({ name }) => name).join(', ')}`, SCREEN_COLUMNS, 2);
+  const rows = systems.map(({ name, title, claim }) => [name, claim.cap, title]);
+  const drawn = PRESETS.filter(({ steps }) => steps === undefined);
   return [
-    ...line(
-      'Systems, and their choice when the network splits (CP refuses rather than be wrong, AP answers and agrees later)',
-    ),
-    ...formatTable(systems, '  ', columns),
-    '',
-    'Kinds of chaos (--faults)',
-    ...formatTable(
-      PRESETS.filter(({ steps }) => steps === undefined).map(({ name, description }) => [name, description]),
-      '  ',
-      columns,
-    ),
-    '',
-    'Incidents (--scenario)',
-    ...formatTable(
-      SCENARIOS.map(({ name, description }) => [name, description]),
-      '  ',
-      columns,
-    ),
-    '',
-    ...line(
-      'capcheck list SYSTEM: what it claims, the mistakes that can be planted in it (--variant), and the faults that it survives',
-    ),
+    'Systems (when the network splits, CP refuses; AP answers, and agrees later)',
+    ...formatTable(rows, '  ', SCREEN_COLUMNS),
+    ...names('Chaos (--faults)', drawn),
+    ...names('Incidents (--scenario)', SCENARIOS),
+    'Details of any of these: capcheck list NAME',
     '',
   ].join('\n');
 }
 
-function formatSystem({ name, title, claim, variants }: System, columns?: number): readonly string[] {
+function formatDetails(name: string, columns = Infinity): readonly string[] {
+  const preset = PRESETS.find((known) => known.name === name);
+  if (preset === undefined) return formatSystem(systemNamed(name), columns);
+  const incident = SCENARIOS.find((known) => known.name === name);
+  const choice = [incident?.system ?? 'SYSTEM', incident === undefined ? '--faults' : '--scenario', name];
+  const rows = [
+    ['Faults', preset.kinds.join(', ')],
+    ['Rarely', preset.rareKinds.join(', ')],
+    ['Source', incident?.source ?? ''],
+    ['Run it', `capcheck run ${choice.join(' ')}`],
+  ].filter(([, text]) => text !== '');
+  return [...wrapLine(`${name}: ${preset.description}`, columns, 2), ...formatTable(rows, '  ', columns)];
+}
+
+function formatSystem({ name, title, claim, variants }: System, columns: number): readonly string[] {
   const section = (heading: string, rows: readonly (readonly string[])[]): readonly string[] =>
-    rows.length === 0 ? [] : ['', `  ${heading}`, ...formatTable(rows, '    ', columns)];
+    rows.length === 0 ? [] : ['', ...wrapLine(`  ${heading}`, columns, 2), ...formatTable(rows, '    ', columns)];
   return [
     `${name} (${claim.cap}): ${title}`,
-    ...wrapLine(`  ${claim.statement}`, columns ?? Infinity, 2),
+    ...wrapLine(`  ${claim.statement}`, columns, 2),
     ...section(
       'Guarantees',
       guaranteesOf(claim).map((guarantee) => [guarantee.name, guarantee.promise]),
@@ -86,11 +89,11 @@ function formatSystem({ name, title, claim, variants }: System, columns?: number
     ),
     ...section(
       'Variants (--variant): one mistake each, and the guarantee that it breaks',
-      variants.map(({ name: variant, mistake, guarantee }) => [variant, guarantee, mistake]),
+      variants.map(({ name: variant, mistake, guarantee }) => [variant, `${mistake} (${guarantee})`]),
     ),
     ...section(
       'Past the contract (--past-contract): faults that it does not promise to survive, and the guarantee that they break',
-      claim.pastContract.map((step) => [step.name, step.breaks, step.description]),
+      claim.pastContract.map((step) => [step.name, `${step.description} (${step.breaks})`]),
     ),
     ...section('Faults that it promises to survive', [[claim.contract.faults.join(', ')]]),
   ];

@@ -13,7 +13,7 @@ import { addClients } from '../../workloads/client-program.ts';
 /** Dynamo's key-value store with a shopping cart on top (DeCandia et al., SOSP 2007). */
 export const DYNAMO: System = {
   name: 'dynamo',
-  title: 'a shopping cart that always takes additions, and merges concurrent versions',
+  title: 'a shopping cart that always takes additions, and merges later',
   claim: CLAIM,
   variants: DYNAMO_VARIANTS,
   phases: PHASES,

@@ -16,7 +16,7 @@ import { addClients } from '../../workloads/client-program.ts';
 /** A global table of DynamoDB (Elhemali et al., "Amazon DynamoDB", USENIX ATC 2022). */
 export const DYNAMODB: System = {
   name: 'dynamodb',
-  title: 'a table in several regions: strong reads in one, last writer wins between them',
+  title: 'a global table: strong in a region, last writer wins beyond it',
   claim: CLAIM,
   variants: DYNAMODB_VARIANTS,
   phases: PHASES,

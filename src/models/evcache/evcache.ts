@@ -11,7 +11,7 @@ import { addClients } from '../../workloads/client-program.ts';
 /** A cache with a copy in every zone, after Netflix's EVCache. */
 export const EVCACHE: System = {
   name: 'evcache',
-  title: 'a cache in every zone that always answers, perhaps with an old value',
+  title: 'a cache in every zone that always answers, even if out of date',
   claim: CLAIM,
   variants: EVCACHE_VARIANTS,
   phases: PHASES,

@@ -10,7 +10,7 @@ import { addClients } from '../../workloads/client-program.ts';
 /** Driver locations: a store that accepts reports at any server, and indexes on hexagonal cells that follow it. */
 export const GEO: System = {
   name: 'geo',
-  title: 'where drivers are: an index of map cells that split and merge with the load',
+  title: 'where drivers are: an index of map cells that split and merge',
   claim: CLAIM,
   variants: GEO_VARIANTS,
   phases: PHASES,

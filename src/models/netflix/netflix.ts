@@ -13,7 +13,7 @@ import { addClients } from '../../workloads/client-program.ts';
 /** Streaming after Netflix's design: playback needs only a gateway, and everything else may fail. */
 export const NETFLIX: System = {
   name: 'netflix',
-  title: 'streaming that degrades instead of failing, and counts each view once',
+  title: 'streaming that degrades instead of failing; views count once',
   claim: CLAIM,
   variants: NETFLIX_VARIANTS,
   phases: PHASES,

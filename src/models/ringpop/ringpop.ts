@@ -17,7 +17,7 @@ const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-j
  */
 export const RINGPOP: System = {
   name: 'ringpop',
-  title: 'drivers for riders: membership by gossip, and one trip at a time for a driver',
+  title: 'drivers for riders: membership by gossip, one trip at a time',
   claim: CLAIM,
   variants: RINGPOP_VARIANTS,
   phases: PHASES,

@@ -16,7 +16,7 @@ import { addClients } from '../../workloads/client-program.ts';
 /** Immutable cells over sharded databases, with buffered writes, triggers and indexes. */
 export const SCHEMALESS: System = {
   name: 'schemaless',
-  title: 'cells that are written once, and buffered while their leader is away',
+  title: 'cells written once, and buffered while their leader is away',
   claim: CLAIM,
   variants: SCHEMALESS_VARIANTS,
   phases: PHASES,

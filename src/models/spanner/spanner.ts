@@ -31,7 +31,7 @@ const GROUPS = [
 /** Spanner: globally consistent transactions over Paxos groups and TrueTime. */
 export const SPANNER: System = {
   name: 'spanner',
-  title: 'transactions in real-time order, by clocks that know their own error',
+  title: 'transactions in real-time order, by clocks with a known error',
   claim: SPANNER_CLAIM,
   variants: SPANNER_VARIANTS,
   conditions: [

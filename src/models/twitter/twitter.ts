@@ -11,7 +11,7 @@ import { addClients } from '../../workloads/client-program.ts';
 /** Home timelines with fan-out on write and, for celebrities, on read, after Twitter's design of 2013. */
 export const TWITTER: System = {
   name: 'twitter',
-  title: 'home timelines: tweets are copied to followers, or merged when read',
+  title: 'home timelines: copied to followers, or merged when read',
   claim: CLAIM,
   variants: TWITTER_VARIANTS,
   phases: PHASES,

@@ -20,7 +20,7 @@ const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-j
 /** Messages between phones: sessions, shards of users with a synchronous backup, store and forward between regions. */
 export const WHATSAPP: System = {
   name: 'whatsapp',
-  title: 'chat messages that arrive once and in order, with truthful ticks',
+  title: 'messages that arrive once and in order, with truthful ticks',
   claim: CLAIM,
   variants: WHATSAPP_VARIANTS,
   phases: PHASES,
