@@ -1,6 +1,9 @@
 import { caseCommand } from '../text/plain-text.ts';
 import { overallVerdict } from '../checkers/verdict.ts';
 import { join } from 'node:path';
+import { systemNamed } from '../models/registry.ts';
+import { witnessOf } from '../report/case/case-view.ts';
+import { failureHeadline } from '../report/case/headline.ts';
 import type { FailureCase } from '../report/report-view.ts';
 import { caseName, nameSetting, replayCommand } from '../reporters/text/reproduce.ts';
 import { CampaignTally, type CanaryTally, type SettingTally } from '../search/campaign/campaign-tally.ts';
@@ -189,12 +192,22 @@ function keepFailures(groups: readonly DiagnosedGroup[], directory: string | nul
     const caseFile = join(directory, 'cases', caseName(group.fastest));
     if (!cases.has(caseFile)) {
       const failure = runAgain(group.fastest, caseFile);
-      cases.set(caseFile, group.necessary === null ? failure : { ...failure, neededKinds: group.necessary });
+      cases.set(caseFile, withDiagnosis(failure, groups));
       if (failure.result.digest !== group.fastest.digest) broken.push(tellDivergence(group.fastest, failure));
     }
-    return { ...group, caseFile, reproduce: caseCommand('replay', caseFile) };
+    const headline = failureHeadline(cases.get(caseFile)!, systemNamed(group.signature.system));
+    return { ...group, caseFile, headline, reproduce: caseCommand('replay', caseFile) };
   });
   return { groups: kept, shown: [...cases.values()], broken };
+}
+
+/** Adds the kinds of faults that the violation on the page needs. Other violations of the run may need others. */
+function withDiagnosis(failure: FailureCase, groups: readonly DiagnosedGroup[]): FailureCase {
+  const { result } = failure;
+  const told = witnessOf(failure, systemNamed(result.system))?.guarantee;
+  const { necessary = null } =
+    groups.find(({ fastest, signature }) => fastest.digest === result.digest && signature.guarantee === told) ?? {};
+  return necessary === null ? failure : { ...failure, neededKinds: necessary };
 }
 
 /** Repeats a run to get its history, which engines don't return. */

@@ -29,7 +29,8 @@ function describeRun(groups: readonly KeptGroup[]): readonly string[] {
   const [first] = groups;
   if (first === undefined) return [];
   const heading = `${nameSetting(first.fastest)}, seed ${first.fastest.seed}:`;
-  return [heading, ...groups.map((group) => `  ${describeGroup(group)}`), `reproduce: ${first.reproduce}`];
+  const told = [...(first.headline === undefined ? [] : [first.headline]), ...groups.map(describeGroup)];
+  return [heading, ...told.map((line) => `  ${line}`), `reproduce: ${first.reproduce}`];
 }
 
 function describeCanary({ setting, guarantee, runs, caught, caseFile }: CanaryReport): string {

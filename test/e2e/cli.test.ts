@@ -7,6 +7,7 @@ import type { RunDocument } from '../../src/reporters/json.ts';
 import type { CaseFile } from '../../src/search/case-file.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
+import { presetOf, SCENARIOS } from '../../src/nemesis/scenario.ts';
 
 /** A variant that fails at once, so that its runs are cheap. */
 const FAILING = ['dynamo', '--variant', 'equal-clocks-concurrent', '--seeds', '1..4', '--ops', '60'];
@@ -237,12 +238,13 @@ test('capcheck list fits a screen and names every system, preset and incident', 
   const lines = out.split('\n');
   expect(lines.length).toBeLessThanOrEqual(24);
   expect(lines.filter((line) => line.length > 80)).toEqual([]);
-  for (const { name } of [...SYSTEMS, ...PRESETS]) expect(out.split(/[\s,]+/)).toContain(name);
+  for (const { name } of [...SYSTEMS, ...PRESETS, ...SCENARIOS]) expect(out.split(/[\s,]+/)).toContain(name);
 });
 
 test('capcheck list NAME tells what happens in a kind of chaos or an incident, and how to run it', async () => {
-  const { out } = await runBuiltCli(['list', ...PRESETS.map(({ name }) => name)], { cwd: temporaryFolder() });
-  for (const { name, description, kinds, steps } of PRESETS) {
+  const all = [...PRESETS, ...SCENARIOS.map(presetOf)];
+  const { out } = await runBuiltCli(['list', ...all.map(({ name }) => name)], { cwd: temporaryFolder() });
+  for (const { name, description, kinds, steps } of all) {
     const told = out.split('\n\n').find((part) => part.startsWith(`${name}: ${description}`));
     expect(told).toContain(kinds.join(', '));
     expect(told).toContain(`${steps === undefined ? '--faults' : '--scenario'} ${name}`);
@@ -256,4 +258,13 @@ test('capcheck list shows systems, claims, variants and presets', async () => {
   expect(listed.systems.map(({ name }) => name)).toEqual(SYSTEMS.map(({ name }) => name));
   expect(listed.systems.every(({ variants }) => variants.length >= 3)).toBe(true);
   expect(listed.presets).toHaveLength(PRESETS.length);
+});
+
+test('capcheck run prints the headline of the page that it writes', async () => {
+  const cwd = temporaryFolder();
+  const args = ['run', 'dynamo', '--variant', 'last-writer-wins', '--seeds', '1..3', '--workers', '1'];
+  const { out } = await runBuiltCli(args, { cwd });
+  const [, name] = /reproduce: .*cases\/(.*)\.json/.exec(out) ?? [];
+  const [, headline] = /<h1.*?>(.*?)<\/h1>/.exec(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8')) ?? [];
+  expect(out).toContain(`:\n  ${headline}\n`);
 });

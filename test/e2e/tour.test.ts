@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { SYSTEMS } from '../../src/models/registry.ts';
+import { readCase } from '../../src/search/case-file.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
@@ -17,7 +18,7 @@ describe('capcheck tour', () => {
     const [, few, asked] = /spanner \(CP\) answered (\d+) of (\d+) requests there/.exec(toured.out) ?? [];
     expect(Number(asked)).toBeGreaterThan(10);
     expect(Number(few)).toBeLessThan(Number(asked) / 5);
-    expect(toured.out).toMatch(/dynamo \(AP\) answered all \d{2,} requests there\. The price: \d+ times? a client/);
+    expect(toured.out).toMatch(/dynamo \(AP\) answered all \d{2,} requests there\. The price: a client missed/);
   });
 
   test('finds a mistake in every system, and writes its page, which the index links', () => {
@@ -28,6 +29,24 @@ describe('capcheck tour', () => {
       expect(existsSync(join(cwd, 'reports/cases', page))).toBe(true);
       expect(index.includes(`case-${page}`)).toBe(true);
     }
+  });
+
+  test('README quotes that beginning', () => {
+    const readme = readFileSync(new URL('../../README.md', import.meta.url), 'utf8');
+    expect(readme.match(/(?<=^> ).* answered .*/gm)).toEqual(toured.out.match(/\w+ \([AC]P\) answered .*/g));
+  });
+
+  test('tells the cause of each failure, in the same words on the console, on its page and in a replay', async () => {
+    const found = [...toured.out.matchAll(/Found with seed \d+: (.*)\n +(.*)\.html/g)];
+    expect(found).toHaveLength(SYSTEMS.length);
+    for (const [, headline = '', path] of found) {
+      const { plan, shrunk } = readCase(join(cwd, `${path}.json`));
+      expect(shrunk?.end).toBe('minimal');
+      expect(headline).toMatch(plan.faults.length === 0 ? /; no fault was needed\.$/ : / led to it\.$/);
+      expect(readFileSync(join(cwd, `${path}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
+    }
+    const [, headline, path] = found[0]!;
+    expect((await runBuiltCli(['replay', `${path}.json`], { cwd })).out).toContain(headline);
   });
 
   test('ends with the systems as they are: all hold', () => {

@@ -3,7 +3,7 @@ import { GUARANTEES, guaranteesOf, TRADEOFFS, tradeoffsOf } from '../../claims/g
 import { knownSystems, SYSTEMS, systemNamed } from '../../models/registry.ts';
 import type { System } from '../../models/system.ts';
 import { PRESETS } from '../../nemesis/preset.ts';
-import { SCENARIOS } from '../../nemesis/scenario.ts';
+import { presetOf, SCENARIOS } from '../../nemesis/scenario.ts';
 import { addOptions, parseName } from '../arguments.ts';
 import { formatTable, wrapLine } from '../../reporters/text/table.ts';
 import type { Terminal } from '../terminal.ts';
@@ -20,7 +20,7 @@ export function addList(program: Command, terminal: Terminal, exit: (code: numbe
     .argument('[name...]', 'show the details of these systems, kinds of chaos or incidents');
   addOptions(command, [{ flags: '--json', help: 'print one JSON document' }]).action(
     (names: readonly string[], { json }: { readonly json?: true }) => {
-      const known = [...knownSystems(), ...PRESETS].map(({ name }) => name);
+      const known = [...knownSystems(), ...PRESETS, ...SCENARIOS].map(({ name }) => name);
       for (const name of names) parseName('system, kind of chaos or incident', name, known);
       const systems = names.length === 0 ? SYSTEMS : knownSystems().filter(({ name }) => names.includes(name));
       if (json === true) terminal.out(`${JSON.stringify(describeAll(systems), undefined, 2)}\n`);
@@ -48,11 +48,10 @@ export function formatOverview(systems: readonly System[]): string {
   const names = (heading: string, entries: readonly { readonly name: string }[]): readonly string[] =>
     wrapLine(`${heading}: ${entries.map(({ name }) => name).join(', ')}`, SCREEN_COLUMNS, 2);
   const rows = systems.map(({ name, title, claim }) => [name, claim.cap, title]);
-  const drawn = PRESETS.filter(({ steps }) => steps === undefined);
   return [
     'Systems (when the network splits, CP refuses; AP answers, and agrees later)',
     ...formatTable(rows, '  ', SCREEN_COLUMNS),
-    ...names('Chaos (--faults)', drawn),
+    ...names('Chaos (--faults)', PRESETS),
     ...names('Incidents (--scenario)', SCENARIOS),
     'Details of any of these: capcheck list NAME',
     '',
@@ -60,9 +59,9 @@ export function formatOverview(systems: readonly System[]): string {
 }
 
 function formatDetails(name: string, columns = Infinity): readonly string[] {
-  const preset = PRESETS.find((known) => known.name === name);
-  if (preset === undefined) return formatSystem(systemNamed(name), columns);
   const incident = SCENARIOS.find((known) => known.name === name);
+  const preset = incident === undefined ? PRESETS.find((known) => known.name === name) : presetOf(incident);
+  if (preset === undefined) return formatSystem(systemNamed(name), columns);
   const choice = [incident?.system ?? 'SYSTEM', incident === undefined ? '--faults' : '--scenario', name];
   const rows = [
     ['Faults', preset.kinds.join(', ')],

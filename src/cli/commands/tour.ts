@@ -2,10 +2,10 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { tuneForFewRuns } from '../../search/engine/engine.ts';
-import { anomalySentence } from '../../claims/guarantees.ts';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
 import { SYSTEMS, systemNamed, variantNamed } from '../../models/registry.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
+import { failureHeadline } from '../../report/case/headline.ts';
 import type { FailureCase } from '../../report/report-view.ts';
 import { writeCasePage } from '../../report/write-report.ts';
 import { caseName } from '../../reporters/text/reproduce.ts';
@@ -163,13 +163,14 @@ function priceOfAnswers(split: Score, undisturbed: Score): string {
   const stale = seen(split, 'stale-own-reads');
   const back = seen(split, 'resurrected-items');
   return (
-    `${count(stale, 'time')} a client did not see its own update (${seen(undisturbed, 'stale-own-reads')} without the split), ` +
+    `a client missed its own update ${count(stale, 'time')} (${seen(undisturbed, 'stale-own-reads')} without the split), ` +
     `and ${count(back, 'removed item')} came back into a cart (${seen(undisturbed, 'resurrected-items')} without it)`
   );
 }
 
 const SEARCHED_SEEDS = 300;
-const SHRINK_BUDGET = 60;
+/** Enough to shrink each case completely: only then is its cause known. */
+const SHRINK_BUDGET = 1000;
 
 /** Finds the bug of each system's first variant, and writes a page for each at once. */
 async function findPlantedMistakes(
@@ -179,7 +180,6 @@ async function findPlantedMistakes(
 ): Promise<readonly FailureCase[]> {
   terminal.out('\nWould anybody notice a mistake? One is planted in each system:\n\n');
   const found: FailureCase[] = [];
-  const pages: Promise<void>[] = [];
   await recall(
     SYSTEMS.map((system) => ({ ...system, variants: system.variants.slice(0, 1) })),
     {
@@ -198,38 +198,28 @@ async function findPlantedMistakes(
           return;
         }
         found.push(failure);
-        pages.push(showFound(failure, task.detect, outcome.detection, terminal));
+        terminal.out(describeFound(task.detect, failure, writeCasePage(failure.caseFile, failure)));
       },
     },
   );
-  await Promise.all(pages);
   return found;
 }
 
-async function showFound(failure: FailureCase, task: DetectTask, found: Detection, terminal: Terminal): Promise<void> {
-  const page = writeCasePage(failure.caseFile, failure);
-  terminal.out(describeFound(task, found, page));
-}
-
 /** Runs the shrunk plan again with a trace, and writes its case. */
-function keepFound(directory: string, { shrunk }: Detection): FailureCase | undefined {
-  if (shrunk === null) return undefined;
-  const judged = runPlan(shrunk.plan, { trace: true });
-  const caseFile = join(directory, 'cases', caseName(shrunk.plan));
+function keepFound(directory: string, detection: Detection): FailureCase | undefined {
+  if (detection.shrunk === null) return undefined;
+  const { plan, cpuMicros: _, ...shrunk } = detection.shrunk;
+  const judged = runPlan(plan, { trace: true });
+  const caseFile = join(directory, 'cases', caseName(plan));
   makeFolderFor(caseFile);
-  writeCase(caseFile, caseOf(judged));
-  return { caseFile, codeVersion: codeVersion(), result: judged.result, run: judged.run };
+  writeCase(caseFile, { ...caseOf(judged), shrunk });
+  return { caseFile, codeVersion: codeVersion(), result: judged.result, run: judged.run, shrunk };
 }
 
-function describeFound(
-  { system, variant, guarantee }: DetectTask,
-  { seed, signature }: Detection,
-  page: string,
-): string {
-  const { claim } = systemNamed(system);
-  const { mistake } = variantNamed(systemNamed(system), variant);
-  const sentence = anomalySentence(guarantee, signature?.kind ?? '', claim) ?? `${guarantee} is violated.`;
-  return `  ${system}: ${mistake}\n    Found with seed ${seed}: ${sentence}\n    ${page}\n`;
+function describeFound({ system: name, variant }: DetectTask, failure: FailureCase, page: string): string {
+  const system = systemNamed(name);
+  const { mistake } = variantNamed(system, variant);
+  return `  ${name}: ${mistake}\n    Found with seed ${failure.result.seed}: ${failureHeadline(failure, system)}\n    ${page}\n`;
 }
 
 /** One line for each system, and the next commands to try. */

@@ -126,8 +126,9 @@ function expectedGuarantee(
 }
 
 /**
- * Ids of the faults that the failure needs: from `capcheck explain`, from complete shrinking, or by the kinds that a
- * campaign found necessary. Undefined if none of these was done.
+ * Ids of the faults that the failure needs: from `capcheck explain`, from complete shrinking, or by the one kind that a
+ * campaign found sufficient. Otherwise undefined: where a long run passes without any one of several kinds, most of them
+ * only shift its timing.
  */
 export function neededFaults({
   run: { plan },
@@ -140,7 +141,7 @@ export function neededFaults({
     return new Set([...needed, ...explanation.enoughFaults]);
   }
   const isMinimal = shrunk?.end === 'minimal';
-  if (!isMinimal && neededKinds === undefined) return undefined;
+  if (!isMinimal && (neededKinds === undefined || neededKinds.length > 1)) return undefined;
   const faults = plan.faults.filter(({ kind }) => isMinimal || neededKinds?.includes(kind) === true);
   return new Set(faults.map(({ id }) => id));
 }

@@ -185,7 +185,7 @@ function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
 /** The common description of summarized faults. */
 function standingOf({ needed, failure }: CaseView): string {
   if (needed === undefined) return 'are in force';
-  return failure?.neededKinds === undefined ? 'are needed' : 'are of the kinds that are needed';
+  return failure?.neededKinds === undefined ? 'are needed' : 'are of the kind that is needed';
 }
 
 function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {

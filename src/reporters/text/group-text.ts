@@ -12,7 +12,8 @@ export function titleOf({ guarantee, anomaly }: KeptGroup['signature']): string 
 }
 
 function describeNeed(necessary: readonly string[]): string {
-  return necessary.length === 0 ? ', needs no fault' : `, needs ${necessary.join(', ')}`;
+  // Some of several kinds may only shift the timing of the run.
+  return necessary.length > 1 ? `, narrowed to ${necessary.join(', ')}` : `, needs ${necessary[0] ?? 'no fault'}`;
 }
 
 function describeFaults({ faults }: KeptGroup['signature'], runs: number): string {

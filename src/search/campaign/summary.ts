@@ -44,6 +44,8 @@ export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'pas
 export interface KeptGroup extends DiagnosedGroup {
   /** Null if the file could not be written. */
   readonly caseFile: string | null;
+  /** The first sentence on the page of its case. */
+  readonly headline?: string;
   readonly reproduce: string;
 }
 

@@ -54,7 +54,7 @@ test('what one run shows is told together; a canary that was reported; where the
     "spanner under everything, seed 7:
       external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 <after> "8" & before 9, 100%
       external-consistency violated, missing-commit in 1 run: transaction 7 <after> "8" & before 9, 100%
-      external-consistency violated, stale-order in 3 runs, needs clock-offset, crash: transaction 7 <after> "8" & before 9, 100%
+      external-consistency violated, stale-order in 3 runs, narrowed to clock-offset, crash: transaction 7 <after> "8" & before 9, 100%
       external-consistency violated, stale-order in 3 runs, needs no fault: transaction 7 <after> "8" & before 9, 100%
     reproduce: npx capcheck replay out/cases/spanner-everything-7.json
     canary spanner/no-commit-wait under everything: reported, external-consistency violated in 5 of 30 runs (out/cases/c.json).

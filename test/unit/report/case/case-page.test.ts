@@ -142,4 +142,7 @@ test('the headline of an incident says what happened, until the necessary faults
   const incident = 'time servers step at a leap second one after the other, or smear it';
   expect(failureHeadline(failure, undefined)).toBe(`${what}; the incident: ${incident}.`);
   expect(failureHeadline({ ...failure, neededKinds: [] }, undefined)).toBe(`${what}; no fault was needed.`);
+  expect(failureHeadline({ ...failure, neededKinds: ['crash', 'partition'] }, undefined)).toBe(
+    failureHeadline(failure, undefined),
+  );
 });
