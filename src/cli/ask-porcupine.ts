@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { checkWithPorcupine } from '../checkers/linearizability/second-opinion.ts';
-import type { SpecName } from '../checkers/linearizability/specs/catalog.ts';
+import type { Spec } from '../checkers/linearizability/spec.ts';
 import type { ReadOptions } from '../history/read.ts';
 import type { Check, CheckOptions } from './choose-check.ts';
 import { parseCount, parseJson, parseName, UsageError } from './arguments.ts';
@@ -8,7 +8,7 @@ import { parseCount, parseJson, parseName, UsageError } from './arguments.ts';
 const MOST_STEPS = 1_000_000_000_000;
 
 /** `capcheck check --spec NAME --engine porcupine`. */
-export function askPorcupine(spec: SpecName, options: CheckOptions, read: ReadOptions): Check {
+export function askPorcupine(spec: Spec, options: CheckOptions, read: ReadOptions): Check {
   parseName('engine', options.engine!, ['porcupine']);
   const { visualize, steps, initial, only } = options;
   if (options.memory !== undefined || options.workers !== undefined)
@@ -22,10 +22,11 @@ export function askPorcupine(spec: SpecName, options: CheckOptions, read: ReadOp
   };
   return {
     read,
+    spec,
     judge(history) {
       const { verdict, page } = checkWithPorcupine(history, settings);
       if (visualize !== undefined) writeFileSync(visualize, page());
-      return [{ name: `linearizable ${spec}, by porcupine`, verdict }];
+      return [{ name: `linearizable ${spec.name}, by porcupine`, verdict }];
     },
   };
 }

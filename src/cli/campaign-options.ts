@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { systemNamed, SYSTEMS, variantNamed } from '../models/registry.ts';
+import { systemNamed, defaultSystems, variantNamed } from '../models/registry.ts';
 import { ResultsFile } from '../search/campaign/results-file.ts';
 import type { ResultsHead } from '../search/campaign/results-line.ts';
 import { resultVersion } from '../search/code-version.ts';
@@ -80,7 +80,9 @@ function firstDifference(recorded: ResultsHead, asked: ResultsHead): string | un
  * settings.
  */
 function findCanary(given: string, settings: readonly Setting[]): Setting {
-  const candidates = SYSTEMS.flatMap(({ name: system, variants }) => variants.map(({ name }) => ({ system, name })));
+  const candidates = defaultSystems().flatMap(({ name: system, variants }) =>
+    variants.map(({ name }) => ({ system, name })),
+  );
   const found = candidates.filter(({ system, name }) => name === given || `${system}/${name}` === given);
   const [only, ...others] = found;
   if (only === undefined)

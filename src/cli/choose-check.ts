@@ -1,9 +1,14 @@
 import { availableParallelism } from 'node:os';
-import { checkLinearizability } from '../checkers/linearizability/check-linearizability.ts';
+import {
+  checkLinearizability,
+  checkLinearizabilityOfColumns,
+} from '../checkers/linearizability/check-linearizability.ts';
+import type { Spec } from '../checkers/linearizability/spec.ts';
 import { specNames, specOf } from '../checkers/linearizability/specs/catalog.ts';
 import type { Verdict } from '../checkers/verdict.ts';
 import type { History } from '../history/history.ts';
 import { FORMATS } from '../history/format.ts';
+import { show } from '../history/history-error.ts';
 import { FIELDS } from '../history/foreign-records.ts';
 import { readColumns, type ReadOptions } from '../history/read.ts';
 import { checkInParts } from '../search/check-in-parts.ts';
@@ -41,6 +46,8 @@ export interface Finding {
 /** Defines how a file is read, and how its history is judged. */
 export interface Check {
   readonly read: ReadOptions;
+  /** The spec of a check of linearizability. */
+  readonly spec?: Spec;
   readonly judge: (history: History) => readonly Finding[];
   /** Judges a file without keeping its operations. Undefined if the check needs all of them. */
   readonly judgeFile?: (file: string) => Promise<readonly Finding[]>;
@@ -119,7 +126,8 @@ function parsePairs(
 }
 
 async function againstSpec(given: string, options: CheckOptions, read: ReadOptions): Promise<Check> {
-  const spec = parseName('spec', given, specNames);
+  const builtIn = /[./\\]/.test(given) ? undefined : parseName('spec', given, specNames);
+  const spec = builtIn === undefined ? await loadSpec(given) : specOf(builtIn);
   const { initial, only, workers, memory, steps } = options;
   const independent = options.independent === true;
   if (options.engine !== undefined) {
@@ -135,16 +143,40 @@ async function againstSpec(given: string, options: CheckOptions, read: ReadOptio
     ...(only === undefined ? {} : { fs: only }),
     ...(initial === undefined ? {} : { initial: parseJson('--initial', initial) }),
   };
-  for (const f of only ?? []) parseName(`operation of the spec ${spec}`, f, specOf(spec).operations);
-  const name = `linearizable ${spec}`;
+  for (const f of only ?? []) parseName(`operation of the spec ${spec.name}`, f, spec.operations);
+  const name = `linearizable ${spec.name}`;
   return {
     read,
+    spec,
     judge: (history) => [{ name, verdict: checkLinearizability(history, { ...settings, independent }) }],
     judgeFile: async (file) => {
       const columns = await readColumns(file, { ...read, independent });
-      return [{ name, verdict: await checkInParts(columns, settings, threads) }];
+      // The functions of a spec can't be sent to other threads, only its name.
+      if (builtIn === undefined) return [{ name, verdict: checkLinearizabilityOfColumns(columns, settings) }];
+      return [{ name, verdict: await checkInParts(columns, { ...settings, spec: builtIn }, threads) }];
     },
   };
+}
+
+/** Loads the default export of a file. */
+async function loadSpec(path: string): Promise<Spec> {
+  const { importFile, requireFields } = await import('../search/own-code.ts');
+  const { default: exported } = await importFile(path);
+  if (exported === undefined)
+    throw new UsageError(
+      `${path}: there is no spec; expected as in: export default { name, operations, initial, step };`,
+    );
+  requireFields(path, 'spec', exported, { name: 'string', operations: 'array', step: 'function' });
+  const spec = exported as Spec;
+  const step: Spec['step'] = (state, call) => {
+    const states = spec.step(state, call);
+    // Porcupine's models return a boolean, and this would otherwise become a verdict.
+    if (Array.isArray(states)) return states;
+    throw new UsageError(
+      `${path}: step returned ${show(states)} for ${call.f}; expected a list of next states, empty if the call is impossible.`,
+    );
+  };
+  return { ...spec, step };
 }
 
 /** The checks in which each flag can be used. */

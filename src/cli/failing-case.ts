@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { guaranteesOf } from '../claims/guarantees.ts';
-import { ALL_SYSTEMS, systemNamed } from '../models/registry.ts';
+import { knownSystems, systemNamed } from '../models/registry.ts';
 import type { FailureCase } from '../report/report-view.ts';
 import { CaseError, type CaseFile, readCase } from '../search/case-file.ts';
 import { codeVersion } from '../search/code-version.ts';
@@ -16,7 +16,7 @@ import { parseName, UsageError } from './arguments.ts';
  * @throws CaseError for an invalid file; UsageError for the name of a system
  */
 export function openCase(path: string): CaseFile {
-  if (!ALL_SYSTEMS.some(({ name }) => name === path)) return readCase(path);
+  if (!knownSystems().some(({ name }) => name === path)) return readCase(path);
   throw new UsageError(
     `${path} is a system; expected a case file, as \`capcheck run ${path}\` leaves it for a failure.`,
   );

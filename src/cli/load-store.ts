@@ -1,13 +1,7 @@
-import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { createJiti } from 'jiti';
 import type { Store } from '../live/store.ts';
+import { importFile } from '../search/own-code.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { UsageError } from './arguments.ts';
-
-/** Entry of this package, for files that import it without an installation. */
-const OWN_ENTRY = fileURLToPath(new URL('../index.js', import.meta.url));
 
 /** Types of a store's fields. */
 const FIELDS: Readonly<Record<keyof Store, { readonly type: string; readonly isRequired?: true }>> = {
@@ -29,21 +23,13 @@ const FIELDS: Readonly<Record<keyof Store, { readonly type: string; readonly isR
 /**
  * Loads a store from a JavaScript or TypeScript file.
  *
- * @throws UsageError for a file without a valid store
+ * @throws UsageError for a file without a valid store; and as `importFile`
  */
 export async function loadStore(path: string): Promise<Store> {
-  const full = resolve(path);
-  if (!existsSync(full)) throw new UsageError(`there is no file "${path}".`);
-  let module: { readonly default?: unknown };
-  try {
-    const jiti = createJiti(import.meta.url, { alias: { capcheck: OWN_ENTRY }, interopDefault: false });
-    module = await jiti.import(full);
-  } catch (error) {
-    throw new UsageError(`${path} can't be loaded: ${error instanceof Error ? error.message : String(error)}`);
-  }
-  const problem = problemOf(module.default);
+  const module = await importFile(path);
+  const problem = problemOf(module['default']);
   if (problem !== undefined) throw new UsageError(`${path}: ${problem}`);
-  return module.default as Store;
+  return module['default'] as Store;
 }
 
 /** The reason why a value is not a store; undefined for a valid one. */

@@ -13,7 +13,7 @@ process.on('uncaughtException', (error) => {
 });
 // The parser of the command line takes longer to load than these take to answer.
 if (argv.length === 1 && ['--version', '-V'].includes(argv[0]!)) terminal.out(`${packageVersion()}\n`);
-else if (argv.length === 1 && argv[0] === 'list') terminal.out(OVERVIEW);
+else if (argv.length === 1 && argv[0] === 'list' && !process.env['CAPCHECK_MODULE']) terminal.out(OVERVIEW);
 else {
   const { runCli } = await import('./run-cli.ts');
   process.exitCode = await runCli(argv, terminal);

@@ -1,5 +1,5 @@
 import type { PresetName } from '../claims/vocabulary.ts';
-import { ALL_SYSTEMS, SYSTEMS, systemNamed, variantNamed } from '../models/registry.ts';
+import { knownSystems, defaultSystems, systemNamed, variantNamed } from '../models/registry.ts';
 import type { System } from '../models/system.ts';
 import { PRESETS, presetNamed } from '../nemesis/preset.ts';
 import { scenarioNamed } from '../nemesis/scenario.ts';
@@ -117,16 +117,16 @@ function separatePastContract(
   names: readonly string[],
   past: string | true | undefined,
 ): readonly [systems: readonly string[], past: string | true | undefined] {
-  if (typeof past !== 'string' || !ALL_SYSTEMS.some(({ name }) => name === past)) return [names, past];
+  if (typeof past !== 'string' || !knownSystems().some(({ name }) => name === past)) return [names, past];
   return [[...names, past], true];
 }
 
 /** All systems, or all with the given variant. */
 function systemsWith(variant: string | undefined): readonly System[] {
-  if (variant === undefined) return SYSTEMS;
-  const having = SYSTEMS.filter(({ variants }) => variants.some(({ name }) => name === variant));
+  if (variant === undefined) return defaultSystems();
+  const having = defaultSystems().filter(({ variants }) => variants.some(({ name }) => name === variant));
   if (having.length > 0) return having;
-  const known = SYSTEMS.flatMap(({ variants }) => variants.map(({ name }) => name));
+  const known = defaultSystems().flatMap(({ variants }) => variants.map(({ name }) => name));
   throw new UnknownNameError('variant', variant, known);
 }
 

@@ -126,9 +126,19 @@ export async function buildProgram(
   for (const add of await Promise.all(commandsFor(first).map(({ load }) => load()))) add(program, terminal, exit);
   for (const command of program.commands) {
     const { examples } = COMMANDS[command.name()]!;
+    command.option('--module <file>', 'systems of your own: a JavaScript or TypeScript file that exports `systems`');
+    command.hook('preAction', loadModule);
     command.addHelpText('after', ['', 'Examples:', ...examples.map((line) => `  ${line}`)].join('\n'));
   }
   return program;
+}
+
+async function loadModule(command: Command): Promise<void> {
+  const { module = process.env['CAPCHECK_MODULE'] } = command.opts<{ readonly module?: string }>();
+  if (module === undefined) return;
+  process.env['CAPCHECK_MODULE'] = module;
+  const { loadOwnSystems } = await import('../search/own-code.ts');
+  await loadOwnSystems();
 }
 
 function commandsFor(first: string | undefined): readonly CommandEntry[] {

@@ -4,6 +4,7 @@ import { HistoryError } from '../history/history-error.ts';
 import { ResultsFileError } from '../search/campaign/results-lock.ts';
 import { CaseError } from '../search/case-file.ts';
 import { EngineError, redactPasswords } from '../search/engine/bullmq/redis.ts';
+import { ModuleError } from '../search/own-code.ts';
 import { ScenarioError } from '../search/scenario-file.ts';
 import { StoreError } from '../live/store.ts';
 import { troubleOf, WriteError } from '../write-whole.ts';
@@ -23,7 +24,7 @@ export function reportError(error: unknown, program: Command, argv: readonly str
 }
 
 function isAboutInput(error: unknown): boolean {
-  const files = [HistoryError, CaseError, ScenarioError, ResultsFileError, WriteError];
+  const files = [HistoryError, CaseError, ModuleError, ScenarioError, ResultsFileError, WriteError];
   const kinds = [UsageError, UnknownNameError, StoreError, IsolationError, EngineError, ...files];
   return kinds.some((kind) => error instanceof kind) || isFileSystemError(error);
 }

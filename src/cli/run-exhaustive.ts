@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { ALL_SYSTEMS, systemNamed, variantNamed } from '../models/registry.ts';
+import { knownSystems, systemNamed, variantNamed } from '../models/registry.ts';
 import type { System } from '../models/system.ts';
 import {
   describeDeviation,
@@ -87,7 +87,7 @@ function chooseSystem(names: readonly string[]): System {
 }
 
 function namesOfSmall(): string {
-  const small = ALL_SYSTEMS.filter(({ smallWorkloads }) => smallWorkloads !== undefined);
+  const small = knownSystems().filter(({ smallWorkloads }) => smallWorkloads !== undefined);
   return small.map(({ name }) => name).join(', ');
 }
 

@@ -52,6 +52,18 @@ export function defineSystem(system: System): System {
   return system;
 }
 
+let byDefault = SYSTEMS;
+
+/** Defines systems, and makes them the default ones. */
+export function useSystems(systems: readonly System[]): void {
+  byDefault = systems.map(defineSystem);
+}
+
+/** The systems that a command runs if none is named. */
+export function defaultSystems(): readonly System[] {
+  return byDefault;
+}
+
 /** The reference implementations, then those that were defined in this process. */
 export function knownSystems(): readonly System[] {
   return [...ALL_SYSTEMS, ...defined.values()];

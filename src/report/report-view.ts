@@ -1,3 +1,4 @@
+import type { Spec } from '../checkers/linearizability/spec.ts';
 import type { SpecName } from '../checkers/linearizability/specs/catalog.ts';
 import type { GuaranteeJudgement } from '../claims/judgement.ts';
 import type { Claim } from '../claims/vocabulary.ts';
@@ -55,7 +56,7 @@ export interface JudgedHistory {
   readonly history: History;
   readonly guarantees: readonly GuaranteeJudgement[];
   /** The sequential specification that was checked. For a violation, the page proves that no linearization exists. */
-  readonly spec?: SpecName;
+  readonly spec?: SpecName | Spec;
   /** The judged claim, if there is one. Its own guarantees define their sentences. */
   readonly claim?: Pick<Claim, 'guarantees'>;
   /** The command that reproduces the verdicts. */

@@ -14,10 +14,12 @@ const known = new Map<readonly string[], string>();
 
 /**
  * Version of the code that influences runs: the package's version and a SHA-256 hash of the installed simulation,
- * models, nemesis and workloads, without comments. Runs of a plan under equal versions have equal digests.
+ * models, nemesis and workloads, without comments, and of the file of `--module`. Runs of a plan under equal versions
+ * have equal digests.
  */
 export function codeVersion(): string {
-  return versionOf(DECIDES_RUNS);
+  const module = process.env['CAPCHECK_MODULE'];
+  return versionOf(DECIDES_RUNS, module ? readFileSync(module, 'utf8') : '');
 }
 
 /** Version of the code that influences runs and verdicts. Equal requests under equal versions have equal results. */

@@ -122,7 +122,13 @@ const PLAIN_WORD = /^[\w./:=@%+-]+$/;
 
 /** The command that replays, shrinks or explains a case. */
 export function caseCommand(command: 'replay' | 'shrink' | 'explain', caseFile: string): string {
-  return `npx capcheck ${command} ${shellWord(caseFile)}`;
+  return commandLine([command, shellWord(caseFile)]);
+}
+
+/** A command for the user to type. It has the `--module` of the present one, without which its system is unknown. */
+export function commandLine(parts: readonly string[]): string {
+  const module = process.env['CAPCHECK_MODULE'];
+  return ['npx capcheck', ...parts, ...(module ? ['--module', shellWord(module)] : [])].join(' ');
 }
 
 /** Quotes a word for a POSIX shell if necessary. */

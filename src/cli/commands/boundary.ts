@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { groupBy } from '../../group-by.ts';
-import { SYSTEMS, systemNamed } from '../../models/registry.ts';
+import { defaultSystems, systemNamed } from '../../models/registry.ts';
 import { type BoundaryRow, isAsClaimed, measureBoundary } from '../../search/boundary.ts';
 import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
 import { MOST_OPERATIONS } from '../plan-options.ts';
@@ -31,7 +31,7 @@ export function addBoundary(program: Command, terminal: Terminal, exit: (code: n
     )
     .argument('[system...]', 'names of systems (default: all)');
   addOptions(command, OPTIONS).action((names: readonly string[], options: BoundaryOptions) => {
-    const systems = names.length === 0 ? SYSTEMS : names.map((name) => systemNamed(name));
+    const systems = names.length === 0 ? defaultSystems() : names.map((name) => systemNamed(name));
     const operations = parseCount('--ops', options.ops, MOST_OPERATIONS);
     const rows = measureBoundary(systems, parseSeeds('--seeds', options.seeds), operations);
     if (options.json === true) terminal.out(`${JSON.stringify(rows, undefined, 2)}\n`);

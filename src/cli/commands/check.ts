@@ -2,7 +2,7 @@ import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
-import type { SpecName } from '../../checkers/linearizability/specs/catalog.ts';
+import type { Spec } from '../../checkers/linearizability/spec.ts';
 import { overallVerdict, type VerdictKind } from '../../checkers/verdict.ts';
 import type { History } from '../../history/history.ts';
 import { FORMATS } from '../../history/format.ts';
@@ -16,7 +16,10 @@ import type { Headline } from '../circumstances.ts';
 import { formatFindings } from '../findings-text.ts';
 
 const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--spec <name>', help: 'linearizability: what one copy of the object would do (register, set, queue …)' },
+  {
+    flags: '--spec <name|file>',
+    help: 'linearizability: what one copy of the object would do (register, set, queue …), or a file that exports your own',
+  },
   {
     flags: '--initial <json>',
     help: "with --spec: the state before the first operation, in the place of the spec's; with --workload bank: the opening balances; with rw-register and key-value: what keys hold at first, one value or an object of them",
@@ -137,7 +140,8 @@ async function writePage(
   file: string,
   history: History,
   guarantees: readonly Finding[],
-  { spec, claim }: CheckOptions,
+  spec: Spec | undefined,
+  claim: string | undefined,
 ): Promise<string> {
   const { writeHistoryPage } = await import('../../report/write-report.ts');
   const { systemNamed } = await import('../../models/registry.ts');
@@ -145,7 +149,7 @@ async function writePage(
     name: file,
     history,
     guarantees,
-    ...(spec === undefined ? {} : { spec: spec as SpecName }),
+    ...(spec === undefined ? {} : { spec }),
     ...(claim === undefined ? {} : { claim: systemNamed(claim).claim }),
   });
 }
@@ -159,7 +163,7 @@ function writeCycle(file: string, history: History, findings: readonly Finding[]
 }
 
 async function check(files: readonly string[], options: CheckCommandOptions, terminal: Terminal): Promise<number> {
-  const { read, judge, judgeFile } = await chooseCheck(options);
+  const { read, spec, judge, judgeFile } = await chooseCheck(options);
   if (options.dot !== undefined && files.length > 1) throw new UsageError('--dot is for one history.');
   if (options.visualize !== undefined && files.length > 1) throw new UsageError('--visualize is for one history.');
   if (options.out !== undefined) {
@@ -205,7 +209,8 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
     const history = await readHistory(file, read);
     const findings = judge(history);
     if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
-    if (options.out !== undefined) pages.push(await writePage(options.out, file, history, findings, options));
+    if (options.out !== undefined)
+      pages.push(await writePage(options.out, file, history, findings, spec, options.claim));
     return findings;
   }
 }

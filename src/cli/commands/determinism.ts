@@ -1,12 +1,10 @@
 import type { Command } from 'commander';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { SYSTEMS, systemNamed } from '../../models/registry.ts';
+import { defaultSystems, systemNamed } from '../../models/registry.ts';
 import { presetNamed } from '../../nemesis/preset.ts';
 import { groupBy } from '../../group-by.ts';
 import { type Nondeterminism, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
-import { loadSystems } from '../../search/determinism/run-job.ts';
 import type { PlanRequest } from '../../search/plan.ts';
 import { EXIT_INTERNAL, type Terminal } from '../terminal.ts';
 import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
@@ -19,7 +17,6 @@ interface DeterminismOptions {
   readonly faults: string;
   readonly ops: string;
   readonly node?: string;
-  readonly module?: string;
   readonly json?: true;
 }
 
@@ -34,7 +31,6 @@ const OPTIONS: readonly OptionEntry[] = [
     flags: '--node <path>',
     help: 'another Node for the second process: are runs the same there? (default: this one, and then each of node20, node22 … on the path)',
   },
-  { flags: '--module <file>', help: 'a module with systems of your own: its export `systems`' },
   { flags: '--json', help: 'print one JSON document' },
 ];
 
@@ -55,15 +51,14 @@ export function addDeterminism(program: Command, terminal: Terminal, exit: (code
 }
 
 async function prove(names: readonly string[], options: DeterminismOptions, terminal: Terminal): Promise<number> {
-  const module = options.module === undefined ? null : pathToFileURL(options.module).href;
-  const requests = await chooseRequests(names, options, module);
+  const requests = chooseRequests(names, options);
   const others = options.node === undefined ? findOtherNodes(process.env['PATH'] ?? '') : [];
   const found: Nondeterminism[] = [];
   for (const other of [options.node ?? process.execPath, ...others]) {
     const nodes = [process.execPath, other] as const;
-    const differing = await proveDeterminism(requests, { module, nodes, nodeFlags: process.execArgv });
+    const differing = await proveDeterminism(requests, { nodes, nodeFlags: process.execArgv });
     found.push(...differing);
-    if (options.json !== true) print(requests, differing, module, others.includes(other) ? other : undefined, terminal);
+    if (options.json !== true) print(requests, differing, others.includes(other) ? other : undefined, terminal);
   }
   const tried = options.node === undefined ? others : [options.node];
   if (options.json === true)
@@ -82,18 +77,12 @@ function findOtherNodes(path: string): readonly string[] {
   });
 }
 
-async function chooseRequests(
-  names: readonly string[],
-  { seeds, faults, ops }: DeterminismOptions,
-  module: string | null,
-): Promise<readonly PlanRequest[]> {
+function chooseRequests(names: readonly string[], { seeds, faults, ops }: DeterminismOptions): readonly PlanRequest[] {
   const { first, last } = parseSeeds('--seeds', seeds);
   const preset = presetNamed(faults).name;
   const operations = parseCount('--ops', ops, MOST_OPERATIONS);
-  const known = module === null ? SYSTEMS : await loadSystems(module);
-  const systems = names.length === 0 ? known.map(({ name }) => name) : names;
-  if (module === null) systems.forEach(systemNamed);
-  return systems.flatMap((system) =>
+  const systems = names.length === 0 ? defaultSystems() : names.map(systemNamed);
+  return systems.flatMap(({ name: system }) =>
     Array.from({ length: last - first + 1 }, (_, nth): PlanRequest => {
       return { system, variant: null, seed: first + nth, preset, pastContract: null, operations };
     }),
@@ -103,7 +92,6 @@ async function chooseRequests(
 function print(
   requests: readonly PlanRequest[],
   found: readonly Nondeterminism[],
-  module: string | null,
   otherNode: string | undefined,
   terminal: Terminal,
 ): void {
@@ -116,6 +104,6 @@ function print(
   }
   for (const trouble of found) {
     terminal.out(`${describeNondeterminism(trouble)}\n`);
-    if (module === null) terminal.out(`  reproduce: ${replayCommand(trouble.request)}\n`);
+    terminal.out(`  reproduce: ${replayCommand(trouble.request)}\n`);
   }
 }

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { GUARANTEES, guaranteesOf, TRADEOFFS, tradeoffsOf } from '../../claims/guarantees.ts';
-import { knownSystems, SYSTEMS, systemNamed } from '../../models/registry.ts';
+import { knownSystems, defaultSystems, systemNamed } from '../../models/registry.ts';
 import type { System } from '../../models/system.ts';
 import { PRESETS } from '../../nemesis/preset.ts';
 import { presetOf, SCENARIOS } from '../../nemesis/scenario.ts';
@@ -22,7 +22,7 @@ export function addList(program: Command, terminal: Terminal, exit: (code: numbe
     (names: readonly string[], { json }: { readonly json?: true }) => {
       const known = [...knownSystems(), ...PRESETS, ...SCENARIOS].map(({ name }) => name);
       for (const name of names) parseName('system, kind of chaos or incident', name, known);
-      const systems = names.length === 0 ? SYSTEMS : knownSystems().filter(({ name }) => names.includes(name));
+      const systems = names.length === 0 ? defaultSystems() : knownSystems().filter(({ name }) => names.includes(name));
       if (json === true) terminal.out(`${JSON.stringify(describeAll(systems), undefined, 2)}\n`);
       else if (names.length === 0) terminal.out(formatOverview(systems));
       else terminal.out(names.map((name) => `${formatDetails(name, terminal.columns).join('\n')}\n`).join('\n'));

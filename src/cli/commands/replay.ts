@@ -2,7 +2,7 @@ import { caseCommand } from '../../text/plain-text.ts';
 import type { Command } from 'commander';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
 import { writeHistory } from '../../history/write.ts';
-import { ALL_SYSTEMS } from '../../models/registry.ts';
+import { knownSystems } from '../../models/registry.ts';
 import type { ReportedFailure } from '../../report/case/case-view.ts';
 import type { ResultEntry } from '../../reporters/json.ts';
 import { describeFailure } from '../../reporters/text/failure-text.ts';
@@ -108,7 +108,7 @@ function nextStep(path: string, shrunk: ShrunkFrom | undefined): string {
 }
 
 function fromCase(path: string, options: ReplayOptions): Subject {
-  if (ALL_SYSTEMS.some(({ name }) => name === path))
+  if (knownSystems().some(({ name }) => name === path))
     throw new UsageError(`a replay of ${path} needs a seed, as in: capcheck replay ${path} --seed 1.`);
   const given = [
     ['--variant', options.variant],

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { tuneForFewRuns } from '../../search/engine/engine.ts';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
-import { SYSTEMS, systemNamed, variantNamed } from '../../models/registry.ts';
+import { defaultSystems, systemNamed, variantNamed } from '../../models/registry.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { failureHeadline } from '../../report/case/headline.ts';
 import type { FailureCase } from '../../report/report-view.ts';
@@ -181,7 +181,7 @@ async function findPlantedMistakes(
   terminal.out('\nWould anybody notice a mistake? One is planted in each system:\n\n');
   const found: FailureCase[] = [];
   await recall(
-    SYSTEMS.map((system) => ({ ...system, variants: system.variants.slice(0, 1) })),
+    defaultSystems().map((system) => ({ ...system, variants: system.variants.slice(0, 1) })),
     {
       ranges: 1,
       seeds: SEARCHED_SEEDS,

@@ -28,7 +28,8 @@ export interface Linearization {
 export interface OrderlessCore {
   readonly core: Core;
   readonly exploration: Exploration;
-  readonly spec: SpecName;
+  /** Name of the spec. */
+  readonly spec: string;
 }
 
 /** Undefined for a history without a verdict on linearizability, or with an undecided one. */
@@ -49,8 +50,14 @@ function registerVerdict(history: History, guarantees: CaseView['guarantees']): 
   return judged === 'violated' || judged === 'holds' ? checkRegisters(history) : undefined;
 }
 
-function violationOf(history: History, core: Core, spec: SpecName, endNanos: number): Linearization | undefined {
-  const exploration = exploreCore(core, specOf(spec));
+function violationOf(
+  history: History,
+  core: Core,
+  given: SpecName | Spec,
+  endNanos: number,
+): Linearization | undefined {
+  const spec = typeof given === 'string' ? specOf(given) : given;
+  const exploration = exploreCore(core, spec);
   if (exploration === undefined) return undefined;
   const order = exploration.orders[0]?.steps.flatMap(({ operation }) => core.operations[operation] ?? []) ?? [];
   const spanOf = spanFinder(history);
@@ -58,7 +65,7 @@ function violationOf(history: History, core: Core, spec: SpecName, endNanos: num
     const span = spanOf(index);
     return span === undefined ? [] : [ret === undefined ? { ...span, toNanos: Infinity } : span];
   });
-  return { points: pointsOf(spans, endNanos), violation: { core, exploration, spec } };
+  return { points: pointsOf(spans, endNanos), violation: { core, exploration, spec: spec.name } };
 }
 
 function allPoints(history: History, { orders }: LinearizationCertificate, endNanos: number): readonly Point[] {

@@ -1,5 +1,6 @@
 import { chaosName } from '../../claims/chaos-name.ts';
 import type { PlanRequest } from '../../search/plan.ts';
+import { commandLine } from '../../text/plain-text.ts';
 
 /** Name of a setting, such as `spanner/no-commit-wait under everything`. */
 export function nameSetting(setting: Omit<PlanRequest, 'seed' | 'operations'>): string {
@@ -24,5 +25,5 @@ export function replayCommand(request: PlanRequest): string {
     ...(variant === null ? [] : ['--variant', variant]),
     ...(pastContract === null ? chaos : ['--past-contract', pastContract]),
   ];
-  return ['npx capcheck replay', system, '--seed', String(seed), ...flags, '--ops', String(operations)].join(' ');
+  return commandLine(['replay', system, '--seed', String(seed), ...flags, '--ops', String(operations)]);
 }

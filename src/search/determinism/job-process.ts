@@ -2,6 +2,9 @@
 // each plan.
 import { readFileSync } from 'node:fs';
 import { type Job, runJob } from './run-job.ts';
+import { loadOwnSystems } from '../own-code.ts';
+
+await loadOwnSystems();
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
-await runJob(job, (ran) => process.stdout.write(`${JSON.stringify(ran)}\n`));
+runJob(job, (ran) => process.stdout.write(`${JSON.stringify(ran)}\n`));

@@ -22,8 +22,6 @@ export interface Nondeterminism {
 
 /** The systems to check, and the processes to compare. */
 export interface ProofOptions {
-  /** URL of a module with an export `systems`; null for the built-in systems. */
-  readonly module: string | null;
   /** Path of the Node executable for each process. */
   readonly nodes: readonly [string, string];
   /** Node flags for both processes. */
@@ -70,10 +68,10 @@ function compareLogs({ log: one, failedIn }: JobResult, { log: other }: JobResul
 
 function runTwice(
   requests: readonly PlanRequest[],
-  { module, nodes, nodeFlags }: ProofOptions,
+  { nodes, nodeFlags }: ProofOptions,
   logged: readonly number[],
 ): Promise<[readonly JobResult[], readonly JobResult[]]> {
-  const job: Omit<Job, 'isBackwards'> = { requests, module, logged };
+  const job: Omit<Job, 'isBackwards'> = { requests, logged };
   return Promise.all([
     spawnJob(job, FIRST_ENVIRONMENT, nodes[0], nodeFlags),
     spawnJob(job, SECOND_ENVIRONMENT, nodes[1], nodeFlags),

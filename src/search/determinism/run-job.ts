@@ -1,8 +1,5 @@
-import { systemNamed } from '../../models/registry.ts';
-import type { System } from '../../models/system.ts';
 import { EventLog, type LoggedEvent } from '../../simulation/digest.ts';
 import { NondeterminismError } from '../../simulation/guards.ts';
-import { UnknownNameError } from '../../unknown-name-error.ts';
 import { drawPlan } from '../draw-plan.ts';
 import type { PlanRequest } from '../plan.ts';
 import type { Trail } from '../replay.ts';
@@ -11,8 +8,6 @@ import { simulate } from '../simulate.ts';
 /** The job of a process. Plain data. */
 export interface Job {
   readonly requests: readonly PlanRequest[];
-  /** URL of a module with an export `systems`; null for the built-in systems. */
-  readonly module: string | null;
   /**
    * Whether to run the requests in reverse order, after an additional run. This reveals state that runs leave in the
    * process.
@@ -37,33 +32,19 @@ export interface JobResult {
 const WARM_UP_SEEDS_AWAY = 1_000_003;
 
 /** Runs the plans of a job in its order, and emits each result. */
-export async function runJob(job: Job, emit: (ran: JobResult) => void): Promise<void> {
-  const systems = job.module === null ? undefined : await loadSystems(job.module);
+export function runJob(job: Job, emit: (ran: JobResult) => void): void {
   const order = [...job.requests.entries()];
   if (job.isBackwards) order.reverse();
   const [[, first] = []] = order;
-  if (job.isBackwards && first !== undefined)
-    runOne({ ...first, seed: first.seed + WARM_UP_SEEDS_AWAY }, systems, false);
-  for (const [nth, request] of order) emit({ nth, ...runOne(request, systems, job.logged.includes(nth)) });
+  if (job.isBackwards && first !== undefined) runOne({ ...first, seed: first.seed + WARM_UP_SEEDS_AWAY }, false);
+  for (const [nth, request] of order) emit({ nth, ...runOne(request, job.logged.includes(nth)) });
 }
 
-/** Imports a module and returns its export `systems`. */
-export async function loadSystems(module: string): Promise<readonly System[]> {
-  const { systems }: { systems?: unknown } = await import(module);
-  if (!Array.isArray(systems)) throw new TypeError(`${module} has no export "systems", an array of systems`);
-  return systems as readonly System[];
-}
-
-function runOne(
-  request: PlanRequest,
-  systems: readonly System[] | undefined,
-  isLogged: boolean,
-): Omit<JobResult, 'nth'> {
+function runOne(request: PlanRequest, isLogged: boolean): Omit<JobResult, 'nth'> {
   const log = new EventLog();
   const kept = isLogged ? log.entries : null;
   try {
-    const system = systems === undefined ? systemNamed(request.system) : systemAmong(systems, request.system);
-    const run = simulate(drawPlan(request, system), isLogged ? { system, log } : { system });
+    const run = simulate(drawPlan(request), isLogged ? { log } : {});
     const { digest, checkpoints, events } = run;
     return { trail: { digest, checkpoints, events }, error: null, failedIn: null, log: kept };
   } catch (error) {
@@ -76,13 +57,6 @@ function runOne(
 function eventOf(error: unknown): number | undefined {
   const cause = error instanceof Error ? error.cause : undefined;
   return cause instanceof NondeterminismError ? cause.event : undefined;
-}
-
-function systemAmong(systems: readonly System[], name: string): System {
-  const system = systems.find((known) => known.name === name);
-  if (system !== undefined) return system;
-  const names = systems.map((known) => known.name);
-  throw new UnknownNameError('system', name, names);
 }
 
 /** The environment of a process, which must not influence its runs. */

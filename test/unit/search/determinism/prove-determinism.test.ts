@@ -1,8 +1,9 @@
-import { describe, expect, test } from 'vitest';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test, vi } from 'vitest';
 import { proveDeterminism } from '../../../../src/search/determinism/prove-determinism.ts';
 import type { PlanRequest } from '../../../../src/search/plan.ts';
 
-const MODULE = new URL('../../../helpers/leaky-systems.ts', import.meta.url).href;
+vi.stubEnv('CAPCHECK_MODULE', fileURLToPath(new URL('../../../helpers/leaky-systems.ts', import.meta.url)));
 const LEAKS = ['clock', 'random', 'locale', 'iteration', 'promise'];
 const SEEDS = [1, 2];
 
@@ -14,7 +15,6 @@ function requestsFor(system: string): readonly PlanRequest[] {
 
 // One pair of processes for all: starting them is what takes time.
 const found = await proveDeterminism(['tight', ...LEAKS].flatMap(requestsFor), {
-  module: MODULE,
   nodes: [process.execPath, process.execPath],
   nodeFlags: ['--import', 'tsx'],
 });
