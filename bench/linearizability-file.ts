@@ -8,12 +8,12 @@ import { generate, registers } from './linearizability-histories.ts';
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const LINES_AT_ONCE = 10_000;
-const COMMAND = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
+export const COMMAND: string = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 /** Tells at the end what the process used. */
 const TELL = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
 
-/** Writes a history as JSONL. */
-export function writeJsonl(path: string, columns: Columns): void {
+/** Writes a history of integers as JSON lines or, if the path ends in `.edn`, as Jepsen does. */
+export function writeLines(path: string, columns: Columns): void {
   const file = openSync(path, 'w');
   let lines: string[] = [];
   const flush = (): void => {
@@ -25,7 +25,12 @@ export function writeJsonl(path: string, columns: Columns): void {
     const type = TYPES[columns.type[row]!]!;
     const f = columns.fNames[columns.f[row]!]!;
     const value = columns.values[columns.value[row]!];
-    lines.push(`${JSON.stringify({ index: row, time: row * 1_000, process, type, f, value })}\n`);
+    const time = row * 1_000;
+    lines.push(
+      path.endsWith('.edn')
+        ? `{:index ${row}, :time ${time}, :type :${type}, :process ${process}, :f :${f}, :value ${value === null ? 'nil' : JSON.stringify(value)}}\n`
+        : `${JSON.stringify({ index: row, time, process, type, f, value })}\n`,
+    );
     if (lines.length === LINES_AT_ONCE) flush();
   }
   flush();
@@ -43,9 +48,13 @@ export interface Used {
 
 /** What `capcheck check` uses for a file, parsing included. */
 export function checkByCommand(path: string, spec: string): Used {
+  return useNode([COMMAND, 'check', path, '--spec', spec]);
+}
+
+/** What Node uses with these arguments. Without the environment: extra certificates take longer to load than a short command. */
+export function useNode(args: readonly string[]): Used {
   const started = performance.now();
-  const options = ['--import', TELL, COMMAND, 'check', path, '--spec', spec];
-  const { stdout, stderr } = spawnSync(process.execPath, options, { encoding: 'utf8' });
+  const { stdout, stderr } = spawnSync(process.execPath, ['--import', TELL, ...args], { encoding: 'utf8', env: {} });
   const wallMs = performance.now() - started;
   const used = JSON.parse(stderr.trim().split('\n').at(-1)!) as NodeJS.ResourceUsage;
   const verdict = /\b(holds|violated|unknown)\b/.exec(stdout)?.[1] ?? `no verdict: ${stderr}`;
@@ -62,7 +71,7 @@ export function measureFile(): Used {
   const directory = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));
   try {
     const path = join(directory, 'history.jsonl');
-    writeJsonl(path, generate({ operations: 1_000_000, clients: 50, seed: 1 }, registers()));
+    writeLines(path, generate({ operations: 1_000_000, clients: 50, seed: 1 }, registers()));
     return checkByCommand(path, 'register');
   } finally {
     rmSync(directory, { recursive: true });

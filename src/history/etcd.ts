@@ -1,3 +1,4 @@
+import { groupBy } from '../group-by.ts';
 import { isPlainObject } from './canonical.ts';
 import { HistoryError, show } from './history-error.ts';
 
@@ -12,24 +13,44 @@ export function isEtcdOperation({ Input: input, Call: call }: Fields): boolean {
 /** Requests that read and write no key. */
 const WITHOUT_KEYS: readonly unknown[] = ['leaseGrant', 'defragment', 'compact'];
 
-/** A comparison of the revision of a key's last write, 0 for a key that was not there, and whether it succeeded. */
+/** What a key is like, or is expected to be: the revision of its last put, and its puts since it was created. 0 if it is not there. */
+interface KeyState {
+  readonly revision: number;
+  readonly version: number;
+}
+
+/** Compares the version of a key or, if that is 0, its revision. */
+interface Condition extends KeyState {
+  readonly key: unknown;
+}
+
+/** The conditions of an answered transaction. */
 interface Comparison {
+  readonly conditions: readonly Condition[];
+  readonly succeeded: boolean;
+  /** The revision of the store that they were compared with. */
+  readonly revision: number;
+  readonly steps: Step[];
+}
+
+/** A put or a delete. Its revision is NaN if it got no answer. */
+interface Change {
   readonly key: unknown;
   readonly revision: number;
-  readonly succeeded: boolean;
+  readonly isPut: boolean;
   readonly steps: Step[];
 }
 
 /**
  * Translates requests into transactions: reads, ranges, puts and deletes, those of the branch that was taken. A
  * transaction that compared a revision and went on has read what the key held at that revision; one whose comparison
- * failed has found something else. Left out are comparisons of versions, and failed ones if there were several or the value
- * was written twice.
+ * failed has found something else. A version is a counter beside its key.
  */
 export class EtcdTransactions {
   /** Values by key and revision, as writes and reads show them. */
   readonly #values = new Map<string, unknown>();
   readonly #comparisons: Comparison[] = [];
+  readonly #changes: Change[] = [];
   /** How many requests might have written a value to a key. */
   readonly #writers = new Map<string, number>();
 
@@ -57,8 +78,8 @@ export class EtcdTransactions {
     if (isKnown) {
       this.#learn(type === 'range' ? [answer] : ((answer['Results'] ?? []) as readonly Fields[]));
       for (const [f, key, value] of steps) if (f === 'w') this.#set(key, output['Revision'], value);
-      if (type === 'txn') this.#compare(request, answer['Failure'] !== true, steps);
     }
+    if (type === 'txn') this.#note(request, isKnown ? output : undefined, steps);
     return {
       process: record['ClientId'],
       call: record['Call'],
@@ -72,13 +93,25 @@ export class EtcdTransactions {
 
   /** Adds the reads of comparisons to their transactions, once all answers are known. */
   finish(): void {
-    for (const { key, revision, succeeded, steps } of this.#comparisons) {
-      const held = revision === 0 ? null : this.#values.get(nameOf(revision, key));
-      if (held === undefined) continue;
-      if (succeeded) steps.unshift(['r', key, held]);
-      // Another write of the same value would have had another revision.
-      else if (held === null || (this.#writers.get(nameOf(held, key)) ?? 0) < 2) steps.unshift(['not', key, held]);
+    const changes = groupBy(this.#changes, ({ key }) => key);
+    const compared = this.#comparisons.flatMap(({ conditions }) => conditions);
+    const counted = new Set(compared.filter(({ version }) => version > 0).map(({ key }) => key));
+    for (const { key, isPut, steps } of this.#changes)
+      if (counted.has(key)) steps.push(isPut ? ['inc', versionKey(key), 1] : ['delete', versionKey(key)]);
+    for (const comparison of this.#comparisons) {
+      const { conditions, succeeded, steps } = comparison;
+      const decisive = succeeded || conditions.length === 1 ? conditions : failedAmong(comparison, changes);
+      steps.unshift(...decisive.flatMap((condition) => this.#readsOf(condition, succeeded)));
     }
+  }
+
+  #readsOf({ key, revision, version }: Condition, succeeded: boolean): readonly Step[] {
+    const f = succeeded ? 'r' : 'not';
+    if (version > 0) return [[f, versionKey(key), version]];
+    const held = revision === 0 ? null : this.#values.get(nameOf(revision, key));
+    // Another write of the same value would have had another revision.
+    const isAmbiguous = !succeeded && held !== null && (this.#writers.get(nameOf(held, key)) ?? 0) > 1;
+    return held === undefined || isAmbiguous ? [] : [[f, key, held]];
   }
 
   #learn(answers: readonly Fields[]): void {
@@ -91,15 +124,51 @@ export class EtcdTransactions {
     this.#values.set(nameOf(revision, key), value);
   }
 
-  #compare(request: Fields, succeeded: boolean, steps: Step[]): void {
-    const conditions = (request['Conditions'] ?? []) as readonly Fields[];
-    // Of several, any may have been the one that failed.
-    if (!succeeded && conditions.length > 1) return;
-    for (const condition of conditions) {
-      const { Key: key, ExpectedRevision: revision = 0, ExpectedVersion: version = 0 } = condition;
-      if (version === 0) this.#comparisons.push({ key, revision: Number(revision), succeeded, steps });
-    }
+  /** Keeps the changes of a transaction and, if it was answered, its conditions. */
+  #note(request: Fields, output: Fields | undefined, steps: Step[]): void {
+    const answer = output?.['Txn'] as Fields | undefined;
+    const results = (answer?.['Results'] ?? []) as readonly Fields[];
+    const revision = Number(output?.['Revision']);
+    const changing = steps.filter(([f], i) => f === 'w' || (f === 'delete' && results[i]?.['Deleted'] !== 0));
+    for (const [f, key] of changing) this.#changes.push({ key, revision, isPut: f === 'w', steps });
+    if (answer === undefined) return;
+    const conditions = ((request['Conditions'] ?? []) as readonly Fields[]).map((condition) => ({
+      key: condition['Key'],
+      revision: Number(condition['ExpectedRevision'] ?? 0),
+      version: Number(condition['ExpectedVersion'] ?? 0),
+    }));
+    const succeeded = answer['Failure'] !== true;
+    this.#comparisons.push({ conditions, succeeded, revision: changing.length > 0 ? revision - 1 : revision, steps });
   }
+}
+
+/** No text, so that it is in no range. */
+function versionKey(key: unknown): unknown {
+  return ['version', key];
+}
+
+/**
+ * The answer doesn't say which of several conditions failed, but its revision does. If all were true at that revision, all
+ * are returned, and contradict the history.
+ */
+function failedAmong(
+  { conditions, revision }: Comparison,
+  changes: ReadonlyMap<unknown, readonly Change[]>,
+): readonly Condition[] {
+  const truths = conditions.map((expected) => {
+    const field = expected.version > 0 ? 'version' : 'revision';
+    const state = stateAt(revision, changes.get(expected.key) ?? []);
+    return state && state[field] === expected[field];
+  });
+  return truths.every((truth) => truth === true) ? conditions : conditions.filter((_, i) => truths[i] === false);
+}
+
+/** The state of a key after its changes up to a revision; undefined if one got no answer. */
+function stateAt(revision: number, changes: readonly Change[]): KeyState | undefined {
+  if (Number.isNaN(revision) || changes.some((change) => Number.isNaN(change.revision))) return undefined;
+  const earlier = changes.filter((change) => change.revision <= revision).sort((a, b) => a.revision - b.revision);
+  const puts = earlier.slice(earlier.findLastIndex(({ isPut }) => !isPut) + 1);
+  return { revision: puts.at(-1)?.revision ?? 0, version: puts.length };
 }
 
 function nameOf(value: unknown, key: unknown): string {

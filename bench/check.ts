@@ -1,0 +1,45 @@
+// What `capcheck check` costs in this build and in another one, start and reading included. Both do the same in turns, and each
+// figure is the median over the rounds. A ratio above 1 is a gain.
+// Run: npx tsx bench/check.ts FOLDER [rounds], where FOLDER is a checkout of another commit after `npm ci`
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { COMMAND, type Used, useNode, writeLines } from './linearizability-file.ts';
+import { generate, registers, withStaleRead } from './linearizability-histories.ts';
+import { median } from './measure.ts';
+
+const [other, rounds = '5'] = process.argv.slice(2);
+if (other === undefined) throw new Error('Name the folder of another build: npx tsx bench/check.ts FOLDER');
+const commands = [join(other, 'dist/cli/main.js'), COMMAND];
+
+function inRounds<Result>(measure: () => Result): readonly Result[] {
+  return Array.from({ length: Number(rounds) }, measure);
+}
+
+function compare(what: string, args: readonly string[], verdict?: string): void {
+  const pairs = inRounds(() => commands.map((command) => useNode([command, ...args])));
+  const wrong = pairs.flat().find((used) => verdict !== undefined && used.verdict !== verdict);
+  if (wrong !== undefined) throw new Error(`${what}: expected ${verdict}, found ${wrong.verdict}`);
+  const tell = (figure: Exclude<keyof Used, 'verdict'>, unit: string): string => {
+    const [before = 0, now = 0] = [0, 1].map((build) => median(pairs.map((pair) => pair[build]![figure])));
+    return `${before.toFixed(0)} → ${now.toFixed(0)} ${unit}: ${(before / now).toFixed(2)}×`;
+  };
+  console.log(what.padEnd(40) + tell('cpuMs', 'CPU ms').padEnd(32) + tell('mebibytes', 'MiB'));
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));
+try {
+  console.log(`${'Node by itself'.padEnd(40)}${median(inRounds(() => useNode(['-e', '0']).cpuMs)).toFixed(0)} CPU ms`);
+  for (const command of ['--version', 'list']) compare(command, [command]);
+  for (const operations of [200, 1_000_000]) {
+    const holds = generate({ operations, clients: 10, seed: 1 }, registers());
+    for (const [verdict, columns] of Object.entries({ holds, violated: withStaleRead(holds) }))
+      for (const format of ['jsonl', 'edn']) {
+        const path = join(folder, `history.${format}`);
+        writeLines(path, columns);
+        compare(`${operations} operations, ${format}, ${verdict}`, ['check', path, '--spec', 'register'], verdict);
+      }
+  }
+} finally {
+  rmSync(folder, { recursive: true });
+}
