@@ -4,6 +4,9 @@ import { type History, Processes } from './history.ts';
 import type { Operation } from './operation.generated.ts';
 import { codeOfType, splitPair } from './operation.ts';
 
+/** An array that is as narrow as its numbers allow. */
+type Integers = Int8Array | Int16Array | Int32Array | Float64Array;
+
 /**
  * A history as parallel arrays with one entry for each operation, in the order of recording. Takes about a tenth of the
  * memory of objects, and checkers compare integers. Row `i` of every array belongs to the operation at position `i`.
@@ -16,15 +19,15 @@ export interface Columns {
    * Clients are numbered from 0 and index `clients`; any other process is `-1 - i`, where `i` is an index of
    * `observers`.
    */
-  readonly process: Int32Array;
+  readonly process: Integers;
   /** Index into `fNames`. */
-  readonly f: Int32Array;
+  readonly f: Integers;
   /** Index into `values`; 0 is always `null`. Equal values have equal numbers. */
   readonly value: Int32Array;
   /** Index into `keys`, or -1. The key of an operation on independent objects, split from the value `[key, value]`. */
-  readonly key: Int32Array;
+  readonly key: Integers;
   /** The index in the history's file, for messages; the position if the file has none. */
-  readonly index: Float64Array;
+  readonly index: Integers;
   /** Position of the counterpart (invocation or completion), or -1. */
   readonly pair: Int32Array;
   readonly clients: readonly number[];
@@ -66,22 +69,22 @@ export class ColumnsBuilder {
   readonly keys: ValueTable = new ValueTable();
   #length = 0;
   #type: Uint8Array;
-  #process: Int32Array;
-  #f: Int32Array;
+  #process: Integers;
+  #f: Integers;
   #value: Int32Array;
-  #key: Int32Array;
-  #index: Float64Array;
+  #key: Integers;
+  #index: Integers;
   #pair: Int32Array;
 
   /** @param capacity for how many operations there is to be room at once */
   constructor(capacity = 0) {
     const rows = Math.max(capacity, LEAST_CAPACITY);
     this.#type = new Uint8Array(rows);
-    this.#process = new Int32Array(rows);
-    this.#f = new Int32Array(rows);
+    this.#process = new Int8Array(rows);
+    this.#f = new Int8Array(rows);
     this.#value = new Int32Array(rows);
-    this.#key = new Int32Array(rows);
-    this.#index = new Float64Array(rows);
+    this.#key = new Int8Array(rows);
+    this.#index = new Int32Array(rows);
     this.#pair = new Int32Array(rows);
     // Null comes first, so that it is 0 in every history.
     this.values.idOf(null);
@@ -109,10 +112,14 @@ export class ColumnsBuilder {
     if (row === this.#type.length) this.#grow();
     this.#type[row] = type;
     this.#process[row] = process;
+    if (this.#process[row] !== process) this.#process = widened(this.#process, row, process);
     this.#f[row] = f;
+    if (this.#f[row] !== f) this.#f = widened(this.#f, row, f);
     this.#value[row] = value;
     this.#key[row] = key;
+    if (this.#key[row] !== key) this.#key = widened(this.#key, row, key);
     this.#index[row] = index;
+    if (this.#index[row] !== index) this.#index = widened(this.#index, row, index);
     this.#pair[row] = invocation;
     if (invocation >= 0) this.#pair[invocation] = row;
     this.#length = row + 1;
@@ -139,18 +146,27 @@ export class ColumnsBuilder {
   }
 
   #grow(): void {
-    const capacity = this.#type.length * 2;
-    this.#type = enlarge(this.#type, new Uint8Array(capacity));
-    this.#process = enlarge(this.#process, new Int32Array(capacity));
-    this.#f = enlarge(this.#f, new Int32Array(capacity));
-    this.#value = enlarge(this.#value, new Int32Array(capacity));
-    this.#key = enlarge(this.#key, new Int32Array(capacity));
-    this.#index = enlarge(this.#index, new Float64Array(capacity));
-    this.#pair = enlarge(this.#pair, new Int32Array(capacity));
+    this.#type = doubled(this.#type);
+    this.#process = doubled(this.#process);
+    this.#f = doubled(this.#f);
+    this.#value = doubled(this.#value);
+    this.#key = doubled(this.#key);
+    this.#index = doubled(this.#index);
+    this.#pair = doubled(this.#pair);
   }
 }
 
-function enlarge<Column extends Uint8Array | Int32Array | Float64Array>(from: Column, to: Column): Column {
-  to.set(from);
-  return to;
+function doubled<Column extends Uint8Array | Integers>(column: Column): Column {
+  const longer = new (column.constructor as new (length: number) => Column)(2 * column.length);
+  longer.set(column);
+  return longer;
+}
+
+/** A copy of a column up to a row, whose number did not fit. */
+function widened(column: Integers, row: number, number: number): Integers {
+  const size = Math.abs(number);
+  const wider = new (size < 2 ** 15 ? Int16Array : size < 2 ** 31 ? Int32Array : Float64Array)(column.length);
+  wider.set(column.subarray(0, row));
+  wider[row] = number;
+  return wider;
 }

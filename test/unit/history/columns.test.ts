@@ -21,11 +21,11 @@ describe('columnsOf', () => {
     expect(columns).toEqual({
       length: 6,
       type: Uint8Array.of(0, 3, 0, 1, 3, 3),
-      process: Int32Array.of(0, -1, 1, 0, -2, 1),
-      f: Int32Array.of(0, 1, 2, 0, 3, 2),
+      process: Int8Array.of(0, -1, 1, 0, -2, 1),
+      f: Int8Array.of(0, 1, 2, 0, 3, 2),
       value: Int32Array.of(1, 2, 0, 1, 2, 0),
-      key: new Int32Array(6).fill(-1),
-      index: Float64Array.of(0, 1, 2, 3, 4, 5),
+      key: new Int8Array(6).fill(-1),
+      index: Int32Array.of(0, 1, 2, 3, 4, 5),
       pair: Int32Array.of(3, -1, 5, 0, -1, 2),
       clients: [7, 3],
       observers: ['nemesis', 'n1'],
@@ -49,6 +49,15 @@ describe('columnsOf', () => {
     expect(columns.keys).toEqual([1, '1']);
     expect([...columns.key]).toEqual([0, 1, 0, -1, -1]);
     expect([...columns.value].map((value) => columns.values[value])).toEqual([null, null, 5, 'timeout', [1, 2]]);
+  });
+
+  test('keeps numbers that need more than one, two and four bytes', () => {
+    const operations = Array.from({ length: 2 ** 15 + 2 }, (_, i) => {
+      return { index: i * 2 ** 17, time: 0, process: i, type: 'invoke', f: `f${i}`, value: null, key: i } as const;
+    });
+    const { process, f, key, index } = columnsOf(new History(operations));
+    for (const column of [process, f, key]) expect([...column]).toEqual([...operations.keys()]);
+    expect([...index]).toEqual(operations.map((operation) => operation.index));
   });
 
   test('null is a key, where an operation says so', () => {

@@ -77,6 +77,21 @@ export class MemoizedModel {
     return this.#classOf(this.#tuple);
   }
 
+  /** One call of a table, without a class: those of a million calls take more memory than their history. */
+  callAt({ f, argument, result }: CallTable, row: number): Call {
+    return this.#callOf(f[row]!, argument[row]!, result[row]!);
+  }
+
+  #callOf(f: number, argument: number, result: number): Call {
+    const known = result !== UNKNOWN;
+    return {
+      f: this.spec.operations[f]!,
+      argument: this.values.valueOf(argument),
+      result: known ? this.values.valueOf(result) : undefined,
+      known,
+    };
+  }
+
   /** The spec's separate values. `valuesIn` sees the calls that are known when this is first used. */
   get separate(): SeparateValues | undefined {
     if (this.#separate === undefined) {
@@ -93,17 +108,24 @@ export class MemoizedModel {
 
   /** The class of a call without the removed values; -1 if the whole call must be removed. Requires separate values. */
   withoutValues(klass: number, isRemoved: (value: number) => boolean): number {
-    const { of, without } = this.separate!;
     const whole = this.calls[klass]!;
+    const call = this.restOf(whole, isRemoved);
+    if (call === undefined) return -1;
+    return call === whole ? klass : this.classOf(call);
+  }
+
+  /** `withoutValues` for a call that needs no class. */
+  restOf(whole: Call, isRemoved: (value: number) => boolean): Call | undefined {
+    const { of, without } = this.separate!;
     let call = whole;
     for (const value of of(whole)) {
       const number = this.values.idOf(value);
       if (!isRemoved(number) || this.#valuesAtFirst().has(number)) continue;
       const rest = without(call, value);
-      if (rest === undefined) return -1;
+      if (rest === undefined) return undefined;
       call = rest;
     }
-    return call === whole ? klass : this.classOf(call);
+    return call;
   }
 
   #valuesAtFirst(): ReadonlySet<number> {
@@ -184,13 +206,7 @@ export class MemoizedModel {
   #classOf(tuple: ArrayLike<number>): number {
     const id = this.#classes.idOf(tuple);
     if (id < this.calls.length) return id;
-    const known = tuple[2] !== UNKNOWN;
-    const call: Call = {
-      f: this.spec.operations[tuple[0]!]!,
-      argument: this.values.valueOf(tuple[1]!),
-      result: known ? this.values.valueOf(tuple[2]!) : undefined,
-      known,
-    };
+    const call = this.#callOf(tuple[0]!, tuple[1]!, tuple[2]!);
     this.calls.push(call);
     const isReadOnly = this.spec.readOnly?.includes(call.f) === true || this.spec.changesNothing?.(call) === true;
     this.readOnly.push(isReadOnly);

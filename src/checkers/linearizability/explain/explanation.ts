@@ -186,8 +186,8 @@ export function nameViolation(
   const readOnly = spec.operations.map((f) => spec.readOnly?.includes(f) === true);
   for (let other = 0; other < calls.length; other++) {
     if (readOnly[calls.f[other]!]) continue;
-    const update = model.classAt(calls, other);
-    if (model.readOnly[update] !== true && spec.values.of(model.calls[update]!).some((value) => sameValue(value, seen)))
+    const update = model.callAt(calls, other);
+    if (spec.changesNothing?.(update) !== true && spec.values.of(update).some((value) => sameValue(value, seen)))
       writer = Math.min(writer, calls.call[other]!);
   }
   if (writer < calls.call[row]!) return { kind: suggested ?? 'stale-read', outside: [] };

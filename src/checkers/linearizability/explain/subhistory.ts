@@ -48,11 +48,12 @@ export function subhistoryOf(
   // Some specs separate the values only once all calls are known.
   if (model.spec.valuesIn !== undefined) model.classesOf(table);
   for (let row = 0; row < table.length; row++) {
-    const whole = model.classAt(table, row);
-    const klass =
-      isRemoved === undefined || model.separate === undefined ? whole : model.withoutValues(whole, isRemoved);
-    lacksValues ||= klass !== whole;
-    if (klass >= 0) calls.push({ row, klass, call: table.call[row]!, ret: table.ret[row]!, skippable: false });
+    const whole = model.callAt(table, row);
+    const rest = isRemoved === undefined || model.separate === undefined ? whole : model.restOf(whole, isRemoved);
+    lacksValues ||= rest !== whole;
+    if (rest === undefined) continue;
+    const klass = rest === whole ? model.classAt(table, row) : model.classOf(rest);
+    calls.push({ row, klass, call: table.call[row]!, ret: table.ret[row]!, skippable: false });
   }
   return { model, roots: [{ state: model.initial, done: [] }], begin: -1, lacksValues, calls };
 }

@@ -106,10 +106,16 @@ export function orderBlocks(blocks: Blocks): BlockOrder {
 
 /** The forward zones: blocks with `first < last`, which occupy the whole time between. */
 function forwardByFirst({ count, first, last }: Blocks): Int32Array {
-  const forward: number[] = [];
-  for (let block = 0; block < count; block++) if (first[block]! < last[block]!) forward.push(block);
-  const rows = sortedRows(Int32Array.from(forward, (block) => first[block]!));
-  return rows.map((position) => forward[position]!);
+  const forward = numbersWhere(count, (block) => first[block]! < last[block]!);
+  return sortedRows(forward.map((block) => first[block]!)).map((position) => forward[position]!);
+}
+
+/** The numbers below `count` that pass a test. `filter` and `from` of typed arrays take several times the memory. */
+function numbersWhere(count: number, passes: (number: number) => boolean): Int32Array {
+  const numbers = new Int32Array(count);
+  let length = 0;
+  for (let number = 0; number < count; number++) if (passes(number)) numbers[length++] = number;
+  return numbers.subarray(0, length);
 }
 
 function lastBefore(sorted: Int32Array, keys: Int32Array, time: number): number {
@@ -137,13 +143,13 @@ export class ChainBuilder {
     this.lastRows = new Int32Array(capacity).fill(NONE);
   }
 
-  /** Starts the next chain. */
-  begin(): void {
-    this.#chain++;
+  /** Starts the next chain, and returns its number. */
+  begin(): number {
     this.#groupLast = 0;
     this.#groupLastRow = NONE;
     this.#earlierLast = 0;
     this.#earlierLastRow = NONE;
+    return ++this.#chain;
   }
 
   /** Starts the chain with the initial value, which precedes every call. */
@@ -223,7 +229,7 @@ export function findStaleReads(calls: CallTable, { value, writer, isRead }: Writ
     shown[number] = ret[row]!;
     shownBy[number] = row;
   }
-  const written = Int32Array.from(writer.keys()).filter((number) => writer[number] !== NONE && shown[number] !== NEVER);
+  const written = numbersWhere(writer.length, (number) => writer[number] !== NONE && shown[number] !== NEVER);
   const invoked = written.map((number) => call[writer[number]!]!);
   const order = sortedRows(invoked);
   // From each position of that order on, the value that was observed first.
@@ -239,7 +245,7 @@ export function findStaleReads(calls: CallTable, { value, writer, isRead }: Writ
     const newer = replacementOf(value[row]!);
     return newer !== undefined && shown[newer]! < call[row]!;
   };
-  const rows = [...sortedRows(ret)].filter(stale);
+  const rows = [...numbersWhere(length, stale)].sort((a, b) => ret[a]! - ret[b]!);
   const [first] = rows;
   if (first === undefined) return undefined;
   const newer = replacementOf(value[first]!)!;

@@ -146,7 +146,7 @@ class RegisterCheck {
 
   #order(): FastOutcome {
     const chains = new ChainBuilder(this.#numbers.count);
-    const firstValues: number[] = [];
+    const firstValues = new Int32Array(this.#numbers.count);
     let linked = 0;
     let needed = 0;
     for (let value = 0; value < this.#numbers.count; value++) {
@@ -154,8 +154,7 @@ class RegisterCheck {
       needed++;
       const writer = this.#writer[value]!;
       if (writer !== NONE && this.#old[writer] !== NONE) continue;
-      chains.begin();
-      firstValues.push(value);
+      firstValues[chains.begin()] = value;
       for (let link = value; link !== NONE; link = this.#next[link]!) {
         linked++;
         const broken = this.#addValue(chains, link);
@@ -208,11 +207,12 @@ class RegisterCheck {
     return this.#contradiction(isEarlierRead ? 'stale-read' : 'future-read', [pair]);
   }
 
-  #emit(blocks: Int32Array, chainValues: readonly number[]): Int32Array {
-    const order = new Int32Array(this.#calls.length);
+  #emit(blocks: Int32Array, chainValues: Int32Array): Int32Array {
+    // The values by row have served, and make room for the result.
+    const order = this.#value;
     let count = 0;
-    for (const block of blocks)
-      for (let value = chainValues[block]!; value !== NONE; value = this.#next[value]!) {
+    for (let i = 0; i < blocks.length; i++)
+      for (let value = chainValues[blocks[i]!]!; value !== NONE; value = this.#next[value]!) {
         if (this.#writer[value] !== NONE) order[count++] = this.#writer[value]!;
         for (let row = this.#reads[value]!; row !== NONE; row = this.#nextRead[row]!) order[count++] = row;
       }
