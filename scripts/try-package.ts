@@ -1,5 +1,5 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { accessSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -23,6 +23,7 @@ try {
   writeFileSync(join(folder, 'package.json'), '{"name":"guest","private":true,"type":"module"}\n');
   writeFileSync(join(folder, 'stale.jsonl'), `${STALE.join('\n')}\n`);
   execFileSync('npm', ['install', '--no-audit', '--no-fund', '--ignore-scripts', `./${archive}`], { cwd: folder });
+  accessSync(join(folder, 'node_modules/capcheck/docs/histories.md'));
   for (const engine of [[], ['--engine', 'porcupine']]) {
     const argv = ['--no', 'capcheck', 'check', 'stale.jsonl', '--spec', 'register', ...engine];
     const { status, stdout, stderr } = spawnSync('npx', argv, { cwd: folder, encoding: 'utf8' });

@@ -44,7 +44,7 @@ export type { CapChoice, Claim, Contract, PresetName } from './claims/vocabulary
 export { History, type Invocation, type Outcome } from './history/history.ts';
 export { HistoryError } from './history/history-error.ts';
 export type { Operation } from './history/operation.generated.ts';
-export { readHistory } from './history/read.ts';
+export { historyFrom, type OperationRecord, readHistory } from './history/read.ts';
 export { writeEdnHistory, writeHistory } from './history/write.ts';
 export { recorder } from './live/recorder.ts';
 export type { RecordedClient, RecordedCall, Recorded, Recorder } from './live/recorder.ts';

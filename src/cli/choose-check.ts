@@ -61,7 +61,8 @@ const MOST_MEBIBYTES = 1_048_576;
  *
  * @throws UsageError for incompatible flags; UnknownNameError and IsolationError for unknown names
  */
-export async function chooseCheck(options: CheckOptions): Promise<Check> {
+export async function chooseCheck(given: CheckOptions): Promise<Check> {
+  const options = withOwnNames(given);
   const { spec, isolation, workload, claim } = options;
   const read = chooseReading(options);
   const questions = [spec, isolation ?? workload, claim].filter((question) => question !== undefined);
@@ -96,7 +97,19 @@ export async function chooseCheck(options: CheckOptions): Promise<Check> {
   const name = workload === undefined ? undefined : parseWorkload(workload);
   refuseStrayFlags(options, workloadFlags(name));
   const independent = options.independent === true ? { independent: true } : {};
-  return askWorkload(name, options, { ...read, ...independent });
+  const { parseLevel } = await import('../checkers/isolation/level.ts');
+  const isClientIrrelevant =
+    isolation !== undefined && isolation !== 'external-consistency' && parseLevel(isolation) === 'strict-serializable';
+  return askWorkload(name, options, { ...read, ...independent, isClientIrrelevant });
+}
+
+/** Translates the names of Maelstrom and Knossos for what is a spec or a claim here. */
+function withOwnNames(options: CheckOptions): CheckOptions {
+  const { workload, ...others } = options;
+  if (options.spec === 'unordered-queue')
+    return { ...options, spec: 'bag', rename: ['enqueue=add,dequeue=take', ...(options.rename ?? [])] };
+  if (workload === 'lin-kv') return { spec: 'cas-register', independent: true, ...others };
+  return workload === 'kafka' ? { claim: 'kafka', ...others } : options;
 }
 
 function chooseReading({ format, map, rename, sort }: CheckOptions): ReadOptions {
@@ -125,9 +138,10 @@ function parsePairs(
   return pairs && new Map(pairs as [string, string][]);
 }
 
-async function againstSpec(given: string, options: CheckOptions, read: ReadOptions): Promise<Check> {
+async function againstSpec(given: string, options: CheckOptions, reading: ReadOptions): Promise<Check> {
   const builtIn = /[./\\]/.test(given) ? undefined : parseName('spec', given, specNames);
   const spec = builtIn === undefined ? await loadSpec(given) : specOf(builtIn);
+  const read = { ...reading, isClientIrrelevant: spec.byProcess !== true };
   const { initial, only, workers, memory, steps } = options;
   const independent = options.independent === true;
   if (options.engine !== undefined) {

@@ -41,9 +41,11 @@ export async function tellViolation(
   const total = anomaly.count ?? (anomaly.occurrences === undefined ? alike.length : wanted.length);
   const where = statSync(file).isFile() ? await findOperations(file, read, wanted) : undefined;
   const isLastKnown = anomaly.occurrences !== undefined || alike.length === total;
+  const rest =
+    (verdict.exercised['searchedKeys'] ?? 0) > 0 ? '; more may follow: a search ends at its first violation' : '';
   return {
     what: `${anomaly.kind}: ${meaning}`,
-    circumstances: await circumstancesText(total, wanted, where, isLastKnown),
+    circumstances: `${await circumstancesText(total, wanted, startOf(anomaly), where, isLastKnown)}${rest}`,
     anomaly,
   };
 }
@@ -81,6 +83,7 @@ function startOf({ occurrences, operations, cycle }: Anomaly): number {
 async function circumstancesText(
   total: number,
   wanted: readonly number[],
+  start: number,
   found: FoundOperations | undefined,
   isLastKnown: boolean,
 ): Promise<string> {
@@ -105,7 +108,8 @@ async function circumstancesText(
       : isOnePlace
         ? at(first)
         : `between ${place(first)} and ${place(last)}`;
-  return [`${when}, ${who}`, ...(events.length === 0 ? [] : await faultsText(events, first.operation))].join('; ');
+  const shown = occurrences.find(({ operation }) => operation.index === start) ?? first;
+  return [`${when}, ${who}`, ...(events.length === 0 ? [] : await faultsText(events, shown.operation))].join('; ');
 }
 
 const MOST_NAMED = 5;

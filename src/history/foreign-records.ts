@@ -4,6 +4,7 @@ import { EtcdTransactions, isEtcdOperation } from './etcd.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { parseJson, stringifyJson } from './json/exact-json.ts';
+import { orderEvents, type TimedEvent } from './order-events.ts';
 
 /** Translations of the names in a file, from foreign names to Jepsen's. */
 export interface Names {
@@ -44,10 +45,17 @@ const MOST_NANOS = 1e12;
 
 const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
 
-interface Event {
-  readonly record: Readonly<Record<string, unknown>>;
-  readonly line: number;
-  readonly at: Instant;
+/** How to convert the records of a file. */
+export interface Conversion {
+  /** Translations for names of fields, types and operations that differ from Jepsen's. */
+  readonly names?: Names;
+  /** Sorts the operations by time, which a file of several concatenated logs needs. Default: false. */
+  readonly sorted?: boolean;
+  /**
+   * For checks that go by real time alone, of files that are sorted or have one record an operation: operations of one client
+   * may overlap, or have equal times. Default: false.
+   */
+  readonly isClientIrrelevant?: boolean;
 }
 
 /**
@@ -64,23 +72,24 @@ export class ForeignRecords {
   readonly #sink: RecordSink;
   readonly #names: Names;
   readonly #sorted: boolean;
+  readonly #isClientIrrelevant: boolean;
+  /** The name of each client's last operation, which its completion need not repeat. */
+  readonly #invoked = new Map<unknown, unknown>();
   readonly #etcd = new EtcdTransactions();
   readonly #clock: Clock;
   /** Events that must be sorted before they are passed on. */
-  readonly #events: Event[] = [];
+  readonly #events: TimedEvent[] = [];
   #first: Instant | undefined;
   #clients = 0;
   #started = false;
 
-  /**
-   * @param head the first bytes of the file
-   * @param sorted whether to pass events on in the order of their times instead of the file's order
-   */
-  constructor(sink: RecordSink, head: Buffer, names: Names, sorted: boolean) {
+  /** @param head the first bytes of the file */
+  constructor(sink: RecordSink, head: Buffer, { names = {}, sorted = false, isClientIrrelevant = false }: Conversion) {
     this.#clock = new Clock(hasFractions(head, names));
     this.#sink = sink;
     this.#names = names;
     this.#sorted = sorted;
+    this.#isClientIrrelevant = isClientIrrelevant;
   }
 
   /** @throws HistoryError if a time can't be parsed */
@@ -88,7 +97,7 @@ export class ForeignRecords {
     if (!isPlainObject(given)) return this.#sink(given, line);
     const record = isEtcdOperation(given) ? this.#etcd.of(given) : this.#rename(given);
     if (record === undefined) return;
-    if ('call' in record && 'return' in record) this.#takeApart(record, line);
+    if ('call' in record && ('return' in record || !('type' in record))) this.#takeApart(record, line);
     else if (this.#sorted) this.#events.push({ record, line, at: this.#instantOf(record['time'], 'time') });
     else this.#pass(this.#timed(record), line);
   }
@@ -96,10 +105,9 @@ export class ForeignRecords {
   /** Passes on the events that had to be sorted. */
   finish(): void {
     this.#etcd.finish();
-    this.#events.sort((a, b) => (a.at < b.at ? -1 : a.at > b.at ? 1 : 0));
-    this.#first = this.#events[0]?.at ?? this.#first;
-    for (const { record, line, at } of this.#events)
-      this.#pass({ ...record, time: nanosBetween(this.#first!, at) }, line);
+    const events = orderEvents(this.#events, this.#isClientIrrelevant);
+    this.#first = events[0]?.at ?? this.#first;
+    for (const { record, line, at } of events) this.#pass({ ...record, time: nanosBetween(this.#first!, at) }, line);
   }
 
   #rename(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
@@ -112,6 +120,8 @@ export class ForeignRecords {
       if (word === undefined || word === null) continue;
       renamed[name] = words?.get(typeof word === 'string' ? word : stringifyJson(word)) ?? word;
     }
+    if (renamed['type'] === 'invoke') this.#invoked.set(renamed['process'], renamed['f']);
+    else renamed['f'] ??= this.#invoked.get(renamed['process']);
     const { value } = renamed;
     if (words !== undefined && Array.isArray(value) && value.every(Array.isArray))
       renamed['value'] = value.map(([f, ...rest]: unknown[]) => [words.get(String(f)) ?? f, ...rest]);
@@ -124,10 +134,18 @@ export class ForeignRecords {
     const { call, return: end, result, type, value = null, ...rest } = record;
     const failed = isNothing(rest['error']) ? 'ok' : 'info';
     const outcome = type === undefined ? failed : type;
-    this.#events.push({ record: { ...rest, type: 'invoke', value }, line, at: this.#instantOf(call, 'call') });
-    if (isNothing(end) || (typeof end === 'bigint' && end >= NEVER)) return;
-    const answer = isNothing(result) ? value : valueIn(result);
-    this.#events.push({ record: { ...rest, type: outcome, value: answer }, line, at: this.#instantOf(end, 'return') });
+    const from = this.#instantOf(call, 'call');
+    const isOpen = isNothing(end) || end === -1 || (typeof end === 'bigint' && end >= NEVER);
+    const to = isOpen ? from : this.#instantOf(end, 'return');
+    if (to < from)
+      throw new HistoryError(`${show(end)} is before the call at ${show(call)}; expected null if it never returned`, {
+        field: 'return',
+      });
+    const answer = result === undefined || result === null ? value : valueIn(result);
+    this.#events.push(
+      { record: { ...rest, type: 'invoke', value }, line, at: from },
+      { record: { ...rest, type: isOpen ? 'info' : outcome, value: answer }, line, at: to },
+    );
   }
 
   #timed(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {

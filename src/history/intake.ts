@@ -282,7 +282,9 @@ function explain(record: Readonly<Record<string, unknown>>, name: string, { noun
   const problem = found === undefined ? 'is missing' : `${show(found)} is not ${noun}`;
   const size = isTooLarge(found) ? ', and no integer beyond 2^53' : '';
   const word =
-    name === 'type' && typeof found === 'string'
+    (name === 'type' || name === 'f') &&
+    found !== '' &&
+    (typeof found === 'string' || typeof found === 'number' || typeof found === 'boolean')
       ? `. If it is another word for one, say so by --rename ${found}=…`
       : '';
   const others = found === undefined ? Object.keys(record).filter((other) => !Object.hasOwn(fields, other)) : [];

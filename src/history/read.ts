@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { type Columns, ColumnsBuilder } from './columns.ts';
-import { ForeignRecords, isForeign, type Names } from './foreign-records.ts';
+import { type Conversion, ForeignRecords, isForeign } from './foreign-records.ts';
 import { detectFormat, type Format, type RecordReader, type RecordSink } from './format.ts';
 import { HistoryError, locate } from './history-error.ts';
 import { History, Processes } from './history.ts';
@@ -13,7 +13,7 @@ import { nameOf, openSource, type Source } from './source.ts';
 const NO_REAL_TIME =
   'has completions only, so it does not say what came before what; ask it for an isolation level that needs no real time';
 
-export interface ReadOptions {
+export interface ReadOptions extends Conversion {
   /** Default: detected from the content. */
   readonly format?: Format;
   /** Splits the value `[key, value]` of client operations; the key becomes the extra field `key`. Default: false. */
@@ -23,10 +23,6 @@ export interface ReadOptions {
    * little, and indices may have gaps. With false, these are errors. Default: true.
    */
   readonly renumber?: boolean;
-  /** Translations for names of fields, types and operations that differ from Jepsen's. */
-  readonly names?: Names;
-  /** Sorts the operations by time, which a file of several concatenated logs needs. Default: false. */
-  readonly sorted?: boolean;
 }
 
 /** Only what a file needs is loaded: all of it takes longer than most files. */
@@ -54,6 +50,26 @@ export async function readHistory(source: Source, options: ReadOptions = {}): Pr
   const { hasRealTime } = await readOperations(source, options, (operation) => operations.push(operation));
   // If time must not go back, the intake has already checked it and reported the line.
   return new History(operations, { approximateTime: true, hasRealTime });
+}
+
+/** An operation as a program records it: `index`, `time` and `value` may be missing. */
+export type OperationRecord = Pick<Operation, 'process' | 'type' | 'f'> & Partial<Operation>;
+
+/**
+ * A history of records in memory, by the rules for lines of a file: what is missing is filled in, and clients may have names.
+ *
+ * @throws HistoryError with the position of the first invalid record
+ */
+export function historyFrom(records: readonly OperationRecord[]): History {
+  const intake = new Intake({ renumber: true, independent: false });
+  const operations = records.map((record, operation) => {
+    try {
+      return intake.accept(record);
+    } catch (error) {
+      throw locate(error, { operation });
+    }
+  });
+  return new History(operations, { approximateTime: true });
 }
 
 /**
@@ -192,7 +208,7 @@ async function lineFormat(format: Format, head: Buffer, { renumber }: ReadOption
 
 async function readRecords(
   { head, format, chunks, intake }: Input,
-  { names = {}, sorted = false, renumber = true }: ReadOptions,
+  { renumber = true, ...conversion }: ReadOptions,
   take: (operation: Operation, line: number) => void,
 ): Promise<{ readonly hasRealTime: boolean }> {
   const accept: RecordSink = (record, line) => {
@@ -202,7 +218,7 @@ async function readRecords(
       throw locate(error, { line });
     }
   };
-  const records = new ForeignRecords(accept, head, names, sorted);
+  const records = new ForeignRecords(accept, head, conversion);
   const convert: RecordSink = (record, line) => {
     try {
       records.push(record, line);
@@ -235,7 +251,7 @@ export async function locateInFile(error: unknown, path: string, options: ReadOp
     throw located;
   };
   try {
-    const records = new ForeignRecords(stop, head, options.names ?? {}, options.sorted ?? false);
+    const records = new ForeignRecords(stop, head, options);
     const read = await readers[format]();
     await read(chunks, (record, line) => records.push(record, line));
     records.finish();

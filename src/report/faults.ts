@@ -1,3 +1,4 @@
+import { groupBy } from '../group-by.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import type { FaultDefinition, FaultFields } from '../nemesis/fault-definition.ts';
@@ -126,10 +127,20 @@ export function faultText({ kind, value }: Pick<FaultInterval, 'kind' | 'value'>
 
 /** Describes a fault of another tool or a later version by its kind and recorded value. */
 function foreignText(kind: string, value: unknown): string {
+  const [tag, grudge] = Array.isArray(value) ? (value as readonly unknown[]) : [];
+  if (tag === 'isolated' && isFields(grudge) && Object.keys(grudge).length > 0) return grudgeText(grudge);
   const name = words(kind);
   const { fault: _, ...fields } = isFields(value) ? value : {};
   const told = typeof value === 'string' ? words(value) : plainValue(isFields(value) ? fields : value);
   return `${name.charAt(0).toUpperCase()}${name.slice(1)}${told === '' ? '' : ` (${told})`}.`;
+}
+
+/** Describes a partition of Jepsen, which lists for each node the nodes that it doesn't hear. */
+function grudgeText(grudge: Readonly<Record<string, unknown>>): string {
+  const sides = groupBy(Object.keys(grudge).sort(), (node) => listText([grudge[node]].flat().map(String).sort()));
+  const cuts = [...sides].filter(([unheard]) => unheard !== '').map(([unheard, nodes]) => [listText(nodes), unheard]);
+  const isMutual = cuts.length === 2 && cuts[0]!.join() === cuts[1]!.toReversed().join();
+  return `Partition (${(isMutual ? cuts.slice(0, 1) : cuts).map((cut) => cut.join(' cut off from ')).join('; ')}).`;
 }
 
 /** Such as `1 crash` or `2 crashes`. */

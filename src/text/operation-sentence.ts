@@ -21,12 +21,14 @@ export function operationSentence(invocation: Invocation): string {
   if (isFields(value)) return fieldsSentence(invocation, value, isKnown);
   if (isLogOperations(value)) return logSentence(value, isKnown);
   if (!Array.isArray(value)) return plainSentence(invocation, value, isKnown);
-  if (value.length > 0 && value.every(isMicroOperation)) {
-    const parts = listText(value.map((micro) => microSentence(micro, isKnown)));
+  if (value.length > 0 && value.every(invoke.f === 'txn' ? Array.isArray : isMicroOperation)) {
+    const parts = listText(value.map((micro) => microSentence(micro as readonly unknown[], isKnown)));
     if (invoke.f === 'txn') return `runs a transaction that ${parts}`;
     return `${invoke.f === 'snapshot' ? 'takes a snapshot that' : `runs a ${invoke.f} that`} ${parts}`;
   }
   if (invoke.f === 'assign') return `starts to read ${listText(value.map(shown))}`;
+  // Without a key in the request, a list of two is not a key and its value.
+  if (!Array.isArray(invoke.value)) return plainSentence(invocation, value, isKnown);
   return value.length === 2
     ? registerSentence(invoke.f, value[0], value[1], isKnown)
     : `does ${operationText(invocation)}`;
@@ -59,10 +61,22 @@ function isReading(invocation: Invocation): boolean {
   return /^(?:reads|looks|asks|polls)\b/.test(operationSentence(invocation));
 }
 
-function microSentence([f, key, value]: readonly [string, unknown, unknown], isKnown: boolean): string {
-  if (f === 'r') return isKnown ? `reads ${shown(key)} and finds ${found(value)}` : `reads ${shown(key)}`;
-  if (f === 'w') return `writes ${shown(value)} to ${shown(key)}`;
-  return f === 'append' ? `appends ${shown(value)} to ${shown(key)}` : `does ${f} ${shown(key)} ${shown(value)}`;
+function microSentence([f, key, value, last]: readonly unknown[], isKnown: boolean): string {
+  if (f === 'range')
+    return `reads the keys from ${shown(key ?? 'first')} to ${shown(value ?? 'last')}${rowsText(last, isKnown)}`;
+  if (f === 'predicate') return `looks for values ${plainValue(key)}${rowsText(value, isKnown)}`;
+  if (f === 'inc') return `adds ${shown(value)} to ${shown(key)}`;
+  if (f === 'not') return `finds that ${shown(key)} is not ${shown(value ?? 'missing')}`;
+  if (f === 'cas' || f === 'delete') return registerSentence(f, key, [value, last], isKnown);
+  if (f === 'r' || f === 'read')
+    return isKnown ? `reads ${shown(key)} and finds ${found(value)}` : `reads ${shown(key)}`;
+  if (f === 'w' || f === 'write') return `writes ${shown(value)} to ${shown(key)}`;
+  return f === 'append' ? `appends ${shown(value)} to ${shown(key)}` : `does ${shown(f)} ${shown(key)} ${shown(value)}`;
+}
+
+function rowsText(rows: unknown, isKnown: boolean): string {
+  if (!isKnown || !Array.isArray(rows)) return '';
+  return ` and finds ${rows.map((row) => [row].flat().map(shown).join(' = ')).join(', ') || 'nothing'}`;
 }
 
 function registerSentence(f: string, key: unknown, value: unknown, isKnown: boolean): string {
@@ -91,6 +105,8 @@ function fieldsSentence({ invoke }: Invocation, value: Readonly<Record<string, u
     return `moves ${shown(value['amount'])} from ${shown(value['from'])} to ${shown(value['to'])}`;
   if (invoke.f === 'move' && 'at' in value && 'from' in value)
     return `moves the replica of key ${shown(value['at'])} away from ${shown(value['from'])}`;
+  const isBank = invoke.f === 'read' && invoke.value === null && Object.values(value).every(Number.isInteger);
+  if (isBank) return `reads ${listText(Object.entries(value).map(([name, held]) => `${shown(held)} in ${name}`))}`;
   if (invoke.f === 'balances') {
     const total = Object.values(value).reduce((sum: number, balance) => sum + Number(balance), 0);
     return isKnown ? `reads all balances, ${total} in total` : 'reads all balances';
@@ -121,9 +137,25 @@ function entriesSentence(entries: readonly unknown[]): string {
   return `reads the whole ledger and finds ${countOf(entries.length, 'entry')}: ${names.join(', ')}${more}`;
 }
 
+/** Verbs of operations that are told by their argument: the answer may be no more than `OK`. */
+const UPDATES: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    write: 'writes',
+    put: 'writes',
+    append: 'appends',
+    add: 'adds',
+    broadcast: 'broadcasts',
+    enqueue: 'enqueues',
+    push: 'pushes',
+  }),
+);
+
 function plainSentence({ invoke }: Invocation, value: unknown, isKnown: boolean): string {
-  if (invoke.f === 'read') return isKnown ? `reads ${found(value)}` : 'reads';
-  if (invoke.f === 'write') return `writes ${shown(value)}`;
+  if (invoke.f === 'read' || invoke.f === 'get') return isKnown ? `reads ${found(value)}` : 'reads';
+  if (UPDATES.has(invoke.f)) return `${UPDATES.get(invoke.f)} ${shown(invoke.value ?? value)}`;
+  if (['dequeue', 'pop', 'drain'].includes(invoke.f)) return isKnown ? `${invoke.f}s ${found(value)}` : `${invoke.f}s`;
+  if (invoke.f === 'generate')
+    return `asks for an id${isKnown ? ` and gets ${[value].flat().map(shown).join('/')}` : ''}`;
   if (invoke.f === 'acquire' || invoke.f === 'release') return `${invoke.f}s the lock`;
   return `asks for ${words(invoke.f)}${value === null || value === undefined ? '' : ` ${shown(value)}`}`;
 }
@@ -149,7 +181,7 @@ function listNoun(f: string, value: readonly unknown[]): string {
     return `send of ${listText(value.map(([, , record]) => recordText(record)))} to ${listText(places)}`;
   }
   if (isLogOperations(value) || value.every(isMicroOperation)) return nameOf(f);
-  if (value.length !== 2) return nameOf(f);
+  if (value.length !== 2 || f === 'txn') return nameOf(f);
   const [key, argument] = value as readonly [unknown, unknown];
   if (f === 'write' || f === 'put') return `write of ${shown(argument)} to ${shown(key)}`;
   if (f === 'cas' && Array.isArray(argument)) return `conditional write of ${shown(argument[1])} to ${shown(key)}`;

@@ -16,8 +16,10 @@ export function operationText({ invoke, completion, outcome }: Invocation): stri
   if (isFields(value) && 'amount' in value && 'from' in value)
     return `${f} ${valueText(value['amount'])} from ${valueText(value['from'])} to ${valueText(value['to'])}`;
   if (isFields(value) && isFields(invoke.value) && f !== 'balances') return fieldsText(f, invoke.value, value);
-  if (Array.isArray(value) && value.length === 2) return registerText(f, value[0], value[1], isKnown);
-  if (!isKnown || valueText(value) === valueText(invoke.value)) return withArgument(f, invoke.value);
+  if (Array.isArray(invoke.value) && Array.isArray(value) && value.length === 2 && f !== 'txn')
+    return registerText(f, value[0], value[1], isKnown);
+  if (!isKnown || f === 'write' || f === 'put' || valueText(value) === valueText(invoke.value))
+    return withArgument(f, invoke.value);
   return `${f} → ${isFields(value) ? plainValue(value) : valueText(value)}`;
 }
 
@@ -77,7 +79,7 @@ export function extraFields(operation: Operation): Readonly<Record<string, unkno
 export function extraText(fields: Readonly<Record<string, unknown>>): string {
   return Object.entries(fields)
     .filter(([, value]) => value !== false && !(Array.isArray(value) && value.length === 0))
-    .filter(([name, value]) => name !== 'attempts' || value !== 1)
+    .filter(([name, value]) => name !== 'client' && (name !== 'attempts' || value !== 1))
     .map(([name, value]) => {
       if (name === 'unasked') return 'its client had no connection';
       if (name === 'node') return `answered by ${shown(value)}`;

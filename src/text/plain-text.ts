@@ -132,7 +132,7 @@ export function commandLine(parts: readonly string[]): string {
 }
 
 /** Quotes a word for a POSIX shell if necessary. */
-function shellWord(word: string): string {
+export function shellWord(word: string): string {
   if (PLAIN_WORD.test(word) && !word.startsWith('-')) return word;
   return `'${(word.startsWith('-') ? `./${word}` : word).replaceAll("'", String.raw`'\''`)}'`;
 }

@@ -7,11 +7,14 @@ import { describeVerdict } from '../claims/assert-holds.ts';
 import { judge } from '../claims/judge.ts';
 import type { Claim } from '../claims/vocabulary.ts';
 import { History } from '../history/history.ts';
+import { historyFrom, type OperationRecord } from '../history/read.ts';
+
+type MatcherOptions = Omit<Parameters<typeof checkLinearizability>[1], 'spec'>;
 
 /** Matchers for histories and verdicts. */
 export interface CapcheckMatchers<R> {
   /** The history is linearizable by a specification. Only `holds` passes. */
-  toBeLinearizable(spec: LinearizabilityOptions['spec'], options?: Omit<LinearizabilityOptions, 'spec'>): R;
+  toBeLinearizable(spec: LinearizabilityOptions['spec'], options?: MatcherOptions): R;
   /** Every guarantee of the claim holds in the history. A vacuous verdict fails. */
   toSatisfyClaim(claim: Pick<Claim, 'guarantees' | 'tradeoffs'>): R;
   /** The verdict has an anomaly of this kind. */
@@ -28,7 +31,7 @@ export const MATCHERS: {
   readonly toBeLinearizable: (
     received: unknown,
     spec: LinearizabilityOptions['spec'],
-    options?: Omit<LinearizabilityOptions, 'spec'>,
+    options?: MatcherOptions,
   ) => MatcherResult;
   readonly toSatisfyClaim: (received: unknown, claim: Pick<Claim, 'guarantees' | 'tradeoffs'>) => MatcherResult;
   readonly toHaveAnomaly: (received: unknown, kind: string) => MatcherResult;
@@ -56,7 +59,8 @@ function anomalyKindsOf(verdict: Verdict): readonly string[] {
 
 function historyOf(received: unknown): History {
   if (received instanceof History) return received;
-  throw new TypeError('expected a History; read one with readHistory, or build it with new History(operations)');
+  if (Array.isArray(received)) return historyFrom(received as readonly OperationRecord[]);
+  throw new TypeError('expected a History, as `await readHistory(path)` gives it, or an array of operations');
 }
 
 function resultOf(pass: boolean, expectation: string, found: string): MatcherResult {

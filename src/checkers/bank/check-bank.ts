@@ -85,11 +85,11 @@ function openingOf({ reads, transfers }: BankHistory): Balances | undefined {
 function compareTotals(read: BalanceRead, expected: Balances, mayBeNegative: boolean, findings: Findings): void {
   const { balances, completion } = read;
   const operations = [completion.index];
-  const told = `the read of operation ${completion.index} (process ${completion.process})`;
+  const told = `the read of client ${completion.process} (operation ${completion.index})`;
   const strange = [...balances.keys()].filter((account) => !expected.has(account));
   const absent = [...expected.keys()].filter((account) => !balances.has(account));
   const [found, due] = [totalOf(balances), totalOf(expected)];
-  const shown = showValue(Object.fromEntries(balances));
+  const shown = showValue(Object.fromEntries([...balances].map(([account, held]) => [`account ${account} has`, held])));
   if (strange.length > 0 || absent.length > 0) {
     const what = [...strange.map((name) => `unknown ${name}`), ...absent.map((name) => `no ${name}`)].join(', ');
     findings.add('other-accounts', () => ({ message: `${told} found other accounts: ${what}`, operations }));
@@ -117,7 +117,7 @@ function describeUnexplained({ read, account, found, certain, open }: Unexplaine
       : `no choice among the open ones (${open.map(signed).join(', ')}) adds up`;
   return {
     message:
-      `the read of operation ${completion.index} (process ${completion.process}) found ${found} in account ${account}; the transfers acknowledged ` +
+      `the read of client ${completion.process} (operation ${completion.index}) found ${found} in account ${account}; the transfers acknowledged ` +
       `before it make ${certain} (${signed(add(found, -certain))}), and ${might}`,
     operations: [completion.index],
   };

@@ -103,7 +103,7 @@ function countBefore(acknowledged: readonly Row[], position: number): number {
 }
 
 function nameRead({ completion }: { readonly completion: Operation }): string {
-  return `the read of operation ${completion.index} (process ${completion.process})`;
+  return `the read of client ${completion.process} (operation ${completion.index})`;
 }
 
 /** A row and its only write. Positions refer to the history; `Infinity` if there is no known end. */

@@ -75,7 +75,7 @@ function afterAddition({ lower, upper }: Bounds, amount: Integer, isCall: boolea
 function compare(read: Operation, { lower, upper }: Bounds): readonly Anomaly[] {
   const found = integerOf(read);
   if (found >= lower && found <= upper) return [];
-  const told = `read → ${found} (operation ${read.index}, process ${read.process})`;
+  const told = `read → ${found} (operation ${read.index}, client ${read.process})`;
   const operations = [read.index];
   return found < lower
     ? [{ kind: 'lost-addition', message: `${told} is too little: at least ${lower} had been added before`, operations }]

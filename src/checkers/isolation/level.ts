@@ -171,7 +171,10 @@ const SYNONYMS: Readonly<Record<string, string>> = {
  * @throws IsolationError for an unknown or undecidable level
  */
 export function parseLevel(given: string): IsolationLevel {
-  const plain = given.toLowerCase().replaceAll(/[\s_]+/g, '-');
+  const plain = given
+    .replace(/^:/, '')
+    .toLowerCase()
+    .replaceAll(/[\s_]+/g, '-');
   const [, order = '', rest = ''] = /^(strict-|strong-session-|strong-)?(.*)$/.exec(plain)!;
   const full = SYNONYMS[plain] ?? `${order}${SYNONYMS[rest] ?? rest}`;
   const name = SYNONYMS[full] ?? full;

@@ -238,7 +238,7 @@ function witness(
   why: string,
 ): Omit<Anomaly, 'kind'> {
   return {
-    message: `a read of process ${read.process} (operation ${read.index}) returned ${showVersion(version)}, which is older than ${showValue(writes[0].value)}, ${why}`,
+    message: `a read of client ${read.process} (operation ${read.index}) returned ${showVersion(version)}, which is older than ${showValue(writes[0].value)}, ${why}`,
     operations: [...writes.map(writtenAt), read.index],
   };
 }

@@ -1,4 +1,4 @@
-import { showValue } from '../describe.ts';
+import { showKey } from '../describe.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import type { History, Invocation } from '../../history/history.ts';
@@ -32,7 +32,7 @@ export function checkUniqueIds(history: History): Verdict {
 function tellRepeated(repeated: readonly (readonly Invocation[])[]): readonly Anomaly[] {
   const [first] = repeated;
   if (first === undefined) return [];
-  const names = repeated.slice(0, MOST_NAMED).map(([one]) => showValue(one!.completion!.value));
+  const names = repeated.slice(0, MOST_NAMED).map(([one]) => showKey(one!.completion!.value));
   const who = first
     .slice(0, MOST_NAMED)
     .map(({ completion }) => `client ${completion!.process} (operation ${completion!.index})`);

@@ -134,7 +134,8 @@ export class EdnParser {
     return map;
   }
 
-  #string(): string {
+  /** @param isPattern whether it is a regular expression, whose escapes stay as they are */
+  #string(isPattern = false): string {
     const { source } = this;
     const start = source.position + 1;
     let end = source.text.indexOf('"', start);
@@ -142,7 +143,7 @@ export class EdnParser {
     if (end < 0 && !source.ended) throw NEED_MORE;
     if (end < 0) throw this.fail('the file ends inside a string');
     const content = source.text.slice(start, end);
-    const text = content.includes('\\') ? parseString(content) : content;
+    const text = !isPattern && content.includes('\\') ? parseString(content) : content;
     if (text === undefined) throw this.fail(`${show(content)} has an escape that EDN does not have`);
     source.position = end + 1;
     return text;
@@ -168,6 +169,7 @@ export class EdnParser {
       return this.#sequence(BRACE).sort(compareCanonically);
     }
     source.position++;
+    if (second === QUOTE) return { '#regex': this.#string(true) };
     const tag = this.#token();
     if (tag.startsWith('#')) return this.#numberNamed(tag.slice(1));
     if (tag.startsWith(':')) return this.#namespacedMap(tag.replace(/^::?/, ''));

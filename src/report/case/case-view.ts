@@ -18,6 +18,8 @@ export interface CaseView extends Pick<JudgedHistory, 'history' | 'guarantees' |
   readonly topology: Topology | undefined;
   /** Number of clients, each with one process at a time. */
   readonly clients: number;
+  /** By process, the names that clients have in a file. */
+  readonly names: ReadonlyMap<unknown, string>;
   readonly faults: readonly FaultInterval[];
   readonly healNanos: number | undefined;
   readonly endNanos: number;
@@ -47,6 +49,11 @@ export function caseViewOf(judged: FailureCase | JudgedHistory, system: SystemFa
     ...('run' in judged || judged.spec === undefined ? {} : { spec: judged.spec }),
     topology,
     clients: topology === undefined || topology.clients.length === 0 ? clientCount(history) : topology.clients.length,
+    names: new Map(
+      history.invocations.flatMap(({ invoke: { process, client } }) =>
+        typeof client === 'string' ? [[process, client]] : [],
+      ),
+    ),
     faults: faultIntervals(history),
     healNanos: healOf(history)?.time,
     endNanos: history.operations.reduce((latest, { time }) => Math.max(latest, time), 0),

@@ -37,7 +37,7 @@ export function violationSentence(
   );
 }
 
-/** Sentences for anomalies that only `capcheck check --workload` finds. The others are part of their guarantee. */
+/** Sentences for anomalies that only `capcheck check` finds. The others are part of their guarantee. */
 const WORKLOAD_ANOMALIES: Readonly<Record<string, string>> = {
   G2: 'Two transactions each inserted a row because neither saw the row of the other.',
   'causality-violation': 'A transaction saw a write, but not what its writer had seen or done before.',
@@ -48,6 +48,19 @@ const WORKLOAD_ANOMALIES: Readonly<Record<string, string>> = {
   'causal-reverse': 'A read saw a write, but not another one that was acknowledged before that write began.',
   'long-fork': 'Two reads disagree about which of two writes came first (long fork).',
   'negative-balance': 'An account was overdrawn.',
+  'out-of-order': 'An item came out before its turn.',
+  'empty-read': 'A collection was found empty while something was in it.',
+  'lost-item': 'What was acknowledged is missing from then on.',
+  'duplicate-id': 'An id was given out more than once.',
+  'double-grant': 'Two clients held one lock at the same time.',
+  'release-without-hold': 'A client released a lock that it did not hold.',
+  'duplicate-token': 'Two leases had the same fencing token.',
+  'phantom-token': 'A fencing token was accepted that nobody had been given.',
+  'duplicate-version': 'Two writes got the same version.',
+  'read-your-writes': 'A client did not see its own write.',
+  'monotonic-reads': 'A client read something older than it had read before.',
+  'monotonic-writes': 'A write was seen without an earlier one of the same client.',
+  'writes-follow-reads': 'A write was seen without what its client had read before.',
   lost: 'What was acknowledged is missing at the end.',
   duplicated: 'An item came out more often than it was put in.',
   unexpected: 'A read or a queue returned what nobody had put in.',

@@ -16,7 +16,7 @@ const CITED_OPERATION = /\(operation (\d+)\)/g;
 /** Matches `process` before a server's name, where it is redundant. */
 const SERVER_PROCESS = /\bprocess (?=[a-z])/gi;
 const PIECE =
-  /\uE000(\d+)\uE001|\bT(\d+)(?: \(([^)]*)\))?|\boperation (\d+)(?: \([^)]*\))?| \((?:operations?|observations?) [\d, and]+\)|\b(\d{9,}) µs|\b(\d{4,}) µs|\b(\d{9,})\b/g;
+  /\uE000(\d+)\uE001|\bT(\d+)(?: \(([^)]*)\))?|\boperation (\d+)(?: \([^)]*\))?| \((?:operations?|observations?) [\d, and]+(?:client \d+)?\)|\b(\d{9,}) µs|\b(\d{4,}) µs|\b(\d{9,})\b/g;
 
 /**
  * The anomaly that a page is about, for readers who know neither the checker nor the format of histories: with client
@@ -228,10 +228,20 @@ function plainPiece(view: CaseView, match: RegExpMatchArray): readonly Part[] {
     const part = partOf(view, Number(index));
     return timestamp === undefined ? [part] : [part, ` (timestamp ${stampText(Number(timestamp))})`];
   }
-  if (whole.startsWith(' (')) return [''];
+  if (whole.startsWith(' (')) return clientParts(view, whole);
   if (stamp !== undefined || bare !== undefined) return [stampText(Number(stamp ?? bare))];
   if (micros !== undefined) return [durationText(Number(micros))];
   return [whole];
+}
+
+/** What stands for ` (operation 3)` after a call: its client, unless the sentence names that by itself. */
+function clientParts(view: CaseView, citation: string): readonly Part[] {
+  if (view.spec === undefined && !citation.includes('client')) return [];
+  const index = view.citations.firstIndexOf(Number(/\d+/.exec(citation)));
+  const { invoke } = view.history.invocations.find((one) => one.invoke.index === index) ?? {};
+  return invoke === undefined
+    ? []
+    : [' by ', { text: nameOfClient(view, Number(invoke.process)), index: invoke.index }];
 }
 
 /** Adds the capital letter and the full stop of a sentence. */

@@ -50,7 +50,11 @@ function clientLanes(view: CaseView): readonly Lane[] {
     .map(([client, laneItems]) => {
       const planned = view.topology?.clients[client];
       return planned === undefined
-        ? { name: `client ${client}`, detail: processesOf(laneItems), items: laneItems }
+        ? {
+            name: nameOfClient(view, Number(laneItems[0]!.first.process)),
+            detail: processesOf(laneItems),
+            items: laneItems,
+          }
         : { name: planned.name, detail: `at ${planned.home}`, items: laneItems };
     });
 }
@@ -90,7 +94,7 @@ export function clientName(view: CaseView, process: number): string {
 /** Such as `c3` or `client 3`. */
 export function nameOfClient(view: CaseView, process: number): string {
   const client = clientOf(view, process);
-  return view.topology?.clients[client]?.name ?? `client ${client}`;
+  return view.topology?.clients[client]?.name ?? view.names.get(process) ?? `client ${client}`;
 }
 
 const MILLI = 1_000_000;

@@ -33,6 +33,13 @@ test.skipIf(isMissing('java', '-version'))('the example in Java records a histor
   expect(await verdictOn(folder)).toMatch(/holds \(500 operations, 500 ok, 3 keys/);
 });
 
+test.skipIf(isMissing('go', 'version'))('the example in Go records a history', async () => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, 'record.go'), example('go'));
+  execFileSync('go', ['run', 'record.go'], { cwd: folder });
+  expect(await verdictOn(folder)).toMatch(/holds \(500 operations, 500 ok, 3 keys/);
+});
+
 /** Runs the script as k6 would, one iteration after the other, with a store that keeps what it is told. */
 const K6 = `
 const values = new Map();

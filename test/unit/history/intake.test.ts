@@ -262,7 +262,10 @@ describe('validateOperation', () => {
       { type: 'okay' },
       'field "type": "okay" is not a type; expected invoke, ok, fail or info. If it is another word for one, say so by --rename okay=…',
     ],
-    [{ type: 3 }, 'field "type": 3 is not a type; expected invoke, ok, fail or info'],
+    [
+      { type: 3 },
+      'field "type": 3 is not a type; expected invoke, ok, fail or info. If it is another word for one, say so by --rename 3=…',
+    ],
     [{ type: undefined }, 'field "type": is missing; expected invoke, ok, fail or info'],
     [{ index: -1 }, 'field "index": -1 is not an index; expected an integer from 0'],
     [

@@ -27,8 +27,18 @@ describe('matchers', () => {
     expect(() => expect(registerHistory(2)).toBeLinearizable('register', { initial: null })).toThrow(/thin-air/);
   });
 
+  it('should take operations without index and time, and keys', () => {
+    const calls = [
+      { f: 'write', value: ['x', 1] },
+      { f: 'read', value: ['y', null] },
+    ];
+    const operations = calls.flatMap((call) => ['invoke', 'ok'].map((type) => ({ process: 'ann', type, ...call })));
+    expect(operations).toBeLinearizable('register', { independent: true });
+    expect(() => expect(operations).toBeLinearizable('register')).toThrow('(operation 2)');
+  });
+
   it('should refuse what is no history', () => {
-    expect(() => expect([]).toBeLinearizable('register')).toThrow('expected a History');
+    expect(() => expect('history.jsonl').toBeLinearizable('register')).toThrow('expected a History');
   });
 
   it('should find an anomaly by its kind', () => {

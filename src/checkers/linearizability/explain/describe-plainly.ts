@@ -37,7 +37,7 @@ export function describePlainly(told: DescribedCore): string | undefined {
   const others = calls.filter((call) => call !== wrong);
   switch (kind) {
     case 'thin-air-read':
-      return `${name(wrong)} returned what nobody ever wrote`;
+      return `${name(wrong)} ${model.calls[wrong.klass]!.f === 'cas' ? 'replaced' : 'returned'} what nobody ever wrote`;
     case 'aborted-read':
       return `${name(wrong)} returned what operation ${outside[0]} wrote, which is recorded as failed`;
     case 'future-read':
@@ -81,6 +81,8 @@ export function describePlainly(told: DescribedCore): string | undefined {
     default: {
       const asked = (call: SubhistoryCall): string => model.calls[call.klass]!.f;
       const isLock = asked(wrong) === 'acquire' && changes[0] !== undefined && asked(changes[0]) === 'acquire';
+      if (isLock && model.spec.name === 'semaphore')
+        return `${name(wrong)} was granted although no permit was left after ${name(changes[0]!)}`;
       return isLock
         ? `${name(wrong)} was granted although ${name(changes[0]!)} had been, and nobody had released it`
         : undefined;

@@ -7,7 +7,7 @@ import { IMPOSSIBLE, type MemoizedModel } from '../engine/memoized-model.ts';
 import type { Root } from '../engine/timeline.ts';
 import { HINT_ON_FAIL } from '../../describe.ts';
 import { INDEPENDENT_HINT, looksIndependent, type Partition } from '../partition.ts';
-import { clipped } from '../../../text/plain-text.ts';
+import { clipped, shellWord } from '../../../text/plain-text.ts';
 import { type Fields, isFields, plainValue } from '../../../text/values.ts';
 import type { Call, Spec } from '../spec.ts';
 import type { FoundViolation } from './counterexample.ts';
@@ -295,7 +295,8 @@ export function hintsOn(columns: Columns, violations: readonly FoundViolation[],
   /** The state that the violation shows, if the result is one. */
   function beginningOf({ core }: FoundViolation): string {
     const { f, result } = core!.operations[0]!;
-    return f === 'read' && typeof result !== 'object' ? ` ${stringifyJson(result)}` : '';
+    if ((f !== 'read' && f !== 'get') || typeof result === 'object') return '';
+    return ` ${typeof result === 'string' ? shellWord(stringifyJson(result)) : stringifyJson(result)}`;
   }
 
   /** Whether a single result is the violation, returned before any update, and no failed or later write explains it. */

@@ -71,7 +71,7 @@ describe('a bank', () => {
   it('tells what the transfers make and what is open', () => {
     const open = transfer('b', 'a', 7, 4, 9);
     expect(messageOf(check([FIVE, open, read({ a: 50, b: 50 }, 5, 6)]))).toBe(
-      'the read of operation 6 (process 105) found 50 in account a; the transfers acknowledged before it make 45 (+5), and no choice ' +
+      'the read of client 105 (operation 6) found 50 in account a; the transfers acknowledged before it make 45 (+5), and no choice ' +
         'among the open ones (+7) adds up',
     );
   });

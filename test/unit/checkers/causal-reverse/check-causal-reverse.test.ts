@@ -39,7 +39,7 @@ describe('causal reverse', () => {
   it('is told with the two writes', () => {
     const verdict = checkCausalReverse(timeline(write(1, 0, 1), write(2, 2, 3), write(3, 4, 5), read([3], 6, 7)));
     expect(messageOf(verdict)).toBe(
-      'the read of operation 7 (process 106) returned 3 but not 2, whose write was acknowledged (operation 3) before that of 3 began ' +
+      'the read of client 106 (operation 7) returned 3 but not 2, whose write was acknowledged (operation 3) before that of 3 began ' +
         '(operation 4); 1 more such rows are missing',
     );
     expect(verdict).toMatchObject({ levels: { refuted: ['strong-snapshot-isolation'] } });

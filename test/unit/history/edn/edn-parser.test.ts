@@ -140,7 +140,7 @@ describe('EdnParser refuses', () => {
     ['[1x\n]', 'HistoryError: line 1: "1x" is not a number'],
     ['##+Inf', 'HistoryError: line 1: ##+Inf is not a number; expected ##Inf, ##-Inf or ##NaN'],
     ['##Nope', 'HistoryError: line 1: ##Nope is not a number; expected ##Inf, ##-Inf or ##NaN'],
-    ['#"regex"', 'HistoryError: line 1: #"" is not a tag'],
+    ['#(inc 1)', 'HistoryError: line 1: #"" is not a tag'],
     ['#<Object>', 'HistoryError: line 1: #"<Object>" is not a tag'],
     ['[#tag]', 'HistoryError: line 1: "]" in the place of the value of #tag'],
     ['#:a [1 2]', 'HistoryError: line 1: #:a stands before no map'],

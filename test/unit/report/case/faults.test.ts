@@ -68,7 +68,7 @@ test.each([
       ['start-partition', ['isolated', { n1: ['n2', 'n3'] }]],
       ['stop-partition', null],
     ],
-    'Partition (isolated, n1: n2, n3).',
+    'Partition (n1 cut off from n2 and n3).',
   ],
   [
     [
