@@ -137,7 +137,7 @@ th.wide { min-width: 15rem; max-width: 24rem; }
   .stacked thead, .stacked td:empty { display: none; }
   .stacked th[scope="row"] { border-bottom: 0; padding-bottom: 0; max-width: none; }
   .stacked td { border-bottom: 0; padding: .15rem 0; }
-  .stacked.numbers td { text-align: left; white-space: normal; padding-left: 0; }
+  .stacked.numbers td, .stacked td.number { text-align: left; white-space: normal; padding-left: 0; }
   .stacked tr { border-bottom: 1px solid var(--rule); padding-bottom: .6rem; }
   .stacked td .quiet { display: inline; }
   .stacked td[data-label]::before, .operations td[data-label]::before { content: attr(data-label) ": "; color: var(--quiet); }

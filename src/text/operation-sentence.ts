@@ -7,7 +7,7 @@ import { clipped, countOf, durationText, listText, words } from './plain-text.ts
 import { reservationNoun, reservationSentence } from './reservation-sentence.ts';
 import { timelineNoun, timelineSentence } from './timeline-sentence.ts';
 import { tripNoun, tripSentence } from './trip-sentence.ts';
-import { found, isFields, isMicroOperation, plainValue, shown, valueText } from './values.ts';
+import { found, isFields, isMicroOperation, plainValue, shown, shownKey } from './values.ts';
 import { viewingNoun, viewingSentence } from './viewing-sentence.ts';
 import { workflowNoun, workflowSentence } from './workflow-sentence.ts';
 
@@ -51,7 +51,7 @@ export function outcomeSentence(invocation: Invocation, tookNanos: number | unde
   if (outcome === 'ok') return `${isReading(invocation) ? 'Answered' : 'Acknowledged'}${after}.`;
   const { error } = completion;
   const why =
-    error === undefined ? '' : `: ${clipped(typeof error === 'string' ? error : valueText(error), LONGEST_ERROR)}`;
+    error === undefined ? '' : `: ${clipped(plainValue(error), LONGEST_ERROR)}`;
   return `${outcome === 'fail' ? 'Refused' : 'Its outcome stays unknown'}${after}${why}.`;
 }
 
@@ -65,13 +65,13 @@ function microSentence([f, key, value, last]: readonly unknown[], isKnown: boole
   if (f === 'range')
     return `reads the keys from ${shown(key ?? 'first')} to ${shown(value ?? 'last')}${rowsText(last, isKnown)}`;
   if (f === 'predicate') return `looks for values ${plainValue(key)}${rowsText(value, isKnown)}`;
-  if (f === 'inc') return `adds ${shown(value)} to ${shown(key)}`;
-  if (f === 'not') return `finds that ${shown(key)} is not ${shown(value ?? 'missing')}`;
+  if (f === 'inc') return `adds ${shown(value)} to ${shownKey(key)}`;
+  if (f === 'not') return `finds that ${shownKey(key)} is not ${shown(value ?? 'missing')}`;
   if (f === 'cas' || f === 'delete') return registerSentence(f, key, [value, last], isKnown);
   if (f === 'r' || f === 'read')
-    return isKnown ? `reads ${shown(key)} and finds ${found(value)}` : `reads ${shown(key)}`;
-  if (f === 'w' || f === 'write') return `writes ${shown(value)} to ${shown(key)}`;
-  return f === 'append' ? `appends ${shown(value)} to ${shown(key)}` : `does ${shown(f)} ${shown(key)} ${shown(value)}`;
+    return isKnown ? `reads ${shownKey(key)} and finds ${found(value)}` : `reads ${shownKey(key)}`;
+  if (f === 'w' || f === 'write') return `writes ${shown(value)} to ${shownKey(key)}`;
+  return f === 'append' ? `appends ${shown(value)} to ${shownKey(key)}` : `does ${shown(f)} ${shownKey(key)} ${shown(value)}`;
 }
 
 function rowsText(rows: unknown, isKnown: boolean): string {
@@ -80,15 +80,15 @@ function rowsText(rows: unknown, isKnown: boolean): string {
 }
 
 function registerSentence(f: string, key: unknown, value: unknown, isKnown: boolean): string {
-  if (f === 'write' || f === 'put') return `writes ${shown(value)} to ${shown(key)}`;
-  if (f === 'delete') return `deletes ${shown(key)}`;
+  if (f === 'write' || f === 'put') return `writes ${shown(value)} to ${shownKey(key)}`;
+  if (f === 'delete') return `deletes ${shownKey(key)}`;
   if (f === 'cas' && Array.isArray(value)) {
-    if (value[0] === null) return `writes ${shown(value[1])} to ${shown(key)} if that is empty`;
-    return `changes ${shown(key)} from ${shown(value[0])} to ${shown(value[1])}`;
+    if (value[0] === null) return `writes ${shown(value[1])} to ${shownKey(key)} if that is empty`;
+    return `changes ${shownKey(key)} from ${shown(value[0])} to ${shown(value[1])}`;
   }
   if (f === 'cas') return `changes ${shown(key)} to ${shown(value)}`;
   if (f !== 'read' && f !== 'get') return `does ${f} on ${shown(key)}: ${shown(value)}`;
-  return isKnown ? `reads ${shown(key)} and finds ${found(value)}` : `reads ${shown(key)}`;
+  return isKnown ? `reads ${shownKey(key)} and finds ${found(value)}` : `reads ${shownKey(key)}`;
 }
 
 function fieldsSentence({ invoke }: Invocation, value: Readonly<Record<string, unknown>>, isKnown: boolean): string {
@@ -183,9 +183,10 @@ function listNoun(f: string, value: readonly unknown[]): string {
   if (isLogOperations(value) || value.every(isMicroOperation)) return nameOf(f);
   if (value.length !== 2 || f === 'txn') return nameOf(f);
   const [key, argument] = value as readonly [unknown, unknown];
-  if (f === 'write' || f === 'put') return `write of ${shown(argument)} to ${shown(key)}`;
-  if (f === 'cas' && Array.isArray(argument)) return `conditional write of ${shown(argument[1])} to ${shown(key)}`;
-  return `${f === 'get' ? 'read' : nameOf(f)} of ${shown(key)}`;
+  if (f === 'write' || f === 'put') return `write of ${shown(argument)} to ${shownKey(key)}`;
+  if (f === 'cas' && Array.isArray(argument)) return `conditional write of ${shown(argument[1])} to ${shownKey(key)}`;
+  if (f === 'cas' && typeof key === 'number') return `change from ${key} to ${shown(argument)}`;
+  return `${f === 'get' ? 'read' : nameOf(f)} of ${shownKey(key)}`;
 }
 
 function fieldsNoun(f: string, value: Readonly<Record<string, unknown>>): string {

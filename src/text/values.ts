@@ -22,6 +22,11 @@ export function shown(value: unknown): string {
   return typeof value === 'string' && PLAIN_WORD.test(value) ? value : valueText(value);
 }
 
+/** A key in a sentence. A number would be taken for a value: `key 3`. */
+export function shownKey(key: unknown): string {
+  return typeof key === 'number' ? `key ${key}` : shown(key);
+}
+
 /** Whether a message names a thing, such as a key. */
 export function isNamedIn(message: string, name: string): boolean {
   const text = shown(name);

@@ -81,6 +81,10 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
       expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(
         0,
       );
+      const cutOff = await page.evaluate(`[...document.querySelectorAll('table.signatures, svg.linearization text')]
+        .filter((part) => part.getBoundingClientRect().right > part.closest('svg, .scroll').getBoundingClientRect().right + 1)
+        .map((part) => part.textContent)`);
+      expect(cutOff).toEqual([]);
       expect(troubles).toEqual([]);
       await close();
     });

@@ -25,6 +25,8 @@ describe('capcheck tour', () => {
     const pages = [...toured.out.matchAll(/reports\/cases\/((\w+)-.*\.html)/g)];
     expect(new Set(pages.map(([, , system]) => system))).toEqual(new Set(SYSTEMS.map(({ name }) => name)));
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
+    // One run of each mistake says nothing about kinds of chaos.
+    expect(index.includes('Violations by fault preset')).toBe(false);
     for (const [, page = ''] of pages) {
       expect(existsSync(join(cwd, 'reports/cases', page))).toBe(true);
       expect(index.includes(`case-${page}`)).toBe(true);

@@ -5,7 +5,7 @@ import type { Invocation } from '../../history/history.ts';
 import { placeInLog } from '../../text/log-sentence.ts';
 import { operationNoun, operationSentence } from '../../text/operation-sentence.ts';
 import { durationText, instantText, stampText } from '../../text/plain-text.ts';
-import { found, isFields, shown } from '../../text/values.ts';
+import { found, isFields, shown, shownKey } from '../../text/values.ts';
 import { nameOfClient } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
 
@@ -171,7 +171,7 @@ function cycleParts(view: CaseView, edges: readonly CycleEdge[]): readonly Part[
 /** The reason why the first transaction of an edge precedes the second. */
 function clauseOf(view: CaseView, { from, to, type, key, value, nextValue }: CycleEdge): readonly Part[] {
   const [first, second] = [partOf(view, from), partOf(view, to)];
-  const where = key === undefined ? '' : ` to ${shown(key)}`;
+  const where = key === undefined ? '' : ` to ${shownKey(key)}`;
   switch (type) {
     case 'wr':
       return [second, ` saw ${written(value)} that `, first, ` had written${where}`];
@@ -234,7 +234,7 @@ function plainPiece(view: CaseView, match: RegExpMatchArray): readonly Part[] {
   return [whole];
 }
 
-/** What stands for ` (operation 3)` after a call: its client, unless the sentence names that by itself. */
+/** The replacement of ` (operation 3)` after a call: its client, unless the sentence names that by itself. */
 function clientParts(view: CaseView, citation: string): readonly Part[] {
   if (view.spec === undefined && !citation.includes('client')) return [];
   const index = view.citations.firstIndexOf(Number(/\d+/.exec(citation)));
@@ -256,7 +256,7 @@ function finished(parts: readonly Part[]): readonly Part[] {
 /** Adds a capital letter, except to names of servers and clients such as `n1`. */
 function begun(part: Part): Part {
   if (typeof part !== 'string') return { ...part, text: part.text.replace(/^client /, 'Client ') };
-  return /^[a-z]+ /.test(part) ? part.charAt(0).toUpperCase() + part.slice(1) : part;
+  return /^[a-z]+( |$)/.test(part) ? part.charAt(0).toUpperCase() + part.slice(1) : part;
 }
 
 /** An operation as a noun, such as `c4’s transaction`, linked to its row. */

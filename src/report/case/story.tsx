@@ -31,9 +31,10 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
   const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
   const { cited } = citations;
   if (cited.length === 0) return null;
-  const alike = groupAlike(view, cited);
+  const faults = faultSteps(view);
+  const alike = groupAlike(view, cited, faults);
   const steps = [
-    ...faultSteps(view),
+    ...faults,
     ...alike.slice(0, MOST_STEPS).map((group) => citedStep(view, group)),
     ...otherSteps(view, alike.length),
   ];
@@ -213,11 +214,13 @@ function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
  */
 type Alike = readonly [Cited, ...Cited[]];
 
-function groupAlike(view: CaseView, cited: readonly Cited[]): readonly Alike[] {
+/** A fault between two entries keeps them apart: it would be told after what it has caused. */
+function groupAlike(view: CaseView, cited: readonly Cited[], faults: readonly Step[]): readonly Alike[] {
   const groups: [Cited, ...Cited[]][] = [];
   for (const one of cited) {
     const last = groups.at(-1);
-    if (last !== undefined && sayingOf(view, last[0]) === sayingOf(view, one)) last.push(one);
+    const isParted = faults.some(({ atNanos }) => atNanos > (last?.[0].first.time ?? 0) && atNanos < one.first.time);
+    if (last !== undefined && !isParted && sayingOf(view, last[0]) === sayingOf(view, one)) last.push(one);
     else groups.push([one]);
   }
   return groups;

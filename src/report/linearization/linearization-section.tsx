@@ -1,10 +1,10 @@
 import type { VNode } from 'preact';
 import type { Core, CoreOperation } from '../../checkers/linearizability/certificate.ts';
-import { canonicalText } from '../../history/canonical.ts';
+import { canonicalText, sameValue } from '../../history/canonical.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { ScrollTable } from '../document.tsx';
 import { clipped, countOf, words } from '../../text/plain-text.ts';
-import { found, shown } from '../../text/values.ts';
+import { found, shown, shownKey } from '../../text/values.ts';
 import { nameOfClient } from '../timeline/layout.ts';
 import type { OrderlessCore, PartialOrder, Prefix } from './linearization.ts';
 
@@ -20,7 +20,7 @@ export function LinearizationSection({ view, violation }: SectionProps): VNode {
   const { core, exploration, spec } = violation;
   const { orders, prefixes } = exploration;
   const sayOf = (operation: number): string => sayingOf(view, core.operations[operation]);
-  const about = core.key === undefined ? 'the object' : shown(core.key);
+  const about = core.key === undefined ? 'the object' : shownKey(core.key);
   return (
     <section aria-labelledby="linearization">
       <h2 id="linearization">Why no order explains it</h2>
@@ -145,9 +145,10 @@ function sayingOf(view: CaseView, operation: CoreOperation | undefined): string 
 
 /** An operation of an object other than a register, such as `does dequeue and gets 3`. */
 function callText({ f, argument, result, known }: CoreOperation): string {
+  if (f === 'cas' && Array.isArray(argument)) return `changes ${found(argument[0])} to ${found(argument[1])}`;
   const [given, answer] = [argument, known ? result : null].map((value) => value ?? undefined);
   const asked = given === undefined ? f : `${f} ${shown(given)}`;
-  return answer === undefined ? `does ${asked}` : `does ${asked} and gets ${found(answer)}`;
+  return answer === undefined || sameValue(answer, given) ? `does ${asked}` : `does ${asked} and gets ${found(answer)}`;
 }
 
 const ROW = 30;
@@ -155,6 +156,7 @@ const LEFT = 8;
 const MOMENT = 46;
 const BAR = 12;
 const LONGEST = 52;
+const LETTER = 7.3;
 
 interface PictureProps {
   readonly core: Core;
@@ -171,7 +173,8 @@ function OrderPicture({ core: { operations }, order, sayOf }: PictureProps): VNo
   const end = moments.length;
   const at = (moment: number | undefined): number =>
     LEFT + MOMENT * (moment === undefined ? end : moments.indexOf(moment));
-  const width = at(undefined) + LEFT;
+  const labelEnds = operations.map(({ call }, nth) => at(call) + Math.ceil(LETTER * Math.min(sayOf(nth).length, LONGEST)));
+  const width = Math.max(at(undefined), ...labelEnds) + LEFT;
   const points = pointsIn(operations, order, moments);
   const stuck = new Set(order.blocked.map(({ operation }) => operation));
   return (

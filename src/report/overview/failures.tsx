@@ -126,14 +126,14 @@ function titleOf(view: ReportView, result: RunResult): string {
 /** With more presets than these, their names are vertical. */
 const MOST_LEVEL = 6;
 
-/** Violations by system or variant and fault preset; null if there are none. */
+/** Violations by system or variant and fault preset; null if there are none, or only single runs of variants. */
 export function HeatMap({ view }: { readonly view: ReportView }): VNode | null {
   const results = view.results.filter(
     ({ preset, pastContract }) => pastContract === null && PRESETS.some(({ name }) => name === preset),
   );
-  if (!results.some(isViolated)) return null;
   const presets = PRESETS.filter(({ name }) => results.some((result) => result.preset === name));
   const rows = rowsOf(results);
+  if (!rows.some(({ variant, own }) => own.some(isViolated) && (variant === null || own.length > 1))) return null;
   return (
     <section aria-labelledby="heat">
       <h2 id="heat">Violations by fault preset</h2>
@@ -219,7 +219,7 @@ export function Signatures({ view }: { readonly view: ReportView }): VNode | nul
   return (
     <section aria-labelledby="signatures">
       <h2 id="signatures">Failures by signature</h2>
-      <ScrollTable caption="Every failing run, whether it was meant to fail or not" class="signatures">
+      <ScrollTable caption="Every failing run, whether it was meant to fail or not" class="signatures stacked">
         <thead>
           <tr>
             <th scope="col">what is seen</th>
@@ -247,8 +247,8 @@ export function Signatures({ view }: { readonly view: ReportView }): VNode | nul
                   {kind} <span class="quiet">{anomalySentence(guarantee, kind, view.factsOf(system)?.claim)}</span>
                 </th>
                 <td>{variant === null ? <b>{system}</b> : `${system} / ${variant}`}</td>
-                <td>{words(guarantee)}</td>
-                <td class="number">{countText(runs)}</td>
+                <td data-label="guarantee">{words(guarantee)}</td>
+                <td class="number" data-label="runs">{countText(runs)}</td>
                 <td>
                   <ul class="inline">
                     {pages.map(({ page, failure }) => (

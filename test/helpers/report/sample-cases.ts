@@ -63,7 +63,7 @@ export function staleReadCase(given: Partial<RunResult> = {}): FailureCase {
   const [w17, r17, w41, ok41, read, okRead] = operations;
   const anomaly: Anomaly = {
     kind: 'stale-read',
-    message: `c1's read of 3 (operation ${read}) returned 17, although c4's write of 41 to 3 (operation ${w41}) had been acknowledged (operation ${ok41}) before it began.`,
+    message: `c1's read of key 3 (operation ${read}) returned 17, although c4's write of 41 to key 3 (operation ${w41}) had been acknowledged (operation ${ok41}) before it began.`,
     operations,
     steps: [
       `Operation ${w17} wrote 17 and ended at operation ${r17}.`,

@@ -21,7 +21,7 @@ describe('G2 over predicates', () => {
   it('is told with both insertions', () => {
     const verdict = checkPredicateG2(timeline(insert(0, 5, [1, null], 'ok'), insert(1, 5, [null, 2], 'ok')));
     expect(messageOf(verdict)).toContain(
-      "client 0's insert of 5 (operation 0) and client 1's insert of 5 (operation 1)",
+      "client 0's insert of key 5 (operation 0) and client 1's insert of key 5 (operation 1)",
     );
     expect(verdict).toMatchObject({ levels: { asked: 'serializable', refuted: ['serializable'] } });
   });

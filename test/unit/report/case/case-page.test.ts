@@ -21,7 +21,7 @@ test('the first sentence says what broke, the second one what was seen', () => {
     'A read returned a value that had already been overwritten when the read began.',
   );
   expect(textOf(between(STALE_READ, '<p class="witness">', '</p>'))).toContain(
-    'c1’s read of 3C returned 17, although c4’s write of 41 to 3B had been acknowledged',
+    'c1’s read of key 3C returned 17, although c4’s write of 41 to key 3B had been acknowledged',
   );
 });
 
@@ -86,10 +86,10 @@ test('the story tells faults and cited operations in the order of time, and what
   const story = textOf(between(STALE_READ, 'What happened', '</ol>'));
   const told = [
     'Fault 2 Partition (halves): n1 and n2 on one side, n3, n4 and n5 on the other.',
-    'Ac3 (at n3) writes 17 to 3. Acknowledged after 22 ms. during fault 2',
+    'Ac3 (at n3) writes 17 to key 3. Acknowledged after 22 ms. during fault 2',
     'Fault 3 On n5 the clock is set 350 µs back.',
-    'Bc4 (at n4) writes 41 to 3. Acknowledged',
-    'Cc1 (at n1) reads 3 and finds 17. Answered after 18.7 ms. during faults 2 and 3',
+    'Bc4 (at n4) writes 41 to key 3. Acknowledged',
+    'Cc1 (at n1) reads key 3 and finds 17. Answered after 18.7 ms. during faults 2 and 3',
     'linearizable registers is violated: Each read or write of a key behaves as if',
   ];
   const places = told.map((line) => story.indexOf(line));
