@@ -13,6 +13,11 @@ const end = Number(firstSeed) + Number(files);
 const pool = new Piscina<InputTask, InputsTried>({
   filename: new URL('./soak-input-worker.ts', import.meta.url).href,
   maxThreads: Number(threads),
+  // On Node 20 a thread does not inherit the loader of TypeScript.
+  execArgv: [
+    '--import',
+    `data:text/javascript,import { register } from '${import.meta.resolve('tsx/esm/api')}'; register();`,
+  ],
 });
 
 const sum: Record<string, number> = {};

@@ -13,7 +13,7 @@ export function isEtcdOperation({ Input: input, Call: call }: Fields): boolean {
 /** Requests that read and write no key. */
 const WITHOUT_KEYS: readonly unknown[] = ['leaseGrant', 'defragment', 'compact'];
 
-/** What a key is like, or is expected to be: the revision of its last put, and its puts since it was created. 0 if it is not there. */
+/** The state of a key: the revision of its last put, and its puts since it was created. 0 if it is not there. */
 interface KeyState {
   readonly revision: number;
   readonly version: number;
@@ -63,20 +63,20 @@ export class EtcdTransactions {
   of(record: Fields): Fields | undefined {
     const [input, output] = [record['Input'] as Fields, (record['Output'] ?? {}) as Fields];
     const type = input['Type'];
-    const range = input['Range'] as Fields | null;
-    if (WITHOUT_KEYS.includes(type) || (type === 'range' && range!['Revision'] !== 0)) return undefined;
+    const range = type === 'range' ? objectIn(input, 'Range') : undefined;
+    if (WITHOUT_KEYS.includes(type) || (range !== undefined && range['Revision'] !== 0)) return undefined;
     if (type !== 'range' && type !== 'txn')
       throw new HistoryError(`${show(type)} can't be judged; expected range, txn or ${WITHOUT_KEYS.join(', ')}`, {
         field: 'Input.Type',
       });
     const answer = output[type === 'range' ? 'Range' : 'Txn'] as Fields | null | undefined;
     const isKnown = isPlainObject(answer) && (output['Error'] ?? '') === '';
-    const request = input['Txn'] as Fields;
-    const steps = type === 'range' ? [rangeOf(range!, answer)] : stepsOf(request, answer ?? {});
+    const request = range ?? objectIn(input, 'Txn');
+    const steps = type === 'range' ? [rangeOf(request, answer)] : stepsOf(request, answer ?? {});
     for (const [f, key, value] of steps)
       if (f === 'w') this.#writers.set(nameOf(value, key), (this.#writers.get(nameOf(value, key)) ?? 0) + 1);
     if (isKnown) {
-      this.#learn(type === 'range' ? [answer] : ((answer['Results'] ?? []) as readonly Fields[]));
+      this.#learn(type === 'range' ? [answer] : listIn(answer, 'Results'));
       for (const [f, key, value] of steps) if (f === 'w') this.#set(key, output['Revision'], value);
     }
     if (type === 'txn') this.#note(request, isKnown ? output : undefined, steps);
@@ -115,9 +115,8 @@ export class EtcdTransactions {
   }
 
   #learn(answers: readonly Fields[]): void {
-    for (const { KVs: rows } of answers)
-      for (const row of (rows ?? []) as readonly Fields[])
-        this.#set(row['Key'], row['ModRevision'], valueOf(row['Value']));
+    for (const answer of answers)
+      for (const row of listIn(answer, 'KVs')) this.#set(row['Key'], row['ModRevision'], valueOf(row));
   }
 
   #set(key: unknown, revision: unknown, value: unknown): void {
@@ -127,12 +126,12 @@ export class EtcdTransactions {
   /** Keeps the changes of a transaction and, if it was answered, its conditions. */
   #note(request: Fields, output: Fields | undefined, steps: Step[]): void {
     const answer = output?.['Txn'] as Fields | undefined;
-    const results = (answer?.['Results'] ?? []) as readonly Fields[];
+    const results = listIn(answer, 'Results');
     const revision = Number(output?.['Revision']);
     const changing = steps.filter(([f], i) => f === 'w' || (f === 'delete' && results[i]?.['Deleted'] !== 0));
     for (const [f, key] of changing) this.#changes.push({ key, revision, isPut: f === 'w', steps });
     if (answer === undefined) return;
-    const conditions = ((request['Conditions'] ?? []) as readonly Fields[]).map((condition) => ({
+    const conditions = listIn(request, 'Conditions').map((condition) => ({
       key: condition['Key'],
       revision: Number(condition['ExpectedRevision'] ?? 0),
       version: Number(condition['ExpectedVersion'] ?? 0),
@@ -177,20 +176,18 @@ function nameOf(value: unknown, key: unknown): string {
 
 function stepsOf(request: Fields, answer: Fields): Step[] {
   const branch = answer['Failure'] === true ? 'OperationsOnFailure' : 'OperationsOnSuccess';
-  const results = (answer['Results'] ?? []) as readonly Fields[];
-  return ((request[branch] ?? []) as readonly Fields[]).map((operation, i) => {
-    const { Type: type, Range: range, Put: put, Delete: deletion } = operation as Readonly<Record<string, Fields>>;
-    if ((type as unknown) === 'range-operation') return rangeOf(range!, results[i]);
-    if ((type as unknown) === 'delete-operation') return ['delete', deletion!['Key']];
-    return ['w', put!['Key'], valueOf(put!['Value'])];
+  const results = listIn(answer, 'Results');
+  return listIn(request, branch).map((operation, i) => {
+    if (operation['Type'] === 'range-operation') return rangeOf(objectIn(operation, 'Range'), results[i]);
+    if (operation['Type'] === 'delete-operation') return ['delete', objectIn(operation, 'Delete')['Key']];
+    const put = objectIn(operation, 'Put');
+    return ['w', put['Key'], valueOf(put)];
   });
 }
 
 /** A limit ends a range behind the last key that was returned; an end of one zero byte is none. */
 function rangeOf({ Start: start, End: end }: Fields, answer: Fields | null | undefined): Step {
-  const rows = ((answer?.['KVs'] ?? []) as readonly Fields[]).map(
-    (row) => [row['Key'], valueOf(row['Value'])] as const,
-  );
+  const rows = listIn(answer, 'KVs').map((row) => [row['Key'], valueOf(row)] as const);
   if ((end ?? '') === '') return ['r', start, rows[0]?.[1] ?? null];
   const isLimited = Number(answer?.['Count'] ?? 0) > rows.length;
   if (isLimited) return ['range', start, `${String(rows.at(-1)?.[0] ?? start)}\0`, rows];
@@ -198,7 +195,20 @@ function rangeOf({ Start: start, End: end }: Fields, answer: Fields | null | und
 }
 
 /** Long values are stored by their hash. */
-function valueOf(given: unknown): unknown {
-  const { Value: value = '', Hash: hash = 0 } = given as Fields;
+function valueOf(row: Fields): unknown {
+  const { Value: value = '', Hash: hash = 0 } = objectIn(row, 'Value');
   return hash === 0 ? value : hash;
+}
+
+function objectIn(fields: Fields, field: string): Fields {
+  const found = fields[field] ?? null;
+  if (isPlainObject(found)) return found;
+  throw new HistoryError(`${show(found)} is not what etcd records; expected an object`, { field });
+}
+
+/** Go writes an empty list as null. */
+function listIn(fields: Fields | null | undefined, field: string): readonly Fields[] {
+  const found = fields?.[field] ?? [];
+  if (Array.isArray(found) && found.every(isPlainObject)) return found;
+  throw new HistoryError(`${show(found)} is not what etcd records; expected a list of objects`, { field });
 }

@@ -50,8 +50,7 @@ export function outcomeSentence(invocation: Invocation, tookNanos: number | unde
   const after = tookNanos === undefined ? '' : ` after ${durationText(Math.round(tookNanos / NANOS_PER_MICRO))}`;
   if (outcome === 'ok') return `${isReading(invocation) ? 'Answered' : 'Acknowledged'}${after}.`;
   const { error } = completion;
-  const why =
-    error === undefined ? '' : `: ${clipped(plainValue(error), LONGEST_ERROR)}`;
+  const why = error === undefined ? '' : `: ${clipped(plainValue(error), LONGEST_ERROR)}`;
   return `${outcome === 'fail' ? 'Refused' : 'Its outcome stays unknown'}${after}${why}.`;
 }
 
@@ -71,7 +70,9 @@ function microSentence([f, key, value, last]: readonly unknown[], isKnown: boole
   if (f === 'r' || f === 'read')
     return isKnown ? `reads ${shownKey(key)} and finds ${found(value)}` : `reads ${shownKey(key)}`;
   if (f === 'w' || f === 'write') return `writes ${shown(value)} to ${shownKey(key)}`;
-  return f === 'append' ? `appends ${shown(value)} to ${shownKey(key)}` : `does ${shown(f)} ${shownKey(key)} ${shown(value)}`;
+  return f === 'append'
+    ? `appends ${shown(value)} to ${shownKey(key)}`
+    : `does ${shown(f)} ${shownKey(key)} ${shown(value)}`;
 }
 
 function rowsText(rows: unknown, isKnown: boolean): string {

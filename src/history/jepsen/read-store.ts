@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import type { RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { FressianReader, type Struct } from './fressian.ts';
@@ -90,7 +91,11 @@ class Store {
     const type = this.#bytes.readUInt16BE(offset + 12);
     if (offset + length > this.#bytes.length || (expected !== undefined && type !== expected))
       throw new RangeError('a block is not where it should be');
-    return this.#bytes.subarray(offset + HEADER_BYTES, offset + length);
+    const data = this.#bytes.subarray(offset + HEADER_BYTES, offset + length);
+    // The checksum runs over the data, then over the header with zeros in its own place.
+    const header = Buffer.from(this.#bytes.subarray(offset, offset + HEADER_BYTES)).fill(0, 8, 12);
+    if (crc32(header, crc32(data)) !== this.#bytes.readUInt32BE(offset + 8)) throw new RangeError('wrong checksum');
+    return data;
   }
 }
 

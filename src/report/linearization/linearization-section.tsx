@@ -173,7 +173,9 @@ function OrderPicture({ core: { operations }, order, sayOf }: PictureProps): VNo
   const end = moments.length;
   const at = (moment: number | undefined): number =>
     LEFT + MOMENT * (moment === undefined ? end : moments.indexOf(moment));
-  const labelEnds = operations.map(({ call }, nth) => at(call) + Math.ceil(LETTER * Math.min(sayOf(nth).length, LONGEST)));
+  const labelEnds = operations.map(
+    ({ call }, nth) => at(call) + Math.ceil(LETTER * Math.min(sayOf(nth).length, LONGEST)),
+  );
   const width = Math.max(at(undefined), ...labelEnds) + LEFT;
   const points = pointsIn(operations, order, moments);
   const stuck = new Set(order.blocked.map(({ operation }) => operation));

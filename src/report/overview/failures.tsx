@@ -248,7 +248,9 @@ export function Signatures({ view }: { readonly view: ReportView }): VNode | nul
                 </th>
                 <td>{variant === null ? <b>{system}</b> : `${system} / ${variant}`}</td>
                 <td data-label="guarantee">{words(guarantee)}</td>
-                <td class="number" data-label="runs">{countText(runs)}</td>
+                <td class="number" data-label="runs">
+                  {countText(runs)}
+                </td>
                 <td>
                   <ul class="inline">
                     {pages.map(({ page, failure }) => (

@@ -42,7 +42,12 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     '0|acquire; 1|acquire',
     /by client 1.*although acquire by client 0/,
   ],
-  ['a fault is told before what follows it', '--spec mutex', `0|acquire; ${SPLIT}; 1|acquire`, /0 acquires.*Fault 1.*1 acquires/],
+  [
+    'a fault is told before what follows it',
+    '--spec mutex',
+    `0|acquire; ${SPLIT}; 1|acquire`,
+    /0 acquires.*Fault 1.*1 acquires/,
+  ],
   ['a number that is a key says so', '--workload lin-kv', '0|write|[0 1]; 1|read|[0 nil]', /writes 1 to key 0/],
   [
     'a semaphore may have several holders',

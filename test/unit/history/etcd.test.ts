@@ -79,3 +79,13 @@ test('a transaction that takes the wrong branch is found, whatever it compares',
   });
   await fc.assert(property, { numRuns: 500 });
 });
+
+test.each([
+  ['Txn', null],
+  ['Conditions', { Conditions: 7 }],
+  ['OperationsOnSuccess', { OperationsOnSuccess: [null] }],
+  ['Value', { OperationsOnSuccess: [{ Type: 'put-operation', Put: { Key: 'a' } }] }],
+])('a damaged %s is refused with its line', async (field, Txn) => {
+  const record = { ClientId: 0, Call: 1, Return: 2, Input: { Type: 'txn', Txn }, Output: { Txn: {} } };
+  await expect(verdictOn([record])).rejects.toThrow(`line 1, field "${field}"`);
+});
