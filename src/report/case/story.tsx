@@ -215,7 +215,7 @@ function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
 type Alike = readonly [Cited, ...Cited[]];
 
 /** A fault between two entries keeps them apart: it would be told after what it has caused. */
-function groupAlike(view: CaseView, cited: readonly Cited[], faults: readonly Step[]): readonly Alike[] {
+function groupAlike(view: CaseView, cited: readonly Cited[], faults: readonly StoryEntry[]): readonly Alike[] {
   const groups: [Cited, ...Cited[]][] = [];
   for (const one of cited) {
     const last = groups.at(-1);
