@@ -1,6 +1,6 @@
 // What `capcheck check` costs in this build and in another one, start and reading included. Both do the same in turns, and each
 // figure is the median over the rounds. A ratio above 1 is a gain.
-// Run: npx tsx bench/check.ts FOLDER [rounds], where FOLDER is a checkout of another commit after `npm ci`
+// Run: npx tsx bench/check.ts FOLDER [rounds] [formats], where FOLDER is a checkout of another commit after `npm ci`
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { COMMAND, type Used, useNode, writeLines } from './linearizability-file.
 import { generate, registers, withStaleRead } from './linearizability-histories.ts';
 import { median } from './measure.ts';
 
-const [other, rounds = '5'] = process.argv.slice(2);
+const [other, rounds = '5', formats = 'jsonl,edn'] = process.argv.slice(2);
 if (other === undefined) throw new Error('Name the folder of another build: npx tsx bench/check.ts FOLDER');
 const commands = [join(other, 'dist/cli/main.js'), COMMAND];
 
@@ -34,7 +34,7 @@ try {
   for (const operations of [200, 1_000_000]) {
     const holds = generate({ operations, clients: 10, seed: 1 }, registers());
     for (const [verdict, columns] of Object.entries({ holds, violated: withStaleRead(holds) }))
-      for (const format of ['jsonl', 'edn']) {
+      for (const format of formats.split(',')) {
         const path = join(folder, `history.${format}`);
         writeLines(path, columns);
         compare(`${operations} operations, ${format}, ${verdict}`, ['check', path, '--spec', 'register'], verdict);

@@ -1,5 +1,6 @@
 import { INVOKE, OPERATION_TYPES } from './operation.ts';
 
+const [NEWLINE, CARRIAGE_RETURN] = [10, 13];
 const [SPACE, QUOTE, MINUS, ZERO, NINE, SEMICOLON] = [32, 34, 45, 48, 57, 59];
 const [OPEN_BRACKET, BACKSLASH, CLOSE_BRACKET, LETTER_N, ASCII_END] = [91, 92, 93, 110, 128];
 /** Integers of so many digits are exact as numbers. */
@@ -60,22 +61,36 @@ export abstract class LineScanner {
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
-  /** True when the bytes from `start` to `end` are a usual line, whose parts are then in the fields. */
-  abstract scan(start: number, end: number): boolean;
+  /** Reads a usual line into the fields, and answers where the next one starts. Finding its end first would take a tenth longer. */
+  scan(start: number): number {
+    const { bytes } = this;
+    let end = this.readOperation(start);
+    if (end === NOT_THERE) return NOT_THERE;
+    if (bytes[end] === CARRIAGE_RETURN) end++;
+    return end === bytes.length || bytes[end] === NEWLINE ? end + 1 : NOT_THERE;
+  }
 
-  protected skip({ length, words, last, rest }: Literal, position: number): number {
+  protected abstract readOperation(start: number): number;
+
+  protected skip({ length, text }: Literal, position: number): number {
+    const { bytes } = this;
+    for (let i = 0; i < length; i++) if (bytes[position + i] !== text[i]) return NOT_THERE;
+    return position + length;
+  }
+
+  /** `skip` for 8 to 16 bytes, in two comparisons. */
+  protected skipLong({ length, first, last }: Literal, position: number): number {
     const end = position + length;
-    if (end > this.bytes.length) return NOT_THERE;
     const view = this.#view;
-    for (let i = 0; i < words.length; i++) if (view.getInt32(position + 4 * i, true) !== words[i]) return NOT_THERE;
-    if (length >= 4) return view.getInt32(end - 4, true) === last ? end : NOT_THERE;
-    for (let i = 0; i < length; i++) if (this.bytes[position + i] !== rest[i]) return NOT_THERE;
-    return end;
+    const isThere =
+      end <= this.bytes.length && view.getFloat64(position, true) === first && view.getFloat64(end - 8, true) === last;
+    return isThere ? end : NOT_THERE;
   }
 
   protected readType(position: number): number {
     for (let type = 0; type < this.#types.length; type++) {
-      const end = this.skip(this.#types[type]!, position);
+      const name = this.#types[type]!;
+      const end = name.length < 8 ? this.skip(name, position) : this.skipLong(name, position);
       if (end === NOT_THERE) continue;
       this.type = type;
       return end;
@@ -162,23 +177,18 @@ export abstract class LineScanner {
   }
 }
 
-/** A text that is looked for, four bytes at a time; a shorter one byte by byte. */
+/** A text that is looked for. */
 export interface Literal {
   readonly length: number;
-  readonly words: Int32Array;
-  /** The last four bytes, which may overlap the word before them. */
+  readonly text: Uint8Array;
+  /** The first and the last eight bytes of a long one, as numbers. Those of printable ASCII are never zero or NaN. */
+  readonly first: number;
   readonly last: number;
-  readonly rest: Uint8Array;
 }
 
-export function literal(text: string): Literal {
-  const bytes = new TextEncoder().encode(text);
-  const view = new DataView(bytes.buffer);
-  const { length } = bytes;
-  const words = Int32Array.from({ length: Math.max(0, Math.ceil(length / 4) - 1) }, (_, i) =>
-    view.getInt32(4 * i, true),
-  );
-  return { length, words, last: length < 4 ? 0 : view.getInt32(length - 4, true), rest: bytes };
+export function literal(ascii: string): Literal {
+  const text = Buffer.from(ascii.padEnd(8));
+  return { length: ascii.length, text, first: text.readDoubleLE(0), last: text.readDoubleLE(text.length - 8) };
 }
 
 /** The names of the types by their codes, each with the text that follows it in a line. */

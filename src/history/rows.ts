@@ -1,10 +1,12 @@
 import type { ValueTable } from './canonical.ts';
 import type { ColumnsBuilder } from './columns.ts';
+import { locate } from './history-error.ts';
 import type { Intake } from './intake.ts';
-import type { LineScanner, ScannedValue } from './line-scanner.ts';
+import { type LineScanner, NOT_THERE, type ScannedValue } from './line-scanner.ts';
 import type { Operation } from './operation.generated.ts';
+import { decodeLine, lineBlocks } from './source.ts';
 
-const CARRIAGE_RETURN = 13;
+const NEWLINE = 10;
 
 /** A format with one operation on each line, most of which need no parser. */
 export interface LineFormat {
@@ -25,8 +27,34 @@ export interface LineFormat {
 export interface UsualLines {
   /** Takes the bytes of the next lines. */
   open(bytes: Buffer): void;
-  /** Returns false, without any change, for a line that the parser must read. */
-  readUsual(start: number, end: number): boolean;
+  /** Returns the start of the next line; NOT_THERE, without any change, for a line that the parser must read. */
+  readUsual(start: number): number;
+}
+
+/** Offers each line to `usual`, and passes the text of those that it refuses to `parse`. */
+export async function readLines(
+  chunks: AsyncIterable<Buffer>,
+  usual: UsualLines,
+  parse: (text: string, line: number, ended: boolean) => void,
+): Promise<void> {
+  let line = 0;
+  const readBlock = (bytes: Buffer, ended: boolean): void => {
+    usual.open(bytes);
+    for (let start = 0, next = 0; start < bytes.length; start = next) {
+      line++;
+      next = usual.readUsual(start);
+      if (next !== NOT_THERE) continue;
+      next = bytes.indexOf(NEWLINE, start) + 1 || bytes.length;
+      parse(decodeLine(bytes, start, next, line), line, ended);
+    }
+  };
+  for await (const { bytes, ended } of lineBlocks(chunks)) {
+    try {
+      readBlock(bytes, ended);
+    } catch (error) {
+      throw locate(error, { line });
+    }
+  }
 }
 
 /** Skips lines of the usual form, except for some operations. */
@@ -34,7 +62,6 @@ export class LineSkipper implements UsualLines {
   readonly #intake: Intake;
   readonly #scanner: LineScanner;
   readonly #wanted: ReadonlySet<number>;
-  #bytes: Buffer = Buffer.alloc(0);
 
   /** @param wanted indices of operations that are not skipped */
   constructor(intake: Intake, scanner: LineScanner, wanted: ReadonlySet<number>) {
@@ -44,23 +71,19 @@ export class LineSkipper implements UsualLines {
   }
 
   open(bytes: Buffer): void {
-    this.#bytes = bytes;
     this.#scanner.open(bytes);
   }
 
-  readUsual(start: number, end: number): boolean {
+  readUsual(start: number): number {
     const scanner = this.#scanner;
-    if (!scanner.scan(start, endOfText(this.#bytes, start, end))) return false;
+    const next = scanner.scan(start);
+    if (next === NOT_THERE) return NOT_THERE;
     const { sequence } = this.#intake;
-    if (this.#wanted.has(scanner.index < 0 ? sequence.nextIndex : scanner.index)) return false;
+    if (this.#wanted.has(scanner.index < 0 ? sequence.nextIndex : scanner.index)) return NOT_THERE;
     sequence.take(scanner.index, scanner.time);
     this.#intake.nameClient(scanner.process, scanner.type);
-    return true;
+    return next;
   }
-}
-
-function endOfText(bytes: Buffer, start: number, end: number): number {
-  return end > start && bytes[end - 1] === CARRIAGE_RETURN ? end - 1 : end;
 }
 
 /** Reads lines of the usual form directly from bytes into columns. */
@@ -87,18 +110,22 @@ export class RowReader implements UsualLines {
     this.#scanner.open(bytes);
   }
 
-  readUsual(start: number, end: number): boolean {
+  readUsual(start: number): number {
     const scanner = this.#scanner;
-    if (!scanner.scan(start, endOfText(this.#bytes, start, end))) return false;
-    if (!this.#values.take(this.#bytes, scanner.value)) return false;
-    if (scanner.pairs && !this.#keys.take(this.#bytes, scanner.key)) return false;
+    const next = scanner.scan(start);
+    if (next === NOT_THERE) return NOT_THERE;
+    const { kind, integer } = scanner.value;
+    const isPlain = kind === 'null' || kind === 'integer';
+    if (!isPlain && !this.#values.take(this.#bytes, scanner.value)) return NOT_THERE;
+    if (scanner.pairs && !this.#keys.take(this.#bytes, scanner.key)) return NOT_THERE;
     const index = this.#intake.sequence.take(scanner.index, scanner.time);
     const builder = this.#builder;
     const process = builder.processes.idOf(this.#intake.nameClient(scanner.process, scanner.type));
     const f = this.#fs.idOf(this.#bytes, scanner.fStart, scanner.fEnd);
     const key = scanner.pairs ? this.#keys.id() : -1;
-    builder.pushRow(index, process, scanner.type, f, this.#values.id(), key);
-    return true;
+    const value = kind === 'null' ? 0 : isPlain ? builder.values.idOf(integer) : this.#values.id();
+    builder.pushRow(index, process, scanner.type, f, value, key);
+    return next;
   }
 }
 
@@ -174,7 +201,8 @@ class ScannedNames {
   }
 
   idOf(bytes: Buffer, start: number, end: number): number {
-    for (const known of this.#known) if (isAt(bytes, start, end, known.bytes)) return known.id;
+    const known = this.#known;
+    for (let i = 0; i < known.length; i++) if (isAt(bytes, start, end, known[i]!.bytes)) return known[i]!.id;
     const id = this.#table.idOf(bytes.toString('latin1', start, end));
     if (this.#known.length < NAME_LIMIT) this.#known.push({ bytes: Uint8Array.from(bytes.subarray(start, end)), id });
     return id;

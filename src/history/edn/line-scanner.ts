@@ -26,8 +26,8 @@ export class EdnLineScanner extends LineScanner {
     super(pairs, typeLiterals(''), literal('nil'), SPACE);
   }
 
-  scan(start: number, end: number): boolean {
-    if (this.bytes[start] !== OPEN_BRACE || this.bytes[end - 1] !== CLOSE_BRACE) return false;
+  protected readOperation(start: number): number {
+    if (this.bytes[start] !== OPEN_BRACE) return NOT_THERE;
     this.#position = start + 1;
     this.index = -1;
     this.time = -1;
@@ -35,12 +35,12 @@ export class EdnLineScanner extends LineScanner {
     let seen = 0;
     for (;;) {
       const field = this.#readField(this.#position);
-      if (field === 0 || this.#position === NOT_THERE || (seen & field) !== 0) return false;
+      if (field === 0 || this.#position === NOT_THERE || (seen & field) !== 0) return NOT_THERE;
       seen |= field;
       const next = this.bytes[this.#position++];
-      if (next === CLOSE_BRACE) return this.#position === end && (seen & REQUIRED) === REQUIRED;
+      if (next === CLOSE_BRACE) return (seen & REQUIRED) === REQUIRED ? this.#position : NOT_THERE;
       if (next === COMMA && this.bytes[this.#position] === SPACE) this.#position++;
-      else if (next !== SPACE) return false;
+      else if (next !== SPACE) return NOT_THERE;
     }
   }
 

@@ -2,9 +2,10 @@ import { CLOSING, EdnParser, EdnText, END_OF_TEXT, NEED_MORE } from './edn-parse
 import { EdnLineScanner } from './line-scanner.ts';
 import type { RecordSink } from '../format.ts';
 import { locate } from '../history-error.ts';
+import { NOT_THERE } from '../line-scanner.ts';
 import { INVOKE } from '../operation.ts';
-import type { LineFormat } from '../rows.ts';
-import { decodeLine, decodeText, isLongOperation, lineBlocks, refuseLongOperation } from '../source.ts';
+import { type LineFormat, readLines } from '../rows.ts';
+import { decodeText, isLongOperation, refuseLongOperation } from '../source.ts';
 
 const [PARENTHESIS, BRACKET] = [40, 91];
 
@@ -39,7 +40,7 @@ export function isOneMapALine(head: Buffer): boolean {
   const scanner = new EdnLineScanner(false);
   scanner.open(head);
   for (let start = 0, end = head.indexOf(NEWLINE); end >= 0; start = end + 1, end = head.indexOf(NEWLINE, start))
-    if (scanner.scan(start, end)) return scanner.type === INVOKE;
+    if (scanner.scan(start) !== NOT_THERE) return scanner.type === INVOKE;
   return false;
 }
 
@@ -56,26 +57,16 @@ export const ednLines: LineFormat = {
         throw locate(error, { line });
       }
     });
-    let line = 0;
-    for await (const { bytes } of lineBlocks(chunks)) {
-      usual.open(bytes);
-      for (let start = 0; start < bytes.length;) {
-        const newline = bytes.indexOf(NEWLINE, start);
-        const end = newline < 0 ? bytes.length : newline;
-        line++;
-        try {
-          if (!source.isOpen && usual.readUsual(start, end)) forms.begin();
-          else {
-            source.resume(line);
-            source.append(`${decodeLine(bytes, start, end, line)}\n`);
-            forms.drain();
-          }
-        } catch (error) {
-          throw locate(error, { line });
-        }
-        start = end + 1;
-      }
-    }
+    const readUsual = (start: number): number => {
+      const next = source.isOpen ? NOT_THERE : usual.readUsual(start);
+      if (next !== NOT_THERE) forms.begin();
+      return next;
+    };
+    await readLines(chunks, { open: (bytes) => usual.open(bytes), readUsual }, (text, line) => {
+      source.resume(line);
+      source.append(`${text}\n`);
+      forms.drain();
+    });
     source.ended = true;
     forms.drain();
   },

@@ -17,35 +17,35 @@ export class JsonLineScanner extends LineScanner {
     super(pairs, typeLiterals('","f":"'), literal('null'), COMMA);
   }
 
-  scan(start: number, end: number): boolean {
-    if (this.bytes[start] !== OPEN_BRACE) return false;
+  protected readOperation(start: number): number {
+    if (this.bytes[start] !== OPEN_BRACE) return NOT_THERE;
     let position = this.#readOptional(INDEX, start + 1);
-    if (position === NOT_THERE) return false;
+    if (position === NOT_THERE) return NOT_THERE;
     this.index = this.integer;
     position = this.#readOptional(TIME, position);
-    if (position === NOT_THERE) return false;
+    if (position === NOT_THERE) return NOT_THERE;
     this.time = this.integer;
-    position = this.skip(PROCESS, position);
-    if (position === NOT_THERE) return false;
+    position = this.skipLong(PROCESS, position);
+    if (position === NOT_THERE) return NOT_THERE;
     position = this.readInteger(position);
-    if (position === NOT_THERE) return false;
+    if (position === NOT_THERE) return NOT_THERE;
     this.process = this.integer;
-    position = this.skip(TYPE, position);
-    if (position === NOT_THERE) return false;
+    position = this.skipLong(TYPE, position);
+    if (position === NOT_THERE) return NOT_THERE;
     position = this.readType(position);
-    if (position === NOT_THERE) return false;
+    if (position === NOT_THERE) return NOT_THERE;
     this.fStart = position;
     this.fEnd = this.findQuote(position);
-    if (this.fEnd <= position) return false;
-    position = this.skip(VALUE, this.fEnd);
-    if (position === NOT_THERE) return false;
+    if (this.fEnd <= position) return NOT_THERE;
+    position = this.skipLong(VALUE, this.fEnd);
+    if (position === NOT_THERE) return NOT_THERE;
     position = this.readContent(position);
-    return this.bytes[position] === CLOSE_BRACE && position + 1 === end;
+    return this.bytes[position] === CLOSE_BRACE ? position + 1 : NOT_THERE;
   }
 
   /** A field that may be missing and is followed by another one; sets the integer to -1 when it is missing. */
   #readOptional(name: Literal, position: number): number {
-    const start = this.skip(name, position);
+    const start = name.length < 8 ? this.skip(name, position) : this.skipLong(name, position);
     if (start === NOT_THERE) {
       this.integer = -1;
       return position;

@@ -1,15 +1,21 @@
 import { describe, expect, test } from 'vitest';
 import { JsonLineScanner } from '../../../../src/history/json/line-scanner.ts';
+import { NOT_THERE } from '../../../../src/history/line-scanner.ts';
 
 const usual = '{"index":3,"time":14,"process":-2,"type":"fail","f":"cas","value":[1,"x"]}';
 
 function scan(line: string, pairs = false): JsonLineScanner | undefined {
   const scanner = new JsonLineScanner(pairs);
   scanner.open(Buffer.from(`${line}\n`));
-  return scanner.scan(0, Buffer.byteLength(line)) ? scanner : undefined;
+  return scanner.scan(0) === NOT_THERE ? undefined : scanner;
 }
 
 describe('JsonLineScanner', () => {
+  test('leaves a line to the parser if any letter of a name or type is another one', () => {
+    for (const { index } of usual.matchAll(/[a-z](?=[a-z]*"(?::|,"f"))/g))
+      expect(scan(`${usual.slice(0, index)}_${usual.slice(index + 1)}`)).toBeUndefined();
+  });
+
   test('tells the fields of a usual line', () => {
     const scanner = scan(usual);
     expect(scanner).toMatchObject({ index: 3, time: 14, process: -2, type: 2, value: { kind: 'array' } });
@@ -61,7 +67,7 @@ describe('JsonLineScanner', () => {
     const scanner = new JsonLineScanner(false);
     const bytes = Buffer.from(usual.replace(end, `\x80${end}`), 'latin1');
     scanner.open(bytes);
-    expect(scanner.scan(0, bytes.length)).toBe(false);
+    expect(scanner.scan(0)).toBe(NOT_THERE);
   });
 
   test.each(['[1]', '[1,2,3]', '5', 'null', '[]'])('with pairs, leaves the value %s to the JSON parser', (value) => {
