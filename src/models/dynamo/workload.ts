@@ -76,13 +76,13 @@ function drawChaos(random: Random, topology: Topology, count: number): PlannedOp
       added.push(addition);
       return ['add', addition];
     };
-    const putCold = (): Drawn => {
+    const putCold = (): DrawnOperation => {
       const key = random.pick(COLD_REGISTERS);
       lastCold.set(client, key);
       return ['put', [key, id]];
     };
     const known = added.slice(-RECENT);
-    const [f, value] = mix<Drawn>(random, [
+    const [f, value] = mix<DrawnOperation>(random, [
       [41, add],
       [15, known.length === 0 ? add : () => ['remove', random.pick(known)]],
       [12, () => ['cart', { cart: random.pick(CARTS), items: null }]],
