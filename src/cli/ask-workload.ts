@@ -24,7 +24,8 @@ import { HistoryError, show } from '../history/history-error.ts';
 import { readHistory, readOperations, type ReadOptions } from '../history/read.ts';
 import { askTimestamps, EXTERNAL_CONSISTENCY } from './ask-timestamps.ts';
 import type { Check, CheckOptions, Finding } from './choose-check.ts';
-import { parseJson, parseName, parseSteps, UsageError } from './arguments.ts';
+import { parseDuration, parseJson, parseName, parseSteps, UsageError } from './arguments.ts';
+import { checkStaleness } from '../checkers/staleness/bounded-staleness.ts';
 
 export type WorkloadName = (typeof WORKLOADS)[number];
 
@@ -45,6 +46,7 @@ export const WORKLOADS = [
   'counter',
   'pn-counter',
   'unique-ids',
+  'bounded-staleness',
   'session-guarantees',
   'read-your-writes',
   'monotonic-reads',
@@ -90,6 +92,7 @@ export function workloadFlags(workload: WorkloadName | undefined): readonly stri
     'key-value': ['--dot', '--steps', '--initial'],
     bank: ['--initial', '--negative-balances'],
     'long-fork': [],
+    'bounded-staleness': ['--max-staleness'],
     'causal-reverse': ['--independent'],
     g2: ['--independent'],
     'set-full': ['--independent'],
@@ -107,7 +110,10 @@ export function askWorkload(workload: WorkloadName | undefined, options: CheckOp
   if (workload === undefined) return askWhatIsThere(options, read);
   if (workload === 'list-append' || workload === 'rw-register' || workload === 'key-value')
     return againstLevel(workload, options, read);
-  const plain = askPlainly(workload, options.independent === true);
+  const plain =
+    workload === 'bounded-staleness'
+      ? askStaleness(options.maxStaleness)
+      : askPlainly(workload, options.independent === true);
   if (plain !== undefined) {
     if (isolation === undefined) return { read, judge: plain };
     throw new UsageError(`--workload ${workload} is about no isolation level; leave out --isolation.`);
@@ -141,6 +147,7 @@ const OPERATIONS: Partial<Record<WorkloadName, readonly string[]>> = {
   counter: ['add', 'read'],
   'pn-counter': ['add', 'read'],
   'unique-ids': ['generate'],
+  'bounded-staleness': ['read', 'write'],
   ...Object.fromEntries(['session-guarantees', ...SESSION_GUARANTEES].map((name) => [name, ['read', 'write']])),
 };
 
@@ -191,6 +198,21 @@ function askPlainly(workload: WorkloadName, independent: boolean): Check['judge'
       const verdicts = checkSessionGuarantees(history);
       return asked.map((name) => ({ name, verdict: verdicts[name] }));
     });
+}
+
+/** @param given a length of time, or a number of versions */
+function askStaleness(given: string | undefined): Check['judge'] {
+  const name = 'bounded-staleness';
+  if (given === undefined)
+    throw new UsageError(`${name} needs --max-staleness: a time such as 500ms, or a number of versions.`);
+  const bound = /^\d+$/.test(given)
+    ? { versions: Number(given) }
+    : { micros: parseDuration('--max-staleness', given) * 1000 };
+  return (history) => {
+    if ('micros' in bound && history.operations.every(({ time }, position) => time === position))
+      throw new UsageError('the history has no times; give --max-staleness as a number of versions.');
+    return judgeKnown(history, name, () => [{ name, verdict: checkStaleness(history, bound) }]);
+  };
 }
 
 function withHint(history: History, verdict: Verdict): Verdict {

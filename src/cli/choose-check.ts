@@ -27,6 +27,8 @@ export interface CheckOptions {
   readonly visualize?: string;
   readonly isolation?: string;
   readonly workload?: string;
+  readonly sessions?: true;
+  readonly maxStaleness?: string;
   readonly assume?: readonly string[];
   readonly negativeBalances?: true;
   readonly dot?: string;
@@ -103,9 +105,15 @@ export async function chooseCheck(given: CheckOptions): Promise<Check> {
   return askWorkload(name, options, { ...read, ...independent, isClientIrrelevant });
 }
 
-/** Translates the names of Maelstrom and Knossos for what is a spec or a claim here. */
+/** Translates short forms, and the names of Maelstrom and Knossos for what is a spec or a claim here. */
 function withOwnNames(options: CheckOptions): CheckOptions {
   const { workload, ...others } = options;
+  if (options.sessions === true) {
+    if (workload !== undefined) throw new UsageError('--sessions is a workload already; leave out --workload.');
+    return { ...others, workload: 'session-guarantees' };
+  }
+  if (options.maxStaleness !== undefined && (workload ?? options.spec ?? options.claim) === undefined)
+    return { ...others, workload: 'bounded-staleness' };
   if (options.spec === 'unordered-queue')
     return { ...options, spec: 'bag', rename: ['enqueue=add,dequeue=take', ...(options.rename ?? [])] };
   if (workload === 'lin-kv') return { spec: 'cas-register', independent: true, ...others };
@@ -205,6 +213,7 @@ const HOMES: Readonly<Record<string, string>> = {
   '--engine': '--spec',
   '--visualize': '--spec',
   '--assume': '--workload list-append and --workload rw-register',
+  '--max-staleness': '--workload bounded-staleness',
   '--negative-balances': '--workload bank',
   '--dot': '--workload list-append, rw-register and key-value',
 };
@@ -222,6 +231,7 @@ function refuseStrayFlags(options: CheckOptions, useful: readonly string[]): voi
     ['--visualize', options.visualize],
     ['--assume', options.assume],
     ['--negative-balances', options.negativeBalances],
+    ['--max-staleness', options.maxStaleness],
     ['--dot', options.dot],
   ];
   const [stray] = given.find(([flag, value]) => value !== undefined && !useful.includes(flag)) ?? [];

@@ -33,7 +33,7 @@ export const PLAN_OPTIONS: readonly OptionEntry[] = [
   },
   {
     flags: '--ops <count>',
-    help: `about how many operations the clients perform under faults (default: ${DEFAULT_OPERATIONS})`,
+    help: `operations planned under faults; clients that wait long perform fewer (default: ${DEFAULT_OPERATIONS})`,
   },
   {
     flags: '--past-contract [name]',

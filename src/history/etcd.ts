@@ -3,7 +3,7 @@ import { isPlainObject } from './canonical.ts';
 import { HistoryError, show } from './history-error.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
-type Step = readonly unknown[];
+type MicroOperation = readonly unknown[];
 
 /** Whether a record is an operation of etcd's robustness tests: a request and its response, nested in Porcupine's fields. */
 export function isEtcdOperation({ Input: input, Call: call }: Fields): boolean {
@@ -30,7 +30,7 @@ interface Comparison {
   readonly succeeded: boolean;
   /** The revision of the store that they were compared with. */
   readonly revision: number;
-  readonly steps: Step[];
+  readonly steps: MicroOperation[];
 }
 
 /** A put or a delete. Its revision is NaN if it got no answer. */
@@ -38,7 +38,7 @@ interface Change {
   readonly key: unknown;
   readonly revision: number;
   readonly isPut: boolean;
-  readonly steps: Step[];
+  readonly steps: MicroOperation[];
 }
 
 /**
@@ -105,7 +105,7 @@ export class EtcdTransactions {
     }
   }
 
-  #readsOf({ key, revision, version }: Condition, succeeded: boolean): readonly Step[] {
+  #readsOf({ key, revision, version }: Condition, succeeded: boolean): readonly MicroOperation[] {
     const f = succeeded ? 'r' : 'not';
     if (version > 0) return [[f, versionKey(key), version]];
     const held = revision === 0 ? null : this.#values.get(nameOf(revision, key));
@@ -124,7 +124,7 @@ export class EtcdTransactions {
   }
 
   /** Keeps the changes of a transaction and, if it was answered, its conditions. */
-  #note(request: Fields, output: Fields | undefined, steps: Step[]): void {
+  #note(request: Fields, output: Fields | undefined, steps: MicroOperation[]): void {
     const answer = output?.['Txn'] as Fields | undefined;
     const results = listIn(answer, 'Results');
     const revision = Number(output?.['Revision']);
@@ -174,7 +174,7 @@ function nameOf(value: unknown, key: unknown): string {
   return `${String(value)} ${String(key)}`;
 }
 
-function stepsOf(request: Fields, answer: Fields): Step[] {
+function stepsOf(request: Fields, answer: Fields): MicroOperation[] {
   const branch = answer['Failure'] === true ? 'OperationsOnFailure' : 'OperationsOnSuccess';
   const results = listIn(answer, 'Results');
   return listIn(request, branch).map((operation, i) => {
@@ -186,7 +186,7 @@ function stepsOf(request: Fields, answer: Fields): Step[] {
 }
 
 /** A limit ends a range behind the last key that was returned; an end of one zero byte is none. */
-function rangeOf({ Start: start, End: end }: Fields, answer: Fields | null | undefined): Step {
+function rangeOf({ Start: start, End: end }: Fields, answer: Fields | null | undefined): MicroOperation {
   const rows = listIn(answer, 'KVs').map((row) => [row['Key'], valueOf(row)] as const);
   if ((end ?? '') === '') return ['r', start, rows[0]?.[1] ?? null];
   const isLimited = Number(answer?.['Count'] ?? 0) > rows.length;

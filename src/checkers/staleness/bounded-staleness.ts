@@ -10,10 +10,9 @@ import { accessOf, writersOf } from '../sessions/check-session-guarantees.ts';
 
 export const BOUNDED_STALENESS: Guarantee = {
   name: 'bounded-staleness',
-  promise: 'What was replaced or deleted is not served any more once an entry’s life has passed since.',
+  promise: 'A value that was replaced or deleted is served only within a bound, such as the life of a cache entry.',
   anomalies: {
-    'stale-beyond-bound':
-      'A read returned a value that had been replaced or deleted longer ago than an entry may live.',
+    'stale-beyond-bound': 'A read returned a value that had been replaced or deleted longer ago than the bound allows.',
   },
   check: checkBoundedStaleness,
 };

@@ -15,7 +15,11 @@ interface BoundaryOptions {
 
 const OPTIONS: readonly OptionEntry[] = [
   { flags: '--seeds <a..b>', help: 'a range of seeds, both ends included', byDefault: '1..20' },
-  { flags: '--ops <count>', help: 'about how many operations the clients perform under faults', byDefault: '200' },
+  {
+    flags: '--ops <count>',
+    help: 'operations planned under faults; clients that wait long perform fewer',
+    byDefault: '200',
+  },
   { flags: '--markdown', help: 'print the tables of docs/boundary.md' },
   { flags: '--json', help: 'print one JSON document' },
 ];

@@ -61,6 +61,11 @@ const OPTIONS: readonly OptionEntry[] = [
       'rw-register initial-state, writes-follow-reads (wfr), sequential-keys, linearizable-keys; with commas between',
     isRepeated: true,
   },
+  { flags: '--sessions', help: 'registers: the four session guarantees (short for --workload session-guarantees)' },
+  {
+    flags: '--max-staleness <bound>',
+    help: 'registers: how far reads may be behind, as a time (500ms) or a number of versions (3)',
+  },
   { flags: '--negative-balances', help: 'with --workload bank: accounts may be overdrawn' },
   { flags: '--dot <file>', help: 'with --isolation: write the most telling cycle as a graph for Graphviz' },
   { flags: '--claim <system>', help: 'all that a system claims, for a history of one of its runs' },

@@ -26,7 +26,11 @@ const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];
 const OPTIONS: readonly OptionEntry[] = [
   { flags: '--seeds <a..b>', help: 'a range of seeds, both ends included', byDefault: '1..20' },
   { flags: '--faults <preset>', help: 'the kind of chaos', byDefault: 'everything' },
-  { flags: '--ops <count>', help: 'about how many operations the clients perform under faults', byDefault: '200' },
+  {
+    flags: '--ops <count>',
+    help: 'operations planned under faults; clients that wait long perform fewer',
+    byDefault: '200',
+  },
   {
     flags: '--node <path>',
     help: 'another Node for the second process: are runs the same there? (default: this one, and then each of node20, node22 … on the path)',

@@ -35,7 +35,11 @@ const MICROS_PER_SECOND = 1_000_000;
 const OPTIONS: readonly OptionEntry[] = [
   { flags: '--ranges <n>', help: 'number of ranges of seeds in which each variant must be found', byDefault: '3' },
   { flags: '--seeds <n>', help: 'seeds in each range', byDefault: '300' },
-  { flags: '--ops <count>', help: 'about how many operations the clients perform under faults', byDefault: '200' },
+  {
+    flags: '--ops <count>',
+    help: 'operations planned under faults; clients that wait long perform fewer',
+    byDefault: '200',
+  },
   { flags: '--clean <n>', help: 'seeds of the correct system under each preset', byDefault: '100' },
   { flags: '--no-shrink', help: "don't shrink the first failing seed of each range" },
   {
