@@ -167,6 +167,16 @@ function writeCycle(file: string, history: History, findings: readonly Finding[]
   else writeFileSync(file, cycleToDot(history, cycle));
 }
 
+/** Below this size, a check takes hardly longer than the start of a thread. */
+const SMALL_BYTES = 65_536;
+
+/** The search for an order of transactions is exponential. The size of a packed file or a pipe says nothing. */
+function mayTakeMinutes(file: string, { isolation }: CheckOptions): boolean {
+  if (isolation === undefined) return false;
+  const isSmall = existsSync(file) && statSync(file).isFile() && statSync(file).size < SMALL_BYTES;
+  return !isSmall || file.endsWith('.gz');
+}
+
 async function check(files: readonly string[], options: CheckCommandOptions, terminal: Terminal): Promise<number> {
   const { read, spec, judge, judgeFile } = await chooseCheck(options);
   if (options.dot !== undefined && files.length > 1) throw new UsageError('--dot is for one history.');
@@ -178,7 +188,7 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
   const results: FileResult[] = [];
   const pages: string[] = [];
   for (const file of files) {
-    const findings = await judgeOne(file);
+    const findings = await (mayTakeMinutes(file, options) ? judgeWithProgress(file) : judgeOne(file));
     results.push({
       file,
       verdict: overallVerdict(findings.map(({ verdict }) => verdict.verdict)),
@@ -198,6 +208,11 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
     if (violated?.verdict.verdict !== 'violated') return undefined;
     const { tellViolation } = await import('../circumstances.ts');
     return tellViolation(violated.name, violated.verdict, file, read);
+  }
+
+  async function judgeWithProgress(file: string): Promise<readonly Finding[]> {
+    const { withProgressLines } = await import('../still-working.ts');
+    return withProgressLines('still checking; --steps limits the search', () => judgeOne(file));
   }
 
   /** Judges a file. Errors that name an operation by position get its line number. */
