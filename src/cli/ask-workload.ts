@@ -25,7 +25,7 @@ import { readHistory, readOperations, type ReadOptions } from '../history/read.t
 import { askTimestamps, EXTERNAL_CONSISTENCY } from './ask-timestamps.ts';
 import type { Check, CheckOptions, Finding } from './choose-check.ts';
 import { parseDuration, parseJson, parseName, parseSteps, UsageError } from './arguments.ts';
-import { checkStaleness } from '../checkers/staleness/bounded-staleness.ts';
+import { checkStaleness } from '../checkers/staleness/check-staleness.ts';
 
 export type WorkloadName = (typeof WORKLOADS)[number];
 

@@ -4,7 +4,7 @@ import { HistoryError } from '../history/history-error.ts';
 import { ResultsFileError } from '../search/campaign/results-lock.ts';
 import { CaseError } from '../search/case-file.ts';
 import { EngineError, redactPasswords } from '../search/engine/bullmq/redis.ts';
-import { ModuleError } from '../search/own-code.ts';
+import { ModuleError, placeInOwnCode } from '../search/own-code.ts';
 import { ScenarioError } from '../search/scenario-file.ts';
 import { StoreError } from '../live/store.ts';
 import { troubleOf, WriteError } from '../write-whole.ts';
@@ -19,8 +19,9 @@ import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from './terminal.ts';
 export function reportError(error: unknown, program: Command, argv: readonly string[], terminal: Terminal): number {
   const told = error instanceof CommanderError ? explain(error, program, argv) : error;
   const message = told instanceof Error ? told.message : String(told);
-  terminal.err(`capcheck: ${redactPasswords(message, argv)}\n`);
-  return isAboutInput(told) ? EXIT_USAGE : EXIT_INTERNAL;
+  terminal.err(`capcheck: ${redactPasswords(message + placeInOwnCode(told), argv)}\n`);
+  const isBadInput = isAboutInput(told) || placeInOwnCode(told) !== '';
+  return isBadInput ? EXIT_USAGE : EXIT_INTERNAL;
 }
 
 function isAboutInput(error: unknown): boolean {

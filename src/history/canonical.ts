@@ -19,6 +19,12 @@ export function canonicalText(value: unknown, depth = 0): string {
   if (depth >= NESTING_LIMIT)
     throw new HistoryError(`a value nests deeper than ${NESTING_LIMIT} levels`, { field: 'value' });
   if (Array.isArray(value)) return `[${value.map((item) => canonicalText(item, depth + 1)).join(',')}]`;
+  // States of a user's spec may be these, and they have no fields to compare.
+  if (value instanceof Map || value instanceof Set)
+    return `#{${[...(value as Iterable<unknown>)]
+      .map((item) => canonicalText(item, depth + 1))
+      .sort()
+      .join(',')}}`;
   const entries = Object.entries(value)
     .filter(([, item]) => item !== undefined)
     .sort(([a], [b]) => (a < b ? -1 : 1))

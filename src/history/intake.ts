@@ -36,8 +36,10 @@ export class Intake {
 
     this.sequence.advance(operation.index, operation.time, timed);
     const { process, type } = operation;
-    if (typeof process === 'number') operation.process = this.nameClient(process, codeOfType(type));
-    else if (this.#isClient(process, type)) {
+    if (typeof process === 'number') {
+      operation.process = this.nameClient(process, codeOfType(type));
+      if (operation.process !== process) operation['client'] ??= `client ${process}`;
+    } else if (this.#isClient(process, type)) {
       operation['client'] ??= process;
       operation.process = this.#renumbering.rename(process, codeOfType(type));
     }

@@ -1,5 +1,6 @@
 import { groupBy } from '../group-by.ts';
 import type { Instant } from './clock.ts';
+import { compareCanonically } from './canonical.ts';
 
 /** An invocation or a completion whose place in the history follows from its time. */
 export interface TimedEvent {
@@ -41,7 +42,8 @@ function isCall({ record }: TimedEvent): boolean {
 
 /**
  * Orders the events of one instant: calls, then clients that return and call again, then returns. With two such clients, any
- * order of lines would put a return of one before a call of the other, so the second one's operations overlap if they may.
+ * order of lines would put a return of one before a call of the other, so the operations of all but the first by name overlap
+ * if they may.
  */
 function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly PairedEvent[] {
   const clients = [...groupBy(tied, ({ record }) => record['process']).values()];
@@ -49,7 +51,10 @@ function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly
     const firstReturn = own.findIndex((event) => !isCall(event));
     return firstReturn < 0 ? [] : own.slice(firstReturn, own.findLastIndex(isCall) + 1);
   });
-  const between = new Set(mayOverlap ? turns.find(({ length }) => length > 0) : turns.flat());
+  const [first] = turns
+    .filter(({ length }) => length > 0)
+    .sort(([a], [b]) => compareCanonically(a!.record['process'], b!.record['process']));
+  const between = new Set(mayOverlap ? first : turns.flat());
   const others = tied.filter((event) => !between.has(event));
   return [...others.filter(isCall), ...between, ...others.filter((event) => !isCall(event))];
 }

@@ -13,6 +13,7 @@ import type { Plan } from './plan.ts';
 import type { JudgedRun } from './run-plan.ts';
 import type { ShrunkFrom } from './shrink/shrunk-from.ts';
 import { writeWhole } from '../write-whole.ts';
+import type { System } from '../models/system.ts';
 
 /** The verdict on one guarantee when the case was written. */
 export interface CaseGuarantee {
@@ -129,7 +130,7 @@ export function validateCase(path: string, content: unknown): CaseFile {
   compiled ??= compileSchema<CaseFile>('case', 'scenario');
   if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
   const { plan } = content;
-  const system = systemNamed(plan.system);
+  const system = systemOf(plan);
   if (plan.variant !== null) variantNamed(system, plan.variant);
   presetNamed(plan.preset);
   checkReferences(path, plan);
@@ -190,5 +191,15 @@ function checkReferences(path: string, { topology, faults, core = [], priorities
     // A clock can jump at a client, too.
     const known = fault.kind === 'clock-jump' ? nodes : servers;
     for (const name of named === 'primaries' ? [] : named) expect(`fault ${fault.id}`, name, known);
+  }
+}
+
+/** The name in a case is hardly ever a typing error. */
+function systemOf({ system }: Plan): System {
+  try {
+    return systemNamed(system);
+  } catch (error) {
+    (error as UnknownNameError).message += ' A system of your own needs --module FILE.';
+    throw error;
   }
 }

@@ -14,6 +14,15 @@ const ENTRIES = {
   capcheck: fileURLToPath(new URL('../index.js', import.meta.url)),
 };
 
+const ownFiles = new Set<string>();
+
+/** A further line for the message of an error that the user's file has thrown, with the position there; otherwise empty. */
+export function placeInOwnCode(error: unknown): string {
+  const frames = error instanceof Error ? (error.stack ?? '').replace(error.message, '').split('\n') : [];
+  const frame = frames.find((line) => [...ownFiles].some((file) => line.includes(file)));
+  return frame === undefined ? '' : `\n  ${frame.trim()}`;
+}
+
 /**
  * The exports of a JavaScript or TypeScript file.
  *
@@ -21,6 +30,7 @@ const ENTRIES = {
  */
 export async function importFile(path: string): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw new ModuleError(`there is no file "${path}".`);
+  ownFiles.add(resolve(path));
   const { createJiti } = await import('jiti');
   try {
     return await createJiti(import.meta.url, { alias: ENTRIES, interopDefault: false }).import(resolve(path));

@@ -11,6 +11,7 @@ import { Simulation } from '../simulation/simulation.ts';
 import type { Trace } from '../simulation/trace.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
 import type { Plan } from './plan.ts';
+import { placeInOwnCode } from './own-code.ts';
 
 /** The result of a run. */
 export interface Run {
@@ -39,7 +40,7 @@ export class SimulationError extends Error {
   constructor(plan: Plan, simulation: Simulation, cause: unknown) {
     const { kernel, nodes } = simulation;
     const names = nodes.map((node) => node.name);
-    const what = cause instanceof Error ? cause.message : String(cause);
+    const what = cause instanceof Error ? cause.message + placeInOwnCode(cause) : String(cause);
     const where = `${plan.system} seed ${plan.seed}, event ${kernel.digest.events}, ${kernel.nowMicros} µs`;
     super(`${what}\n  in ${where}; last events:\n    ${kernel.describeRecentEvents(names, 8).join('\n    ')}`, {
       cause,

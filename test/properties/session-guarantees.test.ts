@@ -8,7 +8,7 @@ import {
 import type { History } from '../../src/history/history.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
-import { checkStaleness, type StalenessBound } from '../../src/checkers/staleness/bounded-staleness.ts';
+import { checkStaleness, type StalenessBound } from '../../src/checkers/staleness/check-staleness.ts';
 
 /** Each event begins an operation of its process, or ends it. A read returns any value whose write has begun. */
 const histories = fc
@@ -65,13 +65,17 @@ function isBroken(guarantee: SessionGuarantee, history: History): boolean {
     before(write, f).some(
       (due) => misses(read, due) || (write.key === read.key && due.key === read.key && due.value === read.value),
     );
+  const goesBack = (read: Access, due: Access): boolean =>
+    due.key === read.key &&
+    due.value !== read.value &&
+    before(due, 'read').some(({ key, value }) => key === read.key && value === read.value);
   const f = guarantee.endsWith('writes') ? 'write' : 'read';
   const isOfOwn = guarantee === 'read-your-writes' || guarantee === 'monotonic-reads';
   return all
     .filter((read) => read.f === 'read' && read.until < Infinity)
     .some((read) =>
       isOfOwn
-        ? before(read, f).some((due) => misses(read, due))
+        ? before(read, f).some((due) => misses(read, due) || (f === 'read' && goesBack(read, due)))
         : before(read, 'read')
             .flatMap((seen) => writeOf(seen) ?? [])
             .some((write) => missesPast(read, write, f)),
@@ -88,23 +92,24 @@ test.each(SESSION_GUARANTEES)('%s: in one pass as by all pairs and triples of op
 });
 
 test.each<StalenessBound>([{ versions: 0 }, { versions: 1 }, { micros: 5_000 }])(
-  'staleness within %j: in one pass as by counting anew for each read',
+  'staleness within %j: in one pass as by all pairs of operations',
   (bound) => {
+    // Lines are a millisecond apart.
+    const [versions, lines] = 'versions' in bound ? [bound.versions, 0] : [0, bound.micros / 1000];
     const isWrong = (history: History): boolean => {
-      const done = accessesOf(history).filter(({ until }) => until < Infinity);
-      const writes = accessesOf(history).filter(({ f }) => f === 'write');
-      return done
-        .filter(({ f }) => f === 'read')
-        .some((read) => {
-          const written = writes.find(({ value }) => value === read.value)?.until ?? -1;
-          const missed = writes.filter(
-            ({ key, from, until }) => key === read.key && from > written && until < read.from,
-          );
-          // Lines are a millisecond apart.
-          return 'versions' in bound
-            ? missed.length > bound.versions
-            : missed.some(({ until }) => (read.from - until) * 1000 > bound.micros);
-        });
+      const all = accessesOf(history);
+      const effectOf = ({ value }: Access): number =>
+        value === null ? -1 : Math.min(...all.filter((it) => it.value === value).map(({ until }) => until));
+      const isDue = (it: Access, read: Access): boolean => it.key === read.key && effectOf(it) + lines < read.from;
+      const reads = all.filter(({ f, until }) => f === 'read' && until < Infinity);
+      return reads.some(
+        (read) =>
+          all.filter((it) => it.f === 'write' && it.from > effectOf(read) && isDue(it, read)).length > versions ||
+          (versions === 0 &&
+            reads.some(
+              (it) => it.value !== read.value && [it, read].every((one) => isDue(it, one) && isDue(read, one)),
+            )),
+      );
     };
     expectAgreement(histories, (history) => checkStaleness(history, bound), isWrong, 2_000);
   },

@@ -11,6 +11,7 @@ import type { Guarantee } from '../guarantee.ts';
 import { fieldsOf, pairOf, resultOf, siblingsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { entriesOf } from './coherent-zones.ts';
+import { serversInReach } from '../cluster/sides.ts';
 
 export const NO_NEEDLESS_MISS: Guarantee = {
   name: 'no-needless-miss',
@@ -18,6 +19,8 @@ export const NO_NEEDLESS_MISS: Guarantee = {
     'The failure of one zone costs no hits: readers fall back on other zones, and the zone gets its entries back.',
   anomalies: {
     'needless-miss': 'A read found nothing, although a server in its reach had the entry.',
+    'single-copy':
+      'A write was acknowledged although only one zone could have it, so that the failure of this zone loses it.',
     'cold-zone': 'A zone still lacked an entry long after all faults were over.',
   },
   check: checkNoNeedlessMiss,
@@ -61,6 +64,7 @@ export function checkNoNeedlessMiss(history: History): Verdict {
     return isNewest && nanos < earliest + Number(micros) * 1000 ? last : undefined;
   };
   const findings = new Findings();
+  judgeWrites(history, cluster, findings);
   const dueHits = judgeReads(history, cluster, currentPut, findings);
   const dueCopies = judgeZones(history, cluster, [...updates.keys()], currentPut, findings);
   return verdictOf(
@@ -68,6 +72,23 @@ export function checkNoNeedlessMiss(history: History): Verdict {
     { dueHits, dueCopies },
     dueHits + dueCopies === 0 ? 'no entry had to be found' : undefined,
   );
+}
+
+/** An acknowledged update must have had two zones of its region in reach. */
+function judgeWrites(history: History, cluster: Cluster, findings: Findings): void {
+  const { servers, homes } = cluster.topology;
+  for (const update of history.of('put', 'delete').filter(({ outcome }) => outcome === 'ok')) {
+    const home = homes[cluster.clientOf(update)] ?? '';
+    const region = servers.find(({ name }) => name === home)?.region;
+    const reached = serversInReach(cluster.topology, cluster.statesDuring(update), home).map(
+      (server) => servers[server]!,
+    );
+    if (new Set(reached.filter((server) => server.region === region).map(({ zone }) => zone)).size > 1) continue;
+    findings.add('single-copy', () => ({
+      message: `${describeInvocation(update)} was acknowledged, although its client could reach only one zone.`,
+      operations: indicesOf(update),
+    }));
+  }
 }
 
 /** A read must hit if a server in its reach has served the current entry before. Returns the number of such reads. */

@@ -18,21 +18,24 @@ export const SESSION_GUARANTEES = [
 export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
 
 /**
- * A version of a register: a value and its writer. The initial version (null, without a writer) precedes all others.
+ * A version of a register: a value and its writer. A version without a writer is the initial one, and precedes all others.
  */
 interface Version {
   readonly key: unknown;
   readonly value: unknown;
   readonly writer: Invocation | undefined;
+  readonly client: Process | undefined;
 }
 
 /** The versions of one register that a client has written, or those that it has read. */
 class Accesses {
+  last: Version | undefined;
   /** Each access to a version newer than all before, with its index in the history. */
   readonly #newest: { readonly index: number; readonly version: Version }[] = [];
   readonly #firstAt = new Map<Version, number>();
 
   add(index: number, version: Version): void {
+    this.last = version;
     if (!this.#firstAt.has(version)) this.#firstAt.set(version, index);
     const newest = this.#newest.at(-1)?.version;
     if (newest === undefined || writtenAt(version) > writtenAt(newest)) this.#newest.push({ index, version });
@@ -80,7 +83,7 @@ const WHY_VACUOUS: Readonly<Record<SessionGuarantee, string>> = {
  * @throws HistoryError if a value is written twice, because reads could not be attributed
  */
 export function checkSessionGuarantees(history: History): Readonly<Record<SessionGuarantee, Verdict>> {
-  const check = new SessionCheck(writersOf(history));
+  const check = new SessionCheck(writersOf(history), firstProcesses(history));
   for (const operation of inOrderOfReturns(history)) check.add(operation);
   return {
     'read-your-writes': check.verdictOn('read-your-writes'),
@@ -92,6 +95,7 @@ export function checkSessionGuarantees(history: History): Readonly<Record<Sessio
 
 class SessionCheck {
   readonly #writers: ReadonlyMap<string, Invocation>;
+  readonly #firstProcesses: ReadonlyMap<Process, Process>;
   readonly #versions = new Map<string, Version>();
   /** By key, then by process. */
   readonly #sessions = new Map<string, Map<Process, Session>>();
@@ -101,25 +105,30 @@ class SessionCheck {
   readonly #counts = { reads: 0, writes: 0 };
   readonly #compared = new Map<SessionGuarantee, number>();
 
-  constructor(writers: ReadonlyMap<string, Invocation>) {
+  constructor(writers: ReadonlyMap<string, Invocation>, first: ReadonlyMap<Process, Process>) {
     this.#writers = writers;
+    this.#firstProcesses = first;
   }
 
   add({ invoke, completion, outcome }: Invocation): void {
     if (invoke.f === 'read' && outcome !== 'ok') return;
-    const access = invoke.f === 'read' ? completion! : invoke;
+    const process = this.#firstProcesses.get(invoke.process)!;
+    const access = { ...(invoke.f === 'read' ? completion! : invoke), process };
     const [key, value] = accessOf(access);
     const name = `${canonicalText(key)} ${canonicalText(value)}`;
-    const version = entryOf(this.#versions, name, () => ({ key, value, writer: this.#writers.get(name) }));
+    if (invoke.f === 'write')
+      this.#versions.set(name, { key, value, writer: this.#writers.get(name), client: process });
+    const version = entryOf(this.#versions, name, () => ({ key, value, writer: undefined, client: undefined }));
     const sessions = entryOf(this.#sessions, canonicalText(key), () => new Map<Process, Session>());
-    const own = entryOf(sessions, invoke.process, (): Session => ({
+    const own = entryOf(sessions, process, (): Session => ({
       written: new Accesses(),
       read: new Accesses(),
       seen: new Map(),
     }));
     this.#counts[invoke.f === 'read' ? 'reads' : 'writes']++;
+    if (outcome !== 'ok') return;
     if (invoke.f === 'write') return own.written.add(access.index, version);
-    const seen = entryOf(this.#seen, invoke.process, (): Seen => new Map());
+    const seen = entryOf(this.#seen, process, (): Seen => new Map());
     this.#compareWithOwn(access, version, own);
     this.#compareWithWriters(access, version, sessions, seen);
     own.read.add(access.index, version);
@@ -142,6 +151,13 @@ class SessionCheck {
       this.#count(guarantee);
       if (isOlder(version, due)) this.#findings.add(guarantee, () => witness(read, version, [due], why));
     }
+    // Overlapping writes may have either order, but not both.
+    const { last = version } = own.read;
+    const isUnordered = !isOlder(last, version) && !isOlder(version, own.read.newestBefore(read.index) ?? version);
+    if (last !== version && isUnordered && own.read.hasBefore(read.index, version))
+      this.#findings.add('monotonic-reads', () =>
+        witness(read, version, [last], 'by the order in which the client had read the two before'),
+      );
   }
 
   #compareWithWriters(read: Operation, version: Version, sessions: ReadonlyMap<Process, Session>, seen: Seen): void {
@@ -153,7 +169,7 @@ class SessionCheck {
         if (write === undefined || due === undefined) continue;
         if (due.writer !== undefined || writeHere !== undefined) this.#count(guarantee);
         if (isOlder(version, due)) {
-          const why = `which process ${process} had ${verb} before it wrote ${showVersion(write)}, and the client had read that`;
+          const why = `which client ${process} had ${verb} before it wrote ${showVersion(write)}, and the client had read that`;
           this.#findings.add(guarantee, () => witness(read, version, [due, write], why));
           break;
         }
@@ -172,7 +188,7 @@ class SessionCheck {
 }
 
 function see(seen: Seen, version: Version): void {
-  const process = version.writer?.invoke.process;
+  const process = version.client;
   if (process === undefined) return;
   const latest = seen.get(process);
   if (latest === undefined || writtenAt(version) > writtenAt(latest)) seen.set(process, version);
@@ -186,13 +202,27 @@ function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value):
 /** Whether a version was certainly overwritten by the other: its write completed before the other's began. */
 function isOlder(version: Version, other: Version): boolean {
   if (version === other || other.writer === undefined) return false;
-  if (version.writer === undefined) return version.value === null;
+  if (version.writer === undefined) return true;
   return version.writer.outcome === 'ok' && version.writer.completion!.index < other.writer.invoke.index;
 }
 
 /** Index of the invocation of a version's write; -1 if it has none. */
 function writtenAt({ writer }: Version): number {
   return writer?.invoke.index ?? -1;
+}
+
+/** The first process of each process's client. A reader gives a new one to a client that goes on after `info`. */
+function firstProcesses({ operations }: History): ReadonlyMap<Process, Process> {
+  const first = new Map<Process, Process>();
+  const retired = new Map<unknown, Process>();
+  for (const { process, type, client = `client ${process}` } of operations) {
+    if (!first.has(process)) {
+      first.set(process, retired.get(client) ?? process);
+      retired.delete(client);
+    }
+    if (type === 'info') retired.set(client, first.get(process)!);
+  }
+  return first;
 }
 
 /** The write of each value, by key and value. */
@@ -237,9 +267,10 @@ function witness(
   writes: readonly [Version, ...Version[]],
   why: string,
 ): Omit<Anomaly, 'kind'> {
+  const isUnwritten = version.writer === undefined && version.value !== null;
   return {
-    message: `a read of client ${read.process} (operation ${read.index}) returned ${showVersion(version)}, which is older than ${showValue(writes[0].value)}, ${why}`,
-    operations: [...writes.map(writtenAt), read.index],
+    message: `a read of client ${read.process} (operation ${read.index}) returned ${showVersion(version)}, which ${isUnwritten ? 'no write had stored, instead of' : 'is older than'} ${showValue(writes[0].value)}, ${why}`,
+    operations: [...writes.map(writtenAt).filter((index) => index >= 0), read.index],
   };
 }
 

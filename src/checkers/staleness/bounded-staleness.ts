@@ -6,7 +6,6 @@ import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { partitionPoint } from '../../binary-search.ts';
-import { accessOf, writersOf } from '../sessions/check-session-guarantees.ts';
 
 export const BOUNDED_STALENESS: Guarantee = {
   name: 'bounded-staleness',
@@ -44,13 +43,13 @@ export function checkBoundedStaleness(history: History): Verdict {
     };
   const boundNanos = (Number(fieldsOf(stated, '{ micros }')['micros']) + MARGIN_MICROS) * NANOS_PER_MICRO;
   const replaced = findReplaced(history);
-  const exercised = { reads: reads.length, staleReads: 0, readsPastBound: 0 };
+  const exercised = { reads: reads.length, staleReads: 0, judgedReads: 0 };
   const anomalies: Anomaly[] = [];
   for (const read of reads) {
     const [key, values] = siblingsOf(resultOf(read));
     const known = replaced.get(canonicalText(key)) ?? new Map<string, Replaced>();
     const isPast = ({ atNanos }: Replaced): boolean => atNanos + boundNanos < read.invoke.time;
-    if ([...known.values()].some(isPast)) exercised.readsPastBound++;
+    if ([...known.values()].some(isPast)) exercised.judgedReads++;
     for (const value of values) {
       const found = known.get(canonicalText(value));
       if (found === undefined || found.atNanos >= read.invoke.time) continue;
@@ -61,49 +60,7 @@ export function checkBoundedStaleness(history: History): Verdict {
   return verdictOf(
     anomalies,
     exercised,
-    exercised.readsPastBound === 0 ? 'no key was read that had lost a value for longer than the bound' : undefined,
-  );
-}
-
-/** How far a read may be behind: in time, or in versions (k-atomicity: Aiyer, Alvisi and Bazzi, DISC 2005). */
-export type StalenessBound = { readonly micros: number } | { readonly versions: number };
-
-/**
- * Checks bounded staleness of registers: `read` and `write` of a value, or of `[key, value]`. A value is replaced by each
- * acknowledged write that began after its own had ended; one that nobody wrote counts as the initial value. When a read
- * begins, its value may have been replaced for at most so long, or so often. Sound but incomplete: concurrent writes don't
- * replace each other. O(n × (log n + versions)).
- *
- * @throws HistoryError if a value is written twice, because reads could not be attributed
- */
-export function checkStaleness(history: History, bound: StalenessBound): Verdict {
-  const [times, nanos] = 'versions' in bound ? [bound.versions + 1, -Infinity] : [1, bound.micros * NANOS_PER_MICRO];
-  const writers = writersOf(history);
-  const byKey = groupBy([...writers.values()], ({ invoke }) => canonicalText(accessOf(invoke)[0]));
-  const replacers = new Map([...byKey].map(([key, writes]) => [key, replacersAmong(writes, times)]));
-  const reads = history.of('read').filter(({ outcome }) => outcome === 'ok');
-  const exercised = { reads: reads.length, readsPastBound: 0 };
-  const anomalies: Anomaly[] = [];
-  for (const read of reads) {
-    const [key, value] = accessOf(resultOf(read));
-    const replacerOf = replacers.get(canonicalText(key));
-    const isPast = (by: Invocation | undefined): by is Invocation =>
-      endOf(by) < read.invoke.index && resultOf(by!).time + nanos < read.invoke.time;
-    if (isPast(replacerOf?.get(undefined))) exercised.readsPastBound++;
-    const write = writers.get(`${canonicalText(key)} ${canonicalText(value)}`);
-    const by = replacerOf?.get(write);
-    if (!isPast(by)) continue;
-    const how =
-      'versions' in bound
-        ? `which was at least ${times} ${times === 1 ? 'version' : 'versions'} behind since ${describeInvocation(by)}`
-        : `which ${describeInvocation(by)} had replaced ${Math.ceil((read.invoke.time - resultOf(by).time) / 1e6)} ms before`;
-    const message = `${describeInvocation(read)} returned ${showValue(value)}, ${how}.`;
-    anomalies.push({ kind: 'stale-beyond-bound', message, operations: indicesOf(...(write ? [write] : []), by, read) });
-  }
-  return verdictOf(
-    anomalies,
-    exercised,
-    exercised.readsPastBound === 0 ? 'no read came late enough to exceed the bound' : undefined,
+    exercised.judgedReads === 0 ? 'no key was read that had lost a value for longer than the bound' : undefined,
   );
 }
 
@@ -115,28 +72,31 @@ function findReplaced(history: History): ReadonlyMap<string, ReadonlyMap<string,
 
 function replacedAmong(updates: readonly Invocation[]): ReadonlyMap<string, Replaced> {
   const replaced = new Map<string, Replaced>();
-  for (const [write, by] of replacersAmong(updates, 1))
+  for (const [write, by] of replacersAmong(updates, 1, acknowledgedAt))
     if (write?.invoke.f === 'put')
       replaced.set(canonicalText(pairOf(write.invoke)[1]), { write, by, atNanos: resultOf(by).time });
   return replaced;
 }
 
 /**
- * For each acknowledged update of a key, and under `undefined` for its initial value, the update with which it had been
+ * For each update of a key, and under `undefined` for its initial value, the update with which it had been
  * replaced so many times. One backward pass keeps the earliest completions of later updates.
+ *
+ * @param endOf the index by which an update has certainly taken effect; infinity if it may never
  */
-function replacersAmong(
+export function replacersAmong(
   updates: readonly Invocation[],
   times: number,
+  endOf: (update: Invocation) => number,
 ): ReadonlyMap<Invocation | undefined, Invocation> {
   const replacers = new Map<Invocation | undefined, Invocation>();
-  const earlier = updates.filter(({ outcome }) => outcome === 'ok');
+  const earlier = updates.filter((update) => endOf(update) < Infinity);
   const earliest: Invocation[] = [];
   for (const write of [...earlier.toSorted((a, b) => endOf(b) - endOf(a)), undefined]) {
     while (earlier.length > 0 && (write === undefined || earlier.at(-1)!.invoke.index > endOf(write))) {
       const later = earlier.pop()!;
       earliest.splice(
-        partitionPoint(0, earliest.length, (nth) => endOf(earliest[nth]) < endOf(later)),
+        partitionPoint(0, earliest.length, (nth) => endOf(earliest[nth]!) < endOf(later)),
         0,
         later,
       );
@@ -147,8 +107,8 @@ function replacersAmong(
   return replacers;
 }
 
-function endOf(invocation: Invocation | undefined): number {
-  return invocation?.completion?.index ?? Infinity;
+function acknowledgedAt(update: Invocation): number {
+  return update.outcome === 'ok' ? resultOf(update).index : Infinity;
 }
 
 function describe(read: Invocation, value: unknown, { write, by }: Replaced): Anomaly {

@@ -172,7 +172,7 @@ describe('a command line that can not be used ends with exit code 254 and one se
     ],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-apend'],
-      'there is no workload "list-apend". Did you mean "list-append"? There are: list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, set-full, total-queue, counter, pn-counter, unique-ids, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads.',
+      'there is no workload "list-apend". Did you mean "list-append"? There are: list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, set-full, total-queue, counter, pn-counter, unique-ids, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads.',
     ],
     [
       ['check', 'h.jsonl', '--claim', 'dynamo', '--format', 'ednn'],

@@ -16,7 +16,7 @@ test.each([
   ['1', 1, 'at least 2 versions behind'],
   ['2', 0, 'holds'],
   ['3', 2, 'vacuous'],
-  ['2.5s', 1, 'had replaced 3000 ms before'],
+  ['2.5s', 1, 'had taken effect 3000 ms before'],
   ['3s', 0, 'holds'],
   ['soon', 254, 'not a length of time'],
 ])('--max-staleness %s exits with %i', async (bound, expected, words) => {
@@ -31,4 +31,21 @@ test('a bound in time needs times', async () => {
 
 test('--sessions names the guarantee that is broken', async () => {
   expect((await checkContent('lag.jsonl', UNTIMED, '--sessions')).out).toContain('read-your-writes: violated');
+});
+
+const write = (value: number, outcome = 'ok'): string[] => [`0 invoke write ${value}`, `0 ${outcome} write ${value}`];
+const reads = (...values: unknown[]): string[] =>
+  values.flatMap((value) => ['0 invoke read', `0 ok read ${String(value)}`]);
+
+test.each([
+  ['back to an initial 0', 1, [...write(1), ...reads(1, 0)]],
+  ['of a failed write', 1, [...write(1), ...write(2, 'fail'), ...reads(2)]],
+  ['back from a write of unknown outcome', 1, [...write(1), ...write(2, 'info'), ...reads(2, 1)]],
+  ['to and fro between overlapping writes', 1, ['1 invoke write 2', ...write(1), '1 ok write 2', ...reads(1, 2, 1)]],
+  ['back after a timeout', 1, [...write(1), ...reads(1), '0 invoke read', '0 info read', ...reads(null)]],
+  ['without a write of unknown outcome', 0, [...write(1), ...write(2, 'info'), ...reads(1)]],
+  ['of an initial 0 that is written later', 0, [...reads(0), ...write(1), ...reads(1), ...write(0), ...reads(0)]],
+])('reads %s exit with %i', async (_, code, lines) => {
+  for (const flags of [['--sessions'], ['--max-staleness', '0']])
+    expect(await checkContent('h.jsonl', linesOf(...lines), ...flags)).toMatchObject({ code });
 });

@@ -70,3 +70,12 @@ test("Porcupine's events: the advice on numbers for operations, and on Go's empt
   expect((await checked(',0=get')).out).toContain(`--initial '""'`);
   expect((await checked(',0=get --initial ""')).code).toBe(0);
 });
+
+test('the order of clients in the file does not decide what equal times mean', async () => {
+  const [lost, kept] = [null, 1].map(
+    (result, process) =>
+      `{"process":${process},"f":"write","value":${process},"call":1,"return":2}\n{"process":${process},"f":"read","result":${result},"call":2,"return":3}\n`,
+  );
+  for (const content of [`${lost}${kept}`, `${kept}${lost}`])
+    expect(await checkContent('h.jsonl', content, '--spec', 'register')).toMatchObject({ code: 1 });
+});

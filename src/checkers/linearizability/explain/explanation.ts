@@ -245,6 +245,7 @@ const SHOWN_LENGTH = 120;
 /** Formats a value on one line. A long text is shortened to both ends, because growing texts differ at the end. */
 function showEnds(value: unknown): string {
   if (Array.isArray(value)) return clipped(`[${value.map(showEnds).join(',')}]`, SHOWN_LENGTH);
+  if (value instanceof Map || value instanceof Set) return clipped(stringifyJson([...value]), SHOWN_LENGTH);
   if (isFields(value)) return clipped(plainValue(value) || 'empty', SHOWN_LENGTH);
   if (typeof value !== 'string' || value.length <= 2 * SHOWN_ENDS) return stringifyJson(value ?? null);
   return JSON.stringify(`${value.slice(0, SHOWN_ENDS)}…${value.slice(-SHOWN_ENDS)}`);

@@ -40,3 +40,11 @@ test.each([
   const history = recording.heal().final().observe('s1', 'cached', { entries }).history();
   expect(summaryOf(checkNoNeedlessMiss(history))).toBe(summary);
 });
+
+test.each([
+  [['s2'], 'vacuous'],
+  [['s2', 's3'], 'violated single-copy'],
+])('a write that is acknowledged while %j are down: %s', (targets, summary) => {
+  const history = cache().start('crash', 1, { targets }).perform(0, 'put', ['k', 2]).history();
+  expect(summaryOf(checkNoNeedlessMiss(history))).toBe(summary);
+});
