@@ -23,6 +23,8 @@ interface NewSession extends Session {
 /** A step of a transaction: reads a list, or appends an element. */
 type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unknown];
 
+/** Enough to ask every server of both regions. */
+const FEWEST_TURNS = 5;
 const NO_ANSWER = 'no answer, or an internal server error';
 
 /**
@@ -107,7 +109,8 @@ export class Application implements Client {
   /** An eventually consistent read. Any server of any region can answer it, so it is retried until one does. */
   *#askAnyone(action: GetItem | Query): Task<Extract<ItemReply, { readonly status: 'done' }> | undefined> {
     const deadline = this.#host.now() + READ_PATIENCE_MICROS;
-    for (let turn = 0; this.#host.now() < deadline; turn++) {
+    // Time in which the client itself stood still must not cost it attempts.
+    for (let turn = 0; turn < FEWEST_TURNS || this.#host.now() < deadline; turn++) {
       const { reply } = yield* this.#sdk.send(action, () => this.#pair(turn), { mostAttempts: 2 });
       if (reply.status === 'done') return reply;
     }

@@ -61,13 +61,12 @@ export class CacheClient implements Client {
    */
   *#get(key: string): Task<Completion> {
     const message: Get = { kind: 'get', key };
-    const deadline = this.#host.now() + READ_PATIENCE_MICROS;
     const owners = this.#region.ownersOf(key, this.#zone);
     const servers = [this.#region, ...this.#elsewhere].flatMap((region) => region.serversFor(key, this.#zone));
     if (this.#mechanisms.isShadowAFallback) servers.splice(1, 0, SHADOW);
     this.#host.send(SHADOW, message);
     let isMissing = false;
-    for (let nth = 0; this.#host.now() < deadline && !(isMissing && nth >= owners.length); nth++) {
+    for (let nth = 0; nth * SERVER_MICROS < READ_PATIENCE_MICROS && !(isMissing && nth >= owners.length); nth++) {
       const server = servers[nth % servers.length] ?? '';
       const entry = yield* this.#host.call<Entry | null>(server, message, SERVER_MICROS);
       if (entry === undefined && this.#mechanisms.isTimeoutAMiss) return { type: 'ok', value: [key, []] };

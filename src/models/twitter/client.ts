@@ -101,7 +101,8 @@ export class UserClient implements Client {
     const deadline = this.#host.now() + PATIENCE_MICROS;
     return this.#servers.ask(message, {
       tryMicros: TRY_MICROS,
-      mayTry: () => this.#host.now() < deadline,
+      // Time in which the client itself stood still must not cost it attempts.
+      mayTry: (nth) => nth * TRY_MICROS < PATIENCE_MICROS || this.#host.now() < deadline,
       isAnswer,
       pauseMicros: REFUSED_MICROS,
     });

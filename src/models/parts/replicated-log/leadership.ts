@@ -181,14 +181,11 @@ export class Leadership {
       closedBeforeSlot: this.#nextSlot,
       ...(idleMicros === undefined ? {} : { idleMicros: idleMicros }),
     };
-    const votes = yield* host.quorum<AcceptReply>(
-      this.#voters,
-      heartbeat,
-      majority,
-      2 * options.heartbeatMicros,
-      (reply) => reply.isOk,
-    );
+    const asked = this.#voters.map((voter) => [voter, host.ask<AcceptReply>(voter, heartbeat)] as const);
+    const votes = yield* host.collect(asked, majority, 2 * options.heartbeatMicros, ({ isOk }) => isOk, heartbeat.kind);
     this.#heed(votes.rejected);
+    // The slowest voter may have promised a higher ballot. It then accepts nothing until there is a new election.
+    for (const [, answer] of asked) if (!answer.isDone) answer.onResolved((reply) => this.#heed([{ reply }]));
     if (!this.isCurrent) return;
     if (!votes.isReached) return this.#resignIfUnanswered();
     this.#answeredAt = host.now();

@@ -45,6 +45,17 @@ describe('a replicated log', () => {
     expect(cluster.conflicts).toEqual([]);
   });
 
+  test('a slow voter that has promised a higher ballot is not left out for ever', () => {
+    const { cluster, leader, others } = ledCluster(3, 10 * SECOND);
+    const [slow = ''] = others;
+    cluster.simulation.beginSlowdown(cluster.simulation.nodeNamed(slow), 60_000);
+    const { acceptor } = cluster.logOf(slow);
+    acceptor.promised = cluster.logOf(leader).acceptor.promised + 1;
+    const isAmongVoters = (): boolean =>
+      cluster.holders().some((name) => cluster.logOf(name).leadership?.ballot === acceptor.promised);
+    expect(cluster.runUntilTrue(isAmongVoters, 2 * SECOND)).toBe(true);
+  });
+
   test('a new leader finishes what a dead one had only begun', () => {
     const { cluster, leader, others } = ledCluster();
     const [reached = '', unreached = ''] = others;
