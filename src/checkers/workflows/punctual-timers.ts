@@ -6,6 +6,7 @@ import type { Guarantee } from '../guarantee.ts';
 import { fieldsOf, resultOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { commandsOf, endsRun, readFinalWorkflows, type WorkflowReading } from './workflow-history.ts';
+import { durationText } from '../../text/plain-text.ts';
 
 export const PUNCTUAL_TIMERS: Guarantee = {
   name: 'punctual-timers',
@@ -50,9 +51,9 @@ export function checkPunctualTimers(history: History): Verdict {
     const { fired, waiting } = timersOf(reading);
     for (const { due, at } of fired) {
       if (due === undefined) report('unasked-timer', 'a timer that fired although nothing waited for it');
-      else if (at < due) report('early-timer', `a timer that fired ${due - at} µs early`);
+      else if (at < due) report('early-timer', `a timer that fired ${durationText(due - at)} early`);
       else if (at - due > GRACE_MICROS && due + shift > recovered)
-        report('late-timer', `a timer that fired ${at - due} µs late`);
+        report('late-timer', `a timer that fired ${durationText(at - due)} late`);
     }
     for (const due of waiting)
       if (resultOf(read).time / NANOS_PER_MICRO > due + shift + GRACE_MICROS)

@@ -1,6 +1,7 @@
 import type { Host } from '../../simulation/host.ts';
 import type { Message, Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
+import { Condition } from '../../simulation/condition.ts';
 
 /** A value that the voters store for the holder of a token. The newest one in a majority is valid. */
 export interface StoredValue {
@@ -93,11 +94,14 @@ export class FencedLease {
   #version = 0;
   /** No campaign can succeed before this time. */
   #blockedUntil = 0;
+  /** Notified when this server steps down early from a long lease. */
+  readonly #steppedDown: Condition;
 
   constructor(host: Host, options: FencedLeaseOptions, owner: LeaseOwner) {
     this.#host = host;
     this.#options = options;
     this.#owner = owner;
+    this.#steppedDown = new Condition(host, 'the end of its lease');
     this.voter = new LeaseVoter(host, options.lengthMicros, options.marginMicros);
   }
 
@@ -138,13 +142,18 @@ export class FencedLease {
     return votes.isReached && this.isHeld(token);
   }
 
-  /** Campaigns whenever this server's own vote is free. */
+  /**
+   * Campaigns whenever this server's own vote is free. After it has stepped down from a long lease it does so soon, at
+   * growing intervals: the votes may still be bound to it, and then nobody else can be elected.
+   */
   *#watch(): Task<void> {
     const pollMicros = this.#options.lengthMicros >> 3;
-    for (;;) {
+    for (let retryMicros = Infinity; ; retryMicros *= 2) {
+      if (this.#token !== undefined) retryMicros = Infinity;
       const patience = pollMicros + this.#host.randomBelow(pollMicros);
       const boundUntil = Math.max(this.voter.bindsUntil, this.#blockedUntil);
-      yield* this.#host.sleep(Math.max(patience, boundUntil - this.#host.now()));
+      const micros = Math.min(retryMicros, Math.max(patience, boundUntil - this.#host.now()));
+      if (yield* this.#steppedDown.wait(micros)) retryMicros = pollMicros;
       if (this.#token === undefined && this.voter.isFreeFor(this.#host.name)) yield* this.#campaign();
     }
   }
@@ -226,6 +235,7 @@ export class FencedLease {
     this.#host.observe('lease', { ...this.#claim(this.#until), released: true });
     this.#token = undefined;
     this.#owner.deposed();
+    if (this.voter.bindsUntil - this.#host.now() > 2 * this.#options.lengthMicros) this.#steppedDown.notify();
   }
 
   #claim(from: number): object {

@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { FencedLease } from '../../../../src/models/parts/fenced-lease.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import type { Request } from '../../../../src/simulation/request.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
+
+const SECOND = 1_000_000;
+const HOUR = 3_600 * SECOND;
+const NAMES = ['n1', 'n2', 'n3'];
+
+test('a holder that steps down from a lease of hours does not leave its group without one until it ends', () => {
+  const leases = new Map<string, FencedLease>();
+  const holders: (readonly [name: string, token: number])[] = [];
+  const options = {
+    group: 'g',
+    members: NAMES,
+    lengthMicros: SECOND,
+    idleLengthMicros: 2 * HOUR,
+    marginMicros: 10_000,
+  };
+  const start = (host: Host): void => {
+    const elected = (token: number): void => void holders.push([host.name, token]);
+    const lease = new FencedLease(host, options, { elected, deposed: () => undefined, idleMicros: () => HOUR });
+    leases.set(host.name, lease);
+    lease.start();
+  };
+  const receive = (request: Request, host: Host): void => leases.get(host.name)!.receive(request);
+  const simulation = clusterOf({ start, receive }, { names: NAMES });
+  const { kernel } = simulation;
+  simulation.start();
+  kernel.runUntil(10 * SECOND);
+  // At the renewal after an hour, one voter has a higher token from a split vote, and the other one does not answer.
+  const [holder, token] = holders[0]!;
+  const [ahead = '', silent = ''] = NAMES.filter((name) => name !== holder);
+  leases.get(ahead)!.voter.promised = token + 1;
+  kernel.network.beginCut(silent, holder);
+  kernel.runUntil(HOUR + 10 * SECOND);
+  expect(leases.get(holder)!.isHeld(token)).toBe(false);
+  expect(holders.filter(([name, its]) => leases.get(name)!.isHeld(its))).toHaveLength(1);
+});
