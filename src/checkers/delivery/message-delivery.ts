@@ -122,9 +122,7 @@ export function checkNoMisdelivery(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    (displays.length === 0 || users.size < 2) && findings.all().length === 0
-      ? 'no message was shown that could have been for somebody else'
-      : undefined,
+    displays.length === 0 || users.size < 2 ? 'no message was shown that could have been for somebody else' : undefined,
   );
 }
 

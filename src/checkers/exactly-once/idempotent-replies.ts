@@ -44,9 +44,7 @@ export function checkIdempotentReplies(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    compared + refused === 0 && findings.all().length === 0
-      ? 'no key was used twice with two answers to compare'
-      : undefined,
+    compared + refused === 0 ? 'no key was used twice with two answers to compare' : undefined,
   );
 }
 

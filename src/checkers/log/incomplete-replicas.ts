@@ -60,16 +60,33 @@ function findAdmitted(history: History, acknowledged: AcknowledgedBy, findings: 
   return admissions;
 }
 
-/** Restarted, possibly without the end of the log: counts as complete only with everything that was acknowledged. */
+/**
+ * Restarted, possibly without the end of the log: counts as complete only with everything that was acknowledged before the
+ * restart. It reports how the controller took its registration when it learns of it, and may have been dropped meanwhile.
+ */
 function findRestarted(history: History, acknowledged: AcknowledgedBy, findings: Findings): number {
   const statements = history.observations('restarted-replica');
   for (const statement of statements) {
     const { partition, isComplete, end } = fieldsOf(statement, RESTART_SHAPE);
-    const missing = highestBefore(acknowledged.get(String(partition)), statement.index);
+    const missing = highestBefore(acknowledged.get(String(partition)), restartBefore(history, statement));
     if (isComplete !== true || missing === undefined || missing.offset < Number(end)) continue;
     addIncomplete(findings, statement, missing, `${statement.process} counted as a complete replica`, Number(end));
   }
   return statements.length;
+}
+
+/** Index of the last restart of the reporting server; of the report itself, if the history has none. */
+function restartBefore(history: History, report: Operation): number {
+  const isItsRestart = ({ f, index, value }: Operation): boolean => {
+    const { targets }: { readonly targets?: unknown } = value ?? {};
+    return (
+      index < report.index &&
+      (f === 'stop-crash' || f === 'stop-power-loss') &&
+      Array.isArray(targets) &&
+      targets.includes(report.process)
+    );
+  };
+  return (history.nemesis().findLast(isItsRestart) ?? report).index;
 }
 
 function addIncomplete(

@@ -60,9 +60,7 @@ export function checkMinimumInSync(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    (acknowledged === 0 || timesBelow === 0) && findings.all().length === 0
-      ? 'no leader had too few in-sync replicas'
-      : undefined,
+    acknowledged === 0 || timesBelow === 0 ? 'no leader had too few in-sync replicas' : undefined,
   );
 }
 

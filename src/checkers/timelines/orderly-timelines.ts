@@ -27,9 +27,7 @@ export function checkOrderlyTimelines(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    timelines.every(({ tweets }) => tweets.length < 2) && findings.all().length === 0
-      ? 'no timeline had two tweets'
-      : undefined,
+    timelines.every(({ tweets }) => tweets.length < 2) ? 'no timeline had two tweets' : undefined,
   );
 }
 

@@ -83,6 +83,15 @@ describe('a replica that counts as complete', () => {
     expect([restarted(true, 5), restarted(false, 4)]).toEqual(['vacuous', 'vacuous']);
   });
 
+  test('is judged by what was acknowledged before its restart, however late it learns of its registration', () => {
+    const restart = (recording: Recording): Recording =>
+      recording.start('power-loss', 1, { targets: ['s2'] }).stop('power-loss', 1);
+    const judged = (recording: Recording): string =>
+      verdictOf(recording.observe('s2', 'restarted-replica', { partition: 'p', isComplete: true, end: 0 }));
+    expect(judged(restart(sentAt(new Recording(), 4, 's1')))).toBe('violated incomplete-replica');
+    expect(judged(sentAt(restart(new Recording()), 4, 's1'))).toBe('vacuous');
+  });
+
   test('is not judged when a new leader counts it from the start', () => {
     const led = stated(sentAt(new Recording(), 4, 's1'), 's1', 1, ['s1']);
     expect(verdictOf(stated(led, 's1', 3, ['s1', 's3'], { s3: 0 }))).not.toMatch('violated');
