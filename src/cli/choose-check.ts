@@ -37,6 +37,7 @@ export interface CheckOptions {
   readonly map?: readonly string[];
   readonly rename?: readonly string[];
   readonly sort?: true;
+  readonly renumber?: boolean;
 }
 
 /** The verdict on one guarantee, spec, isolation level or workload. */
@@ -120,7 +121,7 @@ function withOwnNames(options: CheckOptions): CheckOptions {
   return workload === 'kafka' ? { claim: 'kafka', ...others } : options;
 }
 
-function chooseReading({ format, map, rename, sort }: CheckOptions): ReadOptions {
+function chooseReading({ format, map, rename, sort, renumber }: CheckOptions): ReadOptions {
   const fields = parsePairs('--map', map, 'ts=time');
   for (const field of fields?.values() ?? []) parseName('field of an operation', field, FIELDS);
   const words = parsePairs('--rename', rename, 'put=write');
@@ -129,6 +130,7 @@ function chooseReading({ format, map, rename, sort }: CheckOptions): ReadOptions
     ...(fields === undefined && words === undefined
       ? {}
       : { names: { ...(fields && { fields }), ...(words && { words }) } }),
+    ...(renumber === undefined ? {} : { renumber }),
     ...(sort === undefined ? {} : { sorted: sort }),
   };
 }

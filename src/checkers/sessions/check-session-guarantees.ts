@@ -142,21 +142,24 @@ class SessionCheck {
   }
 
   #compareWithOwn(read: Operation, version: Version, own: Session): void {
-    for (const [guarantee, accesses, why] of [
-      ['read-your-writes', own.written, 'which the client itself had written'],
-      ['monotonic-reads', own.read, 'which the client had read before'],
+    for (const [guarantee, accesses, verb] of [
+      ['read-your-writes', own.written, 'written'],
+      ['monotonic-reads', own.read, 'read'],
     ] as const) {
       const due = accesses.newestBefore(read.index);
       if (due?.writer === undefined) continue;
       this.#count(guarantee);
-      if (isOlder(version, due)) this.#findings.add(guarantee, () => witness(read, version, [due], why));
+      if (isOlder(version, due))
+        this.#findings.add(guarantee, () =>
+          witness(read, version, [due], `it had ${verb} the newer ${showVersion(due)} before`),
+        );
     }
     // Overlapping writes may have either order, but not both.
     const { last = version } = own.read;
     const isUnordered = !isOlder(last, version) && !isOlder(version, own.read.newestBefore(read.index) ?? version);
     if (last !== version && isUnordered && own.read.hasBefore(read.index, version))
       this.#findings.add('monotonic-reads', () =>
-        witness(read, version, [last], 'by the order in which the client had read the two before'),
+        witness(read, version, [last], `it had seen ${showVersion(last)} replace that before`),
       );
   }
 
@@ -169,12 +172,12 @@ class SessionCheck {
         if (write === undefined || due === undefined) continue;
         if (due.writer !== undefined || writeHere !== undefined) this.#count(guarantee);
         if (isOlder(version, due)) {
-          const why = `which client ${process} had ${verb} before it wrote ${showVersion(write)}, and the client had read that`;
+          const why = `it had read ${showVersion(write)}, which client ${process} wrote after it had ${verb} ${showVersion(due)}`;
           this.#findings.add(guarantee, () => witness(read, version, [due, write], why));
           break;
         }
         if (writeHere !== undefined && accesses.hasBefore(writtenAt(writeHere), version)) {
-          const why = `which the client had read before and whose writer had ${verb} the older one first`;
+          const why = `it had read ${showVersion(writeHere)}, which client ${process} wrote after it had ${verb} ${showVersion(version)}`;
           this.#findings.add(guarantee, () => witness(read, version, [writeHere], why));
           break;
         }
@@ -261,15 +264,10 @@ export function accessOf({ value, ...operation }: Operation): readonly [key: unk
 }
 
 /** @param writes the version that the read missed, and the write that made it due */
-function witness(
-  read: Operation,
-  version: Version,
-  writes: readonly [Version, ...Version[]],
-  why: string,
-): Omit<Anomaly, 'kind'> {
+function witness(read: Operation, version: Version, writes: readonly Version[], why: string): Omit<Anomaly, 'kind'> {
   const isUnwritten = version.writer === undefined && version.value !== null;
   return {
-    message: `a read of client ${read.process} (operation ${read.index}) returned ${showVersion(version)}, which ${isUnwritten ? 'no write had stored, instead of' : 'is older than'} ${showValue(writes[0].value)}, ${why}`,
+    message: `client ${read.process} read ${showVersion(version)} (operation ${read.index})${isUnwritten ? ', which no write had stored' : ''}, although ${why}`,
     operations: [...writes.map(writtenAt).filter((index) => index >= 0), read.index],
   };
 }

@@ -84,6 +84,11 @@ const OPTIONS: readonly OptionEntry[] = [
     help: 'types and operations with other names, as theirs=ours: call=invoke,return=ok,put=write',
     isRepeated: true,
   },
+  {
+    flags: '--renumber',
+    help: 'a client that goes on after info gets a new process, and indices may have gaps (default)',
+  },
+  { flags: '--no-renumber', help: 'refuse such files instead' },
   { flags: '--sort', help: 'put the operations in the order of their times: for several logs, one after the other' },
   { flags: '--json', help: 'print one JSON document' },
 ];

@@ -120,3 +120,11 @@ describe('values that a spec has no use for are told with the line of the invoca
     expect(code).toBe(0);
   });
 });
+
+test.each([
+  ['--renumber', 0],
+  ['--no-renumber', 254],
+])('a client that goes on after info, with %s, exits with %i', async (flag, code) => {
+  const content = linesOf('0 invoke write 1', '0 info write 1', '0 invoke read', '0 ok read 1');
+  expect(await checkContent('h.jsonl', content, '--spec', 'register', flag)).toMatchObject({ code });
+});
