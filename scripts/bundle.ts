@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
+import { withSharedShapes } from './shared-shapes.ts';
 
 const SOURCE = fileURLToPath(new URL('../src/', import.meta.url));
 const DIST = fileURLToPath(new URL('../dist/', import.meta.url));
@@ -21,15 +22,18 @@ const ENTRIES = [
 ];
 
 /** In a bundle `import.meta.url` is that of the bundle. Files beside a module are found from where the compiler has put it. */
-const ORIGINAL_PLACES: Plugin = {
-  name: 'original-places',
+function withOriginalPlace(path: string, source: string): string {
+  const place = `../${relative(SOURCE, path).replace(/\.tsx?$/, '.js')}`;
+  return source.replaceAll('import.meta.url', `new URL(${JSON.stringify(place)}, import.meta.url).href`);
+}
+
+const OWN_SOURCES: Plugin = {
+  name: 'own-sources',
   setup({ onLoad }) {
     onLoad({ filter: /\.tsx?$/ }, ({ path }) => {
-      const text = readFileSync(path, 'utf8');
-      if (!path.startsWith(SOURCE) || !text.includes('import.meta.url')) return undefined;
-      const place = `../${relative(SOURCE, path).replace(/\.tsx?$/, '.js')}`;
-      const url = `new URL(${JSON.stringify(place)}, import.meta.url).href`;
-      return { contents: text.replaceAll('import.meta.url', url), loader: path.endsWith('x') ? 'tsx' : 'ts' };
+      if (!path.startsWith(SOURCE)) return undefined;
+      const contents = withSharedShapes(path, withOriginalPlace(path, readFileSync(path, 'utf8')));
+      return { contents, loader: path.endsWith('x') ? 'tsx' : 'ts' };
     });
   },
 };
@@ -57,7 +61,7 @@ await build({
   logLevel: 'warning',
   // Written out, `import.meta` would make esbuild take the modules of `REQUIRED_PACKAGES` for ES modules.
   define: { moduleUrl: 'import.meta.url' },
-  plugins: [ORIGINAL_PLACES, REQUIRED_PACKAGES],
+  plugins: [OWN_SOURCES, REQUIRED_PACKAGES],
 });
 for (const entry of ENTRIES) {
   const bundled = relative(dirname(`${DIST}${entry}.js`), `${DIST}bundle/${entry.replaceAll('/', '-')}.js`);

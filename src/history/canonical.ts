@@ -25,11 +25,13 @@ export function canonicalText(value: unknown, depth = 0): string {
       .map((item) => canonicalText(item, depth + 1))
       .sort()
       .join(',')}}`;
-  const entries = Object.entries(value)
-    .filter(([, item]) => item !== undefined)
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([key, item]) => `${JSON.stringify(key)}:${canonicalText(item, depth + 1)}`);
-  return `{${entries.join(',')}}`;
+  let fields = '';
+  for (const key of Object.keys(value).sort()) {
+    const item = (value as Readonly<Record<string, unknown>>)[key];
+    if (item !== undefined)
+      fields += `${fields === '' ? '' : ','}${JSON.stringify(key)}:${canonicalText(item, depth + 1)}`;
+  }
+  return `{${fields}}`;
 }
 
 /** Compares values in a total order: numbers by size, then everything else by canonical text. */

@@ -29,7 +29,7 @@ const KINDS_TOLD = 3;
 export function runBatch(requests: readonly PlanRequest[]): readonly RunOutcome[] {
   return requests.map((request) => {
     try {
-      const { result } = runPlan(drawPlan(request));
+      const { result } = runPlan(drawPlan(request), { isSearch: true });
       return { result: { ...result, operations: request.operations, judgement: shortenJudgement(result.judgement) } };
     } catch (error) {
       return { broken: { request, message: error instanceof Error ? error.message : String(error) } };

@@ -2,7 +2,7 @@ import { judge } from '../claims/judge.ts';
 import { systemNamed } from '../models/registry.ts';
 import type { Plan } from './plan.ts';
 import type { RunResult } from './run-result.ts';
-import { type Run, simulate } from './simulate.ts';
+import { type Run, simulate, type SimulateOptions } from './simulate.ts';
 
 /** A run with its verdicts. */
 export interface JudgedRun {
@@ -15,7 +15,7 @@ export interface JudgedRun {
  *
  * @throws SimulationError when the code under test failed
  */
-export function runPlan(plan: Plan, options: { readonly trace?: boolean } = {}): JudgedRun {
+export function runPlan(plan: Plan, options: Pick<SimulateOptions, 'trace' | 'isSearch'> = {}): JudgedRun {
   const run = simulate(plan, options);
   const { system, variant, preset, pastContract, seed, scenario } = plan;
   const { digest, checkpoints, events, coverage } = run;

@@ -1,12 +1,11 @@
 import { History } from '../history/history.ts';
-import { systemNamed } from '../models/registry.ts';
+import { ALL_SYSTEMS, systemNamed } from '../models/registry.ts';
 import type { System } from '../models/system.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import type { EventLog } from '../simulation/digest.ts';
 import { type Deviation, Deviations, type TimeWindow } from '../simulation/deviations.ts';
 import { withGuards } from '../simulation/guards.ts';
 import { LinkPriorities } from '../simulation/link-priorities.ts';
-import { freezePlainData } from '../simulation/plain-data.ts';
 import { Simulation } from '../simulation/simulation.ts';
 import type { Trace } from '../simulation/trace.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
@@ -60,6 +59,11 @@ export interface SimulateOptions {
   readonly log?: EventLog;
   /** Time window for `Run.choices`; default: until the heal. Doesn't influence the run. */
   readonly deviable?: TimeWindow;
+  /**
+   * For one of many runs in a search. The values of a reference implementation are then not frozen, which is faster; its
+   * tests and replays show that it changes none. Those of other systems always are. Doesn't influence the run.
+   */
+  readonly isSearch?: boolean;
   /** The system; by default, the reference implementation that the plan names. */
   readonly system?: System;
 }
@@ -70,11 +74,12 @@ export interface SimulateOptions {
  * @throws SimulationError when the code under test failed. A NondeterminismError is its cause.
  */
 export function simulate(plan: Plan, options: SimulateOptions = {}): Run {
-  // If a run changed its plan, the next run of this plan would differ.
-  freezePlainData(plan);
   const system = options.system ?? systemNamed(plan.system);
   const simulation = new Simulation(plan.seed, options);
   const { kernel, recorder } = simulation;
+  kernel.isFreezing = options.isSearch !== true || !ALL_SYSTEMS.includes(system);
+  // If a run changed its plan, the next run of this plan would differ.
+  kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
   kernel.network.isOrdered = plan.links === 'ordered';
   if (plan.priorities !== undefined) kernel.network.priorities = new LinkPriorities(kernel.random, plan.priorities);

@@ -2,7 +2,6 @@ import { Future } from './future.ts';
 import { mix } from './hash.ts';
 import type { Kernel } from './kernel.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';
-import { freezePlainData } from './plain-data.ts';
 
 const UNSYNCED = purposeOf('unsynced write');
 const SYNC = purposeOf('sync latency');
@@ -63,7 +62,7 @@ export class Disk {
 
   append(name: string, record: unknown): void {
     if (this.#refuse()) return;
-    this.#open(name).records.push(freezePlainData(record));
+    this.#open(name).records.push(this.#kernel.share(record));
     const kind = kindOf(record);
     this.writes.set(kind, (this.writes.get(kind) ?? 0) + 1);
     for (const listener of this.writeListeners) listener(kind);
@@ -77,7 +76,7 @@ export class Disk {
     if (this.#refuse()) return;
     const log = this.#open(name);
     log.shadow ??= { version: log.version, records: log.records.slice(0, log.durable) };
-    log.records = records.map((record) => freezePlainData(record));
+    log.records = records.map((record) => this.#kernel.share(record));
     log.durable = 0;
     log.version++;
     log.replacedLength = log.records.length;

@@ -8,6 +8,7 @@ import { hashText, mix } from './hash.ts';
 import { KeyedRandom } from './keyed-random.ts';
 import { Network } from './network.ts';
 import type { Node } from './node.ts';
+import { freezePlainData } from './plain-data.ts';
 import { describeEvent, EVENT_NAMES, EventKind, QueuedEvent } from './queued-event.ts';
 import type { Message } from './request.ts';
 import { NO_TIMEOUT, type Task, TaskRunner, type WaitTally } from './task.ts';
@@ -33,6 +34,8 @@ export class Kernel {
   /** Set before the run, if it has planned deviations. */
   deviations: Deviations | undefined = undefined;
   readonly log: EventLog | undefined;
+  /** Whether values are frozen when they leave a node's memory. Doesn't influence the run. */
+  isFreezing = true;
   readonly #queue = new EventQueue<QueuedEvent>();
   readonly #kindHashes = new Map<string, number>();
   /** Identity of the current event. With the number of its effects so far, it gives each effect an identity. */
@@ -51,6 +54,15 @@ export class Kernel {
   /** Time of the next event; infinity if there is none. */
   get nextEventMicros(): number {
     return this.#queue.nextTime;
+  }
+
+  /**
+   * Must be called for everything that is sent, stored or recorded. Returns the value.
+   *
+   * @throws as `freezePlainData` does
+   */
+  share<T>(value: T): T {
+    return this.isFreezing ? freezePlainData(value) : value;
   }
 
   /** A new label for the next effect of the current event. */

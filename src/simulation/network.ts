@@ -5,7 +5,6 @@ import type { Kernel } from './kernel.ts';
 import { purposeOf } from './keyed-random.ts';
 import type { LinkPriorities } from './link-priorities.ts';
 import type { Node } from './node.ts';
-import { freezePlainData } from './plain-data.ts';
 import { EventKind, QueuedEvent } from './queued-event.ts';
 import { type Message, Request } from './request.ts';
 
@@ -94,13 +93,13 @@ export class Network {
 
   /** Sends a message. If a call is given, the receiver can reply to it. */
   send(from: Node, to: Node, message: Message, call?: Call): void {
-    freezePlainData(message);
+    this.#kernel.share(message);
     this.#transmit(EventKind.Deliver, from, to, message, call);
   }
 
   /** Sends the reply to a call. */
   reply(from: Node, call: Call, value: unknown): void {
-    freezePlainData(value);
+    this.#kernel.share(value);
     this.#transmit(EventKind.Reply, from, call.caller, value, call);
   }
 

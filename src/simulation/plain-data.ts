@@ -1,6 +1,6 @@
 /**
- * Deeply freezes plain data. Everything that is sent, stored or recorded passes through here, so that no two nodes
- * share a mutable value. Frozen objects are not checked again, since models freeze nothing themselves.
+ * Deeply freezes plain data, so that no two nodes share a mutable value. Frozen objects are not checked again, since
+ * models freeze nothing themselves.
  *
  * @throws TypeError for anything but null, undefined, booleans, numbers, strings, arrays and plain objects of those.
  * @throws RangeError for data that contains itself.

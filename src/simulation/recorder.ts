@@ -1,6 +1,5 @@
 import type { Operation } from '../history/operation.generated.ts';
 import type { Kernel } from './kernel.ts';
-import { freezePlainData } from './plain-data.ts';
 
 const NANOS_PER_MICRO = 1000;
 
@@ -25,7 +24,7 @@ export class Recorder {
   ): number {
     const time = this.#kernel.nowMicros * NANOS_PER_MICRO;
     const operation: Operation = { index: this.operations.length, time, process, type, f, value, ...extra };
-    freezePlainData(operation);
+    this.#kernel.share(operation);
     this.operations.push(operation);
     if (type === 'invoke') this.#kernel.trace?.invoked(operation.index);
     const line = JSON.stringify(operation);

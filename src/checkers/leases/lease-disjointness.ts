@@ -31,7 +31,7 @@ interface LeadershipInterval {
  * Answers that name their lease and their time (`underLease`) must precede its end. O(n log n).
  */
 export function checkLeaseDisjointness(history: History): Verdict {
-  const claims = readLeaseClaims(history);
+  const claims = history.view(readLeaseClaims);
   const intervals = mergeClaims(claims);
   const anomalies: Anomaly[] = [];
   let leases = 0;
@@ -157,8 +157,8 @@ function readLeaseClaims(history: History): readonly LeaseClaim[] {
     const { group, ballot, from, until, released } = fieldsOf(claim, SHAPE);
     if (typeof group !== 'string' || typeof from !== 'number' || typeof until !== 'number')
       throw new HistoryError(`${show(claim.value)} is no lease; expected ${SHAPE}`, { operation: claim.index });
-    const holder = `${claim.process} under ballot ${JSON.stringify(ballot)}`;
-    const lease = `${group} under ballot ${JSON.stringify(ballot)}`;
+    const under = ` under ballot ${JSON.stringify(ballot)}`;
+    const [holder, lease] = [claim.process + under, group + under];
     return { group, holder, lease, from, until, isReleased: released === true, index: claim.index };
   });
 }
@@ -167,7 +167,7 @@ function readLeaseClaims(history: History): readonly LeaseClaim[] {
 export function longestLeaseMicros(history: History): number {
   const known = new Set<string>();
   let longest = 0;
-  for (const { group, holder, from, until } of readLeaseClaims(history)) {
+  for (const { group, holder, from, until } of history.view(readLeaseClaims)) {
     const lease = `${group} ${holder}`;
     if (known.has(lease)) continue;
     known.add(lease);

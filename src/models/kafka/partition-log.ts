@@ -70,17 +70,19 @@ export class PartitionLog {
 
   /** The offset of the next record. */
   get end(): number {
-    return this.#entries.length + this.#shift;
+    const entries = this.#entries;
+    return entries.length + shiftOf(entries);
   }
 
   at(offset: number): LogRecord | undefined {
-    const entry = this.#entries[offset - this.#shift];
+    const entries = this.#entries;
+    const entry = entries[offset - shiftOf(entries)];
     return entry?.type === 'start' ? undefined : entry;
   }
 
   /** The available records between two offsets. */
   slice(from: number, to: number = Infinity): readonly LogRecord[] {
-    const shift = this.#shift;
+    const shift = shiftOf(this.#entries);
     const first = Math.max(from, this.start.offset) - shift;
     return this.#entries.slice(first, Math.max(first, to - shift)) as readonly LogRecord[];
   }
@@ -100,7 +102,7 @@ export class PartitionLog {
   truncate(end: number): void {
     const { start } = this;
     if (end < start.offset) this.beginAnew({ ...ORIGIN, offset: end });
-    else this.#host.replace(this.#file, this.#entries.slice(0, end - this.#shift));
+    else this.#host.replace(this.#file, this.#entries.slice(0, end - shiftOf(this.#entries)));
   }
 
   /** Removes the records before an offset. */
@@ -115,8 +117,9 @@ export class PartitionLog {
 
   /** The end of the last epoch up to the given one (KIP-101). Epochs never decrease along a log. */
   endOf(epoch: number): EpochEnd {
-    let low = this.start.offset;
     let high = this.end;
+    // Nearly every fetch asks for the current epoch.
+    let low = this.epochBefore(high) <= epoch ? high : this.start.offset;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.at(middle)?.leaderEpoch ?? 0) <= epoch) low = middle + 1;
@@ -128,10 +131,10 @@ export class PartitionLog {
   get #entries(): readonly (LogStart | LogRecord)[] {
     return this.#host.read<LogStart | LogRecord>(this.#file);
   }
+}
 
-  /** Offset minus position in the file. */
-  get #shift(): number {
-    const { offset } = this.start;
-    return offset === 0 ? 0 : offset - 1;
-  }
+/** Offset minus position in the file. */
+function shiftOf(entries: readonly (LogStart | LogRecord)[]): number {
+  const first = entries[0];
+  return first?.type === 'start' ? first.offset - 1 : 0;
 }

@@ -44,15 +44,13 @@ function compareDots(a: Dot, b: Dot): number {
 }
 
 function join(a: readonly [number, ...number[]], b: readonly [number, ...number[]]): readonly [number, ...number[]] {
-  let upTo = Math.max(a[0], b[0]);
-  const singles = [...new Set([...a.slice(1), ...b.slice(1)])].sort((x, y) => x - y);
-  const beyond: number[] = [];
-  for (const count of singles) {
-    if (count <= upTo) continue;
-    if (count === upTo + 1) upTo = count;
-    else beyond.push(count);
+  const joined: [number, ...number[]] = [Math.max(a[0], b[0])];
+  for (let inA = 1, inB = 1; inA < a.length || inB < b.length;) {
+    const count = inB === b.length || (inA < a.length && a[inA]! < b[inB]!) ? a[inA++]! : b[inB++]!;
+    if (count === joined[0] + 1) joined[0] = count;
+    else if (count > joined[joined.length - 1]!) joined.push(count);
   }
-  return [upTo, ...beyond];
+  return joined;
 }
 
 /**

@@ -10,6 +10,24 @@ export interface RingMember {
 /** Hashes a text to a 32-bit integer. All nodes of a system must use the same function. */
 export type RingHash = (text: string) => number;
 
+/** Sorted tokens by all that they are computed from. Every node of every run would else sort the same ones again. */
+const knownTokens = new Map<string, Float64Array>();
+const MOST_KNOWN = 256;
+
+function sortedTokens(nameHashes: readonly number[], virtualNodes: number): Float64Array {
+  const key = `${virtualNodes} ${nameHashes.join()}`;
+  const known = knownTokens.get(key);
+  if (known !== undefined) return known;
+  const tokens = new Float64Array(nameHashes.length * virtualNodes);
+  nameHashes.forEach((nameHash, index) => {
+    for (let nth = 0; nth < virtualNodes; nth++)
+      tokens[index * virtualNodes + nth] = (mix(nameHash, nth) >>> 0) * nameHashes.length + index;
+  });
+  if (knownTokens.size === MOST_KNOWN) knownTokens.clear();
+  knownTokens.set(key, tokens.sort());
+  return tokens;
+}
+
 /**
  * Consistent hashing with virtual nodes (Karger et al., STOC 1997; DeCandia et al., "Dynamo", SOSP 2007, sections 4.2
  * and 6.2, strategy 1). Each member owns the arcs before its tokens, so a membership change moves only that member's
@@ -26,14 +44,8 @@ export class HashRing {
     if (members.length === 0 || virtualNodes < 1) throw new RangeError('a ring needs members and virtual nodes');
     this.#members = members;
     this.#hash = hash;
-    this.#tokens = new Float64Array(members.length * virtualNodes);
-    let filled = 0;
-    members.forEach(({ name }, index) => {
-      const nameHash = hash(name);
-      for (let nth = 0; nth < virtualNodes; nth++)
-        this.#tokens[filled++] = (mix(nameHash, nth) >>> 0) * members.length + index;
-    });
-    this.#tokens.sort();
+    const nameHashes = members.map(({ name }) => hash(name));
+    this.#tokens = sortedTokens(nameHashes, virtualNodes);
   }
 
   /**

@@ -12,10 +12,8 @@ export const LEAF_LEVEL = 2;
  * hash. A node is identified by its level and its index there.
  */
 export class MerkleTree {
-  readonly #levels: readonly Int32Array[] = Array.from(
-    { length: LEAF_LEVEL + 1 },
-    (_, level) => new Int32Array(1 << (FAN_OUT_BITS * level)),
-  );
+  /** By level and index. Empty nodes may be missing. */
+  readonly #levels: readonly number[][] = [[], [], []];
   readonly #keys = new Map<number, Map<string, number>>();
 
   /** Sets the hash of a key's content. */
@@ -58,7 +56,7 @@ export class MerkleTree {
   }
 }
 
-function hashRange(hashes: Int32Array, from: number, length: number): number {
+function hashRange(hashes: readonly number[], from: number, length: number): number {
   let all = 0;
   let isEmpty = true;
   for (let at = from; at < from + length; at++) {

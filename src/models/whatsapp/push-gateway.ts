@@ -1,6 +1,6 @@
 import { WAKE_TRY_MICROS } from './config.ts';
 import type { Notify, Wake } from './messages.ts';
-import { type Actor, ActorCrash, type Child, Supervisor } from './supervisor.ts';
+import { type Actor, type Child, Supervisor } from './supervisor.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
 import type { Request } from '../../simulation/request.ts';
@@ -68,7 +68,6 @@ class Waker implements Actor {
   *#wake(): Task<void> {
     const message: Wake = { kind: 'wake' };
     const isAwake = yield* this.#host.call<boolean>(this.#user, message, WAKE_TRY_MICROS);
-    if (isAwake !== true) throw new ActorCrash(`${this.#user} did not answer`);
-    this.#self.end('normal');
+    this.#self.end(isAwake === true ? 'normal' : 'crashed');
   }
 }

@@ -60,7 +60,7 @@ async function detect(task: DetectTask): Promise<Detection> {
   const begun = threadCpuMicros();
   for (let nth = 0; nth < seeds; nth++) {
     const plan = drawPlan({ ...request, seed: firstSeed + nth, pastContract: null, operations });
-    const { judgement } = runPlan(plan).result;
+    const { judgement } = runPlan(plan, { isSearch: true }).result;
     const signature = signatureOf(judgement, system, task.variant, guarantee);
     if (signature === undefined) continue;
     const cpuMicros = threadCpuMicros() - begun;
@@ -103,7 +103,7 @@ export interface CleanRuns {
 function runClean({ firstSeed, seeds, ...request }: CleanTask): CleanRuns {
   const begun = threadCpuMicros();
   const violatedSeeds = Array.from({ length: seeds }, (_, nth) => firstSeed + nth).filter((seed) => {
-    const { result } = runPlan(drawPlan({ ...request, variant: null, pastContract: null, seed }));
+    const { result } = runPlan(drawPlan({ ...request, variant: null, pastContract: null, seed }), { isSearch: true });
     return result.judgement.verdict === 'violated';
   });
   return { runs: seeds, violatedSeeds, cpuMicros: threadCpuMicros() - begun };

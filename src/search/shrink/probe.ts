@@ -58,7 +58,7 @@ function judgeOne({ plan, history }: Run, guarantee: string): Judgement {
 
 function simulateOrNothing(plan: Plan): Run | undefined {
   try {
-    return simulate(plan);
+    return simulate(plan, { isSearch: true });
   } catch {
     return undefined;
   }
