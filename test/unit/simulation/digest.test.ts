@@ -77,7 +77,7 @@ describe('Digest', () => {
   test('a line of the history makes another, at the very end too', () => {
     const digest = new Digest();
     for (const event of EVENTS) digest.add(...event);
-    digest.addText('{"f":"read"}');
+    digest.addData({ f: 'read' });
     expect(digest.text()).not.toBe(digestOf(EVENTS));
   });
 
