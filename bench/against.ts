@@ -1,30 +1,56 @@
-// This build beside that of an earlier commit, which is built in a temporary folder: seeds a CPU second, memory, and what the
-// command itself costs. Both do the same in turns, so that a machine that becomes slower does so for both; each ratio is the median
-// over the rounds. A ratio above 1 is a gain. Runs of one seed may differ between the builds, where a model has changed.
-// Run: npx tsx bench/against.ts COMMIT [rounds] [seeds]
-import { execFileSync, spawnSync } from 'node:child_process';
+// This build beside that of an earlier commit, which is built in a temporary folder: seeds a CPU second, memory, what the
+// command itself costs, and a profile. Both run at the same time, so that a machine that becomes slower does so for both; each
+// ratio is the median over the rounds. A ratio above 1 is a gain. Runs of one seed differ between the builds where a model has changed.
+// Run: npx tsx bench/against.ts COMMIT [--rounds 5] [--seeds 300] [--only seeds,long,recall,start,workers,profile]
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
 import { median } from './measure.ts';
+import { millisByPart, PART_NAMES } from './profile.ts';
 
-const [commit, rounds = 5, seeds = 40] = [process.argv[2], ...process.argv.slice(3).map(Number)];
+const SECTIONS: Readonly<Record<string, (systems: readonly string[]) => Promise<void>>> = {
+  seeds: (systems) => compareRuns(systems, seeds, 200),
+  long: (systems) => compareRuns(systems, Math.ceil(seeds / 100), 5_000),
+  recall: compareRecall,
+  start: compareStarts,
+  workers: compareWorkers,
+  profile: compareProfiles,
+};
+
+const { positionals, values } = parseArgs({
+  allowPositionals: true,
+  options: {
+    rounds: { type: 'string', default: '5' },
+    seeds: { type: 'string', default: '300' },
+    only: { type: 'string', default: Object.keys(SECTIONS).join() },
+  },
+});
+const [commit] = positionals;
 if (commit === undefined) throw new Error('Name a commit to measure against: npx tsx bench/against.ts COMMIT');
+const [rounds, seeds] = [Number(values.rounds), Number(values.seeds)];
+const sections = values.only.split(',').map((name) => {
+  if (!Object.hasOwn(SECTIONS, name)) throw new Error(`--only takes ${Object.keys(SECTIONS).join()}, not ${name}`);
+  return SECTIONS[name]!;
+});
 
 const PARALLEL_RUNS = 700;
+const PROFILED_SEEDS = 100;
 const HERE = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-against-'));
-const usageFile = join(folder, 'usage.json');
 const there = join(folder, 'build');
 
 /** Loaded into a command, it writes down what that has used: CPU seconds of all its threads, and memory at its peak. */
 const USAGE = `data:text/javascript,${encodeURIComponent(`
-  import { isMainThread } from 'node:worker_threads';
-  import { writeFileSync } from 'node:fs';
+  const { isMainThread } = process.getBuiltinModule('node:worker_threads');
   if (isMainThread) process.on('exit', () => {
     const { userCPUTime, systemCPUTime, maxRSS } = process.resourceUsage();
-    writeFileSync(${JSON.stringify(usageFile)}, JSON.stringify({ cpu: (userCPUTime + systemCPUTime) / 1e6, mebibytes: maxRSS / 1024 }));
+    const used = { cpu: (userCPUTime + systemCPUTime) / 1e6, mebibytes: maxRSS / 1024 };
+    process.getBuiltinModule('node:fs').writeFileSync('usage.json', JSON.stringify(used));
   });`)}`;
 
 interface Usage {
@@ -32,75 +58,48 @@ interface Usage {
   readonly mebibytes: number;
   readonly wall: number;
   readonly stdout: string;
+  /** The folder in which the command ran. */
+  readonly cwd: string;
 }
+
+type Pair<T> = readonly [before: T, now: T];
 
 /** Runs the command of a build. Exit 1 is a verdict, not a failure: an earlier build may have found its own models wrong. */
-function use(build: string, args: readonly string[]): Usage {
+async function use(build: string, args: readonly string[], flags: readonly string[] = []): Promise<Usage> {
+  const cwd = mkdtempSync(join(folder, 'run-'));
   const began = performance.now();
-  const { status, stdout, stderr } = spawnSync(
-    process.execPath,
-    ['--import', USAGE, join(build, 'dist/cli/main.js'), ...args],
-    { cwd: folder, encoding: 'utf8', maxBuffer: 2 ** 30 },
-  );
-  if (status !== 0 && status !== 1) throw new Error(`capcheck ${args.join(' ')} ended with ${status}: ${stderr}`);
-  const used = JSON.parse(readFileSync(usageFile, 'utf8')) as Omit<Usage, 'wall' | 'stdout'>;
-  return { ...used, stdout, wall: (performance.now() - began) / 1000 };
+  // Without the variables of this shell: `NODE_EXTRA_CA_CERTS`, for one, costs more than a short command.
+  const child = spawn(process.execPath, [...flags, '--import', USAGE, join(build, 'dist/cli/main.js'), ...args], {
+    cwd,
+    env: {},
+  });
+  const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
+  if (child.exitCode !== 0 && child.exitCode !== 1)
+    throw new Error(`capcheck ${args.join(' ')} ended with ${child.exitCode}: ${stderr}`);
+  const used = JSON.parse(readFileSync(join(cwd, 'usage.json'), 'utf8')) as Pick<Usage, 'cpu' | 'mebibytes'>;
+  return { ...used, stdout, cwd, wall: (performance.now() - began) / 1000 };
 }
 
-/** How many times less of something this build uses for the same command, and how much that is now. */
-function compare(what: string, args: readonly string[], figure: 'cpu' | 'mebibytes' = 'cpu'): number {
-  const usages = Array.from({ length: rounds }, () => [use(there, args), use(HERE, args)] as const);
-  const pairs = usages.map(([before, now]) => [before[figure], now[figure]] as const);
-  const ratio = median(pairs.map(([before, now]) => before / now));
-  const unit = figure === 'mebibytes' ? 'MiB' : `${figure === 'cpu' ? 'CPU ' : ''}s`;
-  const [before, now] = [0, 1].map((build) => median(pairs.map((pair) => pair[build]!)).toFixed(2));
-  const work = args[0] === 'run' ? ` (${usages[0]!.map(performed).join(' → ')} operations performed)` : '';
-  console.log(`${what.padEnd(44)} ${before} → ${now} ${unit}: ${ratio.toFixed(2)}×${work}`);
+async function inRounds<T>(measure: () => Promise<T>): Promise<readonly T[]> {
+  const results: T[] = [];
+  while (results.length < rounds) results.push(await measure());
+  return results;
+}
+
+function useBoth(args: readonly string[]): Promise<readonly Pair<Usage>[]> {
+  return inRounds(() => Promise.all([use(there, args), use(HERE, args)]));
+}
+
+/** Prints a figure of both builds, and returns how many times less it is now. */
+function compare<T>(what: string, pairs: readonly Pair<T>[], figureOf: (measured: T) => number, digits = 2): number {
+  const ratio = median(pairs.map(([before, now]) => figureOf(before) / figureOf(now)));
+  const figures = [0, 1].map((build) => median(pairs.map((pair) => figureOf(pair[build]!))).toFixed(digits));
+  console.log(`${what.padEnd(56)} ${figures.join(' → ').padEnd(22)} ${ratio.toFixed(2)}×`);
   return ratio;
 }
 
-/** Clients that wait long perform fewer operations than planned, so a build can be faster by doing less. */
-function performed({ stdout }: Usage): number | undefined {
-  return (JSON.parse(stdout) as { results: { price: { operations: number } }[] }).results[0]?.price.operations;
-}
-
-/** CPU milliseconds to the first detection of each variant of these systems. */
-function detections(build: string, systems: readonly string[]): ReadonlyMap<string, number> {
-  const { stdout } = use(build, [
-    'recall',
-    ...systems,
-    '--ranges',
-    '1',
-    '--clean',
-    '1',
-    '--no-shrink',
-    '--workers',
-    '1',
-    '--json',
-  ]);
-  const { variants } = JSON.parse(stdout) as {
-    variants: { system: string; variant: string; detections: [{ cpuMicros: number }] }[];
-  };
-  return new Map(
-    variants.map(({ system, variant, detections: [first] }) => [`${system}/${variant}`, first.cpuMicros / 1000]),
-  );
-}
-
-/** Compares the variants that both builds have: in their sum, and at their median. */
-function compareRecall(systems: readonly string[]): void {
-  const times = Array.from({ length: rounds }, () => {
-    const builds = [detections(there, systems), detections(HERE, systems)] as const;
-    const common = [...builds[0].keys()].filter((name) => builds[1].has(name));
-    return builds.map((millis) => common.map((name) => millis.get(name)!));
-  });
-  const total = (millis: readonly number[]): number => millis.reduce((sum, each) => sum + each, 0);
-  for (const [name, figure] of [
-    ['all variants', total],
-    ['median variant', median],
-  ] as const) {
-    const ratio = median(times.map(([before = [], now = []]) => figure(before) / figure(now)));
-    console.log(`${`first detection, ${name}`.padEnd(44)} ${ratio.toFixed(2)}×`);
-  }
+function sum(figures: readonly number[]): number {
+  return figures.reduce((total, each) => total + each, 0);
 }
 
 function run(system: string, count: number, operations: number, workers = 1): string[] {
@@ -108,38 +107,84 @@ function run(system: string, count: number, operations: number, workers = 1): st
   return ['run', system, ...chaos, '--workers', String(workers), '--json'];
 }
 
+/** Clients that wait long perform fewer operations than planned, so a build can be faster by doing less. */
+function performed({ stdout }: Usage): number {
+  return (JSON.parse(stdout) as { results: [{ price: { operations: number } }] }).results[0].price.operations;
+}
+
+async function compareRuns(systems: readonly string[], count: number, operations: number): Promise<void> {
+  const ratios: (readonly number[])[] = [];
+  for (const system of systems) {
+    const pairs = await useBoth(run(system, count, operations));
+    ratios.push([
+      compare(`${system}, ${count} seeds of ${operations} operations, CPU s`, pairs, ({ cpu }) => cpu),
+      compare('  memory at its peak, MiB', pairs, ({ mebibytes }) => mebibytes, 0),
+      compare('  operations performed', pairs, performed, 0),
+    ]);
+  }
+  const [cpu, memory, work] = [0, 1, 2].map((at) =>
+    Math.exp(sum(ratios.map((row) => Math.log(row[at]!))) / ratios.length).toFixed(2),
+  );
+  console.log(`geometric means: ${cpu}× less CPU time, ${memory}× less memory, ${work}× fewer operations`);
+}
+
+/** CPU seconds to the first detection of each variant. */
+function detections({ stdout }: Usage): ReadonlyMap<string, number> {
+  const { variants } = JSON.parse(stdout) as {
+    variants: { system: string; variant: string; detections: [{ cpuMicros: number }] }[];
+  };
+  return new Map(
+    variants.map(({ system, variant, detections: [first] }) => [`${system}/${variant}`, first.cpuMicros / 1e6]),
+  );
+}
+
+/** Compares the variants that both builds have: in their sum, and at their median. */
+async function compareRecall(systems: readonly string[]): Promise<void> {
+  const pairs = await useBoth([
+    'recall',
+    ...systems,
+    ...'--ranges 1 --clean 1 --no-shrink --workers 1 --json'.split(' '),
+  ]);
+  const [before, now] = pairs[0]!.map(detections);
+  const common = [...before!.keys()].filter((name) => now!.has(name));
+  const secondsOf = (usage: Usage): readonly number[] => common.map((name) => detections(usage).get(name)!);
+  compare(`first detection, sum of ${common.length} variants, CPU s`, pairs, (usage) => sum(secondsOf(usage)));
+  compare('first detection, median, CPU s', pairs, (usage) => median(secondsOf(usage)), 3);
+}
+
+async function compareStarts([system = '']: readonly string[]): Promise<void> {
+  for (const command of ['--version', 'list'])
+    compare(`${command}, CPU s`, await useBoth([command]), ({ cpu }) => cpu, 3);
+  compare(`one seed of ${system}, CPU s`, await useBoth(run(system, 1, 200)), ({ cpu }) => cpu);
+}
+
+async function compareWorkers([system = '']: readonly string[]): Promise<void> {
+  const on = (workers: number): Promise<Usage> => use(HERE, run(system, PARALLEL_RUNS, 200, workers));
+  const pairs = await inRounds(async () => [await on(1), await on(2)] as const);
+  compare(`this build, ${PARALLEL_RUNS} runs, one worker → two, seconds`, pairs, ({ wall }) => wall);
+  compare('  CPU s', pairs, ({ cpu }) => cpu);
+}
+
+/** One round, and one build after the other: a profile has the time on the clock, which includes waits for a processor. */
+async function compareProfiles(systems: readonly string[]): Promise<void> {
+  const profiles: Pair<ReadonlyMap<string, number>[]> = [[], []];
+  for (const system of systems)
+    for (const [nth, build] of [there, HERE].entries()) {
+      const { cwd } = await use(build, run(system, PROFILED_SEEDS, 200), ['--cpu-prof', '--cpu-prof-name=profile']);
+      profiles[nth]!.push(millisByPart(join(cwd, 'profile')));
+    }
+  const runs = systems.length * PROFILED_SEEDS;
+  for (const part of PART_NAMES)
+    compare(`${part}, ms a seed`, [profiles], (all) => sum(all.map((millis) => millis.get(part) ?? 0)) / runs, 1);
+}
+
 try {
   execFileSync('git', ['clone', '--quiet', HERE, there]);
   execFileSync('git', ['checkout', '--quiet', commit], { cwd: there });
   console.log(`Building ${commit} in a temporary folder.`);
   execFileSync('npm', ['ci', '--silent'], { cwd: there, stdio: ['ignore', 'ignore', 'inherit'] });
-  const { systems } = JSON.parse(
-    execFileSync(process.execPath, [join(there, 'dist/cli/main.js'), 'list', '--json'], { encoding: 'utf8' }),
-  ) as { readonly systems: readonly { readonly name: string }[] };
-  const names = systems.map(({ name }) => name);
-  for (const [operations, count] of [
-    [200, seeds],
-    [5_000, Math.ceil(seeds / 20)],
-  ] as const) {
-    const ratios = names.map((name) =>
-      compare(`${name}, ${count} seeds of ${operations} operations`, run(name, count, operations)),
-    );
-    const mean = Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
-    console.log(`${`geometric mean at ${operations} operations`.padEnd(44)} ${mean.toFixed(2)}×`);
-  }
-  const [first = 'spanner'] = names;
-  compare(`memory at its peak, ${first}, 5000 operations`, run(first, 2, 5_000), 'mebibytes');
-  compareRecall(names);
-  compare('--version', ['--version']);
-  compare('list', ['list']);
-  compare(`one seed of ${first}`, run(first, 1, 200));
-  const speedUp = median(
-    Array.from(
-      { length: rounds },
-      () => use(HERE, run(first, PARALLEL_RUNS, 200)).wall / use(HERE, run(first, PARALLEL_RUNS, 200, 2)).wall,
-    ),
-  );
-  console.log(`two workers against one, whole command: ${speedUp.toFixed(2)}×`);
+  const { systems } = JSON.parse((await use(there, ['list', '--json'])).stdout) as { systems: { name: string }[] };
+  for (const section of sections) await section(systems.map(({ name }) => name));
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

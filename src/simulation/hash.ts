@@ -20,7 +20,7 @@ export function hashData(data: unknown): number {
   if (typeof data === 'string') return hashText(data);
   if (typeof data === 'number' && Number.isSafeInteger(data)) return mix(data | 0, (data / 2 ** 32) | 0);
   if (typeof data !== 'object' || data === null) return hashText(String(data)) ^ 1;
-  let h = 0x2545f491;
+  let h = Array.isArray(data) ? 0x2545f491 : 0x4f6cdd1d;
   if (Array.isArray(data)) for (let i = 0; i < data.length; i++) h = mix(h, hashData(data[i]));
   else for (const key in data) h = mix(h ^ hashText(key), hashData((data as Readonly<Record<string, unknown>>)[key]));
   return h;

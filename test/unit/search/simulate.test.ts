@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { systemNamed } from '../../../src/models/registry.ts';
+import { SYSTEMS, systemNamed } from '../../../src/models/registry.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import type { SystemPlan } from '../../../src/models/system.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
@@ -41,3 +41,18 @@ test('a run without final operations takes its whole time, since servers may do 
   const { end } = timesOf({ ...PLAN, operations: PLAN.operations.filter(({ phase }) => phase === 'chaos') });
   expect(end).toBe(SPANNER.phases.endMicros);
 });
+
+test('values are frozen in every run but that of a reference implementation in a search', () => {
+  const runs = [{}, { isSearch: true, system: { ...SPANNER } }, { isSearch: true }].map((how) => simulate(PLAN, how));
+  expect(runs.map(({ history }) => Object.isFrozen(history.operations[0]))).toEqual([true, true, false]);
+});
+
+test.each(SYSTEMS.map(({ name }) => name))(
+  '%s changes no value that it has shared, so a search makes the same runs',
+  (system) => {
+    for (let seed = 1; seed <= 5; seed++) {
+      const plan = drawPlan({ system, variant: null, seed, preset: 'everything', pastContract: null, operations: 100 });
+      expect(simulate(plan, { isSearch: true }).digest).toBe(simulate(plan).digest);
+    }
+  },
+);
