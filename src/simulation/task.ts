@@ -17,12 +17,11 @@ export interface Need {
 }
 
 /**
- * Something that blocks a task. A task gets the result with `yield*`. A wait is its own iterator, and its own
- * result of each step, which saves two objects: it yields itself once, then returns the value from the kernel.
+ * Something that blocks a task. A task gets the result with `yield*`. A wait is its own iterator: it yields itself
+ * once, then returns the value from the kernel.
  */
 export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
-  done = false;
-  /** The wait itself while it is yielded; then its result. */
+  /** The result, if `arm` returned true. */
   value: unknown = undefined;
   readonly #tally: WaitTally;
   #isYielded = false;
@@ -38,10 +37,9 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   }
 
   next(value: unknown): IteratorResult<Wait<unknown>, T> {
-    this.done = this.#isYielded;
-    this.value = this.done ? this.resultOf(value) : this;
+    if (this.#isYielded) return { done: true, value: this.resultOf(value) };
     this.#isYielded = true;
-    return this as IteratorResult<Wait<unknown>, T>;
+    return { done: false, value: this };
   }
 
   /** Makes the runner resume later, or returns true if `value` is available already. */
@@ -116,12 +114,11 @@ export class TaskRunner {
         this.result.resolve(step.value);
         return;
       }
-      const wait = step.value;
-      if (!wait.arm(this)) {
-        this.waiting = wait;
+      if (!step.value.arm(this)) {
+        this.waiting = step.value;
         return;
       }
-      input = wait.value;
+      input = step.value.value;
     }
   }
 }

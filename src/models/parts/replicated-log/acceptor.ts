@@ -58,8 +58,7 @@ export class Acceptor {
 
   /** Stores a chosen entry under its leader's ballot, without a reply. */
   store(entry: AcceptedEntry): void {
-    const { slot, ballot, command } = entry;
-    this.#host.append(this.#file, { type: 'accept', slot, ballot, command } satisfies AcceptorRecord);
+    this.#host.append(this.#file, { type: 'accept', ...entry } satisfies AcceptorRecord);
     this.#remember(entry);
   }
 
