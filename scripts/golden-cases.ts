@@ -1,12 +1,13 @@
 // Writes one small failing case for every variant of every system: histories/<system>/<variant>.case.json.
 // Run after a change of a model, when test/e2e/golden-cases.test.ts says that a case no longer fails:
-//   npx tsx scripts/golden-cases.ts [SYSTEM | SYSTEM/VARIANT …]
-import { mkdirSync } from 'node:fs';
+//   npx tsx scripts/golden-cases.ts [--anew] [SYSTEM | SYSTEM/VARIANT …]
+// A case that still shows its mistake is kept, with its new digest, unless --anew is given.
+import { existsSync, mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { SYSTEMS } from '../src/models/registry.ts';
 import type { System, Variant } from '../src/models/system.ts';
-import { caseOf, writeCase } from '../src/search/case-file.ts';
+import { caseOf, readCase, writeCase } from '../src/search/case-file.ts';
 import { drawPlan } from '../src/search/draw-plan.ts';
 import type { Plan } from '../src/search/plan.ts';
 import { runPlan } from '../src/search/run-plan.ts';
@@ -48,13 +49,25 @@ async function findCase(system: System, variant: Variant): Promise<Found | undef
   return found.sort((a, b) => lengthOf(a) - lengthOf(b))[0];
 }
 
-const { positionals } = parseArgs({ allowPositionals: true });
+/** Records a case again. Returns false if it no longer tells the variant from the correct system. */
+function refresh(path: string, system: System, { name, guarantee }: Variant): boolean {
+  const { plan, shrunk } = readCase(path);
+  const judged = runPlan(plan);
+  if (signatureOf(judged.result.judgement, system, name, guarantee) === undefined) return false;
+  if (runPlan({ ...plan, variant: null }).result.judgement.verdict === 'violated') return false;
+  writeCase(path, { ...caseOf(judged), ...(shrunk !== undefined && { shrunk }) });
+  return true;
+}
+
+const { positionals, values } = parseArgs({ allowPositionals: true, options: { anew: { type: 'boolean' } } });
 for (const system of SYSTEMS) {
   const folder = fileURLToPath(new URL(`../histories/${system.name}/`, import.meta.url));
   mkdirSync(folder, { recursive: true });
   for (const variant of system.variants) {
     const name = `${system.name}/${variant.name}`;
     if (positionals.length > 0 && !positionals.includes(system.name) && !positionals.includes(name)) continue;
+    const path = `${folder}${variant.name}.case.json`;
+    if (values.anew !== true && existsSync(path) && refresh(path, system, variant)) continue;
     const found = await findCase(system, variant);
     if (found === undefined) {
       console.log(`no case: ${name}`);
@@ -62,7 +75,7 @@ for (const system of SYSTEMS) {
       continue;
     }
     const { plan, how } = found;
-    writeCase(`${folder}${variant.name}.case.json`, { ...caseOf(runPlan(plan)), shrunk: how });
+    writeCase(path, { ...caseOf(runPlan(plan)), shrunk: how });
     console.log(`${name}: seed ${plan.seed}, ${how.after.operations} operations, ${how.after.faults} faults`);
   }
 }

@@ -8,22 +8,33 @@ export class Condition {
   readonly #name: string;
   /** Undefined while nobody waits. */
   #next: Future<true> | undefined = undefined;
+  #selective: { readonly isMet: () => boolean; readonly met: Future<true> }[] = [];
 
   constructor(host: Host, name: string) {
     this.#host = host;
     this.#name = name;
   }
 
-  /** Wakes all waiting tasks. */
+  /** Wakes all tasks in `wait`, and those in `waitFor` whose state has come. */
   notify(): void {
     const woken = this.#next;
     this.#next = undefined;
     woken?.resolve(true);
+    if (this.#selective.length === 0) return;
+    for (const { isMet, met } of this.#selective) if (isMet()) met.resolve(true);
+    this.#selective = this.#selective.filter(({ met }) => !met.isDone);
   }
 
   /** Waits for the next `notify`. Returns true, or undefined after the timeout. */
   wait(timeoutMicros: number): Wait<true | undefined> {
     this.#next ??= this.#host.future<true>();
     return this.#host.wait(this.#next, timeoutMicros, this.#name);
+  }
+
+  /** Like `wait`, but sleeps through each `notify` at which `isMet` is false. */
+  waitFor(isMet: () => boolean, timeoutMicros: number): Wait<true | undefined> {
+    const met = this.#host.future<true>();
+    this.#selective.push({ isMet, met });
+    return this.#host.wait(met, timeoutMicros, this.#name);
   }
 }

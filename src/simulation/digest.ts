@@ -1,4 +1,4 @@
-import { hashText, mix } from './hash.ts';
+import { hashData, mix } from './hash.ts';
 
 export const EVENTS_PER_CHECKPOINT = 1024;
 
@@ -16,9 +16,9 @@ export class Digest {
     if (++this.events % EVENTS_PER_CHECKPOINT === 0) this.checkpoints.push(this.text());
   }
 
-  /** Adds a text to the digest, such as a line of the history. */
-  addText(text: string): void {
-    this.#low = mix(this.#low, hashText(text));
+  /** Adds plain data to the digest, such as a field of the history. */
+  addData(data: unknown): void {
+    this.#low = mix(this.#low, hashData(data));
   }
 
   /** The digest as sixteen hexadecimal digits. */

@@ -96,23 +96,18 @@ export class Disk {
   sync(...names: readonly string[]): Future<true> {
     const done = new Future<true>(this.#kernel);
     const generation = this.#generation;
-    const synced = names.length === 0 ? [...this.#logs.values()] : names.map((name) => this.#open(name));
-    const reached = synced.map((log) => {
-      const { records, version } = log;
-      return { log, records, version, length: records.length };
-    });
+    const reached =
+      names.length === 0 ? Array.from(this.#logs.values(), extentOf) : names.map((name) => extentOf(this.#open(name)));
     const label = mix(this.#kernel.nextLabel(), this.#label);
     const latency = SYNC_MIN_MICROS + this.#random.exponential(SYNC_MEAN_MICROS, label, SYNC) + this.slowMicros;
     const isLie = this.lyingSyncFaults > 0;
     const finish = (): void => {
+      if (this.#stalls > 0) return void this.#stalled.push(finish);
       if (generation !== this.#generation) return;
-      if (!isLie) for (const { log, records, version, length } of reached) markDurable(log, version, records, length);
+      if (!isLie) reached.forEach(markDurable);
       done.resolve(true);
     };
-    this.#kernel.scheduleAction(latency, label, () => {
-      if (this.#stalls > 0) this.#stalled.push(finish);
-      else finish();
-    });
+    this.#kernel.scheduleAction(latency, label, finish);
     return done;
   }
 
@@ -212,11 +207,21 @@ export class Disk {
   }
 }
 
+/** What a log had when a sync began. */
+interface Extent extends Pick<Log, 'version' | 'records'> {
+  readonly log: Log;
+  readonly length: number;
+}
+
+function extentOf(log: Log): Extent {
+  return { log, version: log.version, records: log.records, length: log.records.length };
+}
+
 /**
  * Marks the records of a completed sync as durable. Syncs may complete out of order, so an older one must not undo a
  * newer one.
  */
-function markDurable(log: Log, version: number, records: readonly unknown[], length: number): void {
+function markDurable({ log, version, records, length }: Extent): void {
   if (version === log.version) {
     log.shadow = undefined;
     log.durable = Math.max(log.durable, length);

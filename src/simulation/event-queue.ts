@@ -6,10 +6,16 @@ const INITIAL_CAPACITY = 256;
  * garbage collector.
  */
 export class EventQueue<T> {
-  size = 0;
+  /** Number of entries in the heap, with a spent root. */
+  #length = 0;
+  /**
+   * Whether the root's payload was popped. An event mostly schedules one that is due soon, which then takes its place and
+   * hardly has to move.
+   */
+  #isRootSpent = false;
   /** By heap position. */
   #times = new Float64Array(0);
-  /** By heap position; from `size` on, the free slots. */
+  /** By heap position; from `#length` on, the free slots. */
   #slots = new Int32Array(0);
   /** By slot. */
   #positions = new Int32Array(0);
@@ -17,37 +23,44 @@ export class EventQueue<T> {
   readonly #payloads: (T | undefined)[] = [];
   #sequence = 0;
 
+  get size(): number {
+    return this.#isRootSpent ? this.#length - 1 : this.#length;
+  }
+
   /** Time of the earliest payload; infinity if the queue is empty. */
   get nextTime(): number {
-    return this.size === 0 ? Infinity : this.#times[0]!;
+    this.#dropSpentRoot();
+    return this.#length === 0 ? Infinity : this.#times[0]!;
   }
 
   /** Adds a payload and returns its slot, which is valid until the payload leaves the queue. */
   push(time: number, payload: T): number {
-    if (this.size === this.#payloads.length) this.#grow();
-    const hole = this.size++;
+    if (this.#length === this.#payloads.length) this.#grow();
+    const hole = this.#isRootSpent ? 0 : this.#length++;
+    this.#isRootSpent = false;
     const slot = this.#slots[hole]!;
     this.#payloads[slot] = payload;
     this.#sequences[slot] = this.#sequence++;
     this.#times[hole] = time;
-    this.#siftUp(hole, hole);
+    this.#place(hole, hole);
     return slot;
   }
 
   /** Removes and returns the earliest payload; undefined if the queue is empty. */
   pop(): T | undefined {
-    return this.size === 0 ? undefined : this.remove(this.#slots[0]!);
+    this.#dropSpentRoot();
+    if (this.#length === 0) return undefined;
+    this.#isRootSpent = true;
+    return this.#take(this.#slots[0]!);
   }
 
   /** Removes and returns the payload in a slot. */
   remove(slot: number): T {
-    const payload = this.#payloads[slot] as T;
-    this.#payloads[slot] = undefined;
-    const last = --this.size;
+    const last = --this.#length;
     const hole = this.#positions[slot]!;
-    if (hole < last) this.#siftUp(this.#sinkToLeaf(hole), last);
+    if (hole < last) this.#place(hole, last);
     this.#slots[last] = slot;
-    return payload;
+    return this.#take(slot);
   }
 
   /** All payloads, in no particular order. */
@@ -55,43 +68,46 @@ export class EventQueue<T> {
     return this.#payloads.filter((payload) => payload !== undefined);
   }
 
-  /** Moves a hole down along the earliest children, and returns the leaf where it ends. */
-  #sinkToLeaf(start: number): number {
+  #take(slot: number): T {
+    const payload = this.#payloads[slot] as T;
+    this.#payloads[slot] = undefined;
+    return payload;
+  }
+
+  #dropSpentRoot(): void {
+    if (this.#isRootSpent) this.remove(this.#slots[0]!);
+    this.#isRootSpent = false;
+  }
+
+  /** Puts the entry at position `from` into a hole, or as far below or above it as it belongs. */
+  #place(start: number, from: number): void {
     const times = this.#times;
     const slots = this.#slots;
     const positions = this.#positions;
     const sequences = this.#sequences;
-    const size = this.size;
+    const length = this.#length;
+    const time = times[from]!;
+    const slot = slots[from]!;
     let hole = start;
-    for (let first = 4 * hole + 1; first < size; first = 4 * hole + 1) {
-      const end = Math.min(first + 4, size);
+    for (let first = 4 * hole + 1; first < length; first = 4 * hole + 1) {
+      const end = Math.min(first + 4, length);
       let least = first;
       let leastTime = times[first]!;
       for (let child = first + 1; child < end; child++) {
-        const time = times[child]!;
-        if (time > leastTime || (time === leastTime && sequences[slots[child]!]! > sequences[slots[least]!]!)) continue;
+        const due = times[child]!;
+        if (due > leastTime || (due === leastTime && sequences[slots[child]!]! > sequences[slots[least]!]!)) continue;
         least = child;
-        leastTime = time;
+        leastTime = due;
       }
+      if (time < leastTime) break;
       times[hole] = leastTime;
       positions[(slots[hole] = slots[least]!)] = hole;
       hole = least;
     }
-    return hole;
-  }
-
-  /** Puts the entry at position `from` into a hole at a leaf, or as far above it as it belongs. */
-  #siftUp(leaf: number, from: number): void {
-    const times = this.#times;
-    const slots = this.#slots;
-    const positions = this.#positions;
-    const time = times[from]!;
-    const slot = slots[from]!;
-    let hole = leaf;
     while (hole > 0) {
       const parent = (hole - 1) >> 2;
       const above = times[parent]!;
-      if (above < time || (above === time && this.#sequences[slots[parent]!]! < this.#sequences[slot]!)) break;
+      if (above < time || (above === time && sequences[slots[parent]!]! < sequences[slot]!)) break;
       times[hole] = above;
       positions[(slots[hole] = slots[parent]!)] = hole;
       hole = parent;
@@ -102,12 +118,12 @@ export class EventQueue<T> {
   }
 
   #grow(): void {
-    const capacity = Math.max(INITIAL_CAPACITY, this.size * 2);
+    const capacity = Math.max(INITIAL_CAPACITY, this.#length * 2);
     this.#times = copyInto(new Float64Array(capacity), this.#times);
     this.#sequences = copyInto(new Float64Array(capacity), this.#sequences);
     this.#positions = copyInto(new Int32Array(capacity), this.#positions);
     this.#slots = copyInto(new Int32Array(capacity), this.#slots);
-    for (let slot = this.size; slot < capacity; slot++) {
+    for (let slot = this.#length; slot < capacity; slot++) {
       this.#slots[slot] = slot;
       this.#payloads.push(undefined);
     }

@@ -14,3 +14,14 @@ export function hashText(text: string): number {
   for (let i = 0; i < text.length; i++) h = Math.imul(h ^ text.charCodeAt(i), 0x01000193);
   return mix(h, text.length);
 }
+
+/** A 32-bit hash of plain data, equal in all processes. */
+export function hashData(data: unknown): number {
+  if (typeof data === 'string') return hashText(data);
+  if (typeof data === 'number' && Number.isSafeInteger(data)) return mix(data | 0, (data / 2 ** 32) | 0);
+  if (typeof data !== 'object' || data === null) return hashText(String(data)) ^ 1;
+  let h = Array.isArray(data) ? 0x2545f491 : 0x4f6cdd1d;
+  if (Array.isArray(data)) for (let i = 0; i < data.length; i++) h = mix(h, hashData(data[i]));
+  else for (const key in data) h = mix(h ^ hashText(key), hashData((data as Readonly<Record<string, unknown>>)[key]));
+  return h;
+}

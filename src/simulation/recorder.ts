@@ -27,9 +27,9 @@ export class Recorder {
     this.#kernel.share(operation);
     this.operations.push(operation);
     if (type === 'invoke') this.#kernel.trace?.invoked(operation.index);
-    const line = JSON.stringify(operation);
-    this.#kernel.digest.addText(line);
-    this.#kernel.log?.add(this.#kernel.digest, line);
+    const { digest, log } = this.#kernel;
+    digest.addData([time, process, type, f, value, extra ?? 0]);
+    log?.add(digest, JSON.stringify(operation));
     return operation.index;
   }
 

@@ -17,11 +17,12 @@ export interface Need {
 }
 
 /**
- * Something that blocks a task. A task gets the result with `yield*`. A wait is its own iterator: it yields itself
- * once, then returns the value from the kernel.
+ * Something that blocks a task. A task gets the result with `yield*`. A wait is its own iterator, and its own
+ * result of each step, which saves two objects: it yields itself once, then returns the value from the kernel.
  */
 export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
-  /** The result, if `arm` returned true. */
+  done = false;
+  /** The wait itself while it is yielded; then its result. */
   value: unknown = undefined;
   readonly #tally: WaitTally;
   #isYielded = false;
@@ -37,9 +38,10 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   }
 
   next(value: unknown): IteratorResult<Wait<unknown>, T> {
-    if (this.#isYielded) return { done: true, value: this.resultOf(value) };
+    this.done = this.#isYielded;
+    this.value = this.done ? this.resultOf(value) : this;
     this.#isYielded = true;
-    return { done: false, value: this };
+    return this as IteratorResult<Wait<unknown>, T>;
   }
 
   /** Makes the runner resume later, or returns true if `value` is available already. */
@@ -114,11 +116,12 @@ export class TaskRunner {
         this.result.resolve(step.value);
         return;
       }
-      if (!step.value.arm(this)) {
-        this.waiting = step.value;
+      const wait = step.value;
+      if (!wait.arm(this)) {
+        this.waiting = wait;
         return;
       }
-      input = step.value.value;
+      input = wait.value;
     }
   }
 }

@@ -8,7 +8,9 @@ export class Cluster {
   readonly topology: RecordedTopology;
   readonly states: readonly FaultState[];
   readonly #voters: readonly RecordedVoters[];
-  readonly #minorities = new Map<string, boolean>();
+  /** Answers so far, by client and states. */
+  readonly #cutOff = new Map<string, boolean>();
+  readonly #deaf = new Map<string, boolean>();
 
   constructor(history: History, topology: RecordedTopology) {
     this.topology = topology;
@@ -32,24 +34,27 @@ export class Cluster {
 
   /** Whether a client had no two-way connection to a majority of the voters in any of these states. */
   isCutOff(client: number, states: readonly FaultState[]): boolean {
-    const home = this.topology.homes[client];
-    const [first] = states;
-    const last = states.at(-1);
-    if (home === undefined || first === undefined || last === undefined) return false;
-    const quorum = this.topology.quorums[client];
-    const key = `${home} ${quorum} ${first.from} ${last.from}`;
-    const known = this.#minorities.get(key);
-    if (known !== undefined) return known;
-    const isCutOff = this.#isMinority(states, serversInReach(this.topology, states, home), quorum);
-    this.#minorities.set(key, isCutOff);
-    return isCutOff;
+    return this.#isOnMinority(client, states, serversInReach, this.#cutOff);
   }
 
   /** Whether a client received no messages from a majority of the voters in any of these states. */
   isDeaf(client: number, states: readonly FaultState[]): boolean {
+    return this.#isOnMinority(client, states, serversHeard, this.#deaf);
+  }
+
+  #isOnMinority(
+    client: number,
+    states: readonly FaultState[],
+    sideOf: typeof serversHeard,
+    known: Map<string, boolean>,
+  ): boolean {
     const home = this.topology.homes[client];
     if (home === undefined || states.length === 0) return false;
-    return this.#isMinority(states, serversHeard(this.topology, states, home), this.topology.quorums[client]);
+    const key = `${client} ${states[0]!.from} ${states.at(-1)!.from}`;
+    const answer =
+      known.get(key) ?? this.#isMinority(states, sideOf(this.topology, states, home), this.topology.quorums[client]);
+    known.set(key, answer);
+    return answer;
   }
 
   /** Where replicas move, a side is a minority if it is one of all voters that a group had during these states. */

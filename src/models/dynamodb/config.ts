@@ -4,11 +4,11 @@ import type { LogOptions } from '../parts/replicated-log/replicated-log.ts';
 /** Bound on the error of a storage node's clock, for the leases of leaders. */
 export const CLOCK_ERROR_MICROS = 25_000;
 
-const LEADER_LEASE_MICROS = 800_000;
-const HEARTBEAT_MICROS = 150_000;
-const ELECTION_MICROS = 450_000;
-/** Time without answers from a majority after which a leader resigns. */
-const RESIGN_MICROS = 1_200_000;
+/**
+ * Durations of a leader's lease, of which each run draws one. The real one lasts a couple of seconds (Elhemali et al.,
+ * section 6.2); a short one brings more failovers into a run.
+ */
+export const LEADER_LEASES_MICROS: readonly number[] = [720_000, 1_560_000, 1_560_000, 1_560_000];
 const IDLE_HEARTBEAT_MICROS = 30_000_000;
 
 /** A request router's timeout for a request to storage nodes, and for one node that it asks for a value. */
@@ -78,16 +78,20 @@ export const STREAM_BATCH = 64;
 export function logOptions(
   group: string,
   members: readonly string[],
-  { log, isLeaseHeeded }: Mechanisms,
-  idleMicros: () => number,
+  {
+    mechanisms: { log, isLeaseHeeded },
+    leaseMicros,
+    idleMicros,
+  }: { mechanisms: Mechanisms; leaseMicros: number; idleMicros(): number },
 ): LogOptions {
   return {
     group,
     members,
-    leaseMicros: LEADER_LEASE_MICROS,
-    heartbeatMicros: HEARTBEAT_MICROS,
-    electionMicros: ELECTION_MICROS,
-    ...(isLeaseHeeded ? { resignMicros: RESIGN_MICROS } : {}),
+    leaseMicros,
+    // The lease survives one lost heartbeat.
+    heartbeatMicros: Math.ceil(0.35 * leaseMicros),
+    electionMicros: Math.ceil(0.5 * leaseMicros),
+    ...(isLeaseHeeded ? { resignMicros: 1.5 * leaseMicros } : {}),
     mechanisms: log,
     idle: { heartbeatMicros: IDLE_HEARTBEAT_MICROS, idleMicros },
   };

@@ -1,5 +1,6 @@
 import { CLAIM } from './claim.ts';
 import { Application } from './client.ts';
+import { LEADER_LEASES_MICROS } from './config.ts';
 import { ControlPlane, controlPlaneOf } from './control-plane.ts';
 import { Endpoint } from './endpoint.ts';
 import type { Regions } from './partition-replica.ts';
@@ -33,6 +34,7 @@ export const DYNAMODB: System = {
     clockGapMicros: random.pick([0, 30_000, 2_000_000]),
     writesPerSecond: random.pick([10, 1_000]),
     splitAfter: random.pick([5, 15, 1_000_000]),
+    leaseMicros: random.pick(LEADER_LEASES_MICROS),
   }),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   build: buildDynamodb,
@@ -46,7 +48,7 @@ function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
   const { topology, variant, settings } = plan;
   const mechanisms = mechanismsOf(variant);
   const regions = regionsOf(topology);
-  const limits = positiveSettings(['writesPerSecond', 'splitAfter'], settings);
+  const limits = positiveSettings(['writesPerSecond', 'splitAfter', 'leaseMicros'], settings);
   const names = Object.keys(regions);
   for (const { name, ...place } of topology.servers) {
     simulation.addNode(name, place, 'server', (host) => new DynamodbServer(host, { regions, mechanisms, ...limits }));

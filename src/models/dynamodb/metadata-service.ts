@@ -1,5 +1,5 @@
 import { LOOK_UP_MICROS } from './config.ts';
-import { PartitionMap } from './partition-map.ts';
+import { FIRST_RANGES, PartitionMap } from './partition-map.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
@@ -15,6 +15,7 @@ export class MetadataNode {
 
   constructor(host: Host) {
     this.#host = host;
+    if (host.restarts === 0) this.map.learn(FIRST_RANGES);
   }
 
   receive(request: Request): void {

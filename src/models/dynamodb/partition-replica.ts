@@ -35,6 +35,8 @@ export interface StorageOptions {
   readonly writesPerSecond: number;
   /** Number of requests in an interval after which a partition is split. */
   readonly splitAfter: number;
+  /** Duration of a leader's lease. */
+  readonly leaseMicros: number;
   idleMicros(): number;
 }
 
@@ -57,7 +59,7 @@ export class PartitionReplica implements LogOwner {
   #deletions = 0;
 
   constructor(host: Host, partition: string, copy: LocalCopy, options: StorageOptions) {
-    const { regions, mechanisms, writesPerSecond, splitAfter, idleMicros } = options;
+    const { regions, mechanisms, writesPerSecond, splitAfter } = options;
     this.#host = host;
     this.#options = options;
     this.#members = regions[host.region] ?? [];
@@ -65,7 +67,7 @@ export class PartitionReplica implements LogOwner {
     const range = FIRST_RANGES.find((first) => first.partition === partition);
     this.#table = new Table(host.region, range, mechanisms.stampWrite);
     const group = `${host.region}/${partition}`;
-    const logged = logOptions(group, this.#members, mechanisms, idleMicros);
+    const logged = logOptions(group, this.#members, options);
     this.log = new ReplicatedLog(host, boundedClock(host, CLOCK_ERROR_MICROS), logged, this);
     this.#admission = new Admission(host, mechanisms.partitionLimit(writesPerSecond));
     this.#replicator = new Replicator(host, partition, this.#table, regions, mechanisms);
@@ -157,6 +159,7 @@ export class PartitionReplica implements LogOwner {
 
   *#write(id: string, write: Write): Task<StorageReply> {
     if (!this.#table.has(write.key)) return this.#moved();
+    if (write.type === 'merge' && this.#table.covers(write)) return { status: 'done', value: null };
     const isNew = write.type === 'put' && !isInLedger(write.key) && !this.#table.isDecided(id);
     if (isNew && !this.#admission.admits(id)) return { status: 'throttled' };
     const outcome = yield* this.#apply(id, write);

@@ -8,8 +8,6 @@ import { Condition } from '../../simulation/condition.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
 
-const IDLE_WAIT_MICROS = 3_600_000_000;
-
 /** Selects the changes that a follower needs. */
 type Select = (changes: readonly MergeItem[]) => readonly MergeItem[];
 
@@ -32,6 +30,11 @@ function entryOf({ key, item }: MergeItem): MergeItem {
   const { value, stamp } = item;
   const entry: IndexEntry = { group: Number(value) % GROUPS, value };
   return { type: 'merge', key: indexKeyOf(key), item: { value: entry, stamp } };
+}
+
+/** Each change has the whole item, so it replaces the earlier ones of its key. */
+function lastOfEachKey(changes: readonly MergeItem[]): readonly MergeItem[] {
+  return [...new Map(changes.map((change) => [change.key, change])).values()];
 }
 
 /**
@@ -99,11 +102,11 @@ export class Replicator {
       const position = this.#sent[follower] ?? 0;
       const changes = this.#table.stream.slice(position, position + STREAM_BATCH);
       if (changes.length === 0) {
-        yield* this.#news.wait(IDLE_WAIT_MICROS);
+        yield* this.#news.waitFor(() => this.#table.stream.length > position, Infinity);
         continue;
       }
       const router = servers[nth % servers.length] ?? '';
-      const message: Replicate = { kind: 'replicate', items: select(changes) };
+      const message: Replicate = { kind: 'replicate', items: lastOfEachKey(select(changes)) };
       const isMerged =
         message.items.length === 0 || (yield* this.#host.call<boolean>(router, message, STREAM_TRY_MICROS));
       this.#host.sometimes('dynamodb: a router does not answer to a stream', isMerged === undefined);

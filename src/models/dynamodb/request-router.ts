@@ -30,6 +30,9 @@ import type { Host } from '../../simulation/host.ts';
 import type { Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
 
+/** The longest delay between two refusals, as a multiple of `ROUTER_PAUSE_MICROS`. */
+const MOST_PAUSES = 8;
+
 /**
  * Forwards requests to storage nodes: to the leader of a partition, or to a local replica. It learns the partition of a
  * key from the metadata service, which it polls at a constant rate, regardless of demand (Elhemali et al., section
@@ -61,7 +64,9 @@ export class RequestRouter {
   }
 
   start(): void {
-    for (const partition of PARTITIONS) this.#host.spawn(`renew ${partition}`, this.#renew(partition));
+    // One answer has the whole map. The variant of 2015 asks for each partition all the same.
+    const partitions = this.#mechanisms.isServingWithoutMetadata ? ['all partitions'] : PARTITIONS;
+    for (const partition of partitions) this.#host.spawn(`renew ${partition}`, this.#renew(partition));
   }
 
   receive(request: Request): void {
@@ -161,10 +166,10 @@ export class RequestRouter {
   *#heed(partition: string, leader: string | null, refusals: number): Task<void> {
     if (leader === null) this.#leaders.delete(partition);
     else this.#leaders.set(partition, leader);
-    if (refusals > 0) yield* this.#host.sleep(refusals * ROUTER_PAUSE_MICROS);
+    if (refusals > 0) yield* this.#host.sleep(Math.min(2 ** refusals, MOST_PAUSES) * ROUTER_PAUSE_MICROS);
   }
 
-  /** Renews what is known of one partition. */
+  /** Renews what is known of partitions. */
   *#renew(partition: string): Task<void> {
     yield* this.#host.sleep(this.#host.randomBelow(MAP_REFRESH_MICROS));
     for (;;) {

@@ -8,6 +8,7 @@ import { PartitionReplica, type Regions, type StorageOptions } from './partition
 import { RequestRouter } from './request-router.ts';
 import { LocalCopy } from './table.ts';
 import type { LogMessage } from '../parts/replicated-log/messages.ts';
+import type { ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
 import type { Request } from '../../simulation/request.ts';
@@ -20,6 +21,8 @@ export class DynamodbServer implements Program {
   readonly #host: Host;
   readonly #regions: Regions;
   readonly #replicas: ReadonlyMap<string, PartitionReplica>;
+  /** The logs of the replicas, by group. */
+  readonly #logs: ReadonlyMap<string, ReplicatedLog>;
   readonly #copy: LocalCopy;
   readonly #router: RequestRouter;
   readonly #metadata: MetadataNode;
@@ -40,6 +43,7 @@ export class DynamodbServer implements Program {
     this.#admission = new Admission(host, writesPerSecond);
     const options = { ...settings, idleMicros: () => this.#host.now() - this.#askedAt };
     this.#replicas = new Map(PARTITIONS.map((name) => [name, new PartitionReplica(host, name, this.#copy, options)]));
+    this.#logs = new Map([...this.#replicas.values()].map(({ log }) => [log.options.group, log]));
     this.#router = new RequestRouter(host, regions[host.region] ?? [], this.#copy, mechanisms);
   }
 
@@ -57,8 +61,6 @@ export class DynamodbServer implements Program {
 
   receive(request: Request): void {
     const message = request.message as DynamodbMessage | LogMessage;
-    if ('group' in message)
-      return this.#replicaOf(message.group.slice(this.#host.region.length + 1)).log.receive(request);
     switch (message.kind) {
       case 'publish':
         this.#metadata.map.learn(message.ranges);
@@ -80,6 +82,8 @@ export class DynamodbServer implements Program {
       case 'adopt':
         this.#wake();
         return this.#replicaOf(message.partition).receive(request);
+      default:
+        return this.#logs.get(message.group)?.receive(request);
     }
   }
 

@@ -94,6 +94,11 @@ export class Table {
     return (this.#outcomes.get(id) ?? 'moved') !== 'moved';
   }
 
+  /** Whether the table has this version of an item, or a later one. */
+  covers({ key, item }: MergeItem): boolean {
+    return !isLater(item.stamp, this.#items.get(key)?.stamp);
+  }
+
   get outcomes(): readonly (readonly [string, WriteResult])[] {
     return [...this.#outcomes];
   }

@@ -14,7 +14,8 @@ export const CLOCK_ERROR_MICROS = 25_000;
 
 /** Duration of the leader leases for the stock and the locks. */
 const LEADER_LEASE_MICROS = 800_000;
-const HEARTBEAT_MICROS = 150_000;
+/** A third of the lease, which so survives a lost heartbeat. */
+const HEARTBEAT_MICROS = 270_000;
 const ELECTION_MICROS = 450_000;
 const IDLE_HEARTBEAT_MICROS: number = 30 * SECOND_MICROS;
 

@@ -28,7 +28,7 @@ export const QUORUM_PROTOCOL: ControllerProtocol = {
 };
 
 const LEASE_MICROS = 500_000;
-const QUORUM_HEARTBEAT_MICROS = 100_000;
+const QUORUM_HEARTBEAT_MICROS = 170_000;
 const ELECTION_MICROS = 400_000;
 /** Time without answers from a majority after which a controller resigns. */
 const RESIGN_MICROS = 800_000;
@@ -87,7 +87,6 @@ export class Controller implements LogOwner {
 
   start(): void {
     this.log.start();
-    this.host.spawn('watch brokers', this.#watch());
   }
 
   apply(slot: number, command: unknown): void {
@@ -112,6 +111,7 @@ export class Controller implements LogOwner {
     this.#isActive = true;
     this.#heardAt.clear();
     for (const member of this.members) this.#heardAt.set(member, this.host.now());
+    this.host.spawn('watch brokers', this.#watch());
   }
 
   deposed(): void {
@@ -151,9 +151,10 @@ export class Controller implements LogOwner {
 
   *#watch(): Task<void> {
     const { brokerHeartbeatMicros, preferredLeaderMicros } = this.config;
+    const { leadership } = this.log;
     for (let round = 1; ; round++) {
       yield* this.host.sleep(brokerHeartbeatMicros);
-      if (!this.#isActive) continue;
+      if (this.log.leadership !== leadership) return;
       this.#fenceSilent();
       this.#mechanisms.controllerProtocol.keepBrokersInformed(this);
       this.host.spawn('recover', recoverLeaderless(this));

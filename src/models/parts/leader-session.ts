@@ -3,6 +3,7 @@ import type { Message } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
 
 const PAUSE_MICROS = 15_000;
+const MOST_PAUSES = 8;
 
 /** Refusal by a server that does not lead, with a hint to the leader. The request had no effect. */
 export interface NotLeading {
@@ -36,17 +37,27 @@ export class LeaderSession {
     isWanted: () => boolean = () => true,
   ): Task<Exclude<R, NotLeading> | undefined> {
     const deadline = this.#host.now() + timeoutMicros;
-    while (isWanted() && this.#host.now() < deadline) {
+    for (let nth = 0; isWanted() && this.#host.now() < deadline; nth++) {
       const patience = Math.min(tryMicros, deadline - this.#host.now());
       const server = this.#leader;
       const reply = yield* this.#host.call<R | NotLeading>(server, message, patience);
       if (reply !== undefined && reply.status !== 'not-leading') return reply as Exclude<R, NotLeading>;
       const hint = reply === undefined ? null : (reply as NotLeading).leader;
       this.#leader = hint !== null && hint !== server ? hint : nextAfter(server, this.servers);
-      if (hint === null || hint === server) yield* this.#host.sleep(PAUSE_MICROS);
+      const pause = PAUSE_MICROS * pausesAfter(nth, this.#leader === hint);
+      if (pause > 0) yield* this.#host.sleep(Math.min(pause, deadline - this.#host.now()));
     }
     return undefined;
   }
+}
+
+/**
+ * The pause after a failed try, counted from 0, as a multiple of the first one. The first hints are followed at once.
+ * Later, an election is going on or hints lead in a circle, and it does not help to ask often.
+ */
+function pausesAfter(nth: number, hasHint: boolean): number {
+  if (nth < 2) return hasHint ? 0 : 1;
+  return Math.min(2 ** (nth - 1), MOST_PAUSES);
 }
 
 /** A session goes on from the server that failed: a request with time for one try only would else ask the same for ever. */
@@ -61,7 +72,7 @@ export interface LeaderSearch {
   /** The servers to ask in turn while there is no hint. */
   readonly servers: readonly string[];
   readonly tryMicros: number;
-  /** Delay between two servers without a hint. */
+  /** First delay between two servers without a hint. */
   readonly pauseMicros: number;
   readonly deadline: number;
 }
@@ -76,13 +87,14 @@ export function* askLeader<R extends { readonly status: string }>(
   { first, servers, tryMicros, pauseMicros, deadline }: LeaderSearch,
 ): Task<{ readonly leader: string; readonly reply: Exclude<R, NotLeading> } | undefined> {
   let server = first;
-  while (host.now() < deadline) {
+  for (let nth = 0; host.now() < deadline; nth++) {
     const reply = yield* host.call<R | NotLeading>(server, message, Math.min(tryMicros, deadline - host.now()));
     if (reply !== undefined && reply.status !== 'not-leading')
       return { leader: server, reply: reply as Exclude<R, NotLeading> };
     const hint = reply === undefined ? null : (reply as NotLeading).leader;
     server = hint !== null && hint !== server ? hint : nextAfter(server, servers);
-    if (hint === null) yield* host.sleep(pauseMicros);
+    const pause = pauseMicros * pausesAfter(nth, server === hint);
+    if (pause > 0) yield* host.sleep(Math.min(pause, deadline - host.now()));
   }
   return undefined;
 }

@@ -174,7 +174,6 @@ export class PrimaryBackupLog implements LeaseOwner {
 
 /** Number of consecutive unanswered requests after which a standby is replaced. */
 const PATIENCE = 3;
-const IDLE_WAIT_MICROS = 3_600_000_000;
 const PAUSE_MICROS = 20_000;
 
 /** The current configuration: the two servers that have every committed record. */
@@ -219,13 +218,8 @@ class Primary {
 
   /** Waits until everything before a position is committed. Returns false after the timeout. */
   *committed(position: number, timeoutMicros: number): Task<boolean> {
-    const { host, progress } = this.#log;
-    const deadline = host.now() + timeoutMicros;
-    while (this.#isCurrent && this.#committed < position) {
-      const patience = deadline - host.now();
-      if (patience <= 0) return false;
-      yield* progress.wait(patience);
-    }
+    const isDecided = (): boolean => this.#committed >= position || !this.#isCurrent;
+    if (!isDecided()) yield* this.#log.progress.waitFor(isDecided, timeoutMicros);
     return this.#committed >= position;
   }
 
@@ -289,8 +283,9 @@ class Primary {
   /** Replicates new records to the standby until it stops answering. */
   *#feed(standby: string): Task<void> {
     let misses = 0;
+    const hasNews = (): boolean => this.#replicated < this.#log.wal.length || !this.#isCurrent;
     while (this.#isCurrent && misses < PATIENCE) {
-      if (this.#replicated >= this.#log.wal.length) yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
+      if (!hasNews()) yield* this.#log.progress.waitFor(hasNews, Infinity);
       else if (yield* this.#send(standby, this.#replicated)) misses = 0;
       else misses++;
     }

@@ -50,7 +50,7 @@ export class ClusterLog extends DurableLog<LogRecord> {
   *secure(): Task<void> {
     const { length } = this.entries;
     yield* this.settle();
-    while (this.secured < length) yield* this.progress.wait(Infinity);
+    while (this.secured < length) yield* this.progress.waitFor(() => this.secured >= length, Infinity);
   }
 
   #apply(record: LogRecord, end: number): void {

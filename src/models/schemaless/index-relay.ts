@@ -38,7 +38,7 @@ export class IndexRelay {
     while (this.#mechanisms.isIndexRepaired) {
       const record = this.#cursor < this.#log.secured ? this.#log.entries[this.#cursor] : undefined;
       if (record === undefined) {
-        yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
+        yield* this.#log.progress.waitFor(() => this.#cursor < this.#log.secured, IDLE_WAIT_MICROS);
         continue;
       }
       for (const cell of cellsOf(record)) yield* this.#enter(cell);

@@ -35,17 +35,18 @@ export class Replication {
 
   /** Length of the log that is on the disks of this server and all followers. */
   get everywhere(): number {
-    return Math.min(this.#log.durable, ...this.#lengths());
+    return Math.min(this.#log.durable, ...[...this.#followers.values()].map(({ length }) => length));
   }
 
   /** Length of the log that is on this server and one follower, or only here if no follower answers. */
   get secured(): number {
-    const isAlone = [...this.#followers.values()].every(({ misses }) => misses >= PATIENCE);
-    return isAlone ? this.#log.durable : Math.min(this.#log.durable, Math.max(...this.#lengths()));
-  }
-
-  #lengths(): readonly number[] {
-    return [...this.#followers.values()].map(({ length }) => length);
+    let isAlone = true;
+    let longest = 0;
+    for (const { length, misses } of this.#followers.values()) {
+      isAlone &&= misses >= PATIENCE;
+      longest = Math.max(longest, length);
+    }
+    return isAlone ? this.#log.durable : Math.min(this.#log.durable, longest);
   }
 
   *#feed(name: string, follower: Follower): Task<void> {
@@ -53,7 +54,7 @@ export class Replication {
     let isKnown = false;
     for (;;) {
       if (isKnown && from >= this.#log.durable) {
-        yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
+        yield* this.#log.progress.waitFor(() => from < this.#log.durable, IDLE_WAIT_MICROS);
         continue;
       }
       const records = this.#log.entries.slice(from, this.#log.durable);

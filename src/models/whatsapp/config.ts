@@ -35,7 +35,7 @@ export const DELIVERY_WINDOW = 4;
 /** Intervals of a device's pings and of its session's registration with the shard; longer while idle. */
 export const PING_EVERY_MICROS = 1_200_000;
 export const ATTACH_EVERY_MICROS = 1_500_000;
-export const IDLE_EVERY_MICROS: number = 10 * MINUTE_MICROS;
+export const IDLE_EVERY_MICROS: number = 28 * MINUTE_MICROS;
 /** Grace period for a late ping before the session is closed. */
 export const PING_GRACE_MICROS = 1_500_000;
 

@@ -120,7 +120,7 @@ export class Session implements Actor {
       const reply = yield* this.#shard.ask<AttachReply>(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
       if (reply?.status === 'replaced') return this.close();
       if (reply === undefined) continue;
-      yield* this.#host.sleep(Math.max(ATTACH_EVERY_MICROS, this.#nextPingMicros >> 1));
+      yield* this.#host.sleep(Math.max(ATTACH_EVERY_MICROS, this.#nextPingMicros));
       const silence = this.#host.now() - this.#heardAt;
       this.#isSilent = silence > this.#nextPingMicros + PING_GRACE_MICROS;
       this.#host.sometimes('whatsapp: session of a silent device closed', this.#isSilent);

@@ -34,6 +34,26 @@ describe('Condition', () => {
     expect(log).toEqual(['a 1: undefined', 'a 2: undefined', '200']);
   });
 
+  test('waitFor sleeps until the notify at which its state has come, or to its timeout', () => {
+    const log: string[] = [];
+    const simulation = clusterWithTask(function* (host) {
+      const condition = new Condition(host, 'news');
+      let count = 0;
+      function* awaitCount(wanted: number): Task<void> {
+        const isMet = yield* condition.waitFor(() => count >= wanted, 100);
+        log.push(`${wanted}: ${isMet} at ${simulation.kernel.nowMicros}`);
+      }
+      for (const wanted of [3, 4, 1]) host.spawn('waiter', awaitCount(wanted));
+      while (count < 3) {
+        yield* host.sleep(10);
+        count++;
+        condition.notify();
+      }
+    });
+    simulation.kernel.runUntil(1_000);
+    expect(log).toEqual(['1: true at 10', '3: true at 30', '4: undefined at 100']);
+  });
+
   test('says what is waited for', () => {
     const simulation = clusterWithTask(function* (host) {
       yield* new Condition(host, 'a new leader').wait(100);

@@ -77,8 +77,19 @@ describe('Digest', () => {
   test('a line of the history makes another, at the very end too', () => {
     const digest = new Digest();
     for (const event of EVENTS) digest.add(...event);
-    digest.addText('{"f":"read"}');
+    digest.addData({ f: 'read' });
     expect(digest.text()).not.toBe(digestOf(EVENTS));
+  });
+
+  test('data that differs in a value, a key, a type, its order or its nesting makes another', () => {
+    const scalars = [0, 1, -1, 2 ** 32, 1.5, 1.25, '1', '', null, 'null', true, false];
+    const all = [...scalars, [], [[]], [0], [1, 2], [2, 1], [[1], 2], [1, [2]], {}, { a: 1 }, { b: 1 }, { a: 2 }];
+    const digests = all.map((data) => {
+      const digest = new Digest();
+      digest.addData(data);
+      return digest.text();
+    });
+    expect(new Set(digests).size).toBe(all.length);
   });
 
   test('keeps a checkpoint each 1,024 events, which only what came before decides', () => {

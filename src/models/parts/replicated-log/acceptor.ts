@@ -58,7 +58,8 @@ export class Acceptor {
 
   /** Stores a chosen entry under its leader's ballot, without a reply. */
   store(entry: AcceptedEntry): void {
-    this.#host.append(this.#file, { type: 'accept', ...entry } satisfies AcceptorRecord);
+    const { slot, ballot, command } = entry;
+    this.#host.append(this.#file, { type: 'accept', slot, ballot, command } satisfies AcceptorRecord);
     this.#remember(entry);
   }
 

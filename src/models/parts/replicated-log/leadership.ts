@@ -12,6 +12,7 @@ import {
   type Reconfiguration,
 } from './messages.ts';
 import type { ReplicatedLog } from './replicated-log.ts';
+import type { Future } from '../../../simulation/future.ts';
 import type { Task } from '../../../simulation/task.ts';
 
 /** Maximum delay between two attempts at a slot, in heartbeats. */
@@ -21,7 +22,8 @@ const BACK_OFF_AT_MOST = 4;
 export class Leadership {
   readonly ballot: Ballot;
   readonly #log: ReplicatedLog;
-  readonly #voters: readonly string[];
+  /** The other voters. Its own replica votes without messages. */
+  readonly #followers: readonly string[];
   /** Commands for the next slots that may have been chosen under an earlier leader. */
   readonly #inherited: readonly unknown[];
   readonly #proposed = new Map<number, unknown>();
@@ -38,7 +40,7 @@ export class Leadership {
   constructor(log: ReplicatedLog, ballot: Ballot, leaseUntil: number, reported: readonly AcceptedEntry[]) {
     this.#log = log;
     this.ballot = ballot;
-    this.#voters = log.configuration.voters;
+    this.#followers = log.configuration.voters.filter((voter) => voter !== log.host.name);
     this.#inherited = inheritedCommands(log, reported);
     this.#isEnding = this.#inherited.some(isReconfiguration);
     this.#nextSlot = log.chosenUpTo;
@@ -96,7 +98,8 @@ export class Leadership {
     const slot = this.#nextSlot++;
     this.#proposed.set(slot, command);
     yield* this.#replicate(slot, command);
-    while (this.isCurrent && this.#log.chosenUpTo <= slot) yield* this.#log.progress.wait(Infinity);
+    const isDecided = (): boolean => this.#log.chosenUpTo > slot || !this.isCurrent;
+    if (!isDecided()) yield* this.#log.progress.waitFor(isDecided, Infinity);
     return this.#chosen.has(slot) && this.#log.chosenUpTo > slot;
   }
 
@@ -119,6 +122,7 @@ export class Leadership {
   *#replicate(slot: number, command: unknown): Task<void> {
     const { host, options, majority } = this.#log;
     let patience = options.heartbeatMicros;
+    let own: Future<AcceptReply> | undefined;
     while (this.isCurrent) {
       const accept: Accept = {
         kind: 'accept',
@@ -127,13 +131,20 @@ export class Leadership {
         slot,
         command,
         chosenUpTo: this.#log.chosenUpTo,
-        ...(this.#idleMicros === undefined ? {} : { idleMicros: this.#idleMicros }),
+        idleMicros: this.#idleMicros,
       };
-      const votes = yield* host.quorum<AcceptReply>(this.#voters, accept, majority, patience, (reply) => reply.isOk);
+      const asked = this.#askFollowers(accept);
+      own ??= host.spawn('accept', this.#log.acceptor.accept(this.ballot, slot, command));
+      asked.push([host.name, own]);
+      const votes = yield* host.collect(asked, majority, patience, isOk, accept.kind);
       if (votes.isReached) return this.#learn(slot);
       this.#heed(votes.rejected);
       patience = Math.min(2 * patience, BACK_OFF_AT_MOST * options.heartbeatMicros);
     }
+  }
+
+  #askFollowers(message: Accept | Heartbeat): (readonly [string, Future<AcceptReply>])[] {
+    return this.#followers.map((follower) => [follower, this.#log.host.ask<AcceptReply>(follower, message)]);
   }
 
   #learn(slot: number): void {
@@ -179,10 +190,11 @@ export class Leadership {
       chosenUpTo: this.#log.chosenUpTo,
       closedTimestamp: (this.holdsLease() ? owner.closeTimestamp?.() : undefined) ?? null,
       closedBeforeSlot: this.#nextSlot,
-      ...(idleMicros === undefined ? {} : { idleMicros: idleMicros }),
+      idleMicros,
     };
-    const asked = this.#voters.map((voter) => [voter, host.ask<AcceptReply>(voter, heartbeat)] as const);
-    const votes = yield* host.collect(asked, majority, 2 * options.heartbeatMicros, ({ isOk }) => isOk, heartbeat.kind);
+    if (!this.#log.answerHeartbeat(heartbeat, host.name).isOk) return this.#log.stepDown();
+    const asked = this.#askFollowers(heartbeat);
+    const votes = yield* host.collect(asked, majority - 1, 2 * options.heartbeatMicros, isOk, heartbeat.kind);
     this.#heed(votes.rejected);
     // The slowest voter may have promised a higher ballot. It then accepts nothing until there is a new election.
     for (const [, answer] of asked) if (!answer.isDone) answer.onResolved((reply) => this.#heed([{ reply }]));
@@ -218,6 +230,10 @@ export class Leadership {
   }
 }
 
+function isOk(reply: AcceptReply | PrepareReply): boolean {
+  return reply.isOk;
+}
+
 /** The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. */
 function inheritedCommands(
   { chosenUpTo, options }: ReplicatedLog,
@@ -233,13 +249,8 @@ function inheritedCommands(
 /** The pre-vote: whether a majority would follow a new leader. */
 export function* hasSupport({ host, options, configuration, majority }: ReplicatedLog): Task<boolean> {
   const preVote: PreVote = { kind: 'pre-vote', group: options.group };
-  const support = yield* host.quorum<boolean>(
-    configuration.voters,
-    preVote,
-    majority,
-    options.electionMicros,
-    (isYes) => isYes,
-  );
+  const others = configuration.voters.filter((voter) => voter !== host.name);
+  const support = yield* host.quorum<boolean>(others, preVote, majority - 1, options.electionMicros, (isYes) => isYes);
   return support.isReached;
 }
 
@@ -257,7 +268,7 @@ export function* campaign(log: ReplicatedLog): Task<Leadership | undefined> {
   const own = yield* host.call<PrepareReply>(host.name, prepare, electionMicros);
   if (own?.isOk !== true) return undefined;
   const others = configuration.voters.filter((voter) => voter !== host.name);
-  const votes = yield* host.quorum<PrepareReply>(others, prepare, majority - 1, electionMicros, ({ isOk }) => isOk);
+  const votes = yield* host.quorum<PrepareReply>(others, prepare, majority - 1, electionMicros, isOk);
   if (!votes.isReached || acceptor.promised !== ballot || log.configuration !== configuration) return undefined;
   for (const { from, reply } of votes.accepted)
     if (reply.isOk && log.options.mechanisms.isBehind(log.chosenUpTo, reply.truncatedBelow)) {

@@ -54,7 +54,7 @@ export interface Accept extends Message {
   readonly command: unknown;
   readonly chosenUpTo: number;
   /** Set by an idle leader: extra time until its next heartbeat. */
-  readonly idleMicros?: number;
+  readonly idleMicros?: number | undefined;
 }
 
 /** Leader → replicas: extends the lease, and announces which slots are chosen. */
@@ -67,7 +67,7 @@ export interface Heartbeat extends Message {
   readonly closedTimestamp: number | null;
   readonly closedBeforeSlot: number;
   /** Set by an idle leader: extra time until its next heartbeat. */
-  readonly idleMicros?: number;
+  readonly idleMicros?: number | undefined;
 }
 
 export type AcceptReply = { readonly isOk: true } | { readonly isOk: false; readonly promised: Ballot };

@@ -2,6 +2,7 @@ import { Acceptor, LeaseVotes } from './acceptor.ts';
 import { campaign, hasSupport, type Leadership } from './leadership.ts';
 import {
   type Accept,
+  type AcceptReply,
   type Ballot,
   type Configuration,
   type Fetch,
@@ -87,6 +88,7 @@ export class ReplicatedLog {
   #chosen: unknown[] = [];
   #truncatedBelow = 0;
   #configuration: Configuration;
+  readonly #deposed: Condition;
   readonly #votes: LeaseVotes;
   #leadership: Leadership | undefined = undefined;
   #leaderHint: string | undefined = undefined;
@@ -105,6 +107,7 @@ export class ReplicatedLog {
     this.acceptor = new Acceptor(host, options.group, options.mechanisms);
     this.progress = new Condition(host, `progress of the log of ${options.group}`);
     this.wanted = new Condition(host, `work for the log of ${options.group}`);
+    this.#deposed = new Condition(host, `the end of its leadership of ${options.group}`);
     this.#votes = new LeaseVotes(clock, options.leaseMicros, options.mechanisms, host.restarts > 0);
     this.#heardAt = host.now();
   }
@@ -160,7 +163,7 @@ export class ReplicatedLog {
       case 'accept':
         return this.#onAccept(message, request);
       case 'heartbeat':
-        return this.#onHeartbeat(message, request);
+        return request.reply(this.answerHeartbeat(message, request.from));
       case 'fetch':
         return request.reply(this.#answerFetch(message));
       case 'reconfigured':
@@ -236,6 +239,7 @@ export class ReplicatedLog {
     this.#leadership = undefined;
     this.#heardAt = this.host.now();
     this.owner.deposed();
+    this.#deposed.notify();
     this.progress.notify();
   }
 
@@ -257,13 +261,14 @@ export class ReplicatedLog {
     this.#learn(message.ballot, message.chosenUpTo, request.from);
   }
 
-  #onHeartbeat(message: Heartbeat, request: Request): void {
+  /** Votes on a heartbeat, which may be that of this replica's own leadership. */
+  answerHeartbeat(message: Heartbeat, leader: string): AcceptReply {
     const { promised } = this.acceptor;
-    this.#hear(message.ballot, request.from, message.idleMicros);
+    this.#hear(message.ballot, leader, message.idleMicros);
     if (message.closedTimestamp !== null)
       this.#pendingClosed = { timestamp: message.closedTimestamp, slot: message.closedBeforeSlot };
-    this.#learn(message.ballot, message.chosenUpTo, request.from);
-    request.reply(message.ballot < promised ? { isOk: false, promised } : { isOk: true });
+    this.#learn(message.ballot, message.chosenUpTo, leader);
+    return message.ballot < promised ? { isOk: false, promised } : { isOk: true };
   }
 
   /** @param idleMicros extra time until the next heartbeat of an idle leader */
@@ -341,12 +346,13 @@ export class ReplicatedLog {
     const { electionMicros, members } = this.options;
     const rank = members.indexOf(this.host.name);
     for (;;) {
-      const patience = electionMicros + (rank * electionMicros) / 4 + this.host.randomBelow(electionMicros >> 1);
-      yield* this.host.sleep(Math.max(patience >> 1, this.#heardAt - this.host.now()));
+      if (this.#leadership !== undefined) yield* this.#deposed.wait(Infinity);
+      const patience = electionMicros + rank * (electionMicros >> 2) + this.host.randomBelow(electionMicros >> 1);
+      yield* this.host.sleep(Math.max(patience >> 1, this.#heardAt + patience + 1 - this.host.now()));
       const isQuiet = this.host.now() - this.#heardAt > patience;
       if (this.#leadership !== undefined || !isQuiet) continue;
       if (!this.isVoter) this.#announceConfiguration();
-      else if (yield* hasSupport(this)) yield* this.#campaign();
+      else if (this.#votes.isFreeFor(this.host.name) && (yield* hasSupport(this))) yield* this.#campaign();
     }
   }
 

@@ -32,6 +32,13 @@ describe('a partition’s table', () => {
     expect(table.get('x')?.value).toBe(3);
   });
 
+  test('it covers the version of an item that it has, and earlier ones', () => {
+    const table = tableOf();
+    table.apply(write('a', 1, merge('x', 1, 5)));
+    expect([4, 5, 6].map((at) => table.covers(merge('x', 1, at)))).toEqual([true, true, false]);
+    expect(table.covers(merge('y', 1, 4))).toBe(false);
+  });
+
   test('a request that comes twice takes effect once', () => {
     const table = tableOf();
     table.apply(write('a', 1, put('x', 1)));

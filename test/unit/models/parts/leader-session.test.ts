@@ -19,3 +19,22 @@ test('requests with time for one try each find the leader behind servers that ar
   clusterWithTask(work, receive, { names: ['n1', 'n2', 'n3', 'n4'] }).kernel.runUntil(1_000_000);
   expect(answers).toEqual([undefined, undefined, { status: 'done' }, { status: 'done' }]);
 });
+
+test('hints that lead in a circle are followed ever more slowly, and the leader is found soon after its election', () => {
+  const ELECTED_MICROS = 1_000_000;
+  const askedAt: number[] = [];
+  function* work(host: Host): Task<void> {
+    yield* new LeaderSession(host, ['n2', 'n3']).ask({ kind: 'ask' }, TRY_MICROS, 2 * ELECTED_MICROS);
+  }
+  const receive = (request: Request, { name }: Host): void => {
+    askedAt.push(kernel.nowMicros);
+    const refusal = { status: 'not-leading', leader: name === 'n2' ? 'n3' : 'n2' };
+    request.reply(kernel.nowMicros < ELECTED_MICROS ? refusal : { status: 'done' });
+  };
+  const { kernel } = clusterWithTask(work, receive, { names: ['n1', 'n2', 'n3'] });
+  kernel.runUntil(2 * ELECTED_MICROS);
+  expect(askedAt[1]).toBeLessThan(10_000);
+  expect(askedAt.length).toBeLessThan(20);
+  expect(askedAt.at(-1)).toBeGreaterThan(ELECTED_MICROS);
+  expect(askedAt.at(-1)).toBeLessThan(ELECTED_MICROS + 150_000);
+});
