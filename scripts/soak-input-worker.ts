@@ -1,34 +1,31 @@
-import { mutateFile } from '../test/helpers/input/mutate-file.ts';
-import { type SeedFile, seedFiles } from '../test/helpers/input/seed-files.ts';
-import { type InputTally, tryFile } from '../test/helpers/input/try-file.ts';
-import { Random } from '../src/workloads/random.ts';
+import { type Corpus, readCorpus } from '../test/helpers/input/seed-files.ts';
+import { type InputTally, tryCorpus, trySeed } from '../test/helpers/input/try-file.ts';
 
-/** So many mutated files, from a seed on. */
 export interface InputTask {
-  readonly from: number;
-  readonly count: number;
+  /** So many mutated files, from a seed on. Default: the corpus as it is. */
+  readonly seeds?: { readonly from: number; readonly count: number };
   /** A folder of histories beside those of the project. */
   readonly corpora?: string | undefined;
 }
 
 export interface InputsTried {
   readonly tally: InputTally;
-  /** Of each file that did harm. */
-  readonly offenders: readonly { readonly seed: number; readonly name: string; readonly message: string }[];
+  /** One for each file that did harm. */
+  readonly problems: readonly string[];
 }
 
-let files: readonly SeedFile[] | undefined;
+let corpus: Corpus | undefined;
+
+// Most errors are refusals, whose stacks nobody reads.
+Error.stackTraceLimit = 3;
 
 /** What a thread of the soak runs. An offender does not end it. */
-export default async function tryInputs({ from, count, corpora }: InputTask): Promise<InputsTried> {
-  files ??= seedFiles(corpora);
+export default async function tryInputs({ seeds, corpora }: InputTask): Promise<InputsTried> {
+  corpus ??= await readCorpus(corpora);
   const tally: InputTally = {};
-  const offenders: InputsTried['offenders'][number][] = [];
-  for (let seed = from; seed < from + count; seed++) {
-    const random = new Random(`input/${seed}`);
-    const { name, bytes, system } = random.pick(files);
-    const message = await tryFile(mutateFile(bytes, random), system, random, tally);
-    if (message !== undefined) offenders.push({ seed, name, message });
-  }
-  return { tally, offenders };
+  if (seeds === undefined) return { tally, problems: await tryCorpus(corpus, tally) };
+  const problems = [];
+  for (let seed = seeds.from; seed < seeds.from + seeds.count; seed++)
+    problems.push(await trySeed(corpus, seed, tally));
+  return { tally, problems: problems.filter((problem) => problem !== undefined) };
 }

@@ -5,49 +5,53 @@ import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
 import type { InputsTried, InputTask } from './soak-input-worker.ts';
 
-const BATCH = 200;
+const BATCH = 2000;
 const MOST_MILLIS = 600_000;
 
 const [files = '1000000', firstSeed = '1', threads = String(availableParallelism()), corpora] = process.argv.slice(2);
 const end = Number(firstSeed) + Number(files);
 const pool = new Piscina<InputTask, InputsTried>({
-  filename: new URL('./soak-input-worker.ts', import.meta.url).href,
+  // Both files are bundled before they run, which is faster than a loader of TypeScript.
+  filename: new URL('./soak-input-worker.mjs', import.meta.url).href,
+  minThreads: Number(threads),
   maxThreads: Number(threads),
-  // On Node 20 a thread does not inherit the loader of TypeScript.
-  execArgv: [
-    '--import',
-    `data:text/javascript,import { register } from '${import.meta.resolve('tsx/esm/api')}'; register();`,
-  ],
 });
 
-const sum: Record<string, number> = {};
 let next = Number(firstSeed);
 let done = 0;
 let offenders = 0;
+// A soak that goes on, or repeats one seed, has judged the corpus before.
+if (next === 1) show('the corpus, unchanged', await perform({ corpora }));
+const sum: InputsTried['tally'] = {};
 await Promise.all(Array.from({ length: Number(threads) }, work));
 await pool.close();
-for (const [what, times] of Object.entries(sum).sort(([a], [b]) => (a < b ? -1 : 1))) console.log(`${what}: ${times}`);
+show('mutated files', sum);
 console.log(`${done} files, ${offenders} did harm`);
 if (offenders > 0) process.exitCode = 1;
 
 async function work(): Promise<void> {
   while (next < end) {
-    const from = next;
-    const count = Math.min(BATCH, end - from);
-    next += count;
-    // A thread that is stuck is ended, and its batch told: run alone, its files tell which one it was.
-    const tried = await pool
-      .run({ from, count, corpora }, { signal: AbortSignal.timeout(MOST_MILLIS) })
-      .catch((error: unknown) => {
-        const message = `no answer for ${count} files: ${String(error)}`;
-        return { tally: {}, offenders: [{ seed: from, name: 'a batch', message }] };
-      });
-    done += count;
-    offenders += tried.offenders.length;
-    for (const [what, times] of Object.entries(tried.tally)) sum[what] = (sum[what] ?? 0) + times;
-    for (const { seed, name, message } of tried.offenders) console.error(`seed ${seed}, ${name}: ${message}`);
-    console.error(
-      `${done} files, ${offenders} did harm; to go on: npm run soak:input -- ${end - next} ${next} ${threads}`,
-    );
+    const seeds = { from: next, count: Math.min(BATCH, end - next) };
+    next += seeds.count;
+    const tally = await perform({ seeds, corpora });
+    done += seeds.count;
+    for (const [what, times] of Object.entries(tally)) sum[what] = (sum[what] ?? 0) + times;
+    const rest = [end - next, next, threads, corpora].join(' ').trimEnd();
+    console.error(`${done} files, ${offenders} did harm; to go on: npm run soak:input -- ${rest}`);
   }
+}
+
+async function perform(task: InputTask): Promise<InputsTried['tally']> {
+  // A thread that is stuck is ended, and its batch told: run alone, its files tell which one it was.
+  const { tally, problems } = await pool
+    .run(task, { signal: AbortSignal.timeout(MOST_MILLIS) })
+    .catch((error: unknown) => ({ tally: {}, problems: [`no answer for ${JSON.stringify(task)}: ${String(error)}`] }));
+  offenders += problems.length;
+  for (const problem of problems) console.error(problem);
+  return tally;
+}
+
+function show(title: string, tally: InputsTried['tally']): void {
+  console.log(title);
+  for (const what of Object.keys(tally).sort()) console.log(`  ${what}: ${tally[what]}`);
 }

@@ -3,7 +3,7 @@ import { Clock, type Instant, nanosBetween } from './clock.ts';
 import { EtcdTransactions, isEtcdOperation } from './etcd.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
-import { parseJson, stringifyJson } from './json/exact-json.ts';
+import { stringifyJson } from './json/exact-json.ts';
 import { orderEvents, type TimedEvent } from './order-events.ts';
 
 /** Translations of the names in a file, from foreign names to Jepsen's. */
@@ -102,6 +102,17 @@ export class ForeignRecords {
     else this.#pass(this.#timed(record), line);
   }
 
+  /**
+   * Converts only the time of a record, for a reader that takes the usual lines of the file by itself.
+   *
+   * @param isTimed whether an earlier line had a time
+   */
+  withTime(record: unknown, isTimed: boolean): unknown {
+    // Times that never came here count nanoseconds from 0.
+    if (isTimed) this.#first ??= this.#clock.read(0);
+    return isPlainObject(record) ? this.#timed(record) : record;
+  }
+
   /** Passes on the events that had to be sorted. */
   finish(): void {
     this.#etcd.finish();
@@ -154,6 +165,7 @@ export class ForeignRecords {
     const at = this.#instantOf(time, 'time');
     // Times that count from the start of the run stay unchanged.
     this.#first ??= typeof at === 'number' ? 0 : at;
+    if (this.#first === 0 && typeof at === 'number' && at >= 0) return record;
     return { ...record, time: nanosBetween(this.#first, at) };
   }
 
@@ -222,13 +234,13 @@ function hasFractions(head: Buffer, { fields = new Map() }: Names): boolean {
   return new RegExp(`[":](?:${names.join('|')})"?[\\s:]+\\d+\\.\\d`).test(head.toString('latin1'));
 }
 
-/** Whether the first lines of a JSON lines file need conversion, which the fast reader can't do. */
-export function isForeign(head: Buffer): boolean {
+/** Whether the first lines of a file need conversion, which the fast reader can't do. */
+export function isForeign(head: Buffer, parse: (text: string) => unknown): boolean {
   if (hasFractions(head, {})) return true;
   const [first = ''] = head.toString('utf8').trimStart().split('\n', 1);
   let record: unknown;
   try {
-    record = parseJson(first);
+    record = parse(first.replace(/^[[(]/, ''));
   } catch {
     return false;
   }

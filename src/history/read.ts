@@ -106,7 +106,9 @@ export async function readColumns(source: Source, options: ReadOptions = {}): Pr
     const { lines, chunks, intake } = input;
     const builder = new ColumnsBuilder(lines === undefined ? 0 : expectedLines(input));
     if (lines !== undefined)
-      await lines.read(chunks, intake, new RowReader(intake, builder, lines), (operation) => builder.push(operation));
+      await lines.read(chunks, unusualLines(input), new RowReader(intake, builder, lines), (operation) =>
+        builder.push(operation),
+      );
     else {
       const { hasRealTime } = await readRecords(input, options, (operation) => builder.push(operation));
       if (!hasRealTime) throw new HistoryError(NO_REAL_TIME);
@@ -150,7 +152,13 @@ export async function findOperations(
   };
   try {
     if (lines === undefined) await readRecords(input, options, take);
-    else await lines.read(chunks, intake, new LineSkipper(intake, lines.scanner(intake.independent), missing), take);
+    else
+      await lines.read(
+        chunks,
+        unusualLines(input),
+        new LineSkipper(intake, lines.scanner(intake.independent), missing),
+        take,
+      );
   } catch (error) {
     if (error !== allFound) throw error;
   }
@@ -199,11 +207,18 @@ async function formatOf(head: Buffer, close: () => Promise<unknown>): Promise<Fo
 }
 
 async function lineFormat(format: Format, head: Buffer, { renumber }: ReadOptions): Promise<LineFormat | undefined> {
-  if (format === 'jsonl' && (renumber === false || !isForeign(head)))
-    return (await import('./json/read-jsonl.ts')).jsonLines;
+  const unlessForeign = (lines: LineFormat) => (renumber !== false && isForeign(head, lines.parse) ? undefined : lines);
+  if (format === 'jsonl') return unlessForeign((await import('./json/read-jsonl.ts')).jsonLines);
   if (format !== 'edn') return undefined;
   const { isOneMapALine, ednLines } = await import('./edn/read-edn.ts');
-  return isOneMapALine(head) ? ednLines : undefined;
+  return isOneMapALine(head) ? unlessForeign(ednLines) : undefined;
+}
+
+/** Takes the lines that the fast reader leaves to the parser, whose times may be spelt as for `readRecords`. */
+function unusualLines({ head, intake }: Input): Pick<Intake, 'accept'> {
+  if (!intake.renumber) return intake;
+  const records = new ForeignRecords(() => undefined, head, {});
+  return { accept: (record) => intake.accept(records.withTime(record, intake.sequence.isTimed)) };
 }
 
 async function readRecords(

@@ -17,7 +17,7 @@ export interface LineFormat {
   /** Offers each line to `usual`, and passes the operations of the lines that it refuses to `take`. */
   read(
     chunks: AsyncIterable<Buffer>,
-    intake: Intake,
+    intake: Pick<Intake, 'accept'>,
     usual: UsualLines,
     take: (operation: Operation, line: number) => void,
   ): Promise<void>;

@@ -1,3 +1,4 @@
+import { Readable } from 'node:stream';
 import { checkIsolation } from '../../../src/checkers/isolation/check-isolation.ts';
 import { IsolationError, isolationLevels } from '../../../src/checkers/isolation/level.ts';
 import {
@@ -8,19 +9,27 @@ import { checkWithPorcupine } from '../../../src/checkers/linearizability/second
 import { type SpecName, specNames, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
 import { overallVerdict, type Verdict } from '../../../src/checkers/verdict.ts';
 import { judgeForeign } from '../../../src/claims/judge.ts';
+import { askWorkload, type WorkloadName } from '../../../src/cli/ask-workload.ts';
+import type { Columns } from '../../../src/history/columns.ts';
 import { HistoryError } from '../../../src/history/history-error.ts';
 import type { History } from '../../../src/history/history.ts';
 import { readColumns, readHistory } from '../../../src/history/read.ts';
 import { systemNamed } from '../../../src/models/registry.ts';
 import { threadCpuMicros } from '../../../src/search/recall/recall-task.ts';
-import type { Random } from '../../../src/workloads/random.ts';
+import { Random } from '../../../src/workloads/random.ts';
 import { withLargeIntegers } from '../linearizability/with-large-integers.ts';
 import { streamBytes } from '../text-stream.ts';
+import { HEAD_BYTES, mutateFile } from './mutate-file.ts';
+import { type Corpus, drawFile, jsonLinesOf, type SeedFile } from './seed-files.ts';
 
 /** What came of files: how many could be read, and how many verdicts of each kind there were. */
 export type InputTally = Record<string, number>;
 
-const LIMITS = { stepBudget: 100_000, memoryBytes: 64 * 2 ** 20 };
+const STEPS = 100_000;
+/** Porcupine takes exponential time: what needs more steps mostly needs far more. */
+const STEPS_OF_PORCUPINE = 20_000;
+const STEPS_OF_CORPUS = 10_000_000;
+const MEMORY_BYTES = 64 * 2 ** 20;
 const MOST_CPU_MICROS = 20_000_000;
 
 /** Specs whose objects begin without integers and add none: shifted by 2^60, histories of them mean the same. */
@@ -32,106 +41,155 @@ const SHIFTABLE: readonly SpecName[] = [
   'stack',
   'bag',
   'set',
+  'append-only-log',
+  'priority-queue',
+  'unique-ids',
+  'owner-mutex',
+  'mutex',
 ];
 
+/** Workloads that have one checker only, by an operation of theirs. */
+const WORKLOADS: ReadonlyMap<string, readonly WorkloadName[]> = new Map([
+  ['transfer', ['bank']],
+  ['txn', ['long-fork']],
+  ['insert', ['g2']],
+  ['write', ['session-guarantees', 'bounded-staleness', 'causal-reverse']],
+  ['add', ['set-full', 'counter', 'pn-counter']],
+  ['broadcast', ['set-full']],
+  ['enqueue', ['total-queue']],
+  ['generate', ['unique-ids']],
+]);
+
+interface Trial extends SeedFile {
+  readonly random: Random;
+  readonly tally: InputTally;
+  /** Asks for every level, with more steps, and reads the large integers from a file. */
+  readonly isThorough: boolean;
+}
+
 /**
- * Reads a file in every way, asks all that fits it, and compares those who must agree.
+ * Tries the mutated file of a seed.
  *
  * @returns what is wrong: a crash, two answers that differ, or one that took too long; undefined when nothing is
  */
-export async function tryFile(
-  bytes: Buffer,
-  system: string | undefined,
-  random: Random,
-  tally: InputTally,
-): Promise<string | undefined> {
+export function trySeed(corpus: Corpus, seed: number, tally: InputTally): Promise<string | undefined> {
+  const random = new Random(`input/${seed}`);
+  const { name, bytes, system } = drawFile(corpus, random);
+  const mutated = mutateFile(bytes, random);
+  return tryFile({ name: `seed ${seed}, ${name}`, bytes: mutated, system, random, tally, isThorough: false });
+}
+
+/** Tries each file of a corpus, whole and unchanged, and returns what is wrong. */
+export async function tryCorpus({ short, long, runs }: Corpus, tally: InputTally): Promise<readonly string[]> {
+  const problems = [];
+  for (const file of [...short, ...long, ...runs])
+    problems.push(await tryFile({ ...file, random: new Random(file.name), tally, isThorough: true }));
+  return problems.filter((problem) => problem !== undefined);
+}
+
+async function tryFile(trial: Trial): Promise<string | undefined> {
   const begun = threadCpuMicros();
   try {
-    await expectAgreement(bytes, system, random, tally);
+    await expectAgreement(trial);
   } catch (error) {
-    return error instanceof Error ? (error.stack ?? error.message) : String(error);
+    return `${trial.name}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`;
   }
   const micros = threadCpuMicros() - begun;
-  return micros > MOST_CPU_MICROS ? `it took ${Math.round(micros / 1_000_000)} s of CPU time` : undefined;
+  return micros > MOST_CPU_MICROS
+    ? `${trial.name}: it took ${Math.round(micros / 1_000_000)} s of CPU time`
+    : undefined;
 }
 
-async function expectAgreement(
-  bytes: Buffer,
-  system: string | undefined,
-  random: Random,
-  tally: InputTally,
-): Promise<void> {
-  const [history, columns] = await Promise.all([
-    answerOf(() => readHistory(streamBytes(bytes, 65_536))),
-    answerOf(() => readColumns(streamBytes(bytes, random.between(1, 500)))),
-  ]);
-  count(tally, 'error' in history ? 'refused' : 'read');
-  if ('error' in history) {
-    if ('value' in columns) throw new Error(`read as columns, and refused as a history: ${history.error}`);
+/** Reads a file in every way, asks what fits it, and compares those who must agree. */
+async function expectAgreement(trial: Trial): Promise<void> {
+  const { bytes, system, random, tally } = trial;
+  // Both get the same first piece, from which the format is recognised.
+  const history = await readHistory(streamBytes(bytes, HEAD_BYTES)).catch(refusalOf);
+  const columns = await readColumns(Readable.from(piecesOf(bytes, random))).catch(refusalOf);
+  count(tally, typeof history === 'string' ? 'files refused' : 'files read');
+  if (typeof history === 'string') {
+    if (typeof columns !== 'string') throw new Error(`read as columns, and refused as a history: ${history}`);
     return;
   }
-  const { value } = history;
-  if (!value.hasRealTime) return;
-  if ('error' in columns) throw new Error(`read as a history, and refused as columns: ${columns.error}`);
-  const names = new Set(value.invocations.map(({ invoke }) => invoke.f));
-  const large = withLargeIntegersOf(value);
-  const compare = async (
-    what: string,
-    ask: (history: History) => Verdict,
-    others: Readonly<Record<string, () => Verdict>>,
-  ) => {
-    const said = await sayingOf(() => ask(value));
-    count(tally, said.split(':')[0] ?? '');
-    for (const [who, other] of Object.entries(others)) expectSame(what, said, `${what}, ${who}`, await sayingOf(other));
-  };
-  for (const spec of specNames.filter((name) => [...names].every((f) => specOf(name).operations.includes(f)))) {
-    const options = { ...LIMITS, spec };
-    await compare(spec, (history) => checkLinearizability(history, options), {
-      'of columns': () => checkLinearizabilityOfColumns(columns.value, options),
-      'by search': () => checkLinearizability(value, { ...options, generic: true }),
-      'by porcupine': () => checkWithPorcupine(value, options).verdict,
-      ...(large !== undefined &&
-        SHIFTABLE.includes(spec) && { 'beyond 2^53': () => checkLinearizability(large, options) }),
-    });
+  const names = [...new Set(history.invocations.map(({ invoke }) => invoke.f))];
+  let large = withLargeIntegersOf(history);
+  if (large !== undefined && trial.isThorough && history.hasRealTime)
+    large = await readHistory(streamBytes(jsonLinesOf(large), HEAD_BYTES));
+  if (names.includes('txn')) compareLevels(trial, history, large);
+  if (!history.hasRealTime) return;
+  if (typeof columns === 'string') throw new Error(`read as a history, and refused as columns: ${columns}`);
+  const specs = specNames.filter((name) => names.every((f) => specOf(name).operations.includes(f)));
+  // Every spec fits a history without operations.
+  for (const spec of names.length === 0 ? [random.pick(specs)] : specs)
+    compareEngines(trial, spec, history, columns, large);
+  const workloads = names.flatMap((f) => WORKLOADS.get(f) ?? []);
+  if (workloads.length > 0) {
+    const { judge } = askWorkload(random.pick(workloads), { maxStaleness: '1' }, {});
+    count(tally, `by a workload: ${sayingOf(() => overall(judge(history)))}`);
   }
-  if (names.has('txn')) {
-    const level = random.pick(isolationLevels);
-    for (const workload of ['list-append', 'rw-register'] as const) {
-      const ask = (history: History): Verdict =>
-        checkIsolation(history, { level, workload, stepBudget: LIMITS.stepBudget });
-      await compare(`${level} ${workload}`, ask, large === undefined ? {} : { 'beyond 2^53': () => ask(large) });
-    }
-  }
-  if (system === undefined) return;
-  const judged = await answerOf(() => judgeForeign(value, systemNamed(system).claim));
-  count(
-    tally,
-    `by a claim ${'error' in judged ? 'refused' : overallVerdict(judged.value.map(({ verdict }) => verdict.verdict))}`,
+  if (system !== undefined)
+    count(tally, `by a claim: ${sayingOf(() => overall(judgeForeign(history, systemNamed(system).claim)))}`);
+}
+
+function* piecesOf(bytes: Buffer, random: Random): Generator<Buffer> {
+  for (let start = 0, end = HEAD_BYTES; start < bytes.length; start = end, end += random.between(1, 500))
+    yield bytes.subarray(start, end);
+}
+
+function compareEngines(trial: Trial, spec: SpecName, history: History, columns: Columns, large?: History): void {
+  const options = { spec, stepBudget: trial.isThorough ? STEPS_OF_CORPUS : STEPS, memoryBytes: MEMORY_BYTES };
+  const brief = { ...options, stepBudget: STEPS_OF_PORCUPINE };
+  const said = sayingOf(() => checkLinearizability(history, options));
+  count(trial.tally, `by a spec: ${said}`);
+  expectSame(trial, spec, said, 'columns', () => checkLinearizabilityOfColumns(columns, options));
+  expectSame(trial, spec, said, 'the search', () =>
+    checkLinearizability(history, { ...options, stepBudget: STEPS, generic: true }),
   );
+  expectSame(trial, spec, said, 'porcupine', () => checkWithPorcupine(history, brief).verdict);
+  if (large !== undefined && SHIFTABLE.includes(spec))
+    expectSame(trial, spec, said, 'a shift by 2^60', () => checkLinearizability(large, options));
 }
 
-type Answer<T> = { readonly value: T } | { readonly error: string };
+function compareLevels(trial: Trial, history: History, large?: History): void {
+  const { isThorough, random, tally } = trial;
+  const stepBudget = isThorough ? STEPS_OF_CORPUS : STEPS;
+  for (const level of isThorough ? isolationLevels : [random.pick(isolationLevels)])
+    for (const workload of ['list-append', 'rw-register', 'key-value'] as const) {
+      const options = { level, workload, stepBudget, onlyAsked: isThorough || random.percent(75) };
+      const said = sayingOf(() => checkIsolation(history, options));
+      count(tally, `by a level: ${said}`);
+      // Transactions on keys and values may add integers.
+      if (large !== undefined && workload !== 'key-value')
+        expectSame(trial, `${level} ${workload}`, said, 'a shift by 2^60', () => checkIsolation(large, options));
+    }
+}
 
-/** What a call returns, or says of its input; any other error is thrown on. */
-async function answerOf<T>(call: () => T | Promise<T>): Promise<Answer<T>> {
+function overall(findings: readonly { readonly verdict: Verdict }[]): Pick<Verdict, 'verdict'> {
+  return { verdict: overallVerdict(findings.map(({ verdict }) => verdict.verdict)) };
+}
+
+/** What an error says of the input; any other error is thrown on. */
+function refusalOf(error: unknown): string {
+  if (!(error instanceof HistoryError) && !(error instanceof IsolationError)) throw error;
+  if (/undefined|\[object/.test(error.message)) throw new Error(`an odd message: ${error.message}`, { cause: error });
+  return error.message;
+}
+
+function sayingOf(call: () => Pick<Verdict, 'verdict'>): string {
   try {
-    return { value: await call() };
+    return call().verdict;
   } catch (error) {
-    if (!(error instanceof HistoryError) && !(error instanceof IsolationError)) throw error;
-    if (/undefined|\[object/.test(error.message)) throw new Error(`an odd message: ${error.message}`, { cause: error });
-    return { error: error.message };
+    refusalOf(error);
+    return 'refused';
   }
-}
-
-async function sayingOf(call: () => Verdict): Promise<string> {
-  const answer = await answerOf(call);
-  return 'error' in answer ? 'refused' : answer.value.verdict;
 }
 
 /** Out of budget, nobody says anything. */
-function expectSame(one: string, said: string, other: string, otherSaid: string): void {
-  if (said !== otherSaid && said !== 'unknown' && otherSaid !== 'unknown')
-    throw new Error(`${one}: ${said}; ${other}: ${otherSaid}`);
+function expectSame({ tally }: Trial, question: string, said: string, other: string, ask: () => Verdict): void {
+  const otherSaid = sayingOf(ask);
+  if (said === 'unknown' || otherSaid === 'unknown') count(tally, `left open with ${other}`);
+  else if (said !== otherSaid) throw new Error(`${question}: ${said}; with ${other}: ${otherSaid}`);
+  else if (said !== 'refused') count(tally, `same verdict with ${other}`);
 }
 
 /** Undefined where there are fractions, which can't be shifted exactly. */

@@ -9,7 +9,7 @@ export function withLargeIntegers(
   history: History,
   isShifted: (operation: Operation) => boolean = () => true,
 ): History {
-  const options = { approximateTime: true };
+  const options = { approximateTime: true, hasRealTime: history.hasRealTime };
   return new History(
     history.operations.map((op) => (isShifted(op) ? { ...op, value: shifted(op.value) } : op)),
     options,

@@ -37,8 +37,8 @@ export const multiRegister: Spec<Registers> = {
     expected: 'an object of registers and their values',
     from: (given) => (isPlainObject(given) ? given : undefined),
   },
-  changesNothing: ({ argument }) => (argument as readonly Access[]).every(([action]) => isRead(action)),
-  fewestToBreak: ({ argument }) => ((argument as readonly Access[]).some(([action]) => isRead(action)) ? 1 : Infinity),
+  changesNothing: (call) => accessesOf(call).every(([action]) => isRead(action)),
+  fewestToBreak: (call) => (accessesOf(call).some(([action]) => isRead(action)) ? 1 : Infinity),
   footprint: (call) => accessesOf(call).map(nameOf),
   values: registerValues,
   step(state: Registers, call: Call): readonly Registers[] {
@@ -75,5 +75,5 @@ function isRead(action: string): boolean {
 function isAccess(value: unknown): boolean {
   if (!Array.isArray(value) || value.length < 2 || value.length > 3) return false;
   const [action, key] = value as readonly unknown[];
-  return ['r', 'read', 'w', 'write'].includes(String(action)) && ['string', 'number', 'bigint'].includes(typeof key);
+  return ['r', 'read', 'w', 'write'].includes(action as string) && ['string', 'number', 'bigint'].includes(typeof key);
 }

@@ -47,8 +47,8 @@ export const versionedRegister: Spec<Versioned> = {
   initial: { version: 0, value: null, isOpen: false },
   fast: checkVersionedRegister,
   step(state: Versioned, { f, argument, result, known }: Call): readonly Versioned[] {
-    const [, value] = (known ? result : (argument ?? [null, null])) as readonly [unknown, unknown];
     if (f === 'read' && !known) return [state];
+    const [, value] = (known ? result : argument) as readonly [unknown, unknown];
     if (!known) return [{ version: add(state.version, state.isOpen ? 1 : 0), value, isOpen: true }];
     const [version] = result as readonly [Integer, unknown];
     const isNewer = version > add(state.version, f === 'write' && state.isOpen ? 1 : 0);
