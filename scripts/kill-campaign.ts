@@ -1,29 +1,41 @@
-// Kills a campaign with SIGKILL at random moments, resumes it each time, and compares its results with those of a campaign
-// that nobody disturbed. Needs the built program. Run: npx tsx scripts/kill-campaign.ts [kills] [seed]
-import { mkdtempSync, rmSync } from 'node:fs';
+// Disturbs a campaign by SIGKILL, full disks and cut connections to Redis, and compares its merged results with those of a
+// campaign that nobody disturbed. Needs the built program, and redis-server for cuts.
+// Run: npm run kill-campaign -- [kills] [full disks] [cuts] [seed]
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Random } from '../src/workloads/random.ts';
 import { startBuilt } from '../test/helpers/campaign/built-process.ts';
-import { surviveKills } from '../test/helpers/campaign/kill-campaign.ts';
+import { expectVerdict, survive } from '../test/helpers/campaign/kill-campaign.ts';
 import { readResults } from '../test/helpers/campaign/read-results.ts';
+import { NO_REDIS } from '../test/helpers/campaign/redis-server.ts';
 
-const kills = Number(process.argv[2] ?? 20);
-const seed = process.argv[3] ?? '1';
-const args = ['dynamo', 'spanner', '--faults', 'everything', '--seeds', '1..30', '--ops', '40', '--workers', '2'];
+const [kills = 6, fullDisks = 2, cuts = NO_REDIS === undefined ? 2 : 0, seed = 1] = process.argv.slice(2).map(Number);
+if (![kills, fullDisks, cuts, seed].every((given) => Number.isInteger(given) && given >= 0))
+  throw new Error('expected numbers: [kills] [full disks] [cuts] [seed]');
+if (NO_REDIS !== undefined && cuts > 0) throw new Error(`no connection can be cut: ${NO_REDIS}`);
+if (NO_REDIS !== undefined) console.log(`no connection is cut: ${NO_REDIS}`);
+
+// So many that one campaign usually lasts through all disturbances.
+const seeds = 8 + Math.max(5 * (kills + fullDisks), 24 * cuts);
+const args = ['dynamo', 'spanner', '--faults', 'everything', '--seeds', `1..${seeds}`, '--ops', '40', '--workers', '1'];
 
 const cwd = mkdtempSync(join(tmpdir(), 'capcheck-kill-'));
 try {
-  const begun = performance.now();
-  await startBuilt(['campaign', ...args, '--out', 'whole'], cwd).ended;
-  const millis = Math.round(performance.now() - begun);
-  const { lines } = readResults(join(cwd, 'whole'));
-  const survival = await surviveKills({ args, kills, cwd, random: new Random(`kills/${seed}`) }, millis);
-  const different = survival.results.filter((results) => results.join('\n') !== lines.join('\n')).length;
-  console.log(
-    `${survival.kills} kills in ${survival.rounds} campaigns of ${lines.length} runs; results after each kill: ` +
-      `${survival.progress.join(', ')}; ${survival.torn} torn lines; ${different} campaigns differ from the undisturbed one`,
+  const whole = join(cwd, 'whole');
+  await expectVerdict(startBuilt(['campaign', ...args, '--out', 'undisturbed'], cwd));
+  await expectVerdict(startBuilt(['merge', 'undisturbed', '--out', whole], cwd));
+  const { hits, merged } = await survive(
+    { args, cwd, random: new Random(`kills/${seed}`) },
+    { kills, fullDisks, cuts },
   );
+  const named = { kills: hits.kills, 'full disks': hits.fullDisks, 'cut connections': hits.cuts };
+  for (const [name, results] of Object.entries(named))
+    console.log(`${results.length} ${name}; results of the shard at each: ${results.join(', ')}`);
+  const bytesOf = (folder: string): Buffer => readFileSync(join(folder, 'campaign.jsonl'));
+  const different = merged.filter((folder) => !bytesOf(folder).equals(bytesOf(whole))).length;
+  const runs = readResults(whole).lines.length;
+  console.log(`${different} of ${merged.length} campaigns of ${runs} runs differ from the undisturbed one`);
   if (different > 0) process.exitCode = 1;
 } finally {
   rmSync(cwd, { recursive: true, force: true });

@@ -24,6 +24,19 @@ export class WriteError extends Error {
   }
 }
 
+/**
+ * For writes that can't go through `writeWhole`: appends, and paths that may be devices or pipes.
+ *
+ * @throws WriteError when the disk refuses the write
+ */
+export function writingTo(path: string, write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    throw WriteError.of(path, error);
+  }
+}
+
 /** The cause of a failed write in words, or undefined if the disk did not refuse it. */
 export function troubleOf(error: unknown): string | undefined {
   return TROUBLES[(error as NodeJS.ErrnoException | undefined)?.code ?? ''];

@@ -4,6 +4,7 @@ import type { Spec } from '../checkers/linearizability/spec.ts';
 import type { ReadOptions } from '../history/read.ts';
 import type { Check, CheckOptions } from './choose-check.ts';
 import { parseCount, parseJson, parseName, UsageError } from './arguments.ts';
+import { writingTo } from '../write-whole.ts';
 
 const MOST_STEPS = 1_000_000_000_000;
 
@@ -25,7 +26,7 @@ export function askPorcupine(spec: Spec, options: CheckOptions, read: ReadOption
     spec,
     judge(history) {
       const { verdict, page } = checkWithPorcupine(history, settings);
-      if (visualize !== undefined) writeFileSync(visualize, page());
+      if (visualize !== undefined) writingTo(visualize, () => writeFileSync(visualize, page()));
       return [{ name: `linearizable ${spec.name}, by porcupine`, verdict }];
     },
   };

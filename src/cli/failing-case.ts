@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import { guaranteesOf } from '../claims/guarantees.ts';
+import { show } from '../history/history-error.ts';
 import { knownSystems, systemNamed } from '../models/registry.ts';
 import type { FailureCase } from '../report/report-view.ts';
-import { CaseError, type CaseFile, readCase } from '../search/case-file.ts';
+import { CaseError, type CaseFile, isEdited, readCase } from '../search/case-file.ts';
 import { codeVersion } from '../search/code-version.ts';
 import { explanationBeside } from '../search/explain/explanation.ts';
+import type { Plan } from '../search/plan.ts';
 import { type JudgedRun, runPlan } from '../search/run-plan.ts';
-import { SimulationError } from '../search/simulate.ts';
 import { findAnomaly, type Signature, signatureOf } from '../search/shrink/signature.ts';
 import { parseName, UsageError } from './arguments.ts';
 
@@ -25,17 +26,51 @@ export function openCase(path: string): CaseFile {
 /**
  * Runs a recorded case again.
  *
- * @throws CaseError when the run fails under the code version that recorded it, since its plan must have been edited;
- * SimulationError when it fails under another version, whose code may be broken
+ * @throws CaseError when the system or a checker fails on a plan that may have been edited; their own error if the plan
+ * is as it was recorded
  */
 export function runCase(path: string, recorded: CaseFile, options: { readonly trace?: boolean } = {}): JudgedRun {
   try {
     return runPlan(recorded.plan, options);
   } catch (error) {
-    if (!(error instanceof SimulationError) || recorded.codeVersion !== codeVersion()) throw error;
-    const [what = ''] = error.message.split('\n');
-    throw new CaseError(path, `its plan was edited, and can't be run as it is now: ${what}`);
+    if (isEdited(recorded) === false) throw error;
+    const [what = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
+    const cause = isEdited(recorded) === true ? '' : `, or fits only code version ${recorded.codeVersion}`;
+    const { plan } = recorded;
+    throw new CaseError(path, `${blame(plan)}: ${plan.system} can't run this; the plan was edited${cause} (${what}).`);
   }
+}
+
+/** A bad value often fails only when a later operation meets it. */
+const MOST_BLAMED = 3;
+
+/** Names operations and faults that a plan needs to throw, each found by bisection. Models have no schema of values. */
+function blame(plan: Plan): string {
+  const parts = [
+    ...plan.operations.map((part, nth) => ({ part, name: `"plan.operations.${nth}" (${part.f} ${show(part.value)})` })),
+    ...plan.faults.map((part, nth) => ({ part, name: `"plan.faults.${nth}" (${part.kind})` })),
+  ];
+  const blamed: typeof parts = [];
+  const throwsWithFirst = (count: number): boolean => {
+    const kept = new Set([...parts.slice(0, count), ...blamed].map(({ part }) => part));
+    const operations = plan.operations.filter((part) => kept.has(part));
+    try {
+      runPlan({ ...plan, operations, faults: plan.faults.filter((part) => kept.has(part)) });
+      return false;
+    } catch {
+      return true;
+    }
+  };
+  for (let enough = parts.length; enough > 0 && blamed.length < MOST_BLAMED && !throwsWithFirst(0);) {
+    for (let tooFew = 0; enough - tooFew > 1;) {
+      const middle = (tooFew + enough) >> 1;
+      if (throwsWithFirst(middle)) enough = middle;
+      else tooFew = middle;
+    }
+    blamed.unshift(parts[--enough]!);
+  }
+  if (blamed.length === 0) return 'field "plan", even without operations and faults';
+  return `field ${blamed.map(({ name }) => name).join(' with ')}`;
 }
 
 /** A failing case and its failure. */

@@ -5,7 +5,7 @@ import { PRESETS, presetNamed } from '../nemesis/preset.ts';
 import { scenarioNamed } from '../nemesis/scenario.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { ScenarioFile } from '../search/scenario-file.ts';
-import type { Setting } from '../search/setting.ts';
+import { MOST_OPERATIONS, type Setting } from '../search/setting.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { type OptionEntry, parseCount, UsageError } from './arguments.ts';
 
@@ -40,8 +40,6 @@ export const PLAN_OPTIONS: readonly OptionEntry[] = [
     help: 'only a fault that the system never promised to survive (default: the first that `capcheck list SYSTEM` names)',
   },
 ];
-
-export const MOST_OPERATIONS = 100_000;
 
 /**
  * The settings to run: for each system, its presets or one step past its contract.

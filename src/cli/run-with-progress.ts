@@ -58,7 +58,8 @@ export async function runWithProgress(work: CampaignWork, terminal: Terminal): P
   }
   if (done === total) return 'complete';
   if (terminal.signal.aborted) return 'interrupted';
-  return bailing.signal.aborted ? 'bail' : 'time-limit';
+  if (bailing.signal.aborted) return 'bail';
+  return signals.some(({ aborted }) => aborted) ? 'time-limit' : 'incomplete';
 }
 
 /** Results of a campaign in memory, in the order of its runs. */

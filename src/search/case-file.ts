@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
 import { compileSchema } from './schemas.ts';
@@ -13,7 +14,6 @@ import type { Plan } from './plan.ts';
 import type { JudgedRun } from './run-plan.ts';
 import type { ShrunkFrom } from './shrink/shrunk-from.ts';
 import { writeWhole } from '../write-whole.ts';
-import type { System } from '../models/system.ts';
 
 /** The verdict on one guarantee when the case was written. */
 export interface CaseGuarantee {
@@ -31,6 +31,8 @@ export interface CaseFile {
   readonly format: 'capcheck-case/1';
   readonly codeVersion: string;
   readonly plan: Plan;
+  /** Of the plan as it was recorded. */
+  readonly planHash?: string;
   readonly digest: string;
   readonly checkpoints: readonly string[];
   readonly events: number;
@@ -50,6 +52,7 @@ export function caseOf({ run, result }: JudgedRun): CaseFile {
     format: 'capcheck-case/1',
     codeVersion: codeVersion(),
     plan: run.plan,
+    planHash: hashOf(run.plan),
     digest: run.digest,
     checkpoints: run.checkpoints,
     events: run.events,
@@ -64,6 +67,15 @@ export function caseOf({ run, result }: JudgedRun): CaseFile {
   };
 }
 
+function hashOf(plan: Plan): string {
+  return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 16);
+}
+
+/** Whether the plan has been changed since it was recorded; undefined for a case that doesn't tell. */
+export function isEdited({ plan, planHash }: CaseFile): boolean | undefined {
+  return planHash === undefined ? undefined : planHash !== hashOf(plan);
+}
+
 /** Writes a case file atomically. */
 export function writeCase(path: string, content: CaseFile): void {
   writeWhole(path, `${JSON.stringify(content, undefined, 1)}\n`);
@@ -72,8 +84,7 @@ export function writeCase(path: string, content: CaseFile): void {
 /**
  * Reads a case file.
  *
- * @throws CaseError for a file that can't be read, is cut off, or is not a valid case; UnknownNameError for unknown
- * names of systems, variants or presets
+ * @throws CaseError for a file that can't be read, is cut off, or is not a valid case
  */
 export function readCase(path: string): CaseFile {
   return validateCase(path, parseJson(path, readText(path)));
@@ -94,15 +105,15 @@ function readText(path: string): string {
 }
 
 /** @throws CaseError for invalid JSON */
-export function parseJson(path: string, text: string): unknown {
-  if (text.trim() === '') throw new CaseError(path, 'the file is empty; expected a case file.');
+export function parseJson(path: string, text: string, expected = 'a case file'): unknown {
+  if (text.trim() === '') throw new CaseError(path, `the file is empty; expected ${expected}.`);
   try {
     return JSON.parse(text);
   } catch {
     const isCutOff = text.trimStart().startsWith('{') && !text.trimEnd().endsWith('}');
     throw new CaseError(
       path,
-      isCutOff ? 'the file is cut off: its JSON never ends.' : 'the file is no JSON; expected a case file.',
+      isCutOff ? 'the file is cut off: its JSON never ends.' : `the file is no JSON; expected ${expected}.`,
     );
   }
 }
@@ -124,15 +135,17 @@ let compiled: ValidateFunction<CaseFile> | undefined;
 /**
  * Validates the content of a case file with histories/schema/case.schema.json, and checks that all names in it exist.
  *
- * @throws CaseError for the first invalid field; UnknownNameError for an unknown system, variant or preset
+ * @throws CaseError for the first invalid field
  */
 export function validateCase(path: string, content: unknown): CaseFile {
   compiled ??= compileSchema<CaseFile>('case', 'scenario');
   if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
   const { plan } = content;
-  const system = systemOf(plan);
-  if (plan.variant !== null) variantNamed(system, plan.variant);
-  presetNamed(plan.preset);
+  const { variant } = plan;
+  // The name of a system in a case is hardly ever a typing error.
+  const system = lookUp(path, 'system', () => systemNamed(plan.system), ' A system of your own needs --module FILE.');
+  if (variant !== null) lookUp(path, 'variant', () => variantNamed(system, variant));
+  lookUp(path, 'preset', () => presetNamed(plan.preset));
   checkReferences(path, plan);
   try {
     system.build(new Simulation(plan.seed), plan);
@@ -147,9 +160,27 @@ function describe(content: unknown, error: ErrorObject | undefined): string {
   const format: unknown = typeof content === 'object' && content !== null ? Reflect.get(content, 'format') : undefined;
   if (format !== 'capcheck-case/1')
     return `this is no case file: its format is ${show(format)}, not "capcheck-case/1".`;
+  return describeField(error);
+}
+
+/**
+ * Validates another file of a report.
+ *
+ * @param expected what the file should be
+ * @throws CaseError for the first invalid field
+ */
+export function validateFile<T>(path: string, content: unknown, isValid: ValidateFunction<T>, expected: string): T {
+  if (isValid(content)) return content;
+  throw new CaseError(
+    path,
+    `it is not ${expected}: ${describeField(isValid.errors?.[0])} Write it anew, or take it away.`,
+  );
+}
+
+function describeField(error: ErrorObject | undefined): string {
   const pointer = (error?.instancePath ?? '').split('/').slice(1);
   const field = pointer.length === 0 ? '' : `field "${pointer.join('.')}" `;
-  const value = pointer.reduce<unknown>((at, step) => (at as Record<string, unknown>)[step], content);
+  const value = error?.data;
   const unknown = describeUnknownName(value, error);
   if (unknown !== undefined) return `${field.trimEnd()}: ${unknown}`;
   const found =
@@ -194,12 +225,11 @@ function checkReferences(path: string, { topology, faults, core = [], priorities
   }
 }
 
-/** The name in a case is hardly ever a typing error. */
-function systemOf({ system }: Plan): System {
+function lookUp<T>(path: string, field: keyof Plan, find: () => T, advice = ''): T {
   try {
-    return systemNamed(system);
+    return find();
   } catch (error) {
-    (error as UnknownNameError).message += ' A system of your own needs --module FILE.';
-    throw error;
+    if (!(error instanceof UnknownNameError)) throw error;
+    throw new CaseError(path, `field "plan.${field}": ${error.message}${advice}`);
   }
 }

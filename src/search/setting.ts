@@ -12,6 +12,9 @@ export interface SeedRange {
 /** Maximum number of seeds in a range. */
 export const MOST_SEEDS = 1_000_000;
 
+/** Maximum number of operations that a run may be asked for. */
+export const MOST_OPERATIONS = 100_000;
+
 /** A key that is equal for equal settings, in any order of their fields. */
 export function settingKey(setting: Setting): string {
   return JSON.stringify(Object.entries(setting).sort(([a], [b]) => (a < b ? -1 : 1)));

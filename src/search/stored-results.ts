@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { validateResultsLine } from './campaign/results-line.ts';
 import { CaseError } from './case-file.ts';
 import type { RunResult } from './run-result.ts';
 import { writeWhole } from '../write-whole.ts';
@@ -36,10 +37,8 @@ function parseResult(path: string, line: string, number: number): readonly RunRe
   }
   const { kind, ...result } = (typeof parsed === 'object' && parsed !== null ? parsed : {}) as Partial<StoredLine>;
   if (kind === 'campaign' || kind === 'broken') return [];
-  if (kind === 'result' && isResult(result)) return [result];
-  throw new CaseError(path, `line ${number} is no result of a run: it needs system, seed and judgement.`);
-}
-
-function isResult(result: Partial<RunResult>): result is RunResult {
-  return result.system !== undefined && Array.isArray(result.judgement?.guarantees) && result.seed !== undefined;
+  // Only a campaign needs to know how many operations were asked for.
+  const checked = validateResultsLine({ kind, operations: 1, ...result });
+  if ('problem' in checked) throw new CaseError(path, `line ${number} is no result of a run: ${checked.problem}.`);
+  return [result as RunResult];
 }

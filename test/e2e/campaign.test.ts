@@ -8,7 +8,7 @@ import type { RunDocument } from '../../src/reporters/json.ts';
 import { Random } from '../../src/workloads/random.ts';
 import { BUILT_MAIN, type BuiltProcess, startBuilt } from '../helpers/campaign/built-process.ts';
 import { copyInstallation } from '../helpers/campaign/copy-installation.ts';
-import { surviveKills } from '../helpers/campaign/kill-campaign.ts';
+import { survive } from '../helpers/campaign/kill-campaign.ts';
 import { readResults } from '../helpers/campaign/read-results.ts';
 import { NO_REDIS, REDIS_PASSWORD, type RedisServer, startRedis } from '../helpers/campaign/redis-server.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
@@ -153,10 +153,9 @@ test('a campaign that is killed at random moments and resumed comes to the same 
   const kills = 3;
   const cwd = temporaryFolder();
   const args = [...CAMPAIGN, '--workers', '2'];
-  const survival = await surviveKills({ args, kills, cwd, random: new Random('kills') }, 3000);
-  expect(survival.kills).toBe(kills);
-  expect(survival.rounds).toBeGreaterThan(0);
-  for (const results of survival.results) expect(results).toEqual(correct.lines);
+  const { hits, merged } = await survive({ args, cwd, random: new Random('kills') }, { kills, fullDisks: 0, cuts: 0 });
+  expect(hits.kills).toHaveLength(kills);
+  for (const folder of merged) expect(readResults(folder).lines).toEqual(correct.lines);
 });
 
 test('a torn last line is recognised, dropped, and its run done again', async () => {

@@ -201,7 +201,7 @@ describe('capcheck replay', () => {
     expect(await runBuiltCli(['replay', nowhere], { cwd })).toEqual({
       code: 254,
       out: '',
-      err: `capcheck: there is no system "dinamo". Did you mean "dynamo"? There are: ${ALL_SYSTEMS.map(({ name }) => name).join(', ')}. A system of your own needs --module FILE.\n`,
+      err: `capcheck: nowhere.json: field "plan.system": there is no system "dinamo". Did you mean "dynamo"? There are: ${ALL_SYSTEMS.map(({ name }) => name).join(', ')}. A system of your own needs --module FILE.\n`,
     });
   });
 });

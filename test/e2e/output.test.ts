@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
 import { BUILT_MAIN } from '../helpers/campaign/built-process.ts';
@@ -63,6 +63,27 @@ test('where no case fits on the disk, the results are told, and which file it wa
   expect(out).toContain('violated');
   expect(out).toMatch(/^reproduce: npx capcheck replay dynamo --seed \d --variant last-writer-wins /m);
   expect(err).toContain("capcheck: kept/cases/dynamo-last-writer-wins-everything-1.json can't be written: ");
+});
+
+test('a lock or merged results that do not fit are named, and no part of them stays', async () => {
+  const cwd = temporaryFolder();
+  const campaign = ['campaign', 'dynamo', '--faults', 'none', '--seeds', '1..1', '--ops', '20'];
+  await runInShell('"$@"', [...campaign, '--out', 'part'], cwd);
+  const locked = await runInShell('ulimit -f 0; "$@"', [...campaign, '--out', 'kept'], cwd);
+  expect(locked).toMatchObject({ code: 254, err: expect.stringContaining("campaign.jsonl.lock can't be written") });
+  // The limit falls into the last line, so that no later write can fail.
+  const merged = await runInShell('ulimit -f 1; "$@"', ['merge', 'part', '--out', 'kept'], cwd);
+  expect(merged).toMatchObject({ code: 254, err: expect.stringContaining("campaign.jsonl can't be written") });
+  expect(readdirSync(join(cwd, 'kept'))).toEqual([]);
+});
+
+test('a page that does not fit costs no verdict', async () => {
+  const args = ['check', 'history.jsonl', '--spec', 'register', '--out', 'kept'];
+  expect(await runInShell('ulimit -f 1; "$@"', args, folderWith('history.jsonl', readBack))).toEqual({
+    code: 254,
+    out: expect.stringContaining('holds'),
+    err: expect.stringContaining("can't be written"),
+  });
 });
 
 test('what a file name says is no command for a terminal or for GitHub', async () => {

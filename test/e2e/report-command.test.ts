@@ -33,6 +33,31 @@ test('what is stored comes back, and what is none is refused with its line', () 
   expect(() => readResults(path)).toThrow(/line 1 is no result of a run/);
 });
 
+const UNWITNESSED = [{ name: 'liveness', verdict: { verdict: 'violated', exercised: {} } }];
+
+test.each([
+  ['golden.explain.json', 'codeVersion', { format: 'capcheck-explanation/1' }],
+  ['recall.json', 'effort', { format: 'capcheck-recall/1', codeVersion: '1', variants: [], correct: [] }],
+  [
+    'boundary.json',
+    '0.violated',
+    [{ system: 's', fault: null, description: '', expected: null, runs: 1, violated: null }],
+  ],
+  [
+    'results.jsonl',
+    'anomalies',
+    { kind: 'result', ...sampleResult(), judgement: { ...sampleResult().judgement, guarantees: UNWITNESSED } },
+  ],
+])('a damaged %s is refused with its field %s', async (name, field, content) => {
+  const folder = temporaryFolder();
+  copyFileSync(GOLDEN, join(folder, 'golden.json'));
+  writeFileSync(join(folder, name), JSON.stringify(content));
+  expect(await runCliHere('report', folder)).toMatchObject({
+    code: 254,
+    err: expect.stringMatching(`${name}: .*${field}`),
+  });
+});
+
 test('a folder with nothing to show is bad usage', async () => {
   const { code, err } = await runCliHere('report', temporaryFolder());
   expect(code).toBe(254);
@@ -65,13 +90,9 @@ test('what recall and boundary printed, and what another folder stores, is told 
 });
 
 test.each([
-  ['recall.json', '{"format":"capcheck-recall/1"}', 'format "capcheck-recall/1", with variants and correct systems'],
+  ['recall.json', '{"format":"capcheck-recall/1"}', 'not what `capcheck recall --json` prints'],
   ['recall.json', '{', 'is no JSON'],
-  [
-    'boundary.json',
-    '[{"system":"spanner"}]',
-    'a list of rows with system, fault, description, expected, runs and violated',
-  ],
+  ['boundary.json', '[{"system":"spanner"}]', 'not what `capcheck boundary --json` prints: field "0"'],
 ])('a file %s of %s is refused', async (name, content, expected) => {
   const folder = temporaryFolder();
   writeResults(join(folder, 'results.jsonl'), [sampleResult()]);

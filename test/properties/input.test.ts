@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { linesOf } from '../helpers/check-content.ts';
 import { readCorpus } from '../helpers/input/seed-files.ts';
 import { type InputTally, tryCorpus, trySeed } from '../helpers/input/try-file.ts';
 
@@ -20,4 +21,34 @@ test('changed histories are refused or judged, without a crash and with one verd
   expect(tally['files read']).toBeGreaterThan(FILES / 2);
   expect(tally['files refused']).toBeGreaterThan(FILES / 10);
   expect(tally['same verdict with porcupine']).toBeGreaterThan(FILES / 4);
+});
+
+test.each([
+  [
+    'a transaction that writes only in its completion',
+    linesOf('0 invoke txn [["r","x",null]]', '0 ok txn [["r","x",null],["w","x",1]]'),
+  ],
+  [
+    'an open read with an argument',
+    linesOf(
+      '0 invoke read 2',
+      '1 invoke write [null,1]',
+      '2 invoke read',
+      '2 ok read [1,1]',
+      '2 invoke read',
+      '2 ok read [0,5]',
+    ),
+  ],
+  [
+    'seconds in EDN',
+    '{:time 1, :process 0, :type :invoke, :f :read, :value nil}\n{:time 1.5, :process 0, :type :ok, :f :read, :value nil}\n',
+  ],
+  [
+    'a later time as a text',
+    '{"time":0,"process":0,"type":"invoke","f":"read"}\n{"time":"1","process":0,"type":"ok","f":"read"}\n',
+  ],
+])('readers and engines agree on %s', async (name, text) => {
+  const tally: InputTally = {};
+  expect(await tryCorpus({ short: [{ name, bytes: Buffer.from(text) }], long: [], runs: [] }, tally)).toEqual([]);
+  expect(tally['same verdict with porcupine']).toBeGreaterThan(0);
 });

@@ -3,7 +3,7 @@ import { groupBy } from '../../group-by.ts';
 import { defaultSystems, systemNamed } from '../../models/registry.ts';
 import { type BoundaryRow, isAsClaimed, measureBoundary } from '../../search/boundary.ts';
 import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
-import { MOST_OPERATIONS } from '../plan-options.ts';
+import { MOST_OPERATIONS } from '../../search/setting.ts';
 import type { Terminal } from '../terminal.ts';
 
 interface BoundaryOptions {

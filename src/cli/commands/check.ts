@@ -14,6 +14,7 @@ import { exitCodeOf, type Terminal } from '../terminal.ts';
 import { addOptions, type OptionEntry, UsageError } from '../arguments.ts';
 import type { Headline } from '../circumstances.ts';
 import { formatFindings } from '../findings-text.ts';
+import { WriteError, writingTo } from '../../write-whole.ts';
 
 const OPTIONS: readonly OptionEntry[] = [
   {
@@ -169,7 +170,7 @@ function writeCycle(file: string, history: History, findings: readonly Finding[]
   const anomalies = findings.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? verdict.anomalies : []));
   const cycle = anomalies.find((anomaly) => anomaly.cycle !== undefined)?.cycle;
   if (cycle === undefined) terminal.err(`capcheck: no cycle was found, so ${file} is not written.\n`);
-  else writeFileSync(file, cycleToDot(history, cycle));
+  else writingTo(file, () => writeFileSync(file, cycleToDot(history, cycle)));
 }
 
 /** Below this size, a check takes hardly longer than the start of a thread. */
@@ -192,6 +193,7 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
   }
   const results: FileResult[] = [];
   const pages: string[] = [];
+  const unwritten: WriteError[] = [];
   for (const file of files) {
     const findings = await (mayTakeMinutes(file, options) ? judgeWithProgress(file) : judgeOne(file));
     results.push({
@@ -206,6 +208,7 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
     for (const { file, guarantees } of results)
       terminal.out(formatFindings(file, guarantees, await headlineOf(file, guarantees)));
   for (const page of pages) terminal.err(`page: ${page}\n`);
+  if (unwritten[0] !== undefined) throw unwritten[0];
   return exitCodeOf(verdict);
 
   async function headlineOf(file: string, findings: readonly Finding[]): Promise<Headline | undefined> {
@@ -233,9 +236,15 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
   async function judgeWhole(file: string): Promise<readonly Finding[]> {
     const history = await readHistory(file, read);
     const findings = judge(history);
-    if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
-    if (options.out !== undefined)
-      pages.push(await writePage(options.out, file, history, findings, spec, options.claim));
+    try {
+      if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
+      if (options.out !== undefined)
+        pages.push(await writePage(options.out, file, history, findings, spec, options.claim));
+    } catch (error) {
+      // The verdicts are told first.
+      if (!(error instanceof WriteError)) throw error;
+      unwritten.push(error);
+    }
     return findings;
   }
 }

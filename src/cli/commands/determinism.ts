@@ -9,7 +9,7 @@ import type { PlanRequest } from '../../search/plan.ts';
 import { EXIT_INTERNAL, type Terminal } from '../terminal.ts';
 import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
 import { describeNondeterminism } from '../../reporters/text/determinism-text.ts';
-import { MOST_OPERATIONS } from '../plan-options.ts';
+import { MOST_OPERATIONS } from '../../search/setting.ts';
 import { replayCommand } from '../../reporters/text/reproduce.ts';
 
 interface DeterminismOptions {

@@ -8,7 +8,7 @@ import type { ResultEntry } from '../../reporters/json.ts';
 import { describeFailure } from '../../reporters/text/failure-text.ts';
 import { nameSetting } from '../../reporters/text/reproduce.ts';
 import { formatScore } from '../../reporters/text/scorecard.ts';
-import { caseOf, writeCase } from '../../search/case-file.ts';
+import { CaseError, type CaseFile, caseOf, isEdited, writeCase } from '../../search/case-file.ts';
 import { codeVersion } from '../../search/code-version.ts';
 import { drawPlan } from '../../search/draw-plan.ts';
 import { explanationBeside } from '../../search/explain/explanation.ts';
@@ -53,7 +53,7 @@ export function addReplay(program: Command, terminal: Terminal, exit: (code: num
     .description(
       'Runs a case again and compares every event with what was recorded; from a seed, runs twice and compares the two. ' +
         'Where the run differs, it says from which events on. That is an internal fault, exit 255, unless another version of the ' +
-        'code recorded the case.',
+        'code recorded the case, or its plan was edited.',
     )
     .argument('<case|system>', 'path of a case file, or with --seed the name of a system');
   addOptions(command, OPTIONS).action(async (subject: string, options: ReplayOptions) => {
@@ -65,8 +65,8 @@ export function addReplay(program: Command, terminal: Terminal, exit: (code: num
 interface Subject {
   readonly run: (options: { readonly trace: boolean }) => JudgedRun;
   readonly expected: Trail;
-  /** Version of the code that recorded it. */
-  readonly recordedBy: string;
+  /** Why the run may differ from the recorded one, as a sentence. */
+  readonly excuse?: string | undefined;
   /** The record of shrinking, if the case was shrunk. */
   readonly shrunk?: ShrunkFrom | undefined;
 }
@@ -76,7 +76,7 @@ function shrunkOf(shrunk: ShrunkFrom | undefined): { readonly shrunk?: ShrunkFro
 }
 
 async function replay(name: string, options: ReplayOptions, terminal: Terminal): Promise<number> {
-  const { run, expected, recordedBy, shrunk } =
+  const { run, expected, excuse, shrunk } =
     options.seed === undefined ? fromCase(name, options) : fromSeed(name, options.seed, options);
   const judged = run({ trace: options.trace !== undefined });
   const divergence = findDivergence(expected, judged.run);
@@ -85,13 +85,16 @@ async function replay(name: string, options: ReplayOptions, terminal: Terminal):
   if (options.trace !== undefined) writeTrace(options.trace, judged);
   if (divergence !== undefined) {
     const { firstEvent, lastEvent } = divergence;
-    const isOtherCode = recordedBy !== codeVersion();
-    const versions = isOtherCode ? ` It was recorded by code version ${recordedBy}; this is ${codeVersion()}.` : '';
+    if (options.seed === undefined && judged.run.digest === expected.digest && judged.run.events !== expected.events)
+      throw new CaseError(
+        name,
+        `field "events" is ${expected.events}, but the run of its digest has ${judged.run.events}.`,
+      );
     terminal.err(
       `capcheck: the run differs from the recorded one (digest ${judged.run.digest}, not ${expected.digest}): ` +
-        `the first difference is among events ${firstEvent} to ${lastEvent}.${versions}\n`,
+        `the first difference is among events ${firstEvent} to ${lastEvent}.${excuse === undefined ? '' : ` ${excuse}`}\n`,
     );
-    if (!isOtherCode) return EXIT_INTERNAL;
+    if (excuse === undefined) return EXIT_INTERNAL;
   }
   const known = options.seed === undefined ? explanationBeside(name) : {};
   print({ ...judged, ...shrunkOf(shrunk), ...known }, options, divergence === undefined, terminal);
@@ -120,8 +123,18 @@ function fromCase(path: string, options: ReplayOptions): Subject {
   const [flag] = given.find(([, value]) => value !== undefined) ?? [];
   if (typeof flag === 'string') throw new UsageError(`${flag} goes with --seed; a case file has its own plan.`);
   const recorded = openCase(path);
-  const { codeVersion: recordedBy, shrunk } = recorded;
-  return { run: (how) => runCase(path, recorded, how), expected: recorded, recordedBy, shrunk };
+  return {
+    run: (how) => runCase(path, recorded, how),
+    expected: recorded,
+    excuse: excuseOf(recorded),
+    shrunk: recorded.shrunk,
+  };
+}
+
+function excuseOf(recorded: CaseFile): string | undefined {
+  if (recorded.codeVersion !== codeVersion())
+    return `It was recorded by code version ${recorded.codeVersion}; this is ${codeVersion()}.`;
+  return isEdited(recorded) === true ? 'Its plan was edited.' : undefined;
 }
 
 /** Runs the plan twice and compares both runs, since there is no recorded one. */
@@ -132,7 +145,7 @@ function fromSeed(system: string, seed: string, options: ReplayOptions): Subject
       'a replay from a seed needs --faults PRESET, as `capcheck list` shows them, or --past-contract.',
     );
   const plan = drawPlan({ ...setting, seed: parseSeed('--seed', seed) });
-  return { run: (how) => runPlan(plan, how), expected: runPlan(plan).run, recordedBy: codeVersion() };
+  return { run: (how) => runPlan(plan, how), expected: runPlan(plan).run };
 }
 
 function writeTrace(path: string, { run }: JudgedRun): void {

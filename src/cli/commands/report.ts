@@ -3,8 +3,9 @@ import { basename, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { FailureCase, Measured, OtherRuns } from '../../report/report-view.ts';
 import { writeReport } from '../../report/write-report.ts';
-import { readCase } from '../../search/case-file.ts';
+import { readCase, validateFile } from '../../search/case-file.ts';
 import type { RunResult } from '../../search/run-result.ts';
+import { compileSchema, COUNTS, fields, listOf } from '../../search/schemas.ts';
 import { readResults, RESULTS_FILE } from '../../search/stored-results.ts';
 import { addOptions, type OptionEntry, UsageError } from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
@@ -97,7 +98,7 @@ const MEASURED_FILES: readonly string[] = [RECALL_FILE, BOUNDARY_FILE];
 /**
  * Reads these files.
  *
- * @throws UsageError for a file with other content
+ * @throws UsageError for a file that is no JSON; CaseError for one with other content
  */
 function readMeasured(directory: string): Pick<Measured, 'recall' | 'boundary'> {
   const recall = readJson(join(directory, RECALL_FILE));
@@ -118,27 +119,35 @@ function readJson(path: string): unknown {
 }
 
 function expectRecall(path: string, found: unknown): NonNullable<Measured['recall']> {
-  const { format, variants, correct } = (found ?? {}) as Readonly<Record<string, unknown>>;
-  if (format === 'capcheck-recall/1' && Array.isArray(variants) && Array.isArray(correct))
-    return found as NonNullable<Measured['recall']>;
-  throw new UsageError(
-    `${path} is not what \`capcheck recall --json\` prints: format "capcheck-recall/1", with variants and correct systems.`,
-  );
+  const schema = fields({
+    format: { const: 'capcheck-recall/1' },
+    codeVersion: 'string',
+    effort: fields({ ranges: 'integer', seeds: 'integer' }),
+    variants: listOf(
+      fields({
+        system: 'string',
+        variant: 'string',
+        preset: 'string',
+        guarantee: 'string',
+        found: 'integer',
+        medianSeeds: 'number|null',
+        medianShrunkFaults: 'number|null',
+        medianShrunkOperations: 'number|null',
+      }),
+    ),
+    correct: listOf(fields({ system: 'string', runs: 'integer', violatedSeeds: listOf('integer') })),
+  });
+  return validateFile(path, found, compileSchema(schema), 'what `capcheck recall --json` prints');
 }
 
 function expectBoundary(path: string, found: unknown): NonNullable<Measured['boundary']> {
-  if (Array.isArray(found) && found.every(isBoundaryRow)) return found as NonNullable<Measured['boundary']>;
-  throw new UsageError(
-    `${path} is not what \`capcheck boundary --json\` prints: a list of rows with system, fault, description, expected, runs and violated.`,
-  );
-}
-
-function isBoundaryRow(row: unknown): boolean {
-  return (
-    typeof row === 'object' &&
-    row !== null &&
-    ['system', 'fault', 'description', 'expected', 'runs'].every((name) => name in row) &&
-    'violated' in row &&
-    typeof row.violated === 'object'
-  );
+  const row = fields({
+    system: 'string',
+    fault: 'string|null',
+    description: 'string',
+    expected: 'string|null',
+    runs: 'integer',
+    violated: COUNTS,
+  });
+  return validateFile(path, found, compileSchema(listOf(row)), 'what `capcheck boundary --json` prints');
 }

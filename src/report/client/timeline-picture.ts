@@ -212,6 +212,8 @@ export class FaultBands {
   draw(context: CanvasRenderingContext2D, bands: readonly Band[], top: number, bottom: number): void {
     const { canvas } = this.#line;
     const width = context.canvas.width / devicePixelRatio;
+    // A hidden timeline has no width, and `drawImage` throws for an empty canvas.
+    if (width === 0) return;
     if (canvas.width !== context.canvas.width) canvas.width = context.canvas.width;
     canvas.height = 1;
     this.#line.setTransform(devicePixelRatio, 0, 0, 1, 0, 0);

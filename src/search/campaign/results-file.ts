@@ -8,6 +8,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  writeFileSync,
   writeSync,
 } from 'node:fs';
 import { requestOf } from '../plan.ts';
@@ -252,8 +253,9 @@ export function mergeResults(parts: readonly [ResultsFile, ...ResultsFile[]], pa
   const partial = `${path}.${process.pid}.partial`;
   try {
     const file = openSync(partial, 'w');
-    writeSync(file, `${JSON.stringify({ ...head, shard: null })}\n`);
-    for (const number of [...numbers].sort((a, b) => a - b)) writeSync(file, `${agreedText(parts, number)}\n`);
+    // `writeSync` may write a part of the last line to a nearly full disk, without an error.
+    writeFileSync(file, `${JSON.stringify({ ...head, shard: null })}\n`);
+    for (const number of [...numbers].sort((a, b) => a - b)) writeFileSync(file, `${agreedText(parts, number)}\n`);
     closeSync(file);
     renameSync(partial, path);
   } catch (error) {

@@ -47,13 +47,18 @@ let compiled: ValidateFunction<ResultsLine> | undefined;
  * is invalid.
  */
 export function parseResultsLine(text: string): ResultsLine | { readonly problem: string } {
-  compiled ??= compileSchema<ResultsLine>('campaign');
   let content: unknown;
   try {
     content = JSON.parse(text);
   } catch {
     return { problem: 'this is no JSON' };
   }
+  return validateResultsLine(content);
+}
+
+/** `parseResultsLine` for a line that is parsed already. */
+export function validateResultsLine(content: unknown): ResultsLine | { readonly problem: string } {
+  compiled ??= compileSchema<ResultsLine>('campaign');
   if (compiled(content)) return content;
   const [error] = compiled.errors ?? [];
   const field = (error?.instancePath ?? '').split('/').slice(1).join('.');

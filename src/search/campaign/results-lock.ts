@@ -1,5 +1,6 @@
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { writingTo } from '../../write-whole.ts';
 
 /** A results file that can't be read or used. The message has the file, the line, the problem and a remedy. */
 export class ResultsFileError extends Error {
@@ -14,6 +15,8 @@ export class ResultsFileError extends Error {
 interface Holder {
   readonly pid: number;
   readonly host: string;
+  /** Tells it from a later process with the same number. */
+  readonly started?: string | undefined;
 }
 
 /**
@@ -30,15 +33,15 @@ export class ResultsLock {
   /** @throws ResultsFileError when another process holds the lock */
   static take(resultsPath: string): ResultsLock {
     const path = `${resultsPath}.lock`;
-    const own: Holder = { pid: process.pid, host: hostname() };
+    const own: Holder = { pid: process.pid, host: hostname(), started: startOf(process.pid) };
     const draft = `${path}.${process.pid}`;
-    writeFileSync(draft, JSON.stringify(own));
     try {
+      writingTo(path, () => writeFileSync(draft, JSON.stringify(own)));
       // A hard link makes the lock file appear with its full content.
       while (!linkIfFree(draft, path)) removeStale(resultsPath, path);
       return new ResultsLock(path);
     } finally {
-      rmSync(draft);
+      rmSync(draft, { force: true });
     }
   }
 
@@ -65,7 +68,7 @@ function removeStale(resultsPath: string, path: string): void {
   const found = readIfThere(path);
   if (found === undefined) return;
   const holder = parseHolder(found);
-  if (holder === undefined || holder.host !== hostname() || isAlive(holder.pid)) {
+  if (holder === undefined || holder.host !== hostname() || isAlive(holder)) {
     const who = holder === undefined ? 'another process' : `process ${holder.pid} on ${holder.host}`;
     throw new ResultsFileError(
       resultsPath,
@@ -80,8 +83,8 @@ function removeStale(resultsPath: string, path: string): void {
 
 function parseHolder(text: string): Holder | undefined {
   try {
-    const { pid, host } = JSON.parse(text) as Partial<Holder>;
-    return typeof pid === 'number' && typeof host === 'string' ? { pid, host } : undefined;
+    const { pid, host, started } = JSON.parse(text) as Partial<Holder>;
+    return typeof pid === 'number' && typeof host === 'string' ? { pid, host, started } : undefined;
   } catch {
     return undefined;
   }
@@ -106,7 +109,18 @@ function readIfThere(path: string): string | undefined {
   }
 }
 
-function isAlive(pid: number): boolean {
+/** The start time of a process in ticks since the boot; undefined where Linux's /proc doesn't tell it. */
+function startOf(pid: number): string | undefined {
+  try {
+    // It is the 20th field behind the name, which may contain anything.
+    return readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[19];
+  } catch {
+    return undefined;
+  }
+}
+
+function isAlive({ pid, started }: Holder): boolean {
+  if (started !== undefined && started !== (startOf(pid) ?? started)) return false;
   try {
     process.kill(pid, 0);
     return true;

@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { type Engine, LostBatchError } from '../engine/engine.ts';
 import type { PlanRequest } from '../plan.ts';
 import type { RunOutcome } from '../run-batch.ts';
@@ -20,6 +21,8 @@ export async function runCampaign(requests: Iterable<PlanRequest>, options: RunO
   const batches = cutIntoBatches(requests, engine.batchRuns);
   const fault = new AbortController();
   const either = AbortSignal.any([signal, fault.signal]);
+  // Each lane may listen.
+  setMaxListeners(0, either);
   const drain = async (): Promise<void> => {
     for (const batch of batches) {
       await performBatch(batch, { ...options, signal: either });

@@ -1,7 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
+import type { ValidateFunction } from 'ajv';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import { CaseError, parseJson } from '../case-file.ts';
+import { parseJson, validateFile } from '../case-file.ts';
+import { compileSchema, COUNTS, fields, kinds, listOf } from '../schemas.ts';
 import type { Signature } from '../shrink/signature.ts';
 
 /** A fault, and whether the anomaly needs it: the same run without it doesn't show the anomaly. */
@@ -115,17 +117,55 @@ export function explanationPath(casePath: string): string {
 export function explanationBeside(casePath: string): { readonly explanation?: Explanation } {
   const path = explanationPath(casePath);
   if (!existsSync(path)) return {};
-  const document = parseJson(path, readFileSync(path, 'utf8'));
-  if (!isExplanation(document)) throw new CaseError(path, 'it is no explanation (capcheck-explanation/1)');
-  return { explanation: document };
+  const expected = 'what `capcheck explain` writes';
+  compiled ??= compileSchema<Explanation>(SCHEMA, 'case', 'scenario');
+  return { explanation: validateFile(path, parseJson(path, readFileSync(path, 'utf8'), expected), compiled, expected) };
 }
 
-/** Checks only the format. The rest is trusted, since this program wrote it, and pages escape all texts. */
-function isExplanation(document: unknown): document is Explanation {
-  return (
-    typeof document === 'object' &&
-    document !== null &&
-    'format' in document &&
-    document.format === 'capcheck-explanation/1'
-  );
-}
+let compiled: ValidateFunction<Explanation> | undefined;
+
+const PLAN = 'capcheck/case.schema.json#/definitions/plan/properties';
+const DIFFERENCE = fields({ failing: 'string|null', passing: 'string|null' });
+
+const SCHEMA = fields({
+  format: { const: 'capcheck-explanation/1' },
+  codeVersion: 'string',
+  system: 'string',
+  variant: 'string|null',
+  seed: 'integer',
+  signature: fields({ guarantee: 'string', kind: 'string' }),
+  anomaly: fields({ message: 'string', operations: listOf('integer') }),
+  faults: listOf(fields({ fault: { $ref: `${PLAN}/faults/items` }, isNecessary: 'boolean' })),
+  enoughFaults: listOf('integer'),
+  droppedFaults: COUNTS,
+  conditions: listOf(fields({ name: 'string', without: 'string', isNecessary: 'boolean' })),
+  operations: {
+    ...listOf(
+      fields({ operation: { $ref: `${PLAN}/operations/items` }, line: 'integer|null', isNecessary: 'boolean' }),
+    ),
+    nullable: true,
+  },
+  likelihood: listOf(fields({ atMicros: 'number', line: 'integer|null', futures: 'integer', showing: 'integer' })),
+  jump: 'integer|null',
+  links: listOf(
+    kinds({
+      line: { atMicros: 'number', line: 'integer' },
+      message: { atMicros: 'number', from: 'string', to: 'string', message: 'string', arrivedMicros: 'number|null' },
+      state: { atMicros: 'number', node: 'string', name: 'string', value: { type: 'string', format: 'json' } },
+    }),
+  ),
+  nearestPassing: {
+    ...fields({
+      change: kinds({
+        'without-fault': { id: 'integer' },
+        'without-operation': { id: 'integer' },
+        'other-future': { atMicros: 'number', salt: 'number' },
+      }),
+      sharedMessages: 'integer',
+      firstMessage: DIFFERENCE,
+      firstAnswer: DIFFERENCE,
+    }),
+    nullable: true,
+  },
+  runs: 'integer',
+} satisfies Record<keyof Explanation, unknown>);

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { codeVersion } from '../code-version.ts';
 import type { Plan } from '../plan.ts';
-import { writeWhole } from '../../write-whole.ts';
+import { writeWhole, writingTo } from '../../write-whole.ts';
 import { keyOf } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
 
@@ -28,7 +28,7 @@ export class Journal {
   }
 
   add(key: string): void {
-    appendFileSync(this.#path, `${key}\n`);
+    writingTo(this.#path, () => appendFileSync(this.#path, `${key}\n`));
   }
 
   remove(): void {

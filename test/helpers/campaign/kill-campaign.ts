@@ -1,66 +1,160 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Random } from '../../../src/workloads/random.ts';
-import { startBuilt } from './built-process.ts';
-import { readResults } from './read-results.ts';
+import { BUILT_MAIN, type BuiltProcess, startBuilt } from './built-process.ts';
+import { startRedis, startRelay } from './redis-server.ts';
 
-/** A campaign that is to be killed again and again. */
+export interface Disturbances {
+  kills: number;
+  fullDisks: number;
+  cuts: number;
+}
+
+/** A campaign that is to be disturbed again and again. */
 export interface Ordeal {
   readonly args: readonly string[];
-  readonly kills: number;
   readonly cwd: string;
   readonly random: Random;
 }
 
 /** What came of it. */
 export interface Survival {
-  readonly kills: number;
-  /** Campaigns that were gone through; each is killed and resumed until it is complete. */
-  readonly rounds: number;
-  /** Times at which a torn last line was found. */
-  readonly torn: number;
-  /** Results of each round, in the order of their text. */
-  readonly results: readonly (readonly string[])[];
-  /** Results that were in the file after each kill. */
-  readonly progress: readonly number[];
+  /** For each disturbance, the number of results that its shard had then. */
+  readonly hits: Readonly<Record<keyof Disturbances, readonly number[]>>;
+  /** The folder with the merged results of each campaign. */
+  readonly merged: readonly string[];
+}
+
+interface Shard extends Ordeal {
+  readonly file: string;
+}
+
+type Hit = readonly [kind: keyof Disturbances, results: number];
+
+const POLL_MILLIS = 25;
+const MOST_IDLE_ROUNDS = 5;
+
+/**
+ * Runs a campaign with a local shard, which is killed, runs out of space and is resumed, and for cuts a second one over
+ * Redis; then merges them. A disturbance counts only if its shard was at work and had runs left. Begins another campaign
+ * as long as some are due.
+ */
+export async function survive(ordeal: Ordeal, asked: Readonly<Disturbances>): Promise<Survival> {
+  const due = { ...asked };
+  const hits: Record<keyof Disturbances, number[]> = { kills: [], fullDisks: [], cuts: [] };
+  const merged: string[] = [];
+  for (let idle = 0; due.kills + due.fullDisks + due.cuts > 0; idle++) {
+    if (idle > MOST_IDLE_ROUNDS) throw new Error('the campaign is too short to be disturbed');
+    const folder = join(ordeal.cwd, `round-${merged.length}`);
+    const ways = due.cuts > 0 ? [runLocally, runOverRedis] : [runLocally];
+    const files: string[] = [];
+    for (const [nth, run] of ways.entries()) {
+      const out = `${folder}-shard-${nth + 1}`;
+      const file = join(out, 'campaign.jsonl');
+      const args = ['campaign', ...ordeal.args, '--shard', `${nth + 1}/${ways.length}`, '--resume', '--out', out];
+      for (const [kind, results] of await run({ ...ordeal, args, file }, { ...due })) {
+        if (results === countResults(file)) continue;
+        hits[kind].push(results);
+        due[kind]--;
+        idle = 0;
+      }
+      files.push(file);
+    }
+    await expectVerdict(startBuilt(['merge', ...files, '--out', folder], ordeal.cwd));
+    merged.push(folder);
+  }
+  return { hits, merged };
+}
+
+async function runLocally(shard: Shard, due: Disturbances): Promise<readonly Hit[]> {
+  const hits: Hit[] = [];
+  while (due.kills + due.fullDisks > 0) {
+    const kind = shard.random.below(due.kills + due.fullDisks) < due.kills ? 'kills' : 'fullDisks';
+    if (!(kind === 'kills' ? await kill(shard) : fillDisk(shard))) break;
+    hits.push([kind, countResults(shard.file)]);
+    due[kind]--;
+  }
+  await expectVerdict(startBuilt(shard.args, shard.cwd));
+  return hits;
+}
+
+/** Kills the campaign while it opens its results, or after it has added some. False if it ended before. */
+async function kill({ args, cwd, file, random }: Shard): Promise<boolean> {
+  const enough = countResults(file) + random.below(4);
+  const campaign = startBuilt(args, cwd);
+  const hasLock = (): boolean => textOf(`${file}.lock`).includes(`"pid":${campaign.child.pid},`);
+  await until(campaign, () => hasLock() && countResults(file) >= enough);
+  await wait(random.below(50));
+  campaign.child.kill('SIGKILL');
+  if ((await campaign.ended) === null) return true;
+  await expectVerdict(campaign);
+  return false;
 }
 
 /**
- * Runs a campaign, kills it with SIGKILL at a random moment, resumes it, and so on until it is complete; begins another one
- * as long as there are kills left. `millis` is about how long it takes undisturbed.
+ * A limit on the size of files needs no privileges, and acts like a full disk: one write is cut short, and the next one
+ * fails. False if all results had room.
  */
-export async function surviveKills({ args, kills, cwd, random }: Ordeal, millis: number): Promise<Survival> {
-  const results: (readonly string[])[] = [];
-  const progress: number[] = [];
-  let done = 0;
-  let torn = 0;
-  for (let round = 0; done < kills || results.length < round; round++) {
-    const out = join(cwd, `round-${round}`);
-    for (;;) {
-      const campaign = startBuilt(['campaign', ...args, '--resume', '--out', out], cwd);
-      const end = new AbortController();
-      const moment = wait(random.below(millis), undefined, { signal: end.signal }).catch(() => undefined);
-      const killed = done < kills && (await Promise.race([moment.then(() => true), campaign.ended.then(() => false)]));
-      if (killed && campaign.child.exitCode === null) campaign.child.kill('SIGKILL');
-      const code = await campaign.ended;
-      end.abort();
-      if (campaign.err().includes('had been cut off')) torn++;
-      if (code === null) {
-        done++;
-        progress.push(countResults(out));
-        continue;
-      }
-      results.push(readResults(out).lines);
-      break;
-    }
-  }
-  return { kills: done, rounds: results.length, torn, results, progress };
+function fillDisk({ args, cwd, file, random }: Shard): boolean {
+  const blocks = Math.ceil((existsSync(file) ? statSync(file).size : 0) / 512) + random.between(2, 16);
+  const limited = ['--posix', '-c', `ulimit -f ${blocks}; exec "$0" "$@"`, process.execPath, BUILT_MAIN, ...args];
+  const { status, stderr } = spawnSync('bash', limited, { cwd, encoding: 'utf8' });
+  const isFull = status === 254 && stderr.includes("can't be written");
+  if (!isFull && !isVerdict(status)) throw new Error(`on a full disk, the campaign ended with ${status}: ${stderr}`);
+  return isFull;
 }
 
-function countResults(out: string): number {
+/** Nothing is started again here: campaign and worker must get over each cut by themselves. */
+async function runOverRedis({ args, cwd, file, random }: Shard, due: Disturbances): Promise<readonly Hit[]> {
+  const redis = await startRedis(cwd);
+  const relay = await startRelay(redis.url);
+  const worker = startBuilt(['worker', '--engine', relay.url, '--workers', '1'], cwd);
+  const campaign = startBuilt([...args, '--engine', relay.url], cwd);
+  void worker.ended.then(() => campaign.child.kill('SIGKILL'));
+  const hits: Hit[] = [];
   try {
-    return readResults(out).lines.length;
+    while (hits.length < due.cuts) {
+      const before = countResults(file);
+      await until(campaign, () => countResults(file) > before);
+      const cut = relay.cutAfter(random.below(8)).then(() => true);
+      if (!(await Promise.race([cut, campaign.ended.then(() => false)]))) break;
+      hits.push(['cuts', countResults(file)]);
+    }
+    await expectVerdict(campaign, worker);
+    return hits;
+  } finally {
+    worker.child.kill('SIGKILL');
+    relay.stop();
+    redis.stop();
+  }
+}
+
+/** Waits for a condition, or for the end of the process. */
+async function until({ child }: BuiltProcess, isMet: () => boolean): Promise<void> {
+  while (child.exitCode === null && child.signalCode === null && !isMet()) await wait(POLL_MILLIS);
+}
+
+function isVerdict(code: number | null): boolean {
+  return code !== null && code <= 2;
+}
+
+/** Waits for a command, which must end with the code of a verdict. */
+export async function expectVerdict({ ended, err }: BuiltProcess, worker?: BuiltProcess): Promise<void> {
+  const code = await ended;
+  if (!isVerdict(code)) throw new Error(`the command ended with ${code}: ${err()}${worker?.err() ?? ''}`);
+}
+
+/** Whole lines, without the head. */
+function countResults(file: string): number {
+  return Math.max(0, textOf(file).split('\n').length - 2);
+}
+
+function textOf(file: string): string {
+  try {
+    return readFileSync(file, 'latin1');
   } catch {
-    return 0;
+    return '';
   }
 }

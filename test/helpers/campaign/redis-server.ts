@@ -1,5 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
-import { createServer } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
 /** A Redis of a test's own. */
 export interface RedisServer {
@@ -43,6 +44,53 @@ export async function startRedis(directory: string): Promise<RedisServer> {
     });
   });
   return { url: `redis://:${REDIS_PASSWORD}@127.0.0.1:${port}`, stop: () => server.kill('SIGKILL') };
+}
+
+/** Another address of a Redis, whose connections can be cut. */
+interface Relay extends RedisServer {
+  /** Lets so many packets and half of the next one pass, then cuts all connections. */
+  readonly cutAfter: (packets: number) => Promise<void>;
+}
+
+export async function startRelay(address: string): Promise<Relay> {
+  const url = new URL(address);
+  const port = Number(url.port);
+  const sockets = new Set<Socket>();
+  let planned: { packets: number; readonly done: () => void } | undefined;
+  const cut = (): void => {
+    for (const socket of sockets) socket.destroy();
+    sockets.clear();
+    planned?.done();
+    planned = undefined;
+  };
+  const forward = (from: Socket, to: Socket): void => {
+    sockets.add(from);
+    from.on('error', () => undefined);
+    from.on('close', () => to.destroy());
+    from.on('data', (packet: Buffer) => {
+      const isLast = planned !== undefined && planned.packets-- === 0;
+      to.write(isLast ? packet.subarray(0, packet.length >> 1) : packet);
+      if (isLast) cut();
+    });
+  };
+  const server = createServer((client) => {
+    const redis = connect(port, url.hostname);
+    forward(client, redis);
+    forward(redis, client);
+  });
+  await once(server.listen(0, url.hostname), 'listening');
+  url.port = String((server.address() as AddressInfo).port);
+  return {
+    url: url.href,
+    cutAfter: (packets) =>
+      new Promise((done) => {
+        planned = { packets, done };
+      }),
+    stop: () => {
+      server.close();
+      cut();
+    },
+  };
 }
 
 function freePort(): Promise<number> {

@@ -7,6 +7,7 @@ import { codeVersion } from '../../../src/search/code-version.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
 import { runPlan } from '../../../src/search/run-plan.ts';
 import { errorOf } from '../../helpers/error-of.ts';
+import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 let original: CaseFile;
@@ -72,9 +73,11 @@ describe('a case that is not one', () => {
       'CaseError: FILE: fault 1 names "n9", which is not in the plan; there are n1, n2, n3, n4, n5, n6.',
     );
     expect(problemWith(planned({ variant: 'strict' }))).toMatch(
-      /^UnknownNameError: there is no variant of dynamo "strict"/,
+      /^CaseError: FILE: field "plan.variant": there is no variant of dynamo "strict"/,
     );
-    expect(problemWith(planned({ preset: 'chaos' }))).toMatch(/^UnknownNameError: there is no preset "chaos"/);
+    expect(problemWith(planned({ preset: 'chaos' }))).toMatch(
+      /^CaseError: FILE: field "plan.preset": there is no preset "chaos"/,
+    );
   });
 
   test('says which setting its system can not have', () => {
@@ -83,14 +86,46 @@ describe('a case that is not one', () => {
     );
   });
 
-  test('an operation that its system can not perform is told with the file', () => {
-    const [first, ...others] = original.plan.operations;
-    const operations = [{ ...first, f: 'add', value: 7 }, ...others];
+  /** Three operations, of which dynamo can't perform the second. */
+  const spoilt = (): CaseFile['plan'] => ({
+    ...original.plan,
+    faults: [],
+    operations: original.plan.operations
+      .slice(0, 3)
+      .map((one, nth) => (nth === 1 ? { ...one, f: 'add', value: 7 } : one)),
+  });
+
+  function replay(text: string): ReturnType<typeof runCliHere> {
     const path = join(temporaryFolder(), 'case.json');
-    writeFileSync(path, planned({ operations }));
-    expect(errorOf(() => runCase(path, readCase(path)))?.replace(path, 'FILE')).toMatch(
-      /^CaseError: FILE: its plan was edited, and can't be run as it is now: \S/,
-    );
+    writeFileSync(path, text);
+    return runCliHere('replay', path);
+  }
+
+  test.each([{}, { codeVersion: 'another', planHash: undefined }])(
+    'names the operation that its system can not perform: %o',
+    async (recorded) => {
+      expect(await replay(changed({ ...recorded, plan: spoilt() }))).toMatchObject({
+        code: 254,
+        err: expect.stringContaining('case.json: field "plan.operations.1" (add 7): dynamo'),
+      });
+    },
+  );
+
+  test('a plan that nobody has edited is not blamed for an error of the code', () => {
+    const { run, result } = runPlan({ ...spoilt(), operations: [] });
+    const recorded = caseOf({ run: { ...run, plan: spoilt() }, result });
+    expect(errorOf(() => runCase('case.json', recorded))).toMatch(/^SimulationError/);
+  });
+
+  test('another run is an internal fault only if the plan is the recorded one', async () => {
+    const edited = await replay(planned({ faults: [] }));
+    expect(edited.err).toContain('Its plan was edited.');
+    expect(edited.code).toBeLessThanOrEqual(2);
+    expect((await replay(changed({ digest: '0'.repeat(16) }))).code).toBe(255);
+    expect(await replay(changed({ events: 1e15 }))).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('field "events"'),
+    });
   });
 
   test('says that it is cut off, empty, or something else', () => {

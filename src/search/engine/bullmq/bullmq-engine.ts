@@ -6,7 +6,7 @@ import { type PlanRequest, requestOf } from '../../plan.ts';
 import type { RunOutcome } from '../../run-batch.ts';
 import { settingKey } from '../../setting.ts';
 import { type Engine, LostBatchError } from '../engine.ts';
-import { loadBullmq } from './redis.ts';
+import { explainRefusal, loadBullmq } from './redis.ts';
 
 /** About a second of work, which limits the number of requests to Redis. */
 const BATCH_RUNS = 8;
@@ -19,6 +19,8 @@ const PATIENCE_MILLIS = 10_000;
 
 /** Maximum number of events in Redis. Each has the result of a job. */
 const EVENTS_KEPT = 1000;
+
+class InvalidAnswerError extends LostBatchError {}
 
 type BatchQueue = Queue<BatchJob, BatchResult>;
 
@@ -45,7 +47,13 @@ export async function bullmqEngine(url: URL, onTrouble: (text: string) => void):
   return {
     width: WIDTH,
     batchRuns: BATCH_RUNS,
-    perform: (batch, signal) => performJob(batch, signal, queue, events),
+    perform: (batch, signal) =>
+      performJob(batch, signal, queue, events).catch((error: unknown) => {
+        if (!(error instanceof InvalidAnswerError) || batch.length > 1) throw explainRefusal(error, url);
+        // The run is not to blame. Written down as broken, it would never be done again.
+        onTrouble(`${error.message}; its run is left for --resume.`);
+        return [];
+      }),
     close: async () => {
       watch.stop();
       await events.close();
@@ -86,7 +94,7 @@ export function takeResult(result: unknown, requests: readonly PlanRequest[]): r
     const isObject = typeof outcome === 'object' && outcome !== null;
     const line = parseResultsLine(isObject ? formatOutcome(outcome as RunOutcome) : 'null');
     if ('problem' in line || isHead(line))
-      throw new LostBatchError(
+      throw new InvalidAnswerError(
         `a worker answered with what is no result: ${'problem' in line ? line.problem : 'a head'}`,
       );
     return outcomeOf(line);
@@ -97,7 +105,7 @@ export function takeResult(result: unknown, requests: readonly PlanRequest[]): r
       .map((one) => settingKey(requestOf(one)))
       .sort()
       .join();
-  if (keys(done) !== keys(requests)) throw new LostBatchError('a worker answered with results of other runs');
+  if (keys(done) !== keys(requests)) throw new InvalidAnswerError('a worker answered with results of other runs');
   return outcomes;
 }
 

@@ -19,6 +19,10 @@ export function parseRedisUrl(given: string): URL {
     throw new EngineError(
       'the engine is no address of a Redis; expected redis://HOST[:PORT][/DATABASE] or rediss://….',
     );
+  if (!/^\/?\d*$/.test(url.pathname))
+    throw new EngineError(
+      'the database in the address of the engine is no number; expected redis://HOST[:PORT][/DATABASE].',
+    );
   try {
     decodeURIComponent(url.username + url.password);
   } catch {
@@ -58,6 +62,8 @@ function redactAddress(word: string): string {
 export interface LoadedBullmq {
   readonly bullmq: typeof Bullmq;
   readonly connection: Redis;
+  /** Reports an error, once for each time that the connection is lost. */
+  readonly onError: (error: Error) => void;
 }
 
 const CONNECT_MILLIS = 10_000;
@@ -77,10 +83,26 @@ export async function loadBullmq(url: URL, onTrouble: (text: string) => void): P
   });
   await probe(ioredis.Redis, url);
   const connection = new ioredis.Redis(url.href, { maxRetriesPerRequest: null });
-  connection.on('error', (error: Error) => {
-    onTrouble(`${describeRedisUrl(url)}: ${error.message}; trying again.`);
-  });
-  return { bullmq, connection };
+  // Every attempt to connect again fails in the same words.
+  const told = new Set<string>();
+  const onError = ({ message }: Error): void => {
+    if (!told.has(message)) onTrouble(`${describeRedisUrl(url)}: ${message}; trying again.`);
+    told.add(message);
+  };
+  connection.on('error', onError);
+  connection.on('ready', () => told.clear());
+  return { bullmq, connection, onError };
+}
+
+/** An `EngineError` for a command that Redis has refused; any other error unchanged. */
+export function explainRefusal(error: unknown, url: URL): unknown {
+  if (!(error instanceof Error) || error.name !== 'ReplyError') return error;
+  const trouble = /\bOOM\b/.test(error.message)
+    ? 'is full'
+    : `refuses jobs (${error.message.replace(/\.? script: .*/, '')})`;
+  return new EngineError(
+    `Redis at ${describeRedisUrl(url)} ${trouble}. The results so far are kept; go on with --resume.`,
+  );
 }
 
 /** Connects once without retries, to report a wrong address at once. */

@@ -1,5 +1,6 @@
 import type { Job, Worker } from 'bullmq';
 import { resultVersion } from '../../code-version.ts';
+import { MOST_OPERATIONS } from '../../setting.ts';
 import type { Engine } from '../engine.ts';
 import {
   type BatchJob,
@@ -29,11 +30,13 @@ export interface ServeOptions {
  * version.
  */
 export async function serve({ url, engine, signal, onReady, onTrouble }: ServeOptions): Promise<number> {
-  const { bullmq, connection } = await loadBullmq(url, onTrouble);
+  const { bullmq, connection, onError } = await loadBullmq(url, onTrouble);
   let runs = 0;
   const refusal = new AbortController();
   const perform = async (job: Job<BatchJob, BatchResult>, token?: string): Promise<BatchResult> => {
     const { codeVersion, requests } = job.data;
+    // No worker could do such a job: given back, it would end one after the other.
+    if (typeof codeVersion !== 'string') throw new Error('the job has no code version');
     if (codeVersion !== resultVersion()) {
       refusal.abort(strangerError(codeVersion));
       // Without the pause, this worker would fetch the same job again.
@@ -41,6 +44,8 @@ export async function serve({ url, engine, signal, onReady, onTrouble }: ServeOp
       await job.moveToWait(token);
       throw new bullmq.WaitingError();
     }
+    if (requests.some(({ operations }) => operations > MOST_OPERATIONS))
+      throw new Error(`the job has a run of more than ${MOST_OPERATIONS} operations`);
     const outcomes = await engine.perform(requests, signal);
     runs += outcomes.length;
     return outcomes;
@@ -52,9 +57,7 @@ export async function serve({ url, engine, signal, onReady, onTrouble }: ServeOp
     stalledInterval: STALLED_CHECK_MILLIS,
     maxStalledCount: MOST_STALLS,
   });
-  worker.on('error', (error) => {
-    onTrouble(error.message);
-  });
+  worker.on('error', onError);
   await worker.waitUntilReady();
   onReady();
   await aborted(AbortSignal.any([signal, refusal.signal]));

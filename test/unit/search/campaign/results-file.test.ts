@@ -156,10 +156,23 @@ describe('somebody else at work on a results file', () => {
     await once(child, 'exit');
     writeFileSync(lockOf(path), JSON.stringify({ pid, host: hostname() }));
     const file = ResultsFile.open(path);
-    expect(JSON.parse(readFileSync(lockOf(path), 'utf8'))).toEqual({ pid: process.pid, host: hostname() });
+    expect(JSON.parse(readFileSync(lockOf(path), 'utf8'))).toMatchObject({ pid: process.pid, host: hostname() });
     file.close();
     expect(readdirSync(dirname(path))).toEqual(['campaign.jsonl']);
   });
+
+  test.skipIf(!existsSync('/proc/self/stat'))(
+    'whose number has gone to another process is no more (needs /proc)',
+    () => {
+      const path = fileWith(OUTCOMES);
+      const file = ResultsFile.open(path);
+      const holder = JSON.parse(readFileSync(lockOf(path), 'utf8')) as object;
+      file.close();
+      // The parent is alive, and was started at another time.
+      writeFileSync(lockOf(path), JSON.stringify({ ...holder, pid: process.ppid }));
+      expect(errorOf(() => ResultsFile.open(path).close())).toBeUndefined();
+    },
+  );
 
   test.each([
     ['on another machine', JSON.stringify({ pid: 1, host: 'elsewhere' }), 'process 1 on elsewhere'],

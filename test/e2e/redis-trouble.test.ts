@@ -1,0 +1,87 @@
+import { Queue, QueueEvents, Worker } from 'bullmq';
+import { Redis } from 'ioredis';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { resultVersion } from '../../src/search/code-version.ts';
+import { QUEUE_NAME } from '../../src/search/engine/bullmq/bullmq-engine.ts';
+import { loadBullmq } from '../../src/search/engine/bullmq/redis.ts';
+import { serve } from '../../src/search/engine/bullmq/serve.ts';
+import { readResults } from '../helpers/campaign/read-results.ts';
+import { NO_REDIS, type RedisServer, startRedis } from '../helpers/campaign/redis-server.ts';
+import { runCliHere } from '../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+describe.skipIf(NO_REDIS !== undefined)(NO_REDIS ?? 'trouble at a Redis', () => {
+  let redis: RedisServer;
+  let connection: Redis;
+
+  beforeAll(async () => {
+    redis = await startRedis(temporaryFolder(afterAll));
+    connection = new Redis(redis.url, { maxRetriesPerRequest: null });
+  });
+
+  afterAll(() => {
+    connection.disconnect();
+    redis.stop();
+  });
+
+  const campaign = (out: string, engine = redis.url) =>
+    runCliHere('campaign', 'dynamo', '--faults', 'none', '--seeds', '1..96', '--engine', engine, '--out', out);
+
+  test("runs that got a stranger's answer are left for --resume", async () => {
+    const stranger = new Worker(QUEUE_NAME, () => Promise.resolve('hello'), { connection });
+    onTestFinished(() => stranger.close());
+    const warn = vi.spyOn(process, 'emitWarning');
+    const out = temporaryFolder();
+    expect(await campaign(out)).toMatchObject({
+      code: 2,
+      err: expect.stringContaining('results of only 0 of 96 runs'),
+    });
+    expect(readResults(out).lines).toEqual([]);
+    // Twelve batches wait at once, and Node warns of a leak from eleven listeners on.
+    expect(warn).not.toHaveBeenCalled();
+  });
+
+  test('a full Redis and a database without a number are no internal faults', async () => {
+    await connection.config('SET', 'maxmemory', '1');
+    const full = await campaign(temporaryFolder());
+    await connection.config('SET', 'maxmemory', '0');
+    expect(full).toMatchObject({ code: 254, err: expect.stringContaining('is full') });
+    expect(await campaign(temporaryFolder(), `${redis.url}/x`)).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('is no number'),
+    });
+  });
+
+  test('a worker refuses jobs that no campaign asks for, and goes on', async () => {
+    const end = new AbortController();
+    const engine = { width: 1, batchRuns: 1, perform: () => Promise.resolve([]), close: () => Promise.resolve() };
+    const serving = serve({
+      url: new URL(redis.url),
+      engine,
+      signal: end.signal,
+      onReady: () => undefined,
+      onTrouble: () => undefined,
+    });
+    const queue = new Queue(QUEUE_NAME, { connection });
+    const events = new QueueEvents(QUEUE_NAME, { connection, lastEventId: '0' });
+    const perform = async (job: object): Promise<unknown> => (await queue.add('batch', job)).waitUntilFinished(events);
+    await expect(perform({ requests: [] })).rejects.toThrow('no code version');
+    await expect(perform({ codeVersion: resultVersion(), requests: [{ operations: 1e9 }] })).rejects.toThrow(
+      'operations',
+    );
+    end.abort();
+    await Promise.all([serving, events.close(), queue.close()]);
+  });
+
+  test('a trouble is told once, until the connection is back', async () => {
+    const told: string[] = [];
+    const own = await loadBullmq(new URL(redis.url), (text) => told.push(text));
+    own.onError(new Error('refused'));
+    own.onError(new Error('refused'));
+    expect(told).toHaveLength(1);
+    await own.connection.ping();
+    own.onError(new Error('refused'));
+    own.connection.disconnect();
+    expect(told).toHaveLength(2);
+  });
+});
