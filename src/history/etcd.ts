@@ -132,7 +132,7 @@ export class EtcdTransactions {
     for (const [f, key] of changing) this.#changes.push({ key, revision, isPut: f === 'w', steps });
     if (answer === undefined) return;
     const conditions = listIn(request, 'Conditions').map((condition) => ({
-      key: condition['Key'],
+      key: keyIn(condition),
       revision: Number(condition['ExpectedRevision'] ?? 0),
       version: Number(condition['ExpectedVersion'] ?? 0),
     }));
@@ -179,15 +179,16 @@ function stepsOf(request: Fields, answer: Fields): MicroOperation[] {
   const results = listIn(answer, 'Results');
   return listIn(request, branch).map((operation, i) => {
     if (operation['Type'] === 'range-operation') return rangeOf(objectIn(operation, 'Range'), results[i]);
-    if (operation['Type'] === 'delete-operation') return ['delete', objectIn(operation, 'Delete')['Key']];
+    if (operation['Type'] === 'delete-operation') return ['delete', keyIn(objectIn(operation, 'Delete'))];
     const put = objectIn(operation, 'Put');
-    return ['w', put['Key'], valueOf(put)];
+    return ['w', keyIn(put), valueOf(put)];
   });
 }
 
 /** A limit ends a range behind the last key that was returned; an end of one zero byte is none. */
-function rangeOf({ Start: start, End: end }: Fields, answer: Fields | null | undefined): MicroOperation {
-  const rows = listIn(answer, 'KVs').map((row) => [row['Key'], valueOf(row)] as const);
+function rangeOf(range: Fields, answer: Fields | null | undefined): MicroOperation {
+  const [start, end] = [keyIn(range, 'Start'), range['End']];
+  const rows = listIn(answer, 'KVs').map((row) => [keyIn(row), valueOf(row)] as const);
   if ((end ?? '') === '') return ['r', start, rows[0]?.[1] ?? null];
   const isLimited = Number(answer?.['Count'] ?? 0) > rows.length;
   if (isLimited) return ['range', start, `${String(rows.at(-1)?.[0] ?? start)}\0`, rows];
@@ -198,6 +199,11 @@ function rangeOf({ Start: start, End: end }: Fields, answer: Fields | null | und
 function valueOf(row: Fields): unknown {
   const { Value: value = '', Hash: hash = 0 } = objectIn(row, 'Value');
   return hash === 0 ? value : hash;
+}
+
+function keyIn(fields: Fields, field = 'Key'): unknown {
+  if (fields[field] === undefined) throw new HistoryError('is missing; expected a key', { field });
+  return fields[field];
 }
 
 function objectIn(fields: Fields, field: string): Fields {

@@ -182,7 +182,9 @@ export class ForeignRecords {
 
   /** Passes a record on. Adds the invocation if the file has none. */
   #pass(record: Readonly<Record<string, unknown>>, line: number): void {
-    const isClient = typeof record['process'] !== 'string' || record['type'] !== 'info';
+    // A large integer is a name, as for the intake.
+    const isNamed = typeof record['process'] === 'string' || typeof record['process'] === 'bigint';
+    const isClient = !isNamed || record['type'] !== 'info';
     if (!this.#started && isClient) {
       this.#started = true;
       this.hasRealTime = !COMPLETIONS.includes(record['type']);

@@ -47,8 +47,26 @@ test.each([
     'a later time as a text',
     '{"time":0,"process":0,"type":"invoke","f":"read"}\n{"time":"1","process":0,"type":"ok","f":"read"}\n',
   ],
+  [
+    'a report of a process beyond 2^53',
+    `{"process":"nemesis","type":"info","f":"a"}\n{"process":${2n ** 60n},"type":"info","f":"b"}\n${linesOf('0 invoke read', '0 ok read')}`,
+  ],
 ])('readers and engines agree on %s', async (name, text) => {
   const tally: InputTally = {};
   expect(await tryCorpus({ short: [{ name, bytes: Buffer.from(text) }], long: [], runs: [] }, tally)).toEqual([]);
   expect(tally['same verdict with porcupine']).toBeGreaterThan(0);
+});
+
+const EDN_READS = [0, 1, 2].map((process) => `{:process ${process}, :type :invoke, :f :read, :value nil}`);
+
+test.each([
+  ['an operation behind the end of its list', `[${EDN_READS[0]}\n${EDN_READS[1]}\n]\n${EDN_READS[2]}\n`],
+  [
+    'a range of etcd without a start',
+    '{"ClientId":0,"Call":1,"Return":2,"Input":{"Type":"range","Txn":null,"Range":{"Revision":0}}}\n',
+  ],
+])('all readers refuse %s', async (name, text) => {
+  const tally: InputTally = {};
+  expect(await tryCorpus({ short: [{ name, bytes: Buffer.from(text) }], long: [], runs: [] }, tally)).toEqual([]);
+  expect(tally).toEqual({ 'files refused': 1 });
 });

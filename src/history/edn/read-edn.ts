@@ -58,7 +58,7 @@ export const ednLines: LineFormat = {
       }
     });
     const readUsual = (start: number): number => {
-      const next = source.isOpen ? NOT_THERE : usual.readUsual(start);
+      const next = source.isOpen || forms.isClosed ? NOT_THERE : usual.readUsual(start);
       if (next !== NOT_THERE) forms.begin();
       return next;
     };
@@ -96,6 +96,11 @@ class EdnForms {
     this.#source = source;
     this.#sink = sink;
     this.#parser = new EdnParser(source);
+  }
+
+  /** Whether the collection of records has ended, so that nothing may follow. */
+  get isClosed(): boolean {
+    return this.#closed;
   }
 
   /** The first form was a map, read elsewhere: a bracket from now on opens no collection of records. */
