@@ -10,7 +10,7 @@ import { NO_REDIS, type RedisServer, startRedis } from '../helpers/campaign/redi
 import { runCliHere } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-describe.skipIf(NO_REDIS !== undefined)(NO_REDIS ?? 'trouble at a Redis', () => {
+describe.skipIf(NO_REDIS !== undefined)('trouble at a Redis (needs redis-server)', () => {
   let redis: RedisServer;
   let connection: Redis;
 
