@@ -17,6 +17,7 @@ import { COHERENT_ZONES } from '../checkers/caches/coherent-zones.ts';
 import { NO_NEEDLESS_MISS } from '../checkers/caches/no-needless-miss.ts';
 import { SILENT_SHADOW } from '../checkers/caches/silent-shadow.ts';
 import { CONVERGENCE } from '../checkers/convergence/convergence.ts';
+import { TWO_PHASE_COMMIT } from '../checkers/commits/two-phase-commit.ts';
 import { CONFIGURED_REPLICATION } from '../checkers/convergence/configured-replication.ts';
 import { REPLICA_AGREEMENT } from '../checkers/convergence/replica-agreement.ts';
 import {
@@ -101,6 +102,7 @@ export const GUARANTEES: readonly Guarantee[] = [
   CONSTANT_TOTAL,
   REPEATABLE_SNAPSHOTS,
   NO_LOST_COMMIT,
+  TWO_PHASE_COMMIT,
   LEASE_DISJOINTNESS,
   MINORITY_REFUSES,
   LIVENESS,

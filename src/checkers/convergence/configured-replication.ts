@@ -2,9 +2,11 @@ import type { Guarantee } from '../guarantee.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { isFields } from '../../text/values.ts';
 import { firstDisruption } from '../cluster/first-disruption.ts';
 import { readCore } from '../cluster/core.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
+import { Findings } from '../findings.ts';
 import { fieldsOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { readReplicaStates, type ReplicaState } from './replica-states.ts';
@@ -12,9 +14,10 @@ import { readReplicaStates, type ReplicaState } from './replica-states.ts';
 export const CONFIGURED_REPLICATION: Guarantee = {
   name: 'configured-replication',
   promise:
-    'Data is replicated as it is configured: each key has N owners in different zones, an update is acknowledged by W servers, and the ring has the members that its operator wants.',
+    'Data is replicated as it is configured: each key has N owners in different zones, an update is acknowledged by W servers, a copy is deleted only after its owners have taken it, and the ring has the members that its operator wants.',
   anomalies: {
     'too-few-copies': 'An update was acknowledged by fewer than W servers, although nothing had failed yet.',
+    'dropped-copy': 'A server deleted a hint or a key before it was handed over to every server that it was meant for.',
     'too-few-owners': 'A key has fewer owners than it should have copies.',
     'owners-in-one-zone': 'Copies of a key are in the same zone, although there are others.',
     'order-ignored': 'A server is in the ring although it was ordered to leave it, or the other way round.',
@@ -25,7 +28,7 @@ export const CONFIGURED_REPLICATION: Guarantee = {
 /**
  * Compares the replication settings with their effect: how many servers acknowledged each update before the first
  * fault, how many owners in how many zones each key has after the recovery, and whether the last join or leave order
- * for each server was obeyed. O(n).
+ * for each server was obeyed; and that no hand-off loses a copy. O(n).
  */
 export function checkConfiguredReplication(history: History): Verdict {
   const rings = readRings(history);
@@ -37,9 +40,11 @@ export function checkConfiguredReplication(history: History): Verdict {
   const zones = readZones(history);
   const owners = keys.flatMap(([key, states]) => findMisplaced(key, states, ring, zones) ?? []);
   const orders = findIgnoredOrders(history, rings);
-  return verdictOf([...updates.anomalies, ...owners, ...orders.anomalies], {
+  const drops = findDroppedCopies(history);
+  return verdictOf([...updates.anomalies, ...drops.anomalies, ...owners, ...orders.anomalies], {
     rings: rings.length,
     updatesInCalm: updates.checked,
+    handOffs: drops.checked,
     keys: keys.length,
     orders: orders.checked,
   });
@@ -95,6 +100,45 @@ function findThinUpdates(history: History, { writeQuorum }: Ring): ReplicationAn
     });
   }
   return { checked, anomalies };
+}
+
+const TAKEN_SHAPE = '{ keys: { key: "version version …" } }';
+const DROPPED_SHAPE = '{ key, versions: "version version …", owners }';
+
+/**
+ * Compares what servers delete after a hand-off (`copy-dropped`) with what its receivers have made durable
+ * (`copies-taken`). The final state can't show a copy that was lost on the way, since anti-entropy replaces it.
+ */
+function findDroppedCopies(history: History): ReplicationAnomalies {
+  const firstTaken = new Map<string, number>();
+  for (const taken of history.observations('copies-taken').toReversed()) {
+    const { keys } = fieldsOf(taken, TAKEN_SHAPE);
+    if (!isFields(keys)) throw noHandOff(taken, TAKEN_SHAPE);
+    for (const [key, versions] of Object.entries(keys)) {
+      if (typeof versions !== 'string') throw noHandOff(taken, TAKEN_SHAPE);
+      for (const version of versions.split(' ')) firstTaken.set(`${taken.process} ${version} ${key}`, taken.index);
+    }
+  }
+  const findings = new Findings();
+  const drops = history.observations('copy-dropped');
+  for (const drop of drops) {
+    const { key, versions, owners } = fieldsOf(drop, DROPPED_SHAPE);
+    if (typeof key !== 'string' || typeof versions !== 'string' || !Array.isArray(owners))
+      throw noHandOff(drop, DROPPED_SHAPE);
+    for (const version of versions.split(' ')) {
+      const without = owners.filter((owner) => (firstTaken.get(`${owner} ${version} ${key}`) ?? Infinity) > drop.index);
+      if (without.length === 0) continue;
+      findings.add('dropped-copy', () => ({
+        message: `${drop.process} deleted version ${version} of key ${showValue(key)} (observation ${drop.index}) before it was handed over to ${without.join(' and ')}.`,
+        operations: [drop.index],
+      }));
+    }
+  }
+  return { checked: drops.length, anomalies: findings.all() };
+}
+
+function noHandOff({ value, index }: Operation, shape: string): HistoryError {
+  return new HistoryError(`${show(value)} is no hand-off; expected ${shape}`, { operation: index });
 }
 
 /** The zone of each server, if the topology records it. */

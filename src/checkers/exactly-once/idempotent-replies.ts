@@ -1,5 +1,6 @@
 import { type Fields } from '../../text/values.ts';
 import type { Guarantee } from '../guarantee.ts';
+import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
@@ -87,12 +88,14 @@ const FINAL_REFUSALS: ReadonlySet<unknown> = new Set([
   'its time is over',
 ]);
 
-function compareRefusals(attempts: readonly Invocation[], [success]: readonly Invocation[], findings: Findings): void {
-  if (success === undefined) return;
+function compareRefusals(attempts: readonly Invocation[], successes: readonly Invocation[], findings: Findings): void {
+  let accepted: ReadonlyMap<string, readonly Invocation[]> | undefined;
   for (const attempt of attempts) {
     const error = attempt.completion?.error;
-    if (attempt.outcome !== 'fail' || !FINAL_REFUSALS.has(error) || parametersOf(attempt) !== parametersOf(success))
-      continue;
+    if (attempt.outcome !== 'fail' || !FINAL_REFUSALS.has(error)) continue;
+    accepted ??= groupBy(successes, parametersOf);
+    const success = accepted.get(parametersOf(attempt))?.[0];
+    if (success === undefined) continue;
     findings.add('refused-and-accepted', () => ({
       message: `${describeInvocation(attempt)} was refused (${showValue(error)}), but ${describeInvocation(success)}, the same request, succeeded.`,
       operations: indicesOf(attempt, success),

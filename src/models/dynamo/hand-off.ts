@@ -38,7 +38,7 @@ export class HandOff {
     const entries = [...hints.heldFor(target)].map(([key, siblings]): Entry => ({ key, siblings }));
     if (!(yield* this.#isTaken(target, entries))) return;
     this.#host.reachable('hints were delivered');
-    for (const { key, siblings } of entries) hints.release(target, key, siblings);
+    for (const { key, siblings } of entries) this.#replica.releaseHint(target, key, siblings);
   }
 
   *#handOverForeignKeys(): Task<void> {
@@ -46,12 +46,13 @@ export class HandOff {
     for (const entry of store.entries(store.keys().filter((key) => !this.#membership.owns(key)))) {
       const owners = this.#membership.owners(entry.key);
       if (!owners.every((owner) => this.#membership.isReachable(owner))) continue;
-      let taken = 0;
-      for (const owner of owners) if (yield* this.#isTaken(owner, [entry])) taken++;
-      const isStillForeign = !this.#membership.owns(entry.key) && store.get(entry.key) === entry.siblings;
-      if (taken < owners.length || !isStillForeign) continue;
+      const takers = new Set<string>();
+      for (const owner of owners) if (yield* this.#isTaken(owner, [entry])) takers.add(owner);
+      // The ring and the versions may have changed meanwhile.
+      const heirs = this.#membership.owners(entry.key);
+      if (!heirs.every((owner) => takers.has(owner)) || store.get(entry.key) !== entry.siblings) continue;
       this.#host.reachable('a key went to its new owners');
-      store.drop(entry.key);
+      this.#replica.releaseKey(entry.key, heirs);
     }
   }
 

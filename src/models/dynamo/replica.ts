@@ -1,6 +1,6 @@
 import { type Entry, liveValues, type Store, TOMBSTONE } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Siblings } from '../parts/dotted-versions.ts';
+import { identityOf, type Siblings } from '../parts/dotted-versions.ts';
 import { HINTS, HintStore } from '../parts/hint-store.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
@@ -46,7 +46,23 @@ export class Replica {
   *receive(entries: readonly Entry[]): Task<true> {
     this.store.absorb(entries);
     yield* this.#host.sync(STORE);
+    const keys = Object.fromEntries(entries.map(({ key, siblings }) => [key, identityOf(siblings)]));
+    this.#host.observe('copies-taken', { keys });
     return true;
+  }
+
+  /** Deletes a key that belongs to other servers. */
+  releaseKey(key: string, owners: readonly string[]): void {
+    this.#host.observe('copy-dropped', { key, versions: identityOf(this.store.get(key)), owners });
+    this.store.drop(key);
+  }
+
+  /** Deletes a delivered hint. Records what is really gone, which need not be what was delivered. */
+  releaseHint(target: string, key: string, delivered: Siblings<unknown>): void {
+    const held = this.hints.heldFor(target).get(key);
+    this.hints.release(target, key, delivered);
+    if (held !== undefined && !this.hints.heldFor(target).has(key))
+      this.#host.observe('copy-dropped', { key, versions: identityOf(held), owners: [target] });
   }
 }
 

@@ -13,6 +13,7 @@ export const SPANNER_CLAIM: Claim = {
     'constant-total',
     'repeatable-snapshots',
     'no-lost-commit',
+    'two-phase-commit',
     'lease-disjointness',
     'minority-refuses',
     'liveness',

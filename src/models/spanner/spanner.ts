@@ -23,6 +23,7 @@ const PHASES: Phases = phasesOf({
 const CLIENTS = 6;
 const MASTERS = 3;
 const SPARE_SERVER_PERCENT = 25;
+const WIDE_READS_PERCENT = 30;
 const GROUPS = [
   { group: 'g1', origin: openTablet({ low: '', high: 'm' }) },
   { group: 'g2', origin: openTablet({ low: 'm', high: '' }) },
@@ -50,7 +51,7 @@ export const SPANNER: System = {
       .map(({ name }) => name);
   },
   drawTopology,
-  drawSettings: (random) => ({ skewedKeys: random.percent(50) }),
+  drawSettings: (random) => ({ skewedKeys: random.percent(50), wideReads: random.percent(WIDE_READS_PERCENT) }),
   drawOperations: drawSpannerOperations,
   build: buildSpanner,
 };

@@ -149,6 +149,7 @@ export class TabletReplica implements LogOwner {
     if (command === null) return;
     const chosen = command as Command;
     const written = this.#keysWritten(chosen);
+    if (this.log.leadership !== undefined) this.#observeStep(chosen, written);
     const handover = this.tablet.apply(chosen);
     for (const key of written) this.environment.host.annotate('state', () => ({ key, value: this.tablet.latest(key) }));
     if (chosen.type === 'split' && handover !== undefined)
@@ -171,6 +172,21 @@ export class TabletReplica implements LogOwner {
     this.tablet.install(installed);
     for (const offspring of installed.offspring) this.environment.createGroup(offspring);
     this.#safer.notify();
+  }
+
+  /** States a step of two-phase commit, unless the transaction has ended here. A leader is the first to apply each. */
+  #observeStep(command: Command, written: readonly string[]): void {
+    const { group, tablet, environment } = this;
+    const observe = (id: string, step: object): void => {
+      if (!tablet.outcomes.has(id)) environment.host.observe('commit-step', { group, id, ...step });
+    };
+    if (command.type === 'prepare') {
+      const { transaction, reads, writes } = command;
+      observe(transaction.id, { step: 'prepare', reads, writes: writes.map(({ key }) => key) });
+    } else if (command.type === 'commit')
+      observe(command.id, { step: 'decide', writes: written, timestamp: command.timestamp });
+    else if (command.type === 'abort') observe(command.id, { step: 'decide', timestamp: null });
+    else if (command.type === 'decide') observe(command.id, { step: 'end', timestamp: command.timestamp });
   }
 
   #keysWritten(command: Command): readonly string[] {

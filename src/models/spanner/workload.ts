@@ -20,6 +20,7 @@ export const MOVING_REPLICAS = 3;
 const MOVE_PACE = { burstPercent: 30, burstMicros: 100_000, spreadMicros: 1_500_000 };
 const CHAOS_MICROS = 10_000_000;
 const MICRO_OPERATIONS_AT_MOST = 4;
+const WIDE_PERCENT = 50;
 const SECOND_LOOKS_PERCENT = 40;
 
 /** Picks the key of an operation. */
@@ -27,7 +28,7 @@ type PickKey = (keys: readonly string[]) => string;
 
 /**
  * Draws the operations of a run: registers, list-append transactions, a bank, snapshots, splits, merges and moves. With
- * `skewedKeys`, keys are Zipf-distributed.
+ * `skewedKeys`, keys are Zipf-distributed. With `wideReads`, many transactions read more keys than they write.
  */
 export function drawSpannerOperations(
   random: Random,
@@ -46,7 +47,10 @@ export function drawSpannerOperations(
     const stream = random.stream(name);
     const pickKey: PickKey = (keys) => (settings['skewedKeys'] === true ? zipf(stream, keys) : stream.pick(keys));
     for (let nth = 0; nth < perUser; nth++) {
-      const drawn = drawOperation(stream, pickKey, `${name}-${nth}`, operations.length);
+      const isWide = settings['wideReads'] === true && stream.percent(WIDE_PERCENT);
+      const drawn = isWide
+        ? drawWide(stream, operations.length)
+        : drawOperation(stream, pickKey, `${name}-${nth}`, operations.length);
       add(name, 'chaos', drawThinkMicros(stream, thinkMicros), drawn);
       const second = secondLook(drawn);
       if (second !== undefined && stream.percent(SECOND_LOOKS_PERCENT) && ++nth < perUser)
@@ -122,6 +126,16 @@ function drawSteps(random: Random, pickKey: PickKey, number: number): readonly M
   });
   if (steps.some(([step]) => step === 'append')) return steps;
   return [...steps, ['append', pickKey(LISTS), (number + 1) * MICRO_OPERATIONS_AT_MOST - 1]];
+}
+
+/**
+ * Appends to one list, in half of the cases after reading all lists of the other tablet. There, nothing but read locks
+ * keeps the writers out.
+ */
+function drawWide(random: Random, number: number): DrawnOperation {
+  const [here = [], there = []] = random.shuffle([LISTS.slice(0, 2), LISTS.slice(2)]);
+  const reads = random.percent(50) ? there.map((key): MicroOperation => ['r', key, null]) : [];
+  return ['txn', [...reads, ['append', random.pick(here), number * MICRO_OPERATIONS_AT_MOST]]];
 }
 
 function drawReads(random: Random, keys: readonly string[]): readonly MicroOperation[] {

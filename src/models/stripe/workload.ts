@@ -79,6 +79,9 @@ const JOURNAL_EVERY = 40;
 const JOURNALS_AT_MOST = 25;
 const LATE_RETRIES = 9;
 
+/** Share of runs whose payments end long before the faults do. Otherwise the next payment wakes whatever is stuck. */
+const LULL_PERCENT = 20;
+
 /** Draws payments and their repetitions, settings, transactions on lists of bookings, and reads of balances. */
 export function drawStripeOperations(random: Random, topology: Topology, count: number): readonly PlannedOperation[] {
   const payments = new PaymentDrawing();
@@ -93,18 +96,20 @@ function drawChaos(
   payments: PaymentDrawing,
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
+  const lull = random.stream('lull');
+  const paymentsUntil = lull.percent(LULL_PERCENT) ? lull.between(count >> 2, count >> 1) : count;
   return Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
     const thinkMicros = stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros: 3 * paceMicros });
-    const [f, value] = drawOperation(random, id, payments);
+    const [f, value] = drawOperation(random, id, payments, id < paymentsUntil);
     return { id, client, phase: 'chaos', thinkMicros, f, value };
   });
 }
 
-function drawOperation(random: Random, id: number, payments: PaymentDrawing): DrawnOperation {
+function drawOperation(random: Random, id: number, payments: PaymentDrawing, mayPay: boolean): DrawnOperation {
   if (id % JOURNAL_EVERY === JOURNAL_EVERY - 1 && id < JOURNAL_EVERY * JOURNALS_AT_MOST) return ['journal', null];
   return mix<DrawnOperation>(random, [
-    [52, () => payments.draw(random, id)],
+    [mayPay ? 52 : 0, () => payments.draw(random, id)],
     [10, () => ['write', [random.pick(SETTINGS), id]]],
     [12, () => ['read', [random.pick(SETTINGS), null]]],
     [24, () => ['txn', drawSteps(random, id)]],

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { LISTED_MISTAKES, mutantOf } from '../../../scripts/listed-mistakes.ts';
 import { applyMutant, plantMutants } from '../../../scripts/plant-mutants.ts';
 import { tryMutant } from '../../../scripts/try-mutant.ts';
 import type { PlanRequest } from '../../../src/search/plan.ts';
@@ -49,6 +50,12 @@ describe('plantMutants', () => {
   test('leaves alone what is there for observers only', () => {
     expect(mistakesIn("this.#host.observe('read', a > b);")).toEqual([]);
   });
+});
+
+test.each(LISTED_MISTAKES)('the edit for "$mistake" still fits the source', (listed) => {
+  const mutant = mutantOf(listed);
+  const source = readFileSync(mutant.file, 'utf8');
+  expect(applyMutant(source, mutant)).toBe(source.replace(listed.right, listed.wrong));
 });
 
 describe('tryMutant', () => {

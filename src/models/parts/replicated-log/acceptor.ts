@@ -32,7 +32,12 @@ export class Acceptor {
     for (const record of records) {
       this.promised = Math.max(this.promised, record.ballot);
       if (record.type === 'snapshot')
-        this.#snapshot = { slot: record.slot, state: record.state, configuration: record.configuration };
+        this.#snapshot = {
+          slot: record.slot,
+          state: record.state,
+          configuration: record.configuration,
+          barrier: record.barrier,
+        };
     }
     for (const record of mechanisms.recoverAccepted(records)) if (record.type === 'accept') this.#remember(record);
   }

@@ -4,7 +4,9 @@ import {
   type AcceptReply,
   type Ballot,
   ballotAbove,
+  type Barrier,
   type Heartbeat,
+  isBarrier,
   isReconfiguration,
   type Prepare,
   type PrepareReply,
@@ -110,11 +112,11 @@ export class Leadership {
   *#takeOver(): Task<void> {
     const first = this.#nextSlot;
     const pending = this.#inherited.map((command, nth) => {
-      this.#log.host.sometimes('log: new leader finishes the work of another', command !== null);
+      this.#log.host.sometimes('log: new leader finishes the work of another', command !== null && !isBarrier(command));
       return this.#log.host.spawn(`take over slot ${first + nth}`, this.#append(command));
     });
     for (const result of pending) yield* this.#log.host.wait(result, Infinity, 'the log to be taken over');
-    const isDone = yield* this.propose(null);
+    const isDone = yield* this.propose({ barrier: this.ballot } satisfies Barrier);
     if (isDone && this.isCurrent) this.#log.owner.elected();
   }
 
@@ -236,13 +238,18 @@ function isOk(reply: AcceptReply | PrepareReply): boolean {
 
 /** The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. */
 function inheritedCommands(
-  { chosenUpTo, options }: ReplicatedLog,
+  { chosenUpTo, options, barrier }: ReplicatedLog,
   reported: readonly AcceptedEntry[],
 ): readonly unknown[] {
   const end = reported.reduce((most, { slot }) => Math.max(most, slot + 1), chosenUpTo);
   const commands: unknown[] = [];
-  for (let slot = chosenUpTo; slot < end && !isReconfiguration(commands.at(-1)); slot++)
-    commands.push(options.mechanisms.commandToPropose(reported.filter((entry) => entry.slot === slot)));
+  let least = barrier;
+  for (let slot = chosenUpTo; slot < end && !isReconfiguration(commands.at(-1)); slot++) {
+    const entries = reported.filter((entry) => entry.slot === slot && entry.ballot >= least);
+    const command = options.mechanisms.commandToPropose(entries);
+    if (isBarrier(command)) least = Math.max(least, command.barrier);
+    commands.push(command);
+  }
   return commands;
 }
 

@@ -94,6 +94,8 @@ export interface LogSnapshot {
   readonly state: unknown;
   /** Absent while the group has its first voters. */
   readonly configuration?: Configuration | undefined;
+  /** Ballot of the last `Barrier` that these voters have chosen. */
+  readonly barrier?: Ballot | undefined;
 }
 
 /** The replicas whose majority chooses commands, from a slot on. */
@@ -112,6 +114,18 @@ export interface Reconfiguration {
 
 export function isReconfiguration(command: unknown): command is Reconfiguration {
   return typeof command === 'object' && command !== null && 'nextVoters' in command;
+}
+
+/**
+ * The no-op with which a leader begins. It found all later slots empty, so whatever was accepted there under a lower ballot
+ * was never chosen. Nor must it be: the leader has answered reads and granted locks without it (Zab's primary order).
+ */
+export interface Barrier {
+  readonly barrier: Ballot;
+}
+
+export function isBarrier(command: unknown): command is Barrier {
+  return typeof command === 'object' && command !== null && 'barrier' in command;
 }
 
 /** Tells the voters of a configuration that it has begun, and that the sender has a snapshot for them. Not answered. */

@@ -8,6 +8,7 @@ import {
   type Fetch,
   type FetchReply,
   type Heartbeat,
+  isBarrier,
   isReconfiguration,
   type LogMechanisms,
   type LogMessage,
@@ -84,6 +85,8 @@ export class ReplicatedLog {
   readonly progress: Condition;
   /** Notified when there is new work. Wakes an idle leader. */
   readonly wanted: Condition;
+  /** Ballot of the last `Barrier` that the present voters have chosen. */
+  barrier: Ballot = NO_BALLOT;
   /** Chosen commands from slot `#truncatedBelow` on, without gaps. */
   #chosen: unknown[] = [];
   #truncatedBelow = 0;
@@ -184,7 +187,8 @@ export class ReplicatedLog {
     const slot = this.chosenUpTo;
     this.#chosen.push(command);
     if (isReconfiguration(command)) return this.#reconfigure(command);
-    this.owner.apply(slot, command);
+    if (isBarrier(command)) this.barrier = Math.max(this.barrier, command.barrier);
+    this.owner.apply(slot, isBarrier(command) ? null : command);
     if (this.#chosen.length >= (this.options.snapshotEvery ?? Infinity)) this.#truncate();
     this.progress.notify();
   }
@@ -195,6 +199,7 @@ export class ReplicatedLog {
    */
   #reconfigure({ nextVoters, ballot }: Reconfiguration): void {
     this.#configuration = { voters: nextVoters, ballot, fromSlot: this.chosenUpTo };
+    this.barrier = NO_BALLOT;
     this.#truncate();
     if (this.#leadership === undefined) return;
     this.host.reachable('log: voters changed');
@@ -217,14 +222,16 @@ export class ReplicatedLog {
 
   #truncate(): void {
     const changed = this.#configuration.fromSlot > 0 && { configuration: this.#configuration };
-    const snapshot: LogSnapshot = { slot: this.chosenUpTo, state: this.owner.takeSnapshot?.(), ...changed };
+    const { chosenUpTo: slot, barrier } = this;
+    const snapshot: LogSnapshot = { slot, barrier, state: this.owner.takeSnapshot?.(), ...changed };
     this.host.reachable('log: truncated');
     this.acceptor.truncate(snapshot);
     this.#truncatedBelow = snapshot.slot;
     this.#chosen = [];
   }
 
-  #install({ slot, state, configuration }: LogSnapshot): void {
+  #install({ slot, state, configuration, barrier = NO_BALLOT }: LogSnapshot): void {
+    this.barrier = barrier;
     this.#configuration = configuration ?? this.#configuration;
     this.owner.installSnapshot?.(state);
     this.#truncatedBelow = slot;

@@ -24,7 +24,7 @@ test('an update by two servers, a key with two owners, and an order that was fol
     .observe('operator', 'leave', 's4');
   const verdict = checkConfiguredReplication(stated(recording, ['s1', 's2', 's3']).history());
   expect(summaryOf(verdict)).toBe('holds');
-  expect(verdict.exercised).toEqual({ rings: 1, updatesInCalm: 1, keys: 1, orders: 1 });
+  expect(verdict.exercised).toEqual({ rings: 1, updatesInCalm: 1, handOffs: 0, keys: 1, orders: 1 });
 });
 
 test('an update by one server is too thin in calm, and a matter of course during a fault', () => {

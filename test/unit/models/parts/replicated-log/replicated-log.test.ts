@@ -124,3 +124,28 @@ describe('a replicated log', () => {
     }
   });
 });
+
+test.each([Infinity, 1])(
+  'a command that a leader has served without never comes back (a snapshot every %d commands)',
+  (snapshotEvery) => {
+    const cluster = new LogCluster({ thinkMicros: 100 * SECOND, snapshotEvery });
+    const elect = (): string => {
+      const before = cluster.acknowledged.size;
+      expect(cluster.runUntilTrue(() => cluster.acknowledged.size > before)).toBe(true);
+      cluster.runUntil(cluster.simulation.kernel.nowMicros + SECOND);
+      return cluster.holders()[0] ?? '';
+    };
+    const first = elect();
+    const others = cluster.names.filter((name) => name !== first);
+    for (const other of others) cluster.setLink(first, other, 'cut');
+    // More commands than the second leader will overwrite.
+    const log = cluster.logOf(first);
+    for (let nth = 0; nth < 5; nth++) log.host.spawn('propose', log.propose('ghost'));
+    const second = elect();
+    for (const name of cluster.names) cluster.losePower(name);
+    for (const other of others) cluster.setLink(first, other, 'mended');
+    for (const name of cluster.names) if (name !== second) cluster.restart(name);
+    elect();
+    expect([...cluster.applied.values()].flatMap((commands) => [...commands])).not.toContain('ghost');
+  },
+);

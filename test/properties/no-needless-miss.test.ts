@@ -1,0 +1,105 @@
+// `no-needless-miss` against its definition, in one region of three zones where one thing happens each second.
+import fc from 'fast-check';
+import { test } from 'vitest';
+import { checkNoNeedlessMiss } from '../../src/checkers/caches/no-needless-miss.ts';
+import type { Verdict } from '../../src/checkers/verdict.ts';
+import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
+import { Recording } from '../helpers/recording.ts';
+
+const SERVERS = ['s1', 's2', 's3'];
+/** An entry is there for so many steps after its put. */
+const LIFE = 5;
+
+/** An operation of the client at `s1`, and the faults that last as long as it does. */
+interface Step {
+  readonly what: 'put' | 'unknown put' | 'delete' | 'hit' | 'stale hit' | 'miss';
+  /** Who answers a hit. */
+  readonly node: string;
+  readonly down: readonly string[];
+  /** Servers that nobody hears. */
+  readonly unheard: readonly string[];
+  readonly isDelayed: boolean;
+}
+
+/** The steps, and the servers that have the key afterwards. */
+type Story = readonly [steps: readonly Step[], warm: readonly string[]];
+
+const seldom = (servers: string[]) => fc.oneof({ weight: 2, arbitrary: fc.constant([]) }, fc.subarray(servers));
+const stepOf = (...whats: Step['what'][]): fc.Arbitrary<Step> =>
+  fc.record({
+    what: fc.constantFrom(...whats),
+    node: fc.constantFrom(...SERVERS),
+    down: seldom(SERVERS),
+    unheard: seldom(['s2', 's3']),
+    isDelayed: fc.constantFrom(false, false, false, true),
+  });
+const stories = fc
+  .tuple(
+    stepOf('put', 'put', 'unknown put'),
+    stepOf('hit', 'hit', 'stale hit'),
+    fc.array(stepOf('miss', 'miss', 'miss', 'hit', 'put', 'delete'), { maxLength: 6 }),
+    fc.subarray(SERVERS),
+  )
+  .map(([put, read, rest, warm]): Story => [[put, read, ...rest], warm]);
+
+function check([steps, warm]: Story): Verdict {
+  const described = SERVERS.map((name) => ({ name, votes: true, zone: name, region: 'east' }));
+  const recording = new Recording(SERVERS, ['s1'], described);
+  recording.observe('s1', 'entry-life', { micros: (LIFE + 0.5) * 1_000_000, capacity: 1 });
+  let value = 0;
+  steps.forEach(({ what, node, down, unheard, isDelayed }, at) => {
+    const deaf = Object.fromEntries(SERVERS.map((server) => [server, unheard.filter((other) => other !== server)]));
+    recording.start('crash', at, { targets: down }).start('partition', at, { deaf });
+    if (isDelayed) recording.start('delay', at, { targets: SERVERS });
+    if (what === 'delete') recording.perform(at, 'delete', ['k', null]);
+    else if (what.endsWith('put'))
+      recording.invoke(at, 'put', ['k', ++value]).complete(at, what === 'put' ? 'ok' : 'info');
+    else if (what === 'miss') recording.perform(at, 'get', ['k', null], ['k', []]);
+    else recording.perform(at, 'get', ['k', null], ['k', [what === 'hit' ? value : value - 1]], { node });
+    if (isDelayed) recording.stop('delay', at);
+    recording.stop('crash', at).stop('partition', at).wait(1_000);
+  });
+  recording.heal().final();
+  for (const server of SERVERS)
+    recording.observe(server, 'cached', { entries: warm.includes(server) ? { k: { value } } : {} });
+  return checkNoNeedlessMiss(recording.history());
+}
+
+/** The steps from the last update on, if that is a put whose entry lives to see the next step. */
+function sinceCurrentPut(steps: readonly Step[]): readonly Step[] {
+  const since = steps.slice(steps.findLastIndex(({ what }) => what === 'delete' || what.endsWith('put')));
+  return since[0]?.what === 'delete' || since.length > LIFE ? [] : since;
+}
+
+function inReach({ down, unheard }: Step): readonly string[] {
+  return SERVERS.filter((server) => !down.includes(server) && !unheard.includes(server));
+}
+
+test('needless-miss: a server in reach has served the current entry, and has run since', () => {
+  expectSameAnomaly('needless-miss', stories, check, ([steps]) =>
+    steps.some(
+      (read, at) =>
+        read.what === 'miss' &&
+        !read.isDelayed &&
+        sinceCurrentPut(steps.slice(0, at)).some(
+          ({ what, node }, nth, since) =>
+            what === 'hit' &&
+            inReach(read).includes(node) &&
+            since.slice(nth).every(({ down }) => !down.includes(node)),
+        ),
+    ),
+  );
+});
+
+test('single-copy: an update is acknowledged with fewer than two zones in reach', () => {
+  expectSameAnomaly('single-copy', stories, check, ([steps]) =>
+    steps.some((step) => (step.what === 'put' || step.what === 'delete') && inReach(step).length < 2),
+  );
+});
+
+test('cold-zone: at most one zone has failed, and one lacks an acknowledged, current entry', () => {
+  expectSameAnomaly('cold-zone', stories, check, ([steps, warm]) => {
+    const failed = new Set(steps.flatMap(({ down }) => down));
+    return failed.size <= 1 && sinceCurrentPut(steps)[0]?.what === 'put' && warm.length < SERVERS.length;
+  });
+});

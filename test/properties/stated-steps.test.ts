@@ -1,0 +1,137 @@
+// Checks of what servers state about their own steps, each against its definition written out.
+import fc from 'fast-check';
+import { test } from 'vitest';
+import { checkTwoPhaseCommit } from '../../src/checkers/commits/two-phase-commit.ts';
+import { checkConfiguredReplication } from '../../src/checkers/convergence/configured-replication.ts';
+import { checkSessionIsolation } from '../../src/checkers/delivery/session-isolation.ts';
+import { EXTERNAL_CONSISTENCY } from '../../src/checkers/external-consistency/external-consistency.ts';
+import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
+import { Recording } from '../helpers/recording.ts';
+
+const commitSteps = fc.array(
+  fc.record({
+    group: fc.constantFrom('g1', 'g2'),
+    id: fc.constantFrom('t1', 't2', 't3'),
+    step: fc.constantFrom('prepare', 'decide', 'end'),
+    reads: fc.subarray(['x', 'y']),
+    writes: fc.subarray(['x', 'y']),
+    timestamp: fc.constantFrom(null, 1, 2),
+  }),
+  { minLength: 2, maxLength: 8 },
+);
+
+function checkSteps(steps: readonly object[]) {
+  return checkTwoPhaseCommit(
+    steps.reduce<Recording>((all, step) => all.observe('s1', 'commit-step', step), new Recording()).history(),
+  );
+}
+
+function withoutRepetitions<T extends { group: string; id: string; step: string }>(steps: readonly T[]): readonly T[] {
+  return steps.filter(
+    (a, at) => steps.findIndex((b) => a.group === b.group && a.id === b.id && a.step === b.step) === at,
+  );
+}
+
+test('broken-lock: two undecided transactions share a key that one writes, and the earlier one is prepared', () => {
+  expectSameAnomaly('broken-lock', commitSteps, checkSteps, (stated) =>
+    withoutRepetitions(stated).some((later, at, steps) => {
+      const before = steps.slice(0, at);
+      return before.some((holder) => {
+        const both = [holder, later];
+        const isDecided = before.some(({ step, id }) => step === 'decide' && both.some((one) => one.id === id));
+        const written = both.flatMap(({ writes }) => writes);
+        const isShared = written.some((key) => both.every(({ reads, writes }) => [...reads, ...writes].includes(key)));
+        return holder.step === 'prepare' && later.step !== 'end' && holder.id !== later.id && !isDecided && isShared;
+      });
+    }),
+  );
+});
+
+test('unfounded-outcome: an ending is not that of the first decision before it', () => {
+  expectSameAnomaly('unfounded-outcome', commitSteps, checkSteps, (stated) =>
+    withoutRepetitions(stated).some((end, at, steps) => {
+      const decision = steps.slice(0, at).find(({ step, id }) => step === 'decide' && id === end.id);
+      return end.step === 'end' && (decision === undefined || decision.timestamp !== end.timestamp);
+    }),
+  );
+});
+
+test('dropped-copy: a version is deleted that one of its owners has not taken before', () => {
+  const handOff = fc.record({
+    isDrop: fc.constantFrom(false, false, false, true),
+    key: fc.constantFrom('x', 'y'),
+    versions: fc.subarray(['a:1', 'a:12'], { minLength: 1 }),
+    owners: fc.subarray(['s1', 's2'], { minLength: 1 }),
+  });
+  expectSameAnomaly(
+    'dropped-copy',
+    fc.array(handOff, { minLength: 3, maxLength: 10 }),
+    (steps) => {
+      const recording = new Recording();
+      for (const { isDrop, key, versions, owners } of steps) {
+        if (isDrop) recording.observe('s3', 'copy-dropped', { key, versions: versions.join(' '), owners });
+        else
+          for (const owner of owners) recording.observe(owner, 'copies-taken', { keys: { [key]: versions.join(' ') } });
+      }
+      recording.observe('s1', 'replication', { members: ['s1', 's2'], replicas: 2, writeQuorum: 2 });
+      return checkConfiguredReplication(recording.history());
+    },
+    (steps) =>
+      steps.some(({ isDrop, key, versions, owners }, at) => {
+        const taken = steps.slice(0, at).filter((step) => !step.isDrop && step.key === key);
+        const has = (owner: string, version: string): boolean =>
+          taken.some((step) => step.owners.includes(owner) && step.versions.includes(version));
+        return isDrop && !owners.every((owner) => versions.every((version) => has(owner, version)));
+      }),
+  );
+});
+
+test('commit-below-prepare: a successful commit is below one of its prepares', () => {
+  const commit = fc.record({
+    outcome: fc.constantFrom('ok', 'ok', 'info', 'fail'),
+    offsets: fc.array(fc.integer({ min: -2, max: 1 }), { maxLength: 3 }),
+  });
+  expectSameAnomaly(
+    'commit-below-prepare',
+    fc.array(commit, { maxLength: 5 }),
+    (commits) => {
+      const recording = new Recording();
+      commits.forEach(({ outcome, offsets }, nth) => {
+        const commitTimestamp = 10 * (nth + 1);
+        const prepareTimestamps = offsets.map((offset) => commitTimestamp + offset);
+        recording
+          .invoke(nth, 'write', ['x', nth])
+          .complete(nth, outcome, undefined, { commitTimestamp, prepareTimestamps });
+      });
+      return EXTERNAL_CONSISTENCY.check(recording.history());
+    },
+    (commits) => commits.some(({ outcome, offsets }) => outcome === 'ok' && offsets.some((offset) => offset > 0)),
+  );
+});
+
+test('dropped-session: a device hangs up a closed session, or a shard signs off an open one', () => {
+  const sessions = ['a', 'b'];
+  const ends: readonly string[] = ['closed', 'timed-out', 'crashed'];
+  const events = fc.uniqueArray(
+    fc.record({ session: fc.constantFrom(...sessions), event: fc.constantFrom('hung-up', 'signed-off', ...ends) }),
+    // A session ends once.
+    { maxLength: 6, selector: ({ session, event }) => `${session} ${ends.includes(event) ? 'end' : event}` },
+  );
+  expectSameAnomaly(
+    'dropped-session',
+    events,
+    (steps) => {
+      const recording = new Recording();
+      for (const { session, event } of [...sessions.map((name) => ({ session: name, event: 'started' })), ...steps]) {
+        if (event === 'hung-up' || event === 'signed-off') recording.observe('s2', event, { session });
+        else recording.observe('s1', 'session', { session, user: 'ann', incarnation: 0, event });
+      }
+      return checkSessionIsolation(recording.history());
+    },
+    (steps) =>
+      steps.some(({ session, event }, at) => {
+        const end = steps.slice(0, at).find((step) => step.session === session && ends.includes(step.event));
+        return (event === 'hung-up' && end?.event === 'closed') || (event === 'signed-off' && end === undefined);
+      }),
+  );
+});

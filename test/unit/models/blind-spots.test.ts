@@ -1,0 +1,51 @@
+// What the mistakes of scripts/listed-mistakes.ts need in order to be detected. Correct systems pass without any of it.
+import { expect, test } from 'vitest';
+import { checkTwoPhaseCommit } from '../../../src/checkers/commits/two-phase-commit.ts';
+import { checkConfiguredReplication } from '../../../src/checkers/convergence/configured-replication.ts';
+import type { MicroOperation } from '../../../src/models/spanner/client.ts';
+import { drawPlan } from '../../../src/search/draw-plan.ts';
+import type { Plan } from '../../../src/search/plan.ts';
+import { simulate } from '../../../src/search/simulate.ts';
+
+const OPERATIONS = 100;
+
+function plansOf(system: string): readonly Plan[] {
+  return Array.from({ length: 40 }, (_, at) =>
+    drawPlan({ system, variant: null, seed: at + 1, preset: 'everything', pastContract: null, operations: OPERATIONS }),
+  );
+}
+
+test('spanner states all three steps of two-phase commit', () => {
+  const isStated = (plan: Plan): boolean =>
+    Object.values(checkTwoPhaseCommit(simulate(plan).history).exercised).every((count) => count > 0);
+  expect(plansOf('spanner').some(isStated)).toBe(true);
+});
+
+test.each([
+  ['hint', 1],
+  ['key', 3],
+])('dynamo states that it drops a %s, which is meant for %i servers', (_, servers) => {
+  const isStated = (plan: Plan): boolean => {
+    const { history } = simulate(plan);
+    expect(checkConfiguredReplication(history).verdict).toBe('holds');
+    return history
+      .observations('copy-dropped')
+      .some(({ value }) => (value as { owners: string[] }).owners.length === servers);
+  };
+  expect(plansOf('dynamo').some(isStated)).toBe(true);
+});
+
+test('in some runs of spanner, many transactions read two lists and append to one', () => {
+  const countWide = ({ operations }: Plan): number =>
+    operations.filter(
+      ({ f, value }) => f === 'txn' && (value as MicroOperation[]).map(([step]) => step).join() === 'r,r,append',
+    ).length;
+  // A quarter of the drawn operations; without `wideReads`, three in a hundred.
+  expect(Math.max(...plansOf('spanner').map(countWide))).toBeGreaterThan(OPERATIONS / 7);
+});
+
+test('in some runs of stripe, nobody is charged in the second half', () => {
+  const endsEarly = ({ operations }: Plan): boolean =>
+    operations.slice(OPERATIONS / 2, OPERATIONS).every(({ f }) => f !== 'charge');
+  expect(new Set(plansOf('stripe').map(endsEarly))).toEqual(new Set([true, false]));
+});
