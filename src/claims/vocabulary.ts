@@ -67,6 +67,7 @@ export type PresetName =
   | 'core-heal'
   | 'everything'
   | 'leap-second-2012'
+  | 'leap-restarts-2012'
   | 'split-brain-2013'
   | 'partition-2016'
   | 'double-dispatch-2010'

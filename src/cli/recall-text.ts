@@ -1,14 +1,11 @@
 import { formatTable } from '../reporters/text/table.ts';
 import { median } from '../search/recall/recall.ts';
+import { MOST_FAULTS, MOST_OPERATIONS } from '../search/shrink/shrink-plan.ts';
 import type { RecallCases, RecallDocument, VariantEntry } from './recall-document.ts';
 
 const MILLIS_PER_SECOND = 1000;
 const MICROS_PER_SECOND = 1_000_000;
 const HEADINGS = ['system', 'variant', 'found', 'caught by', 'under', 'seeds', 'CPU', 'CPU a seed', 'shrunk case'];
-
-/** Maximum size of a small case. */
-const MOST_FAULTS = 3;
-const MOST_OPERATIONS = 12;
 
 /** The result of a recall measurement for a terminal. */
 export function formatRecall(document: RecallDocument): string {

@@ -65,10 +65,14 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
   const { isOnce, lastsMicros } = definitionOf(kind);
   const faults: Fault[] = [];
   const most = isDiskDamage(kind) ? field.contract.disksLost : isOnce === true ? 1 : Infinity;
+  const isRecurring = random.stream('recurring').percent(preset.recurringPercent ?? 0);
   let atMicros = random.between(200_000, preset.gapMicros);
   while (atMicros < field.healMicros && faults.length < most) {
     const durationMicros = lastsMicros ?? drawDuration(random);
-    const fault = drawFault(random, kind, { id: firstId + faults.length, atMicros, durationMicros }, preset, field);
+    const interval = { id: firstId + faults.length, atMicros, durationMicros };
+    const [first] = faults;
+    const fault =
+      isRecurring && first !== undefined ? { ...first, ...interval } : drawFault(random, kind, interval, preset, field);
     if (fault.kind === 'partition' && fault.shape === 'swizzle')
       faults.push(...drawSwizzle(random, fault, field.topology));
     else faults.push(fault);

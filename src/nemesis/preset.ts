@@ -21,6 +21,8 @@ export interface Preset {
   readonly gapMicros: number;
   /** Whether only a core of the cluster heals, and faults on the other servers become permanent. */
   readonly healsCoreOnly?: true;
+  /** Share of the runs in which all faults of a kind hit the same servers. Some promises hold only if the others are spared. */
+  readonly recurringPercent?: number;
   /** A fixed script, instead of a drawn schedule. */
   readonly steps?: readonly Step[];
   /** Settings of one system that replace the drawn ones. */
@@ -86,6 +88,7 @@ export const PRESETS: readonly Preset[] = [
     rareKinds: [],
     scopes: ['zone'],
     shapes: ['zone'],
+    recurringPercent: 50,
     isSwarm: false,
     gapMicros: 2_500_000,
   },

@@ -6,6 +6,7 @@ import { CHRISTMAS_EVE_2012 } from './scenarios/christmas-eve-2012.ts';
 import { DNS_RACE_2025 } from './scenarios/dns-race-2025.ts';
 import { DOUBLE_DISPATCH_2010 } from './scenarios/double-dispatch-2010.ts';
 import { FREE_MEALS_2019 } from './scenarios/free-meals-2019.ts';
+import { LEAP_RESTARTS_2012 } from './scenarios/leap-restarts-2012.ts';
 import { LEAP_SECOND_2012 } from './scenarios/leap-second-2012.ts';
 import { MALFORMED_MAP_2019 } from './scenarios/malformed-map-2019.ts';
 import { NEW_YEARS_EVE_2016 } from './scenarios/new-years-eve-2016.ts';
@@ -22,6 +23,7 @@ export interface KnownScenario extends Scenario {
 /** All built-in scenarios, in the order of their listing. */
 export const SCENARIOS: readonly KnownScenario[] = [
   LEAP_SECOND_2012,
+  LEAP_RESTARTS_2012,
   SPLIT_BRAIN_2013,
   PARTITION_2016,
   DOUBLE_DISPATCH_2010,

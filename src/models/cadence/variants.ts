@@ -41,7 +41,7 @@ const VARIANTS: readonly CadenceVariant[] = [
     mistake: 'The store accepts events from every host that believes it owns the shard.',
     anomaly: 'forked history: two owners write over each other',
     guarantee: 'single-history',
-    preset: 'everything',
+    preset: 'split-brain',
     mechanisms: { isRangeChecked: false },
   },
   {

@@ -80,7 +80,7 @@ const VARIANTS: readonly DynamodbVariant[] = [
     mistake: 'A leader answers consistent reads after its lease has ended, until it hears of the next leader.',
     anomaly: 'split brain: a leader goes on answering consistent reads without a majority',
     guarantee: 'minority-refuses',
-    preset: 'split-brain',
+    preset: 'split-brain-2013',
     mechanisms: { isLeaseHeeded: false },
   },
   {
@@ -97,7 +97,7 @@ const VARIANTS: readonly DynamodbVariant[] = [
     mistake: 'The SDK repeats a put without a condition when no answer came, as it does by default.',
     anomaly: 'a value that was overwritten comes back',
     guarantee: 'linearizable-regions',
-    preset: 'everything',
+    preset: 'doctor',
     mechanisms: { arePutsRepeated: true },
   },
   {

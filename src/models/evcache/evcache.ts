@@ -26,11 +26,11 @@ export const EVCACHE: System = {
       .map(({ name }) => name),
   drawTopology,
   drawSettings: (random) => ({
-    lifeMicros: random.pick([1_500_000, 600_000_000]),
-    capacity: random.pick([4, 1_000]),
+    lifeMicros: random.pick([1_500_000, 600_000_000, 600_000_000]),
+    capacity: random.pick([5, 1_000]),
     missingAnswers: random.pick([0, 1]),
   }),
-  drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
+  drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
   build(simulation, plan) {
     const { servers } = plan.topology;
     const mechanisms = mechanismsOf(plan.variant);

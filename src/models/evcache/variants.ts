@@ -65,7 +65,7 @@ const VARIANTS: readonly EvcacheVariant[] = [
     mistake: 'A reader copies a value of another zone into its own as if it had just been written, over a newer one.',
     anomaly: 'stale set: an old value replaces a newer one',
     guarantee: 'coherent-zones',
-    preset: 'everything',
+    preset: 'gameday',
     mechanisms: { fillsOwnZone: true },
   },
   {
@@ -73,7 +73,7 @@ const VARIANTS: readonly EvcacheVariant[] = [
     mistake: 'A server takes any entry for a key that it has evicted, even an older one.',
     anomaly: 'stale set: a late replay brings back a replaced value',
     guarantee: 'coherent-zones',
-    preset: 'everything',
+    preset: 'gameday',
     mechanisms: { areEvictionsRemembered: false },
   },
   {

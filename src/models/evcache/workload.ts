@@ -1,4 +1,5 @@
 import { CLAIM } from './claim.ts';
+import type { Config } from './config.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
 import { mix } from '../../workloads/mix.ts';
@@ -49,15 +50,25 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
 /**
  * Draws mostly reads, as usual for a cache. One key after the other gets no more updates, since each update repairs what
  * went wrong before. At the end, every client reads every key. Values are unique.
+ *
+ * A cache that is too small gets mostly updates, since only they evict. They end at once for all keys, during the faults:
+ * later evictions would remove the wrong entries, too.
  */
-export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
+export function drawOperations(
+  random: Random,
+  { clients }: Topology,
+  { capacity }: Config,
+  count: number,
+): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
+  const isTooSmall = capacity < KEYS.length;
+  const lastUpdate = random.between(count >> 2, (3 * count) >> 2);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
     const key = random.pick(KEYS);
-    const isSettled = id > (count * (KEYS.length + 1 - KEYS.indexOf(key))) / KEYS.length;
+    const isSettled = id > (isTooSmall ? lastUpdate : (count * (KEYS.length + 1 - KEYS.indexOf(key))) / KEYS.length);
     const [f, value] = mix<DrawnOperation>(random, [
-      [60, () => ['get', [key, null]]],
+      [isTooSmall ? 20 : 60, () => ['get', [key, null]]],
       [isSettled ? 0 : 30, () => ['put', [key, id]]],
       [isSettled ? 0 : 10, () => ['delete', [key, null]]],
     ]);

@@ -12,8 +12,8 @@ const QUARTER_RESOLUTION = 8;
 /** Number of drivers above which a district is split into quarters, and below which it is merged again. */
 const SPLIT_ABOVE = 4;
 const MERGE_BELOW = 3;
-/** Time to move one driver between buckets. */
-const MOVE_MICROS = 40_000;
+/** Time to move one driver between buckets. It is long, because one driver here stands for many. */
+const MOVE_MICROS = 200_000;
 
 type Bucket = Map<string, Placed>;
 

@@ -101,7 +101,7 @@ const VARIANTS: readonly GeoVariant[] = [
     mistake: 'A server that has once found a region cut off never books trips into it again.',
     anomaly: 'requests refused long after the heal',
     guarantee: 'liveness',
-    preset: 'split-brain',
+    preset: 'chaos-kong',
     mechanisms: { isRejoining: false },
   },
   {
@@ -109,7 +109,7 @@ const VARIANTS: readonly GeoVariant[] = [
     mistake: 'When a driver goes home, an index forgets him completely, so that a late report puts him back.',
     anomaly: 'a driver who went home is offered to riders',
     guarantee: 'location-agreement',
-    preset: 'everything',
+    preset: 'chaos-monkey',
     mechanisms: { areTombstonesKept: false },
   },
   {

@@ -39,6 +39,8 @@ const SPREAD = 18_000;
 const MILLION = 1_000_000;
 const DRIVERS_PER_CLIENT = 2;
 
+type Place = Pick<Placed, 'at' | 'cell'>;
+
 const STADIUM = placeAt(SPREAD >> 1, SPREAD >> 1);
 /** Number of people in a crowd that sends the same request. */
 export const BLOCK = 50;
@@ -54,12 +56,13 @@ export function atStadium(operation: PlannedOperation): PlannedOperation {
 /** Draws reports of moving drivers, lookups, map updates, and trips within and between regions. */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
-  const cells = Array.from({ length: 3 }, () => drawPlace(random).cell);
+  const stands = Array.from({ length: 3 }, () => drawPlace(random));
+  const cells = stands.map(({ cell }) => cell);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const nth = id % clients.length;
     const { name: client = '', region = '' } = clients[nth] ?? {};
     const [f, value] = mix<DrawnOperation>(random, [
-      [43, () => ['locate', drawReport(random, nth, id + 1)]],
+      [43, () => ['locate', drawReport(random, nth, id + 1, stands)]],
       [33, () => ['nearby', { cell: random.pick(cells) }]],
       [4, () => ['publish-map', drawMap(random, id + 1)]],
       [10, () => ['ride', { trip: `t${id}`, from: region, to: region }]],
@@ -83,9 +86,11 @@ function otherRegion(region: string): string {
   return REGIONS.find((other) => other !== region) ?? region;
 }
 
-function drawReport(random: Random, client: number, version: number): Report {
+/** Some drivers wait where riders look for them: only a driver who was seen can be missed. */
+function drawReport(random: Random, client: number, version: number, stands: readonly Place[]): Report {
   const driver = `d${client + 1}-${1 + random.below(DRIVERS_PER_CLIENT)}`;
-  return { driver, version, ...(random.percent(10) ? HOME : drawPlace(random)) };
+  const place = random.percent(25) ? random.pick(stands) : drawPlace(random);
+  return { driver, version, ...(random.percent(25) ? HOME : place) };
 }
 
 /** Draws map data, of which 40 percent are malformed. */
@@ -93,14 +98,14 @@ function drawMap(random: Random, version: number): MapData {
   return { version, streets: random.percent(40) ? null : [`Street ${version}`] };
 }
 
-function drawPlace(random: Random): Pick<Placed, 'at' | 'cell'> {
+function drawPlace(random: Random): Place {
   return placeAt(random.below(SPREAD), random.below(SPREAD));
 }
 
 const HOME = { at: null, cell: null } as const;
 
 /** A point and its cell, given the distance from the south-west corner in millionths of a degree. */
-function placeAt(north: number, east: number): Pick<Placed, 'at' | 'cell'> {
+function placeAt(north: number, east: number): Place {
   const [south, west] = SOUTH_WEST;
   const at = [(south + north) / MILLION, (west + east) / MILLION] as const;
   return { at, cell: latLngToCell(...at, CELL_RESOLUTION) };

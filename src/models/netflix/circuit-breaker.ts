@@ -19,7 +19,7 @@ interface Ended {
 
 /**
  * A circuit breaker after Hystrix: it opens when too many calls in a rolling window have failed, and later admits one
- * probe, whose result closes or reopens it. Late answers of calls from before the trip count only in the rolling window.
+ * probe, whose result closes or reopens it. Late answers of calls from before the trip are ignored while it is open.
  * Times are in microseconds of the caller's clock.
  */
 export class CircuitBreaker {

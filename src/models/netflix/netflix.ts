@@ -28,13 +28,13 @@ export const NETFLIX: System = {
   },
   drawTopology: () => drawTopology(),
   drawSettings: (random) => ({
-    workMicros: random.pick([1_000, 100_000]),
+    workMicros: random.pick([1_000, 130_000]),
     leastCalls: random.pick([3, 6]),
-    sleepMicros: random.pick([50_000, LONGEST_SLEEP_MICROS]),
-    callsAtOnce: random.pick([2, 10]),
+    sleepMicros: random.pick([2_000, 2_000, LONGEST_SLEEP_MICROS]),
+    callsAtOnce: random.pick([2, 10, 10]),
     mostAttempts: random.pick([2, 4]),
   }),
-  drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
+  drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
   build: buildNetflix,
 };
 

@@ -82,7 +82,7 @@ const VARIANTS: readonly NetflixVariant[] = [
       'The late answer of a call from before the trip closes or reopens a half-open circuit breaker, as in Hystrix 1.5.18.',
     anomaly: 'the breaker changes its state although its probe has not ended',
     guarantee: 'breaker-contract',
-    preset: 'retry-storm',
+    preset: 'core-heal',
     mechanisms: { doLateAnswersDecide: true },
   },
   {

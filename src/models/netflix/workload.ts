@@ -1,5 +1,5 @@
 import { CLAIM } from './claim.ts';
-import { OBJECTIVE } from './config.ts';
+import { type Config, OBJECTIVE } from './config.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
 import { mix } from '../../workloads/mix.ts';
@@ -39,6 +39,10 @@ export const PHASES: Phases = phasesOf({
 const PROFILES = ['ada', 'ben', 'eve'] as const;
 const TITLES = ['crown', 'dark', 'ozark', 'roma', 'witcher'] as const;
 
+/** Number of home pages that a device loads in a rush, and the longest delay between two. */
+const RUSH_PAGES = 4;
+const RUSH_MICROS = 20_000;
+
 /** Redirects an operation to the hot profile. */
 export function onHotProfile(operation: PlannedOperation): PlannedOperation {
   return { ...operation, value: { ...(operation.value as object), profile: PROFILES[0] } };
@@ -46,13 +50,31 @@ export function onHotProfile(operation: PlannedOperation): PlannedOperation {
 
 /**
  * Draws home pages, and playback of titles. In the final phase each device plays one more title and reads the views of all
- * profiles.
+ * profiles. If gateways have the capacity, most of the load comes in rushes of all devices of a gateway: a
+ * breaker's races need calls that overlap.
  */
-export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
+export function drawOperations(
+  random: Random,
+  { clients }: Topology,
+  config: Config,
+  count: number,
+): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
+  const hasRushes = config.callsAtOnce >= DEVICES_PER_GATEWAY && config.workMicros < RUSH_MICROS;
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
-    const client = clients[id % clients.length]?.name ?? '';
+    const { name: client = '', home = '' } = clients[id % clients.length] ?? {};
     const profile = random.pick(PROFILES);
+    if (hasRushes && 10 * id < 7 * count) {
+      const turn = Math.floor(id / clients.length);
+      return {
+        id,
+        client,
+        phase: 'chaos',
+        thinkMicros: drawRushDelay(random, home, turn, paceMicros),
+        f: 'browse',
+        value: { profile },
+      };
+    }
     const thinkMicros = stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros: 3 * paceMicros });
     const [f, value] = mix<DrawnOperation>(random, [
       [50, () => ['browse', { profile }]],
@@ -70,4 +92,11 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
       return { id: count + nth, phase: 'final', thinkMicros: 1_000, ...operation };
     }),
   ];
+}
+
+/** The delay before a page of a rush. All devices of a gateway pause about equally long before its first page. */
+function drawRushDelay(random: Random, gateway: string, turn: number, paceMicros: number): number {
+  if (turn % RUSH_PAGES > 0) return random.below(RUSH_MICROS);
+  const pause = random.stream(`${gateway} ${turn}`).between(paceMicros, (2 * RUSH_PAGES - 1) * paceMicros);
+  return pause + random.below(RUSH_PAGES * RUSH_MICROS);
 }

@@ -53,7 +53,7 @@ const VARIANTS: readonly RingpopVariant[] = [
     mistake: 'Nodes never look for members that they have declared faulty.',
     anomaly: 'two rings for ever',
     guarantee: 'ring-agreement',
-    preset: 'split-brain',
+    preset: 'partition-2016',
     mechanisms: { hasHealer: false },
   },
   {

@@ -69,7 +69,7 @@ const VARIANTS: readonly TwitterVariant[] = [
     mistake: 'A restarted generator of ids does not know its last id, as in Snowflake itself.',
     anomaly: 'two tweets with the same id',
     guarantee: 'time-ordered-ids',
-    preset: 'everything',
+    preset: 'leap-restarts-2012',
     mechanisms: { isGuardDurable: false },
   },
   {

@@ -47,12 +47,13 @@ export class WorkerLease {
 
   /** Acquires one of the lowest free numbers and renews its lease. Never returns. */
   *keep(): Task<void> {
-    let number = this.number ?? 0;
+    let choices = this.#servers.length;
+    // At random, or servers that start together would want the same number again and again, and each vote for itself.
+    let number = this.number ?? this.#host.randomBelow(choices);
     for (;;) {
       const isTaken = yield* this.#claim(number);
       if (this.number !== undefined) yield* this.#host.sleep(this.#mechanisms.leaseMicros >> 2);
-      // Servers that start together would otherwise want the same number again and again, and each vote for itself.
-      else if (isTaken) number += 1 + this.#host.randomBelow(this.#servers.length);
+      else if (isTaken) number = this.#host.randomBelow(++choices);
     }
   }
 

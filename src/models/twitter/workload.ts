@@ -33,6 +33,12 @@ export const PHASES: Phases = phasesOf({
 /** Percentage of operations at the beginning that only create follows. */
 const OPENING_PERCENT = 12;
 
+/** Weights of the operations: users who change whom they follow, or users who regret what they wrote. */
+const HABITS = [
+  { tweet: 38, read: 32, follow: 12, unfollow: 8, delete: 8, block: 2 },
+  { tweet: 28, read: 48, follow: 4, unfollow: 0, delete: 20, block: 0 },
+] as const;
+
 type Drawn = readonly [f: string, value: object];
 
 /** Redirects a follow to the star. */
@@ -43,11 +49,15 @@ export function onStar(operation: PlannedOperation): PlannedOperation {
     : operation;
 }
 
-/** Draws users who tweet, read and change their minds. In the end each tweets once more, and reads on a new device. */
+/**
+ * Draws users who tweet, read and change their minds. In the end each tweets once more, and reads on a new device. The
+ * last user reads only then, so that a timeline that was lost is rebuilt by a read that must be complete.
+ */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
   const users = clients.map(({ name }) => name);
   const written = new Map<string, string[]>();
+  const habit = random.pick(HABITS);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const user = users[id % users.length] ?? '';
     const texts = written.get(user) ?? [];
@@ -60,12 +70,12 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
     const [f, value] = isOpening
       ? (['follow', { author }] as const)
       : mix<Drawn>(random, [
-          [38, tweet],
-          [32, () => ['timeline', {}]],
-          [12, () => ['follow', { author }]],
-          [8, () => ['unfollow', { author }]],
-          [8, () => (texts.length === 0 ? tweet() : ['delete-tweet', { text: random.pick(texts) }])],
-          [2, () => ['block', { author }]],
+          [habit.tweet, tweet],
+          [user === users.at(-1) ? 0 : habit.read, () => ['timeline', {}]],
+          [habit.follow, () => ['follow', { author }]],
+          [habit.unfollow, () => ['unfollow', { author }]],
+          [habit.delete, () => (texts.length === 0 ? tweet() : ['delete-tweet', { text: random.pick(texts) }])],
+          [habit.block, () => ['block', { author }]],
         ]);
     const thinkMicros = random.between(0, 2 * paceMicros);
     return {

@@ -11,8 +11,9 @@ export const WORLD_CUP_2014: KnownScenario = {
   description: 'everybody follows one account, and tweets pile up while half of the servers are cut off',
   source: 'modelled on outages of Twitter during the World Cup (Twitter blog, June 2010)',
   system: 'twitter',
-  // So slow that the copies of the other half's tweets take longer than its servers wait for an answer.
-  workload: { settings: { copyMicros: 100_000 } },
+  // So slow that the copies of the other half's tweets take longer than its servers wait for an answer. Few authors
+  // are copied at all, or the usual load would be too much even without the partition.
+  workload: { settings: { copyMicros: 150_000, celebrityFollowers: 2 } },
   steps: [
     { at: '1s', for: '8s', fault: 'hot-key', target: 'all' },
     { at: '2s', for: '5s', fault: 'partition', shape: 'halves' },

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { systemNamed } from '../../models/registry.ts';
 import { keepWithinContract } from '../../nemesis/within-contract.ts';
+import { Random } from '../../workloads/random.ts';
 import type { Plan } from '../plan.ts';
 import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
@@ -10,6 +11,10 @@ import type { Prober } from './prober.ts';
 import type { Signature } from './signature.ts';
 import type { Best, Pass, Trial } from './pass.ts';
 import { dropPriorities, narrowTime, roundTimes, steadyLatency } from './time.ts';
+
+/** Maximum size of a small case. */
+export const MOST_FAULTS = 3;
+export const MOST_OPERATIONS = 12;
 
 /** Options of shrinking. */
 export interface ShrinkOptions {
@@ -64,6 +69,7 @@ class Search {
   readonly #options: ShrinkOptions;
   readonly #isWithinContract: (plan: Plan) => boolean;
   readonly #decided = new Set<string>();
+  readonly #detours = new Set<string>();
   readonly #ahead = new Map<string, Promise<Probe>>();
   #runs = 0;
 
@@ -82,6 +88,7 @@ class Search {
     for (;;) {
       const before: Best = best;
       for (const pass of PASSES) best = await this.#walk(pass, best);
+      if (best === before && isLarge(best.plan)) best = await this.#takeDetour(best);
       if (this.#isOver || best === before) break;
     }
     await Promise.allSettled(this.#ahead.values());
@@ -89,7 +96,31 @@ class Search {
     return { plan: best.plan, runs: this.#runs, end };
   }
 
-  async #walk(pass: Pass, from: Best): Promise<Best> {
+  /**
+   * Leaves a local minimum: drops parts of failing plans that are no smaller than the best one, until one of them gets
+   * smaller than it. Returns that one, or else the best one.
+   */
+  async #takeDetour(best: Best): Promise<Best> {
+    for (const start of detoursOf(best.plan, this.#original)) {
+      if (this.#isOver) break;
+      if (this.#detours.has(keyOf(start)) || !this.#isWithinContract(start)) continue;
+      this.#detours.add(keyOf(start));
+      let found = bestOf(start, await this.#probe(start));
+      this.#runs++;
+      if (found === undefined) continue;
+      for (let before: Best | undefined; before !== found;) {
+        before = found;
+        for (const pass of DETOUR_PASSES) found = await this.#walk(pass, found, best);
+      }
+      if (weightOf(found.plan) >= weightOf(best.plan)) continue;
+      this.#options.onDecision?.({ plan: found.plan, runs: this.#runs, pass: 'detours' }, true);
+      return found;
+    }
+    return best;
+  }
+
+  /** @param rival on a detour, the plan that stays the best one until its end */
+  async #walk(pass: Pass, from: Best, rival?: Best): Promise<Best> {
     let best = from;
     let trial = this.#nextOpen(pass.begin(best));
     while (trial !== undefined && !this.#isOver) {
@@ -100,7 +131,8 @@ class Search {
       this.#runs++;
       this.#decided.add(keyOf(candidate));
       if (found !== undefined) best = found;
-      this.#options.onDecision?.({ plan: best.plan, runs: this.#runs, pass: pass.name }, found !== undefined);
+      const progress = { plan: (rival ?? best).plan, runs: this.#runs, pass: pass.name };
+      this.#options.onDecision?.(progress, found !== undefined && rival === undefined);
       trial = this.#nextOpen(found === undefined ? trial.onFailure() : trial.onSuccess(found));
     }
     return best;
@@ -170,6 +202,58 @@ class Search {
 function bestOf(plan: Plan, { evidence }: Probe): Best | undefined {
   return evidence === undefined ? undefined : { plan, ...evidence };
 }
+
+/** A fault is as hard to understand as several operations. */
+function weightOf({ faults, operations }: Plan): number {
+  return 3 * faults.length + operations.length;
+}
+
+/** Whether a case is worth the runs of a detour. */
+function isLarge({ faults, operations }: Plan): boolean {
+  return faults.length > MOST_FAULTS || operations.length > MOST_OPERATIONS;
+}
+
+/** The plans from which detours begin, the cheapest first. Each has other thresholds, other timing or other actors. */
+function detoursOf(best: Plan, original: Plan): readonly Plan[] {
+  const actors = new Set(best.operations.map(({ client }) => client));
+  return [
+    ...otherSettings(best),
+    original,
+    ...otherSettings(original),
+    { ...original, steadyLatency: true },
+    ...[...actors].map((actor) => ({
+      ...original,
+      operations: original.operations.filter(({ client }) => client !== actor),
+    })),
+  ];
+}
+
+/** Enough to see nearly all combinations of five settings with two values each. */
+const SETTINGS_DRAWS = 200;
+
+/**
+ * The plan with another value of one setting, such as a lower threshold. Settings may depend on each other, so only
+ * combinations that the system draws itself are used, and settings that a scenario chose beyond them stay.
+ */
+function otherSettings(plan: Plan): readonly Plan[] {
+  const system = systemNamed(plan.system);
+  const drawn = Array.from({ length: SETTINGS_DRAWS }, (_, nth) => system.drawSettings(new Random(`settings/${nth}`)));
+  const isDrawn = Object.entries(plan.settings).every(([name, value]) => drawn.some((other) => other[name] === value));
+  if (!isDrawn) return [];
+  return [...new Map(drawn.map((settings) => [JSON.stringify(settings), settings])).values()]
+    .filter((settings) => Object.keys(settings).filter((name) => settings[name] !== plan.settings[name]).length === 1)
+    .map((settings) => ({ ...plan, settings }));
+}
+
+/** Operations come first here: many of them may be needed to do the work of one fault that was dropped early. */
+const DETOUR_PASSES: readonly Pass[] = [
+  dropPriorities,
+  dropClients,
+  dropOperations,
+  dropFaults,
+  fixFaults,
+  mergeFaults,
+];
 
 /** All passes, the most effective first. They are repeated until none succeeds. */
 const PASSES: readonly Pass[] = [

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { PRESETS, presetNamed } from '../../../src/nemesis/preset.ts';
+import { drawPlan } from '../../../src/search/draw-plan.ts';
 
 describe('presets', () => {
   test.each(PRESETS)(
@@ -11,6 +12,25 @@ describe('presets', () => {
         expect(scopes.length).toBeGreaterThan(0);
     },
   );
+
+  test('chaos-gorilla takes the power of the same zone again in about half of the runs', () => {
+    const request = {
+      system: 'twitter',
+      variant: null,
+      preset: 'chaos-gorilla',
+      pastContract: null,
+      operations: 0,
+    } as const;
+    const runs = Array.from({ length: 200 }, (_, seed) =>
+      drawPlan({ ...request, seed }).faults.flatMap((fault) =>
+        fault.kind === 'power-loss' ? [String(fault.targets)] : [],
+      ),
+    ).filter((zones) => zones.length >= 3);
+    // By chance, three losses among five zones would be in the same one in 4 % of the runs.
+    const share = runs.filter((zones) => new Set(zones).size === 1).length / runs.length;
+    expect(share).toBeGreaterThan(0.3);
+    expect(share).toBeLessThan(0.7);
+  });
 
   test('have names of their own', () => {
     expect(new Set(PRESETS.map(({ name }) => name)).size).toBe(PRESETS.length);

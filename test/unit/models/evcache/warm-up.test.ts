@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { Cache } from '../../../../src/models/evcache/cache.ts';
+import type { Copy, Entry } from '../../../../src/models/evcache/messages.ts';
+import { RegionPlacement } from '../../../../src/models/evcache/placement.ts';
+import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
+import { warmUp } from '../../../../src/models/evcache/warm-up.ts';
+import { HintStore } from '../../../../src/models/parts/hint-store.ts';
+import { clusterWithTask } from '../../../helpers/cluster.ts';
+
+const SERVERS = ['n1', 'n2', 'n3'].map((name) => ({ name, rack: name, zone: name, region: 'eu', votes: true }));
+const CONFIG = { lifeMicros: 60_000_000, capacity: 2, missingAnswers: 0 };
+
+test('a warm-up waits for a silent zone, which alone has the latest write', () => {
+  const values: unknown[] = [];
+  let requests = 0;
+  const simulation = clusterWithTask(
+    function* run(host) {
+      const cache = new Cache(host, CONFIG, mechanismsOf(null));
+      const journal = new HintStore<Entry>(host, (held) => held);
+      yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, mechanismsOf(null));
+      values.push(cache.get('x')?.value);
+    },
+    (request, host) => {
+      const isLatest = host.name === 'n3';
+      if (isLatest && requests++ === 0) return;
+      const version = { at: host.now() - (isLatest ? 0 : 1_000_000), writer: 'c1' };
+      request.reply({ entries: [{ key: 'x', value: isLatest ? 2 : 1, version }], forgottenUntil: 0 } satisfies Copy);
+    },
+  );
+  simulation.kernel.runUntil(5_000_000);
+  expect(values).toEqual([2]);
+});

@@ -1,0 +1,53 @@
+import { expect, test } from 'vitest';
+import type { Plan } from '../../../../src/search/plan.ts';
+import type { Prober } from '../../../../src/search/shrink/prober.ts';
+import { type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
+import { crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
+
+const WRITES = Array.from({ length: 20 }, (_, id) => plannedWrite(id, 'c1'));
+const PLAN: Plan = {
+  ...smallPlan(WRITES, [crashOf(1, 'n1', 0)]),
+  system: 'twitter',
+  settings: { timelineLength: 12, celebrityFollowers: 4, copyMicros: 10_000 },
+};
+
+/** Shrinks a plan of a system that fails whenever it gets the needed number of operations. */
+function shrink(from: Plan, needed: (plan: Plan) => number, options: Partial<ShrinkOptions> = {}) {
+  const evidence = { timing: new Map(), witness: [], observedFaults: [] };
+  const prober: Prober = {
+    workers: 1,
+    probe: ({ plan }) => Promise.resolve({ evidence: plan.operations.length >= needed(plan) ? evidence : undefined }),
+    close: () => Promise.resolve(),
+  };
+  return shrinkPlan(from, { signature: { guarantee: 'any', kind: 'any' }, budget: 2000, prober, ...options });
+}
+
+const fourForEachFollower = ({ settings }: Plan): number => 4 * Number(settings['celebrityFollowers']);
+const fewWithFault = ({ faults }: Plan): number => (faults.length > 0 ? 2 : 15);
+
+test('lowers a threshold to the other value that the system draws, and no other setting', async () => {
+  const shrunk = await shrink(PLAN, fourForEachFollower);
+  expect(shrunk?.plan.settings).toEqual({ ...PLAN.settings, celebrityFollowers: 2 });
+  expect(shrunk?.plan.operations).toHaveLength(4 * 2);
+});
+
+test('keeps a setting that the system never draws', async () => {
+  const settings = { ...PLAN.settings, celebrityFollowers: 5 };
+  expect((await shrink({ ...PLAN, settings }, fourForEachFollower))?.plan.settings).toEqual(settings);
+});
+
+test('takes back a fault that saves many operations, and never reports a plan with more of them', async () => {
+  const sizes: number[] = [];
+  const shrunk = await shrink(PLAN, fewWithFault, { onDecision: ({ plan }) => sizes.push(plan.operations.length) });
+  expect(shrunk?.plan.faults).toHaveLength(1);
+  expect(shrunk?.plan.operations).toHaveLength(2);
+  expect(sizes).toContain(15);
+  expect(sizes).toEqual(sizes.toSorted((a, b) => b - a));
+});
+
+test('a budget that ends on a detour leaves the best plan', async () => {
+  const budget = ((await shrink(PLAN, () => 15))?.runs ?? 0) - 10;
+  const shrunk = await shrink(PLAN, () => 15, { budget });
+  expect(shrunk).toMatchObject({ runs: budget, end: 'budget', plan: { faults: [] } });
+  expect(shrunk?.plan.operations).toHaveLength(15);
+});
