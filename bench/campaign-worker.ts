@@ -3,8 +3,7 @@
 import type * as Registry from '../src/models/registry.ts';
 import type * as RunCampaign from '../src/search/campaign/run-campaign.ts';
 import type * as ResultsLine from '../src/search/campaign/results-line.ts';
-import type * as InPlace from '../src/search/engine/engine.ts';
-import type * as Threads from '../src/search/engine/engine.ts';
+import type * as Engines from '../src/search/engine/engine.ts';
 import type { PlanRequest } from '../src/search/plan.ts';
 
 /** Runs of so many seeds of each system; with none the process ends. */
@@ -28,9 +27,9 @@ async function built<T>(path: string): Promise<T> {
 const { SYSTEMS } = await built<typeof Registry>('models/registry.js');
 const { runCampaign } = await built<typeof RunCampaign>('search/campaign/run-campaign.js');
 const { formatOutcome } = await built<typeof ResultsLine>('search/campaign/results-line.js');
-const { inPlaceEngine } = await built<typeof InPlace>('search/engine/in-place.js');
-const { threadEngine } = await built<typeof Threads>('search/engine/threads.js');
+const { inPlaceEngine, threadEngine, tuneV8 } = await built<typeof Engines>('search/engine/engine.js');
 
+tuneV8();
 const engine = Number(workers) > 1 ? threadEngine(Number(workers)) : inPlaceEngine();
 
 function requestsOf({ firstSeed, seeds }: Turn): readonly PlanRequest[] {

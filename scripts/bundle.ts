@@ -38,13 +38,20 @@ const OWN_SOURCES: Plugin = {
   },
 };
 
-/** To `import` a CommonJS package, Node first scans its source for the names of its exports, which takes longer than to run it. */
+/**
+ * Requires these packages at their first use, since most commands need none of them. To `import` one, Node would also
+ * scan its source for the names of its exports, which takes longer than to run it. The proxy is the prototype of the
+ * exports, because esbuild copies their own properties.
+ */
 const REQUIRED_PACKAGES: Plugin = {
   name: 'required-packages',
   setup({ onResolve, onLoad }) {
-    onResolve({ filter: /^(h3-js|seedrandom|cli-progress)$/ }, ({ path }) => ({ path, namespace: 'required' }));
+    const filter = /^(h3-js|seedrandom|cli-progress|piscina)$/;
+    onResolve({ filter }, ({ path }) => ({ path, namespace: 'required' }));
     onLoad({ filter: /./, namespace: 'required' }, ({ path }) => ({
-      contents: `module.exports = process.getBuiltinModule('node:module').createRequire(moduleUrl)('${path}');`,
+      contents: `let loaded;
+        const load = () => (loaded ??= process.getBuiltinModule('node:module').createRequire(moduleUrl)('${path}'));
+        module.exports = Object.create(new Proxy({}, { get: (_, name) => load()[name] }));`,
     }));
   },
 };

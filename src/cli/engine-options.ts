@@ -1,5 +1,5 @@
 import { availableParallelism } from 'node:os';
-import { type Engine, inPlaceEngine, threadEngine } from '../search/engine/engine.ts';
+import { type Engine, inPlaceEngine, threadEngine, tuneV8 } from '../search/engine/engine.ts';
 import { parseRedisUrl } from '../search/engine/bullmq/redis.ts';
 import { type OptionEntry, parseCount } from './arguments.ts';
 
@@ -34,6 +34,7 @@ export function parseWorkers(given: string): number {
 
 /** An engine on threads of this process or, for one thread or one run, in the calling thread. */
 export function localEngine(workers: number, runs: number): Engine {
+  tuneV8();
   const threads = Math.min(workers, runs);
   return threads > 1 ? threadEngine(threads) : inPlaceEngine();
 }

@@ -3,7 +3,7 @@ import { CampaignTally } from '../search/campaign/campaign-tally.ts';
 import { type Campaign, RunNumbers } from '../search/campaign/campaign.ts';
 import { runCampaign } from '../search/campaign/run-campaign.ts';
 import type { StopReason } from '../search/campaign/summary.ts';
-import { type Engine, FEW_RUNS, tuneForFewRuns } from '../search/engine/engine.ts';
+import { type Engine, FEW_RUNS, tuneV8 } from '../search/engine/engine.ts';
 import { type PlanRequest, requestOf } from '../search/plan.ts';
 import type { RunOutcome } from '../search/run-batch.ts';
 import type { RunResult } from '../search/run-result.ts';
@@ -78,7 +78,8 @@ export async function runInMemory(
 ): Promise<FinishedRuns> {
   const numbers = new RunNumbers(campaign);
   const { total } = numbers;
-  if (total / new Set(campaign.settings.map(({ system }) => system)).size / workers < FEW_RUNS) tuneForFewRuns();
+  const systems = new Set(campaign.settings.map(({ system }) => system));
+  tuneV8({ hasFewRuns: total / systems.size / workers < FEW_RUNS });
   const outcomes = new Map<number, RunOutcome>();
   const ended = await runWithProgress(
     {

@@ -1,3 +1,4 @@
+import { Piscina } from 'piscina';
 import {
   type LinearizabilityResult,
   judgeColumns,
@@ -45,7 +46,6 @@ async function inThreads(
   options: PartsOptions,
   workers: number,
 ): Promise<readonly LinearizabilityResult[]> {
-  const { Piscina } = await import('piscina');
   const pool = new Piscina<PartRequest, LinearizabilityResult>({
     filename: new URL('./part-worker.js', import.meta.url).href,
     minThreads: workers,

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { tuneForFewRuns } from '../../search/engine/engine.ts';
+import { tuneV8 } from '../../search/engine/engine.ts';
 import { defaultSystems, systemNamed } from '../../models/registry.ts';
 import type { System } from '../../models/system.ts';
 import { codeVersion } from '../../search/code-version.ts';
@@ -67,7 +67,7 @@ export function addRecall(program: Command, terminal: Terminal, exit: (code: num
 }
 
 async function recallAll(names: readonly string[], options: RecallCommandOptions, terminal: Terminal): Promise<number> {
-  tuneForFewRuns();
+  tuneV8({ hasFewRuns: true });
   const systems = names.length === 0 ? defaultSystems() : [...new Set(names)].map((name) => systemNamed(name));
   const effort: RecallDocument['effort'] = {
     ranges: parseCount('--ranges', options.ranges, MOST_RANGES),

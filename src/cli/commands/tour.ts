@@ -1,7 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
-import { tuneForFewRuns } from '../../search/engine/engine.ts';
+import { tuneV8 } from '../../search/engine/engine.ts';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
 import { defaultSystems, systemNamed, variantNamed } from '../../models/registry.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
@@ -60,7 +60,7 @@ async function tour(options: TourOptions, terminal: Terminal): Promise<number> {
   const seeds = parseSeeds('--seeds', options.seeds);
   const directory = options.out;
   prepareDirectory(directory);
-  tuneForFewRuns();
+  tuneV8({ hasFewRuns: true });
   await comparePrices(workers, terminal);
   const planted = terminal.signal.aborted ? [] : await findPlantedMistakes(directory, workers, terminal);
   const settings = chooseSettings([], {});

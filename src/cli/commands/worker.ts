@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { resultVersion } from '../../search/code-version.ts';
 import { describeRedisUrl } from '../../search/engine/bullmq/redis.ts';
 import { serve } from '../../search/engine/bullmq/serve.ts';
-import { threadEngine } from '../../search/engine/engine.ts';
+import { threadEngine, tuneV8 } from '../../search/engine/engine.ts';
 import { ENGINE_OPTION, parseEngine, parseWorkers, WORKERS_OPTION } from '../engine-options.ts';
 import { addOptions, UsageError } from '../arguments.ts';
 import type { Terminal } from '../terminal.ts';
@@ -29,6 +29,7 @@ export function addWorker(program: Command, terminal: Terminal, exit: (code: num
 async function work(options: WorkerOptions, terminal: Terminal): Promise<number> {
   const url = parseEngine(options.engine);
   if (url === undefined) throw new UsageError('say where the jobs are, as in --engine redis://localhost:6379.');
+  tuneV8();
   const engine = threadEngine(parseWorkers(options.workers));
   const where = `${describeRedisUrl(url)}, code version ${resultVersion()}`;
   try {

@@ -140,7 +140,7 @@ export class RequestRouter {
       const partition = this.#map.find(action.key);
       if (partition === undefined) {
         yield* this.#refreshMap();
-        if (this.#map.find(action.key) === undefined) yield* this.#host.sleep(ROUTER_PAUSE_MICROS);
+        if (this.#map.find(action.key) === undefined) yield* this.#backOff(++refusals);
         continue;
       }
       const server = this.#leaders.get(partition) ?? this.#members[nth % this.#members.length] ?? '';
@@ -157,7 +157,7 @@ export class RequestRouter {
       else if (reply.status !== 'moved') {
         this.#leaders.set(partition, server);
         return reply;
-      } else if (!this.#map.learn(reply.ranges)) yield* this.#host.sleep(ROUTER_PAUSE_MICROS);
+      } else if (!this.#map.learn(reply.ranges)) yield* this.#backOff(++refusals);
     }
     return { status: 'unknown' };
   }
@@ -166,7 +166,11 @@ export class RequestRouter {
   *#heed(partition: string, leader: string | null, refusals: number): Task<void> {
     if (leader === null) this.#leaders.delete(partition);
     else this.#leaders.set(partition, leader);
-    if (refusals > 0) yield* this.#host.sleep(Math.min(2 ** refusals, MOST_PAUSES) * ROUTER_PAUSE_MICROS);
+    if (refusals > 0) yield* this.#backOff(refusals);
+  }
+
+  *#backOff(refusals: number): Task<void> {
+    yield* this.#host.sleep(Math.min(2 ** refusals, MOST_PAUSES) * ROUTER_PAUSE_MICROS);
   }
 
   /** Renews what is known of partitions. */

@@ -41,16 +41,16 @@ const DRIVERS_PER_CLIENT = 2;
 
 type Place = Pick<Placed, 'at' | 'cell'>;
 
-const STADIUM = placeAt(SPREAD >> 1, SPREAD >> 1);
 /** Number of people in a crowd that sends the same request. */
 export const BLOCK = 50;
 
 /** Moves drivers and riders to the stadium. Each lookup becomes that of a crowd. */
 export function atStadium(operation: PlannedOperation): PlannedOperation {
   const { f, value } = operation;
+  const stadium = placeAt(SPREAD >> 1, SPREAD >> 1);
   if (f === 'locate' && (value as Report).at !== null)
-    return { ...operation, value: { ...(value as Report), ...STADIUM } };
-  return f === 'nearby' ? { ...operation, value: { cell: STADIUM.cell, crowd: BLOCK } } : operation;
+    return { ...operation, value: { ...(value as Report), ...stadium } };
+  return f === 'nearby' ? { ...operation, value: { cell: stadium.cell, crowd: BLOCK } } : operation;
 }
 
 /** Draws reports of moving drivers, lookups, map updates, and trips within and between regions. */

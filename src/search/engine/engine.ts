@@ -27,12 +27,14 @@ export class LostBatchError extends Error {
 /** Runs of one system in one thread, below which V8 spends more time on its best code than that code saves. */
 export const FEW_RUNS = 400;
 
-/**
- * Makes the optimizing compiler of this process work less, for commands with few runs of each system
- * (docs/speed.md). Only Node 20 needs it: later versions have a quicker compiler for such code, and other flags.
- */
-export function tuneForFewRuns(): void {
-  if (!process.versions.v8.startsWith('11.')) return;
+/** Sets up V8 for a process of the command that simulates. docs/speed.md has what the flags gain. */
+export function tuneV8({ hasFewRuns = false }: { readonly hasFewRuns?: boolean } = {}): void {
+  // V8 takes objects that live as long as a run for permanent, and would allocate their like in the old generation.
+  setFlagsFromString('--no-allocation-site-pretenuring');
+  // Helper threads mostly wait for each other: few objects survive, and every core has work.
+  setFlagsFromString('--no-parallel-scavenge');
+  // Versions after Node 20 have a quicker compiler for such code, and other flags.
+  if (!hasFewRuns || !process.versions.v8.startsWith('11.')) return;
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
   setFlagsFromString('--interrupt-budget=200000');
   setFlagsFromString('--no-turbo-inline-array-builtins');
@@ -72,12 +74,8 @@ type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
 /**
  * An engine that runs batches on threads of this process. Each run is its own batch: a run takes tens of milliseconds,
  * so the transfer is cheap, and results arrive early. `worker` is the module of the threads.
- *
- * Disables parallel scavenges for the whole process: if every core has a thread, the garbage collector's helper threads
- * only wait for each other, at up to a fifth of the CPU time.
  */
 export function threadEngine(threads: number, worker: URL = WORKER): Engine {
-  setFlagsFromString('--no-parallel-scavenge');
   const pool = startPool(worker, threads, BATCHES_A_THREAD);
   let solitary: Pool | undefined;
   return {
