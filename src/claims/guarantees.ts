@@ -50,7 +50,7 @@ import { LEASE_DISJOINTNESS } from '../checkers/leases/lease-disjointness.ts';
 import { LINEARIZABLE_REGIONS } from '../checkers/linearizability/linearizable-regions.ts';
 import { LINEARIZABLE_REGISTERS } from '../checkers/linearizability/linearizable-registers.ts';
 import { DRAINED_QUEUES } from '../checkers/liveness/drained-queues.ts';
-import { GOODPUT_RECOVERY } from '../checkers/liveness/goodput-recovery.ts';
+import { DEGRADED_ANSWERS, GOODPUT_RECOVERY } from '../checkers/liveness/goodput-recovery.ts';
 import { LIVENESS } from '../checkers/liveness/liveness.ts';
 import { ATOMIC_TRANSACTIONS } from '../checkers/log/atomic-transactions.ts';
 import { EXACTLY_ONCE_PROCESSING } from '../checkers/log/exactly-once-processing.ts';
@@ -70,7 +70,7 @@ import { RING_AGREEMENT } from '../checkers/membership/ring-agreement.ts';
 import { NO_PHANTOM_VALUES } from '../checkers/phantoms/no-phantom-values.ts';
 import { BOUNDED_SIBLINGS } from '../checkers/siblings/bounded-siblings.ts';
 import { REPEATABLE_SNAPSHOTS } from '../checkers/snapshots/repeatable-snapshots.ts';
-import { BOUNDED_STALENESS } from '../checkers/staleness/bounded-staleness.ts';
+import { BOUNDED_STALENESS, RESURRECTED_ENTRIES, STALE_HITS } from '../checkers/staleness/bounded-staleness.ts';
 import { LOST_UPDATES } from '../checkers/staleness/lost-updates.ts';
 import { READ_YOUR_WRITES, STALE_OWN_READS, STALE_READS } from '../checkers/staleness/stale-reads.ts';
 import { LINEARIZABLE_STOCK } from '../checkers/stock/linearizable-stock.ts';
@@ -83,6 +83,7 @@ import { COMPLETE_TIMELINES } from '../checkers/timelines/complete-timelines.ts'
 import { NO_REAPPEARING_TWEET } from '../checkers/timelines/no-reappearing-tweet.ts';
 import { ORDERLY_TIMELINES } from '../checkers/timelines/orderly-timelines.ts';
 import { READ_YOUR_TWEETS } from '../checkers/timelines/read-your-tweets.ts';
+import { RESURRECTED_TWEETS, STALE_TIMELINES } from '../checkers/timelines/stale-timelines.ts';
 import { TIME_ORDERED_IDS } from '../checkers/timelines/time-ordered-ids.ts';
 import { DETERMINISTIC_REPLAY } from '../checkers/workflows/deterministic-replay.ts';
 import { EXACTLY_ONCE_PAYMENT } from '../checkers/workflows/exactly-once-payment.ts';
@@ -196,6 +197,11 @@ export const TRADEOFFS: readonly Tradeoff[] = [
   DETECTION_TIME,
   LOST_SINGLE_COPIES,
   LOST_UPDATES,
+  STALE_HITS,
+  RESURRECTED_ENTRIES,
+  STALE_TIMELINES,
+  RESURRECTED_TWEETS,
+  DEGRADED_ANSWERS,
 ];
 
 /**

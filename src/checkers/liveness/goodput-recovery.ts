@@ -2,7 +2,7 @@ import { isAnswered, isServedWell } from '../availability/asking.ts';
 import { readCore } from '../cluster/core.ts';
 import { finalPhaseStart } from '../cluster/final-phase.ts';
 import { describeInvocation, describeOutcome, indicesOf } from '../describe.ts';
-import type { Guarantee } from '../guarantee.ts';
+import type { Guarantee, Tradeoff } from '../guarantee.ts';
 import { fieldsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
@@ -16,6 +16,18 @@ export const GOODPUT_RECOVERY: Guarantee = {
     'metastable-failure': 'The cause of an outage had ended, but the outage continued under the usual load.',
   },
   check: checkGoodputRecovery,
+};
+
+/** The cost of fallbacks and load shedding. */
+export const DEGRADED_ANSWERS: Tradeoff = {
+  name: 'degraded-answers',
+  meaning: 'answers with a fallback in place of what was asked for, out of all answers to requests that have a fallback',
+  measure(history) {
+    const answers = history.invocations.filter(({ completion }) => completion?.['isDegraded'] !== undefined);
+    const degraded = answers.filter((answer) => !isServedWell(answer));
+    const [first] = degraded;
+    return { observed: degraded.length, of: answers.length, example: first && `${describeInvocation(first)} got a fallback` };
+  },
 };
 
 const SHAPE = '{ withinMicros, recoveryMicros, percent }';

@@ -1,4 +1,5 @@
-import type { Guarantee } from '../guarantee.ts';
+import { isAcknowledgedBefore } from './stale-reads.ts';
+import type { Guarantee, Tradeoff } from '../guarantee.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
 import { fieldsOf, pairOf, resultOf, siblingsOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
@@ -14,6 +15,34 @@ export const BOUNDED_STALENESS: Guarantee = {
     'stale-beyond-bound': 'A read returned a value that had been replaced or deleted longer ago than the bound allows.',
   },
   check: checkBoundedStaleness,
+};
+
+/** The stale reads of a cache. A miss is none, since a cache may drop any entry. */
+export const STALE_HITS: Tradeoff = {
+  name: 'stale-hits',
+  meaning: 'reads of a cache that return a value that was replaced or deleted before they began, out of all hits',
+  measure(history) {
+    const { hits, stale } = history.view(findStaleHits);
+    const [first] = stale;
+    const example = first && `${describeInvocation(first.read)} returned what ${describeInvocation(first.by)} had replaced`;
+    return { observed: stale.length, of: hits, example };
+  },
+};
+
+/** The cost of acknowledging a delete before every copy has it. */
+export const RESURRECTED_ENTRIES: Tradeoff = {
+  name: 'resurrected-entries',
+  meaning: 'deletes after which a read returns an earlier value of the key, out of all acknowledged deletes',
+  measure(history) {
+    const stale = groupBy(history.view(findStaleHits).stale, ({ read }) => keyOf(read));
+    const deletes = history.of('delete').filter(({ outcome }) => outcome === 'ok');
+    const undone = deletes.filter((deletion) =>
+      (stale.get(keyOf(deletion)) ?? []).some(({ write, read }) => isAcknowledgedBefore(write, deletion) && isAcknowledgedBefore(deletion, read)),
+    );
+    const [first] = undone;
+    const example = first && `${describeInvocation(first)} was acknowledged, and a later read returned an earlier value`;
+    return { observed: undone.length, of: deletes.length, example };
+  },
 };
 
 const NANOS_PER_MICRO = 1000;
@@ -42,7 +71,7 @@ export function checkBoundedStaleness(history: History): Verdict {
       reason: 'no server states how long an entry lives',
     };
   const boundNanos = (Number(fieldsOf(stated, '{ micros }')['micros']) + MARGIN_MICROS) * NANOS_PER_MICRO;
-  const replaced = findReplaced(history);
+  const replaced = history.view(findReplaced);
   const exercised = { reads: reads.length, staleReads: 0, judgedReads: 0 };
   const anomalies: Anomaly[] = [];
   for (const read of reads) {
@@ -64,9 +93,31 @@ export function checkBoundedStaleness(history: History): Verdict {
   );
 }
 
+interface StaleHit extends Replaced {
+  readonly read: Invocation;
+}
+
+function findStaleHits(history: History): { readonly hits: number; readonly stale: readonly StaleHit[] } {
+  const replaced = history.view(findReplaced);
+  const stale: StaleHit[] = [];
+  let hits = 0;
+  for (const read of history.of('get')) {
+    const [value] = read.outcome === 'ok' ? siblingsOf(resultOf(read))[1] : [];
+    if (value === undefined) continue;
+    hits++;
+    const found = replaced.get(keyOf(read))?.get(canonicalText(value));
+    if (found !== undefined && isAcknowledgedBefore(found.by, read)) stale.push({ ...found, read });
+  }
+  return { hits, stale };
+}
+
+function keyOf({ invoke }: Invocation): string {
+  return canonicalText(pairOf(invoke)[0]);
+}
+
 /** The puts that were certainly replaced, by key and value. */
 function findReplaced(history: History): ReadonlyMap<string, ReadonlyMap<string, Replaced>> {
-  const updates = groupBy(history.of('put', 'delete'), ({ invoke }) => canonicalText(pairOf(invoke)[0]));
+  const updates = groupBy(history.of('put', 'delete'), keyOf);
   return new Map([...updates].map(([key, all]) => [key, replacedAmong(all)]));
 }
 

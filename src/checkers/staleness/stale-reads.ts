@@ -1,10 +1,11 @@
+import { isServedWell } from '../availability/asking.ts';
 import { readCartItems, readCartViews, readPuts, readSiblings } from '../carts/updates.ts';
 import { clientOf, readTopology } from '../cluster/topology.ts';
 import { firstDisruption } from '../cluster/first-disruption.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
 import type { Guarantee, Measure, Tradeoff } from '../guarantee.ts';
 import { verdictOf } from '../verdict.ts';
-import { pairOf, resultOf } from '../values.ts';
+import { fieldsOf, pairOf, resultOf } from '../values.ts';
 import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
@@ -88,7 +89,7 @@ interface ComparedRead {
  * not undone before it completed.
  */
 function lookForUpdates(history: History): readonly ComparedRead[] {
-  return [...lookIntoCarts(history), ...lookIntoSiblings(history), ...lookIntoRegisters(history)];
+  return [...lookIntoCarts(history), ...lookIntoSiblings(history), ...lookIntoRegisters(history), ...lookIntoHomePages(history)];
 }
 
 function lookIntoCarts(history: History): readonly ComparedRead[] {
@@ -140,6 +141,24 @@ function lookIntoRegisters(history: History): readonly ComparedRead[] {
   });
 }
 
+/** A personal home page must have the title that its profile played last. A degraded one has read no profile. */
+function lookIntoHomePages(history: History): readonly ComparedRead[] {
+  const plays = groupBy(
+    history.of('play').flatMap((operation) => (operation.outcome === 'fail' ? [] : { operation })),
+    ({ operation }) => String(fieldsOf(operation.invoke, '{ profile, title }')['profile']),
+  );
+  const pages = history.of('browse').filter(isServedWell);
+  return pages.map((read) => {
+    const { profile, titles } = fieldsOf(resultOf(read), '{ profile, titles }');
+    const known = plays.get(String(profile)) ?? [];
+    const update = known.findLast(({ operation }) => mayPrecede(operation, read))?.operation;
+    if (update === undefined || !isAcknowledgedBefore(update, read) || !isLast(update, known, read))
+      return { read, due: [] };
+    const { title } = fieldsOf(update.invoke, '{ profile, title }');
+    return { read, due: [{ update, isSeen: Array.isArray(titles) && titles.includes(title) }] };
+  });
+}
+
 /** The key, and the value that was written or read. A `cas` has `[old, new]`; a `get` returns a list. */
 function textsOf(operation: Operation): readonly [key: string, value: string] {
   const [key, held] = pairOf(operation);
@@ -154,11 +173,11 @@ function isLast(update: Invocation, writes: readonly { readonly operation: Invoc
   );
 }
 
-function isAcknowledgedBefore({ outcome, completion }: Invocation, { invoke }: Invocation): boolean {
+export function isAcknowledgedBefore({ outcome, completion }: Invocation, { invoke }: Invocation): boolean {
   return outcome === 'ok' && completion !== undefined && completion.index < invoke.index;
 }
 
 /** Whether an update may have taken effect before a read completed. */
-function mayPrecede({ invoke }: Invocation, { completion }: Invocation): boolean {
+export function mayPrecede({ invoke }: Invocation, { completion }: Invocation): boolean {
   return invoke.index < (completion?.index ?? Infinity);
 }

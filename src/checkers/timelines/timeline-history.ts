@@ -51,6 +51,10 @@ export function readTerms(history: History): TimelineTerms {
  * @throws HistoryError if an id is not a string of digits
  */
 export function readTweets(history: History): ReadonlyMap<string, Tweeted> {
+  return history.view(parseTweets);
+}
+
+function parseTweets(history: History): ReadonlyMap<string, Tweeted> {
   return new Map(
     history.of('tweet').map((operation) => {
       const { user, text } = fieldsOf(operation.invoke, '{ user, text }');
@@ -74,6 +78,10 @@ export function readDeletions(history: History): ReadonlyMap<string, Invocation>
 
 /** Successful timeline reads, in the order of their invocations. */
 export function readTimelines(history: History): readonly ShownTimeline[] {
+  return history.view(parseTimelines);
+}
+
+function parseTimelines(history: History): readonly ShownTimeline[] {
   return history.of('timeline').flatMap((operation) => (operation.outcome === 'ok' ? [timelineOf(operation)] : []));
 }
 

@@ -80,7 +80,7 @@ const VARIANTS: readonly DynamodbVariant[] = [
     mistake: 'A leader answers consistent reads after its lease has ended, until it hears of the next leader.',
     anomaly: 'split brain: a leader goes on answering consistent reads without a majority',
     guarantee: 'minority-refuses',
-    preset: 'split-brain-2013',
+    preset: 'partition-2016',
     mechanisms: { isLeaseHeeded: false },
   },
   {

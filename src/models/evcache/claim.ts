@@ -15,7 +15,7 @@ export const CLAIM: Claim = {
     'no-phantom-values',
     'liveness',
   ],
-  tradeoffs: [],
+  tradeoffs: ['stale-hits', 'lost-updates', 'resurrected-entries'],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,

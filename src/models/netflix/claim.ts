@@ -14,7 +14,7 @@ export const CLAIM: Claim = {
     'bounded-retries',
     'liveness',
   ],
-  tradeoffs: [],
+  tradeoffs: ['stale-reads', 'degraded-answers'],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 1_000_000,

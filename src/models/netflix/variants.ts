@@ -104,7 +104,7 @@ const VARIANTS: readonly NetflixVariant[] = [
   {
     name: 'queues-everything',
     mistake: 'A gateway has an unbounded queue instead of load shedding.',
-    anomaly: 'metastable failure: the gateway serves requests whose devices have timed out, and these retry',
+    anomaly: 'slow recovery: long after an overload, the gateway still serves requests whose devices have timed out',
     guarantee: 'goodput-recovery',
     preset: 'retry-storm',
     mechanisms: { isLoadShed: false },

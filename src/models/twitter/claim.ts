@@ -15,7 +15,7 @@ export const CLAIM: Claim = {
     'total-availability',
     'liveness',
   ],
-  tradeoffs: [],
+  tradeoffs: ['stale-timelines', 'resurrected-tweets'],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 400_000,

@@ -7,6 +7,7 @@ import { Compared } from './compared.tsx';
 import { NeverHit } from './coverage.tsx';
 import { type Expected, expectedPastContract, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, HeatMap, Signatures } from './failures.tsx';
+import { Incidents } from './incidents.tsx';
 import { BoundaryTable, RecallTable } from './measured-tables.tsx';
 import { PriceSection, priceSentence, pricesOf, TradeoffTable } from './price.tsx';
 import { Scorecard } from './scorecard.tsx';
@@ -33,6 +34,7 @@ export function indexPage(view: ReportView): string {
       <PriceSection view={view} />
       {measured.other !== undefined && <Compared results={view.results} other={measured.other} />}
       <FailureList view={view} />
+      <Incidents view={view} />
       <MeantToBreak view={view} />
       {groups.correct.length > 0 && <Scorecard view={view} />}
       <HeatMap view={view} />

@@ -1,4 +1,4 @@
-import type { ScaleContinuousNumeric, ScaleLinear } from 'd3-scale';
+import { type ScaleContinuousNumeric, type ScaleLinear, scaleLinear } from 'd3-scale';
 import type { ComponentChildren, VNode } from 'preact';
 import type { CaseView } from '../case/case-view.ts';
 import { faultGroupOf } from '../faults.ts';
@@ -8,6 +8,10 @@ export const PLOT = { width: 560, height: 190, left: 58, right: 8, top: 8, botto
 const MICROS_PER_SECOND = 1_000_000;
 
 export type TimeScale = ScaleLinear<number, number>;
+
+export function timeScaleUntil(endNanos: number): TimeScale {
+  return scaleLinear([0, Math.max(1, endNanos / 1000)], [PLOT.left, PLOT.width - PLOT.right]);
+}
 
 interface FrameProps {
   readonly view: CaseView;

@@ -3,6 +3,7 @@ import { curveStepAfter, line } from 'd3-shape';
 import type { VNode } from 'preact';
 import { isServedWell } from '../../checkers/availability/asking.ts';
 import type { History } from '../../history/history.ts';
+import type { Plan } from '../../search/plan.ts';
 import type { CaseView } from '../case/case-view.ts';
 import type { FaultInterval } from '../faults.ts';
 import { durationText } from '../../text/plain-text.ts';
@@ -17,7 +18,7 @@ const SCENARIO_NAME = /-20\d\d$/;
  * either.
  */
 export function GoodputPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
-  const incidents = isScripted(view) ? view.faults : view.faults.filter(({ kind }) => OVERLOADS.has(kind));
+  const incidents = isScripted(view.failure?.run.plan) ? view.faults : view.faults.filter(({ kind }) => OVERLOADS.has(kind));
   const goodput = goodputOf(view.history, incidents, x.domain()[1] ?? 1);
   if (goodput === undefined) return null;
   const { bins, widthMicros, before, during, recoveryMicros } = goodput;
@@ -52,8 +53,7 @@ export function GoodputPlot({ view, x }: { readonly view: CaseView; readonly x: 
 }
 
 /** Whether the faults follow a script. */
-function isScripted({ failure }: CaseView): boolean {
-  const plan = failure?.run.plan;
+export function isScripted(plan: Plan | undefined): boolean {
   return plan?.scenario !== undefined || SCENARIO_NAME.test(plan?.preset ?? '');
 }
 

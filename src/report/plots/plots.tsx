@@ -8,7 +8,7 @@ import type { Outcome } from '../../history/history.ts';
 import type { CaseView } from '../case/case-view.ts';
 import { countOf, countText, durationText, shareText } from '../../text/plain-text.ts';
 import { round } from '../timeline/layout.ts';
-import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
+import { PLOT, PlotFrame, type TimeScale, timeScaleUntil } from './frame.tsx';
 import { GoodputPlot } from './goodput-plot.tsx';
 import { StalenessPlot } from './staleness-plot.tsx';
 
@@ -20,7 +20,7 @@ export function Plots({ view }: { readonly view: CaseView }): VNode | null {
   const isLong = view.isTimed && view.history.invocations.length >= LEAST_OPERATIONS;
   const hasClocks = view.trace?.annotations.some(({ name }) => name === 'clock') === true;
   if (!isLong && !hasClocks) return null;
-  const x = scaleLinear([0, Math.max(1, view.endNanos / 1000)], [PLOT.left, PLOT.width - PLOT.right]);
+  const x = timeScaleUntil(view.endNanos);
   return (
     <section aria-labelledby="plots">
       <h2 id="plots">How the run went</h2>

@@ -1,0 +1,69 @@
+import type { VNode } from 'preact';
+import { groupBy } from '../../group-by.ts';
+import { canonicalText } from '../../history/canonical.ts';
+import { listText, words } from '../../text/plain-text.ts';
+import { caseViewOf } from '../case/case-view.ts';
+import { VerdictMark } from '../document.tsx';
+import { timeScaleUntil } from '../plots/frame.tsx';
+import { GoodputPlot, isScripted } from '../plots/goodput-plot.tsx';
+import type { CaseLink, ReportView } from '../report-view.ts';
+
+/** Cases in which a variant and the correct system ran the same plan of a scenario, side by side; null without any. */
+export function Incidents({ view }: { readonly view: ReportView }): VNode | null {
+  const byPlan = groupBy(
+    view.cases.filter(({ failure }) => isScripted(failure.run.plan)),
+    ({ failure }) => canonicalText({ ...failure.run.plan, variant: null }),
+  );
+  const pairs = [...byPlan.values()].flatMap((links) => {
+    const mended = links.find(({ failure }) => failure.result.variant === null);
+    const variants = links.filter(({ failure }) => failure.result.variant !== null);
+    return mended === undefined ? [] : variants.map((shipped) => ({ shipped, mended }));
+  });
+  if (pairs.length === 0) return null;
+  return (
+    <section aria-labelledby="incidents">
+      <h2 id="incidents">Incidents, as shipped and mended</h2>
+      <p class="quiet">Both runs of an incident have the same planned requests and faults. Bands are faults.</p>
+      {pairs.map((pair) => (
+        <Incident key={pair.shipped.page} view={view} {...pair} />
+      ))}
+    </section>
+  );
+}
+
+interface IncidentProps {
+  readonly view: ReportView;
+  readonly shipped: CaseLink;
+  readonly mended: CaseLink;
+}
+
+function Incident({ view, shipped, mended }: IncidentProps): VNode {
+  const { system, scenario, preset } = shipped.failure.run.plan;
+  const sides = [shipped, mended].map(({ failure, page }) => ({
+    page,
+    result: failure.result,
+    shown: caseViewOf(failure, view.factsOf(system)),
+  }));
+  const x = timeScaleUntil(Math.max(...sides.map(({ shown }) => shown.endNanos)));
+  return (
+    <>
+      <h3>
+        {system}: {scenario?.name ?? preset}
+      </h3>
+      <div class="charts">
+        {sides.map(({ page, result: { variant, judgement }, shown }) => (
+          <div key={page}>
+            <p>
+              <a href={page}>{variant === null ? 'Mended' : `As shipped (${variant})`}</a>{' '}
+              <VerdictMark verdict={judgement.verdict} />{' '}
+              {listText(
+                judgement.guarantees.flatMap(({ name, verdict }) => (verdict.verdict === 'violated' ? words(name) : [])),
+              )}
+            </p>
+            <GoodputPlot view={shown} x={x} />
+          </div>
+        ))}
+      </div>
+    </>
+  );
+}
