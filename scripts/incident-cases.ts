@@ -14,23 +14,48 @@ interface Incident {
   readonly system: string;
   readonly variant: string;
   readonly remedy: string;
-  /** Where it takes more than the usual load. */
+  /** Where fewer operations than usual tell the story. A plot of goodput needs them all. */
   readonly operations?: number;
+  readonly firstSeed?: number;
 }
 
 const INCIDENTS: readonly Incident[] = [
-  { preset: 'split-brain-2013', system: 'kafka', variant: 'controller-without-epoch', remedy: 'epochs' },
-  { preset: 'double-dispatch-2010', system: 'ringpop', variant: 'ring-decides', remedy: 'conditional-writes' },
+  {
+    preset: 'split-brain-2013',
+    system: 'kafka',
+    variant: 'controller-without-epoch',
+    remedy: 'epochs',
+    operations: 60,
+  },
+  {
+    preset: 'double-dispatch-2010',
+    system: 'ringpop',
+    variant: 'ring-decides',
+    remedy: 'conditional-writes',
+    operations: 60,
+  },
   { preset: 'christmas-eve-2012', system: 'netflix', variant: 'no-way-out', remedy: 'evacuation' },
   { preset: 'new-years-eve-2016', system: 'geo', variant: 'no-load-shedding', remedy: 'load-shedding' },
-  { preset: 'malformed-map-2019', system: 'geo', variant: 'unvalidated-map-data', remedy: 'checked-maps' },
-  { preset: 'free-meals-2019', system: 'cadence', variant: 'unknown-answer-is-success', remedy: 'look-ups' },
+  // With earlier seeds, no good map follows the malformed one, so the trigger never ends.
+  {
+    preset: 'malformed-map-2019',
+    system: 'geo',
+    variant: 'unvalidated-map-data',
+    remedy: 'checked-maps',
+    firstSeed: 5,
+  },
+  {
+    preset: 'free-meals-2019',
+    system: 'cadence',
+    variant: 'unknown-answer-is-success',
+    remedy: 'look-ups',
+    operations: 60,
+  },
   {
     preset: 'world-cup-2014',
     system: 'twitter',
     variant: 'unbounded-fan-out',
     remedy: 'adaptive-fan-out',
-    operations: 200,
   },
   {
     preset: 'metadata-overload-2015',
@@ -42,7 +67,7 @@ const INCIDENTS: readonly Incident[] = [
 ];
 const FOLDER = fileURLToPath(new URL('../histories/incidents/', import.meta.url));
 const SEEDS = 40;
-const OPERATIONS = 60;
+const OPERATIONS = 200;
 
 /** The first run of the incident that breaks the variant's guarantee, and the run of the same plan by the correct system. */
 function findIncident({
@@ -50,9 +75,10 @@ function findIncident({
   system,
   variant,
   operations = OPERATIONS,
+  firstSeed = 1,
 }: Incident): readonly [wrong: JudgedRun, right: JudgedRun] | undefined {
   const { guarantee } = variantNamed(systemNamed(system), variant);
-  for (let seed = 1; seed <= SEEDS; seed++) {
+  for (let seed = firstSeed; seed <= SEEDS; seed++) {
     const plan = drawPlan({ system, variant, seed, preset, pastContract: null, operations });
     const wrong = runPlan(plan);
     const verdict = wrong.result.judgement.guarantees.find(({ name }) => name === guarantee)?.verdict.verdict;

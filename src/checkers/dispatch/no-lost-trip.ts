@@ -18,8 +18,8 @@ export const NO_LOST_TRIP: Guarantee = {
 
 /**
  * Checks that decisions about trips are durable: an answer must not contradict answers that completed before it was
- * requested. Comparing with the latest of them is enough, because that one was compared with its predecessors. O(n log
- * n).
+ * requested. One answer for each driver stands for all, since concurrent answers may name different ones. O(n log n)
+ * for a fixed number of drivers.
  */
 export function checkNoLostTrip(history: History): Verdict {
   const anomalies: Anomaly[] = [];
@@ -28,18 +28,22 @@ export function checkNoLostTrip(history: History): Verdict {
   for (const statements of readTrips(history).values()) {
     trips++;
     let told = 0;
-    let known: TripReport | undefined;
+    const known = new Map<string | null, TripReport>();
     for (const later of statements.toSorted((a, b) => a.invocation.invoke.index - b.invocation.invoke.index)) {
       for (; told < statements.length; told++) {
         const statement = statements[told];
         if (statement === undefined || answeredAt(statement.invocation) > later.invocation.invoke.index) break;
         if (statement.status === 'unknown') continue;
-        if (known === undefined || statement.status === 'ended') known = statement;
+        if (!known.has(statement.driver) || statement.status === 'ended') known.set(statement.driver, statement);
       }
-      if (known === undefined) continue;
+      if (known.size === 0) continue;
       laterAnswers++;
-      const kind = contradictionOf(known, later);
-      if (kind !== undefined) anomalies.push(describeContradiction(kind, known, later));
+      for (const earlier of known.values()) {
+        const kind = contradictionOf(earlier, later);
+        if (kind === undefined) continue;
+        anomalies.push(describeContradiction(kind, earlier, later));
+        break;
+      }
     }
   }
   const exercised = { trips, laterAnswers };

@@ -21,12 +21,17 @@ export const GOODPUT_RECOVERY: Guarantee = {
 /** The cost of fallbacks and load shedding. */
 export const DEGRADED_ANSWERS: Tradeoff = {
   name: 'degraded-answers',
-  meaning: 'answers with a fallback in place of what was asked for, out of all answers to requests that have a fallback',
+  meaning:
+    'answers with a fallback in place of what was asked for, out of all answers to requests that have a fallback',
   measure(history) {
     const answers = history.invocations.filter(({ completion }) => completion?.['isDegraded'] !== undefined);
     const degraded = answers.filter((answer) => !isServedWell(answer));
     const [first] = degraded;
-    return { observed: degraded.length, of: answers.length, example: first && `${describeInvocation(first)} got a fallback` };
+    return {
+      observed: degraded.length,
+      of: answers.length,
+      example: first && `${describeInvocation(first)} got a fallback`,
+    };
   },
 };
 
@@ -50,7 +55,8 @@ interface Objective {
  * Checks for metastable failures, which outlast their trigger because the system sustains them (Bronson et al.,
  * "Metastable Failures in Distributed Systems", HotOS 2021). Clients continue their load after the heal. From the end
  * of the recovery time on, the required percentage of requests must succeed in time and without `isDegraded`. Requests
- * that have been open since before count as late. Servers report these limits in `objective`. O(operations).
+ * that have been open since before count as late. Servers report these limits in `objective`. A backlog that drains
+ * too slowly violates them, too: a finite history cannot tell the two apart. O(operations).
  */
 export function checkGoodputRecovery(history: History): Verdict {
   const [stated] = history.observations('objective');

@@ -24,7 +24,8 @@ export const STALE_HITS: Tradeoff = {
   measure(history) {
     const { hits, stale } = history.view(findStaleHits);
     const [first] = stale;
-    const example = first && `${describeInvocation(first.read)} returned what ${describeInvocation(first.by)} had replaced`;
+    const example =
+      first && `${describeInvocation(first.read)} returned what ${describeInvocation(first.by)} had replaced`;
     return { observed: stale.length, of: hits, example };
   },
 };
@@ -37,10 +38,13 @@ export const RESURRECTED_ENTRIES: Tradeoff = {
     const stale = groupBy(history.view(findStaleHits).stale, ({ read }) => keyOf(read));
     const deletes = history.of('delete').filter(({ outcome }) => outcome === 'ok');
     const undone = deletes.filter((deletion) =>
-      (stale.get(keyOf(deletion)) ?? []).some(({ write, read }) => isAcknowledgedBefore(write, deletion) && isAcknowledgedBefore(deletion, read)),
+      (stale.get(keyOf(deletion)) ?? []).some(
+        ({ write, read }) => isAcknowledgedBefore(write, deletion) && isAcknowledgedBefore(deletion, read),
+      ),
     );
     const [first] = undone;
-    const example = first && `${describeInvocation(first)} was acknowledged, and a later read returned an earlier value`;
+    const example =
+      first && `${describeInvocation(first)} was acknowledged, and a later read returned an earlier value`;
     return { observed: undone.length, of: deletes.length, example };
   },
 };

@@ -22,7 +22,8 @@ export const LOST_UPDATES: Tradeoff = {
 function measureLostUpdates(history: History): Measure {
   const topology = readTopology(history);
   const regions = topology?.homes.map((home) => topology.servers.find(({ name }) => name === home)?.region) ?? [];
-  const regionOf = ({ invoke }: Invocation): string | undefined => topology && regions[clientOf(topology, invoke.process)];
+  const regionOf = ({ invoke }: Invocation): string | undefined =>
+    topology && regions[clientOf(topology, invoke.process)];
   const updates = history.of('write', 'cas', 'put', 'delete').filter(({ outcome }) => outcome !== 'fail');
   const writers = new Map(updates.map((update) => [valueOf(update), update]));
   const left = new Map(
@@ -33,7 +34,9 @@ function measureLostUpdates(history: History): Measure {
       .map(([key, [value]]) => [canonicalText(key), writers.get(canonicalText([key, value]))]),
   );
   const last = [...groupBy(updates, (update) => `${keyOf(update)} ${regionOf(update)}`).values()]
-    .flatMap((own) => own.slice(-1).filter((update) => own.every((other) => other === update || isBefore(other, update))))
+    .flatMap((own) =>
+      own.slice(-1).filter((update) => own.every((other) => other === update || isBefore(other, update))),
+    )
     .filter((update) => update.outcome === 'ok' && left.has(keyOf(update)));
   const lost = last.filter((update) => !follows(left.get(keyOf(update)), update, writers));
   const [example] = lost;
@@ -49,7 +52,11 @@ function measureLostUpdates(history: History): Measure {
  * Whether the winner is an update, or comes after it. A blind write does if it began after the acknowledgement. A `cas`
  * names what it has seen, so it does only if the writer of that value does.
  */
-function follows(winner: Invocation | undefined, update: Invocation, writers: ReadonlyMap<string, Invocation>): boolean {
+function follows(
+  winner: Invocation | undefined,
+  update: Invocation,
+  writers: ReadonlyMap<string, Invocation>,
+): boolean {
   let writer = winner;
   // Values that were written twice could make a circle.
   for (let steps = 0; writer !== undefined && steps < writers.size; steps++) {

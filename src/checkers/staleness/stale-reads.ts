@@ -89,7 +89,12 @@ interface ComparedRead {
  * not undone before it completed.
  */
 function lookForUpdates(history: History): readonly ComparedRead[] {
-  return [...lookIntoCarts(history), ...lookIntoSiblings(history), ...lookIntoRegisters(history), ...lookIntoHomePages(history)];
+  return [
+    ...lookIntoCarts(history),
+    ...lookIntoSiblings(history),
+    ...lookIntoRegisters(history),
+    ...lookIntoHomePages(history),
+  ];
 }
 
 function lookIntoCarts(history: History): readonly ComparedRead[] {

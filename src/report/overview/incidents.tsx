@@ -1,8 +1,9 @@
 import type { VNode } from 'preact';
+import { finalPhaseStart } from '../../checkers/cluster/final-phase.ts';
 import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import { listText, words } from '../../text/plain-text.ts';
-import { caseViewOf } from '../case/case-view.ts';
+import { type CaseView, caseViewOf } from '../case/case-view.ts';
 import { VerdictMark } from '../document.tsx';
 import { timeScaleUntil } from '../plots/frame.tsx';
 import { GoodputPlot, isScripted } from '../plots/goodput-plot.tsx';
@@ -44,7 +45,8 @@ function Incident({ view, shipped, mended }: IncidentProps): VNode {
     result: failure.result,
     shown: caseViewOf(failure, view.factsOf(system)),
   }));
-  const x = timeScaleUntil(Math.max(...sides.map(({ shown }) => shown.endNanos)));
+  const both = sides.map(({ shown }) => shown);
+  const x = timeScaleUntil(Math.max(...both.map(endOfLoad)));
   return (
     <>
       <h3>
@@ -57,13 +59,22 @@ function Incident({ view, shipped, mended }: IncidentProps): VNode {
               <a href={page}>{variant === null ? 'Mended' : `As shipped (${variant})`}</a>{' '}
               <VerdictMark verdict={judgement.verdict} />{' '}
               {listText(
-                judgement.guarantees.flatMap(({ name, verdict }) => (verdict.verdict === 'violated' ? words(name) : [])),
+                judgement.guarantees.flatMap(({ name, verdict }) =>
+                  verdict.verdict === 'violated' ? words(name) : [],
+                ),
               )}
             </p>
-            <GoodputPlot view={shown} x={x} />
+            <GoodputPlot view={shown} x={x} beside={both} />
           </div>
         ))}
       </div>
     </>
   );
+}
+
+/** When the last fault and the usual load are over. The quiet phase would look like an outage, and the final reads like a recovery. */
+function endOfLoad({ history, faults }: CaseView): number {
+  const final = finalPhaseStart(history) ?? Infinity;
+  const last = history.invocations.findLast(({ invoke }) => invoke.index < final);
+  return Math.max(last?.invoke.time ?? 0, ...faults.map(({ toNanos }) => toNanos));
 }

@@ -13,34 +13,42 @@ import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
 /** Built-in scenarios are named after what happened, and the year. */
 const SCENARIO_NAME = /-20\d\d$/;
 
+interface GoodputPlotProps {
+  readonly view: CaseView;
+  readonly x: TimeScale;
+  /** Runs whose plots have the same vertical scale as this one. */
+  readonly beside?: readonly CaseView[];
+}
+
 /**
  * Rates of requests and successes around overload faults, or around the steps of a script; null for a run without
  * either.
  */
-export function GoodputPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
-  const incidents = isScripted(view.failure?.run.plan) ? view.faults : view.faults.filter(({ kind }) => OVERLOADS.has(kind));
-  const goodput = goodputOf(view.history, incidents, x.domain()[1] ?? 1);
+export function GoodputPlot({ view, x, beside = [] }: GoodputPlotProps): VNode | null {
+  const incidents = isScripted(view.failure?.run.plan)
+    ? view.faults
+    : view.faults.filter(({ kind }) => OVERLOADS.has(kind));
+  const [goodput, ...others] = [view, ...beside].map(({ history }) =>
+    goodputOf(history, incidents, x.domain()[1] ?? 1),
+  );
   if (goodput === undefined) return null;
-  const { bins, widthMicros, before, during, recoveryMicros } = goodput;
+  const { bins, widthMicros, before, during } = goodput;
+  const scaled = [...bins, ...others.flatMap((other) => other?.bins ?? [])];
   const rate = (count: number): number => (count * 1e6) / widthMicros;
   const y = scaleLinear(
-    [0, Math.max(1, ...bins.map(({ asked, done }) => rate(Math.max(asked, done))))],
+    [0, Math.max(1, ...scaled.map(({ asked, done }) => rate(Math.max(asked, done))))],
     [PLOT.height - PLOT.bottom, PLOT.top],
   );
   const path = (field: 'asked' | 'done'): string =>
     line<(typeof bins)[number]>(
       (_, nth) => round(x(nth * widthMicros)),
       (bin) => round(y(rate(bin[field]))),
-    ).curve(curveStepAfter)([...bins]) ?? '';
-  const recovery =
-    recoveryMicros === undefined
-      ? 'it did not recover to 90 % of that before the run ended'
-      : `it recovered to 90 % of that ${durationText(Math.round(recoveryMicros))} after the last incident`;
+    ).curve(curveStepAfter)([...bins, ...bins.slice(-1)]) ?? '';
   return (
     <PlotFrame
       view={view}
       title="Goodput"
-      summary={`requests that were served well (solid) of all requests (dashed): ${before.toFixed(1)} a second before the first incident, ${during.toFixed(1)} during incidents; ${recovery}.`}
+      summary={`requests that were served well (solid) of all requests (dashed): ${before.toFixed(1)} a second before the first incident, ${during.toFixed(1)} during incidents${recoveryText(view, goodput)}.`}
       x={x}
       y={y}
       marks={y.ticks(4)}
@@ -50,6 +58,16 @@ export function GoodputPlot({ view, x }: { readonly view: CaseView; readonly x: 
       <path class="goodput done" d={path('done')} />
     </PlotFrame>
   );
+}
+
+/** The checker's verdict comes first: a system that stays down may still have one good moment. */
+function recoveryText({ guarantees }: CaseView, { before, recoveryMicros }: Goodput): string {
+  if (guarantees.some(({ name, verdict }) => name === 'goodput-recovery' && verdict.verdict === 'violated'))
+    return '; it did not recover within the promised time';
+  if (before === 0) return '';
+  return recoveryMicros === undefined
+    ? '; it did not recover to 90 % of that in the time shown'
+    : `; it recovered to 90 % of that ${durationText(Math.round(recoveryMicros))} after the last incident`;
 }
 
 /** Whether the faults follow a script. */
@@ -70,7 +88,9 @@ const OVERLOADS: ReadonlySet<string> = new Set([
   'hung-disk',
 ]);
 
-const BINS = 60;
+const MOST_BINS = 60;
+/** Narrower bins would show single requests instead of rates. */
+const LEAST_BIN_MICROS = 500_000;
 /** Share of the earlier goodput that counts as recovery. */
 const RECOVERED = 0.9;
 
@@ -100,10 +120,11 @@ export function goodputOf(
   endMicros: number,
 ): Goodput | undefined {
   if (incidents.length === 0) return undefined;
-  const widthMicros = endMicros / BINS;
-  const bins = Array.from({ length: BINS }, (): GoodputBin => ({ asked: 0, done: 0 }));
+  const length = Math.max(1, Math.min(MOST_BINS, Math.floor(endMicros / LEAST_BIN_MICROS)));
+  const widthMicros = endMicros / length;
+  const bins = Array.from({ length }, (): GoodputBin => ({ asked: 0, done: 0 }));
   const binAt = (nanos: number): GoodputBin | undefined =>
-    bins[Math.min(BINS - 1, Math.floor(nanos / 1000 / widthMicros))];
+    nanos / 1000 > endMicros ? undefined : bins[Math.min(length - 1, Math.floor(nanos / 1000 / widthMicros))];
   for (const invocation of history.invocations) {
     const { invoke, completion } = invocation;
     const begun = binAt(invoke.time);

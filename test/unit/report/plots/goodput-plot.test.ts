@@ -32,3 +32,10 @@ test('what is done before, during and after an incident', () => {
 test('a system that stays down after the incident has no time of recovery', () => {
   expect(goodput('thundering-herd', (second) => (second < 20 ? 8 : 7))?.recoveryMicros).toBeUndefined();
 });
+
+test('requests after the end of the plot are in no bin', () => {
+  const builder = new HistoryBuilder().fault(1, 'clog', 100, 200, { targets: ['n1'] });
+  for (const millis of [700, 5_000]) builder.operation(millis, 1, 0, 'read', ['x', null], 'ok');
+  const history = builder.build();
+  expect(goodputOf(history, faultIntervals(history), 1_000_000)?.bins.map(({ done }) => done)).toEqual([0, 1]);
+});

@@ -1,0 +1,80 @@
+import fc from 'fast-check';
+import { test } from 'vitest';
+import { checkCoherentZones } from '../../src/checkers/caches/coherent-zones.ts';
+import { checkConvergence } from '../../src/checkers/convergence/convergence.ts';
+import { checkReplicaAgreement } from '../../src/checkers/convergence/replica-agreement.ts';
+import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
+import { Recording } from '../helpers/recording.ts';
+
+const SERVERS = ['s1', 's2', 's3'];
+const KEYS = ['x', 'y'] as const;
+
+/** Null is a deletion, undefined no entry. */
+type Held = number | null | undefined;
+
+/** What servers report in the end, some of them twice, and the servers that healed if not all did. */
+interface Story {
+  readonly reports: readonly { readonly server: string; readonly x: Held; readonly y: Held }[];
+  readonly core: readonly string[] | undefined;
+}
+
+const held = fc.constantFrom<Held>(1, 1, 1, 1, 1, 2, null, undefined);
+const stories: fc.Arbitrary<Story> = fc.record({
+  reports: fc.array(fc.record({ server: fc.constantFrom(...SERVERS), x: held, y: held }), { minLength: 4 }),
+  core: fc.constantFrom(undefined, ['s1', 's2']),
+});
+
+function recordingOf({ reports, core }: Story): Recording {
+  const recording = new Recording().heal(core).final();
+  for (const report of reports) {
+    const keys = KEYS.filter((key) => report[key] !== undefined);
+    const byKey = <T>(entry: (value: Held) => T): Record<string, T> =>
+      Object.fromEntries(keys.map((key) => [key, entry(report[key])]));
+    recording.observe(report.server, 'cached', { entries: byKey((value) => ({ value })) });
+    recording.state(
+      report.server,
+      byKey<[string[], Held[], string]>((value) => [SERVERS, [value], `v${value}`]),
+    );
+  }
+  return recording;
+}
+
+const differ = (a: Held, b: Held): boolean => a !== undefined && b !== undefined && a !== b;
+
+test.each([
+  ['incoherent-copies', checkCoherentZones, differ],
+  ['diverged-replicas', checkConvergence, (a: Held, b: Held) => a !== b],
+  ['missing-replica', checkReplicaAgreement, (a: Held, b: Held) => a === undefined && b !== undefined],
+  ['version-dispute', checkReplicaAgreement, (a: Held, b: Held, all: Held[]) => a !== b && !all.includes(undefined)],
+])('%s: against the first copy as by all pairs of copies', (kind, check, isWrongPair) => {
+  const isWrong = ({ reports, core = SERVERS }: Story): boolean =>
+    KEYS.some((key) => {
+      const all = core.map((name) => reports.findLast(({ server }) => server === name)?.[key]);
+      return all.some((a) => all.some((b) => isWrongPair(a, b, all)));
+    });
+  expectSameAnomaly(kind, stories, (story) => check(recordingOf(story).history()), isWrong);
+});
+
+test('diverged-reads: against the first read as by all pairs of reads', () => {
+  const step = fc.record({
+    f: fc.constantFrom('get', 'get', 'get', 'get', 'put'),
+    key: fc.constantFrom(...KEYS),
+    values: fc.shuffledSubarray([1, 2]),
+  });
+  expectSameAnomaly(
+    'diverged-reads',
+    fc.array(step),
+    (steps) => {
+      const recording = new Recording()
+        .perform(0, 'get', ['x', [9]])
+        .heal()
+        .final();
+      for (const { f, key, values } of steps) recording.perform(0, f, [key, values]);
+      return checkConvergence(recording.history());
+    },
+    (steps) =>
+      KEYS.map((key) => steps.filter((one) => one.key === key))
+        .filter((own) => own.every(({ f }) => f === 'get'))
+        .some((own) => own.some((a) => own.some((b) => a.values.some((value) => !b.values.includes(value))))),
+  );
+});

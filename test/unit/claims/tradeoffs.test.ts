@@ -1,0 +1,121 @@
+import { describe, expect, test } from 'vitest';
+import { judge } from '../../../src/claims/judge.ts';
+import { scoreRuns } from '../../../src/claims/scorecard.ts';
+import { drawPlan } from '../../../src/search/draw-plan.ts';
+import { runPlan } from '../../../src/search/run-plan.ts';
+import { Recording } from '../../helpers/recording.ts';
+
+function measured(name: string, recording: Recording): string {
+  const [measure] = judge(recording.history(), { guarantees: [], tradeoffs: [name] }).tradeoffs;
+  return `${measure?.observed} of ${measure?.of}`;
+}
+
+describe('a cache', () => {
+  const filled = (): Recording => new Recording().perform(0, 'put', ['x', 1]);
+  const get = (recording: Recording, ...values: number[]): Recording =>
+    recording.perform(1, 'get', ['x', null], ['x', values]);
+
+  test('a replaced value is a stale hit; a miss is no hit', () => {
+    expect(measured('stale-hits', get(get(get(filled().perform(0, 'put', ['x', 2]), 1), 2)))).toBe('1 of 2');
+  });
+
+  test('a read during a delete is neither stale nor a resurrection', () => {
+    const during = get(filled().invoke(0, 'delete', ['x', null]), 1).complete(0, 'ok');
+    expect(measured('stale-hits', during)).toBe('0 of 1');
+    expect(measured('resurrected-entries', during)).toBe('0 of 1');
+  });
+
+  test('only a value from before a delete, read after it, is resurrected', () => {
+    const replaced = (): Recording =>
+      filled().perform(0, 'delete', ['x', null]).perform(0, 'put', ['x', 2]).perform(0, 'put', ['x', 3]);
+    expect(measured('resurrected-entries', get(get(replaced(), 1), 1))).toBe('1 of 1');
+    expect(measured('resurrected-entries', get(replaced(), 2).perform(0, 'delete', ['x', null]))).toBe('0 of 2');
+  });
+});
+
+describe('a home page', () => {
+  const played = (): Recording => new Recording().perform(0, 'play', { profile: 'ada', title: 'roma' });
+  const browse = (recording: Recording, title: string, isDegraded = false, profile = 'ada'): Recording =>
+    recording.perform(1, 'browse', { profile }, { profile, titles: [title] }, { isDegraded });
+
+  test('is stale without the last title, or degraded, but not both', () => {
+    const pages = browse(browse(browse(played(), 'roma'), 'dark'), 'dark', true);
+    expect(measured('stale-reads', pages)).toBe('1 of 2');
+    expect(measured('degraded-answers', pages)).toBe('1 of 3');
+  });
+
+  test('owes no title of another profile, and none while the last one is uncertain', () => {
+    expect(measured('stale-reads', browse(played(), 'dark', false, 'ben'))).toBe('0 of 0');
+    const open = played().invoke(2, 'play', { profile: 'ada', title: 'ozark' });
+    browse(open, 'dark').perform(0, 'play', { profile: 'ada', title: 'crown' });
+    expect(measured('stale-reads', browse(open, 'dark'))).toBe('0 of 0');
+  });
+});
+
+describe('a timeline', () => {
+  const TWEET = { user: 'ben', text: 't5' };
+  const PAIR = { user: 'ada', author: 'ben' };
+  const tweeted = (): Recording =>
+    new Recording().perform(0, 'follow', PAIR).perform(1, 'tweet', TWEET, { ...TWEET, id: '5' });
+  const read = (recording: Recording, ...ids: string[]): Recording =>
+    recording.perform(0, 'timeline', { user: 'ada' }, { user: 'ada', tweets: ids.map((id) => [`t${id}`, id]) });
+
+  test('is stale without a tweet of a followed author', () => {
+    expect(measured('stale-timelines', read(read(tweeted()), '5').perform(0, 'unfollow', PAIR))).toBe('1 of 2');
+  });
+
+  test.each([
+    ['unfollow', PAIR],
+    ['block', PAIR],
+    ['block', { user: 'ben', author: 'ada' }],
+    ['delete-tweet', TWEET],
+  ])('owes nothing once %s %j has begun', (f, value) => {
+    expect(measured('stale-timelines', read(tweeted().invoke(2, f, value)))).toBe('0 of 0');
+  });
+
+  test('owes nothing before both the follow and the tweet are acknowledged', () => {
+    const following = tweeted().perform(0, 'unfollow', PAIR).invoke(2, 'follow', PAIR);
+    expect(measured('stale-timelines', read(following))).toBe('0 of 0');
+    const tweeting = new Recording().perform(0, 'follow', PAIR).invoke(1, 'tweet', TWEET);
+    expect(measured('stale-timelines', read(tweeting))).toBe('0 of 0');
+  });
+
+  test('that is full owes only newer tweets', () => {
+    const short = (): Recording => tweeted().observe('s1', 'timeline-terms', { length: 1, idBoundMicros: 0 });
+    expect(measured('stale-timelines', read(short(), '6'))).toBe('0 of 0');
+    expect(measured('stale-timelines', read(short(), '4'))).toBe('1 of 1');
+  });
+
+  test('resurrects a tweet only after its deletion was acknowledged', () => {
+    const deleted = read(tweeted().invoke(1, 'delete-tweet', TWEET), '5').complete(1, 'ok');
+    expect(measured('resurrected-tweets', read(deleted))).toBe('0 of 1');
+    expect(measured('resurrected-tweets', read(deleted, '5'))).toBe('1 of 1');
+  });
+});
+
+test.each([
+  // Relays between regions lag without faults, too, and deletes are too few to tell the difference.
+  ['evcache', ['stale-hits']],
+  ['netflix', ['stale-reads', 'degraded-answers']],
+  ['twitter', ['stale-timelines', 'resurrected-tweets']],
+])('partitions cost %s more %j than calm runs do', (system, names) => {
+  const [calm, split] = (['none', 'split-brain'] as const).map((preset) => {
+    const request = { system, variant: null, preset, pastContract: null, operations: 200 };
+    const results = Array.from({ length: 10 }, (_, nth) => runPlan(drawPlan({ ...request, seed: nth + 1 })).result);
+    return new Map(scoreRuns(results).tradeoffs.map(({ name, observed, of }) => [name, observed / of]));
+  });
+  for (const name of names) expect(split?.get(name), name).toBeGreaterThan(calm?.get(name) ?? Infinity);
+});
+
+test('evcache resurrects entries without any fault, but only if it has two regions', () => {
+  const regionCounts = Array.from({ length: 10 }, (_, nth) =>
+    drawPlan({ system: 'evcache', variant: null, preset: 'none', pastContract: null, operations: 200, seed: nth + 1 }),
+  )
+    .filter((plan) =>
+      runPlan(plan).result.judgement.tradeoffs.some(
+        ({ name, observed }) => name === 'resurrected-entries' && observed > 0,
+      ),
+    )
+    .map(({ topology }) => new Set(topology.servers.map(({ region }) => region)).size);
+  expect(new Set(regionCounts)).toEqual(new Set([2]));
+});
