@@ -1,10 +1,8 @@
-import { writeFileSync } from 'node:fs';
 import { checkWithPorcupine } from '../checkers/linearizability/second-opinion.ts';
 import type { Spec } from '../checkers/linearizability/spec.ts';
 import type { ReadOptions } from '../history/read.ts';
 import type { Check, CheckOptions } from './choose-check.ts';
 import { parseCount, parseJson, parseName, UsageError } from './arguments.ts';
-import { writingTo } from '../write-whole.ts';
 
 const MOST_STEPS = 1_000_000_000_000;
 
@@ -24,9 +22,9 @@ export function askPorcupine(spec: Spec, options: CheckOptions, read: ReadOption
   return {
     read,
     spec,
-    judge(history) {
+    judge(history, keep) {
       const { verdict, page } = checkWithPorcupine(history, settings);
-      if (visualize !== undefined) writingTo(visualize, () => writeFileSync(visualize, page()));
+      if (visualize !== undefined) keep?.(visualize, page());
       return [{ name: `linearizable ${spec.name}, by porcupine`, verdict }];
     },
   };

@@ -51,7 +51,8 @@ export interface Check {
   readonly read: ReadOptions;
   /** The spec of a check of linearizability. */
   readonly spec?: Spec;
-  readonly judge: (history: History) => readonly Finding[];
+  /** `keep` gets the files that the check has made. The caller writes them, so that a full disk costs no verdict. */
+  readonly judge: (history: History, keep?: (path: string, text: string) => void) => readonly Finding[];
   /** Judges a file without keeping its operations. Undefined if the check needs all of them. */
   readonly judgeFile?: (file: string) => Promise<readonly Finding[]>;
 }

@@ -301,9 +301,11 @@ describe('workers at a Redis', () => {
     const args = ['dynamo', '--faults', 'everything', '--seeds', '1..64', '--ops', '60'];
     const start = (): BuiltProcess => startBuilt(['worker', '--engine', server.url, '--workers', '1'], cwd);
     const connection = new Redis(server.url, { maxRetriesPerRequest: null });
-    const queue = new Queue('capcheck', { connection });
+    const built = new URL('../../dist/search/engine/bullmq/bullmq-engine.js', import.meta.url).href;
+    const { queueName } = (await import(built)) as { queueName: () => string };
+    const queue = new Queue(queueName(), { connection });
     const listening = connection.duplicate();
-    const events = new QueueEvents('capcheck', { connection: listening });
+    const events = new QueueEvents(queueName(), { connection: listening });
     const stalled: string[] = [];
     events.on('stalled', ({ jobId }) => stalled.push(jobId));
     await events.waitUntilReady();
@@ -330,21 +332,21 @@ describe('workers at a Redis', () => {
     expect(lines).toEqual(readResults(join(cwd, 'local')).lines);
   });
 
-  test('a worker of other code gives the job back and ends; one of the same code does it', async (context) => {
+  test('a worker of other code leaves the job alone and goes on; one of the same code does it', async (context) => {
     context.skip(NO_REDIS !== undefined, NO_REDIS);
     const cwd = temporaryFolder();
     const stranger = startBuilt(['worker', '--engine', server.url], cwd, copyInstallation({ change: true }));
     await stranger.says('working for ');
     const campaign = startBuilt(['campaign', ...SETTING, '--engine', server.url], cwd);
-    expect(await stranger.ended).toBe(254);
-    expect(stranger.err()).toMatch(
-      /a campaign asks for code version \S+, and this worker has \S+: results would not be the same\. The job went back/,
-    );
+    await campaign.says('no worker is connected that has code version ');
     const worker = startBuilt(['worker', '--engine', server.url], cwd);
     expect(await campaign.ended).toBe(0);
     worker.child.kill('SIGTERM');
     await worker.ended;
     expect(readResults(join(cwd, 'reports')).lines).toHaveLength(12);
+    stranger.child.kill('SIGTERM');
+    await stranger.ended;
+    expect(stranger.err()).toContain('ended after 0 runs');
     expect(stranger.err() + campaign.err() + worker.err()).not.toContain(REDIS_PASSWORD);
   });
 

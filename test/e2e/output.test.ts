@@ -77,14 +77,17 @@ test('a lock or merged results that do not fit are named, and no part of them st
   expect(readdirSync(join(cwd, 'kept'))).toEqual([]);
 });
 
-test('a page that does not fit costs no verdict', async () => {
-  const args = ['check', 'history.jsonl', '--spec', 'register', '--out', 'kept'];
-  expect(await runInShell('ulimit -f 1; "$@"', args, folderWith('history.jsonl', readBack))).toEqual({
-    code: 254,
-    out: expect.stringContaining('holds'),
-    err: expect.stringContaining("can't be written"),
-  });
-});
+test.each(['--out kept', '--engine porcupine --visualize page.html'])(
+  'a page that does not fit costs no verdict: %s',
+  async (flags) => {
+    const args = ['check', 'history.jsonl', '--spec', 'register', ...flags.split(' ')];
+    expect(await runInShell('ulimit -f 1; "$@"', args, folderWith('history.jsonl', readBack))).toEqual({
+      code: 254,
+      out: expect.stringContaining('holds'),
+      err: expect.stringContaining("can't be written"),
+    });
+  },
+);
 
 test('what a file name says is no command for a terminal or for GitHub', async () => {
   const { err } = await runInShell('"$@"', ['check', 'x\u001b[31m\n ::error::forged', '--spec', 'register']);

@@ -2,7 +2,7 @@ import { Queue, QueueEvents, Worker } from 'bullmq';
 import { Redis } from 'ioredis';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { resultVersion } from '../../src/search/code-version.ts';
-import { QUEUE_NAME } from '../../src/search/engine/bullmq/bullmq-engine.ts';
+import { queueName } from '../../src/search/engine/bullmq/bullmq-engine.ts';
 import { loadBullmq } from '../../src/search/engine/bullmq/redis.ts';
 import { serve } from '../../src/search/engine/bullmq/serve.ts';
 import { readResults } from '../helpers/campaign/read-results.ts';
@@ -28,7 +28,7 @@ describe.skipIf(NO_REDIS !== undefined)('trouble at a Redis (needs redis-server)
     runCliHere('campaign', 'dynamo', '--faults', 'none', '--seeds', '1..96', '--engine', engine, '--out', out);
 
   test("runs that got a stranger's answer are left for --resume", async () => {
-    const stranger = new Worker(QUEUE_NAME, () => Promise.resolve('hello'), { connection });
+    const stranger = new Worker(queueName(), () => Promise.resolve('hello'), { connection });
     onTestFinished(() => stranger.close());
     const warn = vi.spyOn(process, 'emitWarning');
     const out = temporaryFolder();
@@ -62,10 +62,10 @@ describe.skipIf(NO_REDIS !== undefined)('trouble at a Redis (needs redis-server)
       onReady: () => undefined,
       onTrouble: () => undefined,
     });
-    const queue = new Queue(QUEUE_NAME, { connection });
-    const events = new QueueEvents(QUEUE_NAME, { connection, lastEventId: '0' });
+    const queue = new Queue(queueName(), { connection });
+    const events = new QueueEvents(queueName(), { connection, lastEventId: '0' });
     const perform = async (job: object): Promise<unknown> => (await queue.add('batch', job)).waitUntilFinished(events);
-    await expect(perform({ requests: [] })).rejects.toThrow('no code version');
+    await expect(perform({ requests: [] })).rejects.toThrow('lacks the code version');
     await expect(perform({ codeVersion: resultVersion(), requests: [{ operations: 1e9 }] })).rejects.toThrow(
       'operations',
     );

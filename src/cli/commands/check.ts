@@ -235,8 +235,10 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
 
   async function judgeWhole(file: string): Promise<readonly Finding[]> {
     const history = await readHistory(file, read);
-    const findings = judge(history);
+    const made = new Map<string, string>();
+    const findings = judge(history, (path, text) => made.set(path, text));
     try {
+      for (const [path, text] of made) writingTo(path, () => writeFileSync(path, text));
       if (options.dot !== undefined) writeCycle(options.dot, history, findings, terminal);
       if (options.out !== undefined)
         pages.push(await writePage(options.out, file, history, findings, spec, options.claim));

@@ -19,7 +19,7 @@ export function addWorker(program: Command, terminal: Terminal, exit: (code: num
     .summary('do the runs of campaigns on other machines')
     .description(
       'Takes jobs of campaigns that were started with the same --engine, until it is ended by Ctrl-C. It must be of the same ' +
-        'code as the campaign: a job of other code goes back to the queue, and the worker ends with exit 254.',
+        'code as the campaign: jobs of other code are left to other workers.',
     );
   addOptions(command, [ENGINE_OPTION, WORKERS_OPTION]).action(async (options: WorkerOptions) => {
     exit(await work(options, terminal));

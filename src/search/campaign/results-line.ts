@@ -1,3 +1,4 @@
+import { crc32 } from 'node:zlib';
 import type { ValidateFunction } from 'ajv';
 import { compileSchema } from '../schemas.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../run-batch.ts';
@@ -16,6 +17,7 @@ export interface ResultsHead extends Campaign {
 /** The result of a judged run. */
 interface ResultLine extends SeedResult {
   readonly kind: 'result';
+  readonly checksum?: string;
 }
 
 /** A run in which the code under test or the harness failed. */
@@ -30,13 +32,19 @@ export type ResultsLine = ResultsHead | ResultLine | BrokenLine;
 export function formatOutcome(outcome: RunOutcome): string {
   const line: ResultsLine =
     'result' in outcome ? { kind: 'result', ...outcome.result } : { kind: 'broken', ...outcome.broken };
-  return JSON.stringify(line);
+  const start = JSON.stringify(line).slice(0, -1);
+  return start + endFor(start);
+}
+
+/** The end of a line: its last field, which is the CRC-32 of all text before it. */
+function endFor(start: string): string {
+  return `,"checksum":"${crc32(start).toString(16).padStart(8, '0')}"}`;
 }
 
 /** The outcome of a line. */
 export function outcomeOf(line: ResultLine | BrokenLine): RunOutcome {
   if (line.kind === 'broken') return { broken: { request: line.request, message: line.message } };
-  const { kind: _, ...result } = line;
+  const { kind: _, checksum: __, ...result } = line;
   return { result };
 }
 
@@ -53,10 +61,13 @@ export function parseResultsLine(text: string): ResultsLine | { readonly problem
   } catch {
     return { problem: 'this is no JSON' };
   }
-  return validateResultsLine(content);
+  const line = validateResultsLine(content);
+  if ('problem' in line || isHead(line)) return line;
+  const start = text.slice(0, text.lastIndexOf(',"checksum":'));
+  return text.trimEnd() === start + endFor(start) ? line : { problem: 'its checksum is missing or wrong' };
 }
 
-/** `parseResultsLine` for a line that is parsed already. */
+/** Validates a line that is parsed already, without its checksum. */
 export function validateResultsLine(content: unknown): ResultsLine | { readonly problem: string } {
   compiled ??= compileSchema<ResultsLine>('campaign');
   if (compiled(content)) return content;

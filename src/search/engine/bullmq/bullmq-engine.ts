@@ -32,11 +32,11 @@ type BatchQueue = Queue<BatchJob, BatchResult>;
  */
 export async function bullmqEngine(url: URL, onTrouble: (text: string) => void): Promise<Engine> {
   const { bullmq, connection } = await loadBullmq(url, onTrouble);
-  const queue: BatchQueue = new bullmq.Queue(QUEUE_NAME, {
+  const queue: BatchQueue = new bullmq.Queue(queueName(), {
     connection,
     streams: { events: { maxLen: EVENTS_KEPT } },
   });
-  const events = new bullmq.QueueEvents(QUEUE_NAME, { connection });
+  const events = new bullmq.QueueEvents(queueName(), { connection });
   // The connection reports its errors itself.
   queue.on('error', () => undefined);
   events.on('error', () => undefined);
@@ -167,7 +167,9 @@ class WorkerWatch {
   async #look(queue: BatchQueue, onTrouble: (text: string) => void): Promise<void> {
     const workers = await queue.getWorkersCount().catch(() => undefined);
     if (workers === 0 && !this.#isTold)
-      onTrouble('no worker is connected; start some with: npx capcheck worker --engine redis://…');
+      onTrouble(
+        `no worker is connected that has code version ${resultVersion()}; start some with: npx capcheck worker --engine redis://…`,
+      );
     this.#isTold = workers === 0;
   }
 
@@ -176,8 +178,10 @@ class WorkerWatch {
   }
 }
 
-/** The queue between campaigns and workers. */
-export const QUEUE_NAME = 'capcheck';
+/** The queue between campaigns and workers. Each code version has its own, since their results would differ. */
+export function queueName(): string {
+  return `capcheck-${resultVersion()}`;
+}
 
 /** A job for a worker. It determines the result. */
 export interface BatchJob {

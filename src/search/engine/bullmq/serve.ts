@@ -7,10 +7,10 @@ import {
   type BatchResult,
   LOCK_MILLIS,
   MOST_STALLS,
-  QUEUE_NAME,
+  queueName,
   STALLED_CHECK_MILLIS,
 } from './bullmq-engine.ts';
-import { EngineError, loadBullmq } from './redis.ts';
+import { loadBullmq } from './redis.ts';
 
 /** Options of a worker. */
 export interface ServeOptions {
@@ -23,34 +23,20 @@ export interface ServeOptions {
   readonly onTrouble: (text: string) => void;
 }
 
-/**
- * Runs jobs of campaigns until the signal is aborted. Returns the number of runs.
- *
- * @throws EngineError when a campaign has another code version. Its job returns to the queue, for workers with that
- * version.
- */
+/** Runs jobs of campaigns with this code version until the signal is aborted. Returns the number of runs. */
 export async function serve({ url, engine, signal, onReady, onTrouble }: ServeOptions): Promise<number> {
   const { bullmq, connection, onError } = await loadBullmq(url, onTrouble);
   let runs = 0;
-  const refusal = new AbortController();
-  const perform = async (job: Job<BatchJob, BatchResult>, token?: string): Promise<BatchResult> => {
+  const perform = async (job: Job<BatchJob, BatchResult>): Promise<BatchResult> => {
     const { codeVersion, requests } = job.data;
-    // No worker could do such a job: given back, it would end one after the other.
-    if (typeof codeVersion !== 'string') throw new Error('the job has no code version');
-    if (codeVersion !== resultVersion()) {
-      refusal.abort(strangerError(codeVersion));
-      // Without the pause, this worker would fetch the same job again.
-      await worker.pause(true);
-      await job.moveToWait(token);
-      throw new bullmq.WaitingError();
-    }
+    if (codeVersion !== resultVersion()) throw new Error('the job lacks the code version of its queue');
     if (requests.some(({ operations }) => operations > MOST_OPERATIONS))
       throw new Error(`the job has a run of more than ${MOST_OPERATIONS} operations`);
     const outcomes = await engine.perform(requests, signal);
     runs += outcomes.length;
     return outcomes;
   };
-  const worker: Worker<BatchJob, BatchResult> = new bullmq.Worker(QUEUE_NAME, perform, {
+  const worker: Worker<BatchJob, BatchResult> = new bullmq.Worker(queueName(), perform, {
     connection,
     concurrency: engine.width,
     lockDuration: LOCK_MILLIS,
@@ -60,17 +46,10 @@ export async function serve({ url, engine, signal, onReady, onTrouble }: ServeOp
   worker.on('error', onError);
   await worker.waitUntilReady();
   onReady();
-  await aborted(AbortSignal.any([signal, refusal.signal]));
+  await aborted(signal);
   await worker.close();
   connection.disconnect();
-  if (refusal.signal.aborted) throw refusal.signal.reason;
   return runs;
-}
-
-function strangerError(codeVersion: string): EngineError {
-  return new EngineError(
-    `a campaign asks for code version ${codeVersion}, and this worker has ${resultVersion()}: results would not be the same. The job went back; install the same version on all machines.`,
-  );
 }
 
 function aborted(signal: AbortSignal): Promise<void> {

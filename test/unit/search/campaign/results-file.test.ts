@@ -113,6 +113,11 @@ describe('a results file', () => {
       `line 2: field "digest" must match pattern "^[0-9a-f]{16}$".${AGAIN}`,
     ],
     [
+      'a changed digit that the schema allows',
+      `${JSON.stringify(HEAD)}\n${formatOutcome(OUTCOMES[0]!).replace('"events":', '"events":1')}\n`,
+      `line 2: its checksum is missing or wrong.${AGAIN}`,
+    ],
+    [
       'a campaign without end',
       `${JSON.stringify({ ...HEAD, seeds: { first: 1, last: 2_000_000 } })}\n`,
       'line 1: seeds 1 to 2000000 are more than 1000000.',
