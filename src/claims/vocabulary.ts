@@ -62,6 +62,8 @@ export type PresetName =
   | 'leap-second'
   | 'split-brain'
   | 'swizzle'
+  | 'flapping'
+  | 'power-flicker'
   | 'retry-storm'
   | 'foul-network'
   | 'core-heal'

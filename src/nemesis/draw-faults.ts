@@ -68,7 +68,7 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
   const isRecurring = random.stream('recurring').percent(preset.recurringPercent ?? 0);
   let atMicros = random.between(200_000, preset.gapMicros);
   while (atMicros < field.healMicros && faults.length < most) {
-    const durationMicros = lastsMicros ?? drawDuration(random);
+    const durationMicros = lastsMicros ?? drawDuration(random, preset);
     const interval = { id: firstId + faults.length, atMicros, durationMicros };
     const [first] = faults;
     const fault =
@@ -82,7 +82,8 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
 }
 
 /** Draws a short, medium or long duration, since timeouts at each scale have their own bugs. */
-function drawDuration(random: Random): number {
+function drawDuration(random: Random, { durationMicros }: Preset): number {
+  if (durationMicros !== undefined) return random.between(...durationMicros);
   return random.pick([
     random.between(50_000, 300_000),
     random.between(300_000, 1_500_000),

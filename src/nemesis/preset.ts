@@ -19,6 +19,8 @@ export interface Preset {
   readonly isSwarm: boolean;
   /** Mean time between two faults of one kind. */
   readonly gapMicros: number;
+  /** Least and most duration of a fault; by default, faults are short, medium or long. */
+  readonly durationMicros?: readonly [least: number, most: number];
   /** Whether only a core of the cluster heals, and faults on the other servers become permanent. */
   readonly healsCoreOnly?: true;
   /** Share of the runs in which all faults of a kind hit the same servers. Some promises hold only if the others are spared. */
@@ -171,6 +173,28 @@ export const PRESETS: readonly Preset[] = [
     shapes: ['swizzle'],
     isSwarm: false,
     gapMicros: 1_500_000,
+  },
+  {
+    name: 'flapping',
+    description: 'one partition after the other, each about as long as a fail-over',
+    kinds: ['partition'],
+    rareKinds: [],
+    scopes: [],
+    shapes: ['primaries', 'halves', 'one-way'],
+    isSwarm: false,
+    gapMicros: 400_000,
+    durationMicros: [700_000, 1_800_000],
+  },
+  {
+    name: 'power-flicker',
+    description: 'most servers lose their power for a moment, again and again',
+    kinds: ['power-loss'],
+    rareKinds: [],
+    scopes: ['all', 'majority'],
+    shapes: [],
+    isSwarm: false,
+    gapMicros: 1_200_000,
+    durationMicros: [20_000, 150_000],
   },
   {
     name: 'retry-storm',

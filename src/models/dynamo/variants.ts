@@ -132,7 +132,7 @@ const VARIANTS: readonly DynamoVariant[] = [
     mistake: 'A request is refused when too few owners of its key can be reached, instead of asking other servers.',
     anomaly: 'refused although a live server was reached',
     guarantee: 'total-availability',
-    preset: 'split-brain',
+    preset: 'flapping',
     mechanisms: { isSloppy: false },
   },
   {

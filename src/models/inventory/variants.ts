@@ -78,7 +78,7 @@ const VARIANTS: readonly InventoryVariant[] = [
     mistake: 'A server acknowledges an entry of the log before the entry is on its disk.',
     anomaly: 'lost reservation: what was acknowledged is gone after a power loss',
     guarantee: 'no-lost-reservation',
-    preset: 'chaos-monkey',
+    preset: 'power-flicker',
     mechanisms: { log: { ...CORRECT_LOG, isAcceptSynced: false } },
   },
   {
@@ -94,7 +94,7 @@ const VARIANTS: readonly InventoryVariant[] = [
     mistake: 'A shop that cannot reach the store answers by the last stock that it knew.',
     anomaly: 'answered in minority',
     guarantee: 'minority-refuses',
-    preset: 'split-brain',
+    preset: 'flapping',
     mechanisms: { failsOpen: true },
   },
   {

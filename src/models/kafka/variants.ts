@@ -94,7 +94,7 @@ const VARIANTS: readonly KafkaVariant[] = [
     mistake: 'A leader acknowledges a record as soon as its own log has it (acks=1).',
     anomaly: 'lost-write',
     guarantee: 'no-lost-record',
-    preset: 'split-brain',
+    preset: 'flapping',
     mechanisms: { acks: 'leader' },
   },
   {
@@ -103,7 +103,7 @@ const VARIANTS: readonly KafkaVariant[] = [
       'When no in-sync replica is available, any replica may become leader (unclean.leader.election.enable=true).',
     anomaly: 'lost-write',
     guarantee: 'no-lost-record',
-    preset: 'everything',
+    preset: 'chaos-monkey',
     mechanisms: {
       electLeader: (state, isUsable) => CORRECT.electLeader(state, isUsable) ?? state.replicas.find(isUsable) ?? null,
     },

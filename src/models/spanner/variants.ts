@@ -71,7 +71,7 @@ const VARIANTS: readonly SpannerVariant[] = [
     mistake: 'A new leader proposes its own commands where a majority may have accepted others.',
     anomaly: 'lost-commit',
     guarantee: 'no-lost-commit',
-    preset: 'chaos-monkey',
+    preset: 'power-flicker',
     mechanisms: { log: { ...CORRECT_LOG, commandToPropose: () => null } },
   },
   {
@@ -88,7 +88,7 @@ const VARIANTS: readonly SpannerVariant[] = [
     mistake: 'A restarted acceptor remembers what it promised but not what it accepted.',
     anomaly: 'lost-commit',
     guarantee: 'no-lost-commit',
-    preset: 'chaos-monkey',
+    preset: 'power-flicker',
     mechanisms: {
       log: { ...CORRECT_LOG, recoverAccepted: (records) => records.filter(({ type }) => type === 'promise') },
     },
@@ -164,7 +164,7 @@ const VARIANTS: readonly SpannerVariant[] = [
     mistake: 'The coordinator announces a commit before its decision is in the log.',
     anomaly: 'half-committed: one shard has the transaction, the other never will',
     guarantee: 'no-lost-commit',
-    preset: 'chaos-monkey',
+    preset: 'power-flicker',
     mechanisms: { isDecisionLogged: false },
   },
   {

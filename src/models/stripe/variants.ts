@@ -85,7 +85,7 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'When the card network does not answer, the key is deleted so that the client can try again.',
     anomaly: 'double charge: the unanswered capture had been made',
     guarantee: 'exactly-once-charge',
-    preset: 'everything',
+    preset: 'retry-storm',
     mechanisms: { isKeyKeptOnError: false },
   },
   {
@@ -94,7 +94,7 @@ const VARIANTS: readonly StripeVariant[] = [
       'Each attempt asks the card network with a new token, instead of one that was saved before the first attempt.',
     anomaly: 'double charge: an attempt after a crash captures again',
     guarantee: 'exactly-once-charge',
-    preset: 'chaos-monkey',
+    preset: 'retry-storm',
     mechanisms: { hasRecoveryPoints: false },
   },
   {
@@ -190,7 +190,7 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'Events are sent to the broker after the commit, without an outbox.',
     anomaly: 'lost event',
     guarantee: 'event-delivery',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { outbox: 'none' },
   },
   {
@@ -198,7 +198,7 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'The relay deletes events from the outbox before the broker has acknowledged them.',
     anomaly: 'lost event',
     guarantee: 'event-delivery',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { outbox: 'emptied-before-publishing' },
   },
   {
@@ -214,7 +214,7 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'A commit is acknowledged before the standby has it.',
     anomaly: 'lost charge: a fail-over forgets what was acknowledged',
     guarantee: 'ledger-agreement',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { isStandbySynchronous: false },
   },
   {
@@ -222,7 +222,7 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'An idempotency key stays locked by its first attempt for ever, even if that attempt has crashed.',
     anomaly: 'stuck: after a crash every retry meets a conflict',
     guarantee: 'liveness',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { hasKeyLease: false },
   },
 ];

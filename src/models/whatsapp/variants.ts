@@ -112,7 +112,7 @@ const VARIANTS: readonly WhatsappVariant[] = [
     mistake: 'A message is delivered as soon as the primary has it, before it is committed.',
     anomaly: 'lost message: a fail-over forgets the delivered one, and the next gets its sequence number',
     guarantee: 'no-lost-message',
-    preset: 'split-brain',
+    preset: 'flapping',
     mechanisms: { isDeliveryCommitted: false },
   },
   {
@@ -136,7 +136,7 @@ const VARIANTS: readonly WhatsappVariant[] = [
     mistake: 'A message is acknowledged before the backup has it.',
     anomaly: 'lost message: a fail-over forgets what was acknowledged',
     guarantee: 'no-lost-message',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { isBackupSynchronous: false },
   },
   {

@@ -32,6 +32,21 @@ describe('presets', () => {
     expect(share).toBeLessThan(0.7);
   });
 
+  test.each(['flapping', 'power-flicker'] as const)('the faults of %s last as long as it says', (preset) => {
+    const [least, most] = presetNamed(preset).durationMicros!;
+    const { faults } = drawPlan({
+      system: 'spanner',
+      variant: null,
+      preset,
+      pastContract: null,
+      operations: 0,
+      seed: 1,
+    });
+    // A fault and the gap after it take at most 2.6 of the 10 seconds.
+    expect(faults.length).toBeGreaterThanOrEqual(4);
+    expect(faults.filter(({ durationMicros }) => durationMicros < least || durationMicros > most)).toEqual([]);
+  });
+
   test('have names of their own', () => {
     expect(new Set(PRESETS.map(({ name }) => name)).size).toBe(PRESETS.length);
     expect(presetNamed('chaos-kong').description).toBe('a whole region goes down');
@@ -41,7 +56,7 @@ describe('presets', () => {
     expect(() => presetNamed('chaos-king')).toThrow(
       'there is no preset "chaos-king". Did you mean "chaos-kong"? There are: none, chaos-monkey, latency-monkey, ' +
         'chaos-gorilla, chaos-kong, doctor, janitor, conformity, gameday, leap-second, split-brain, swizzle, ' +
-        'retry-storm, foul-network, core-heal, everything.',
+        'flapping, power-flicker, retry-storm, foul-network, core-heal, everything.',
     );
   });
 });
