@@ -105,6 +105,7 @@ function networkSentence(type: unknown, amount: string, why: string): string {
     case 'authorization':
       return `holds ${amount} on the card ${why}`;
     case 'void':
+    case 'reversal':
       return `holds nothing on the card any more ${why}`;
     case 'refund':
       return `gives ${amount} back to the card ${why}`;

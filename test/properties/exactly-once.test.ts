@@ -95,9 +95,11 @@ test('refunds: by running sums as by the definition', () => {
 });
 
 test('captures: by running sums as by the definition', () => {
-  const type = fc.constantFrom('authorization', 'authorization', 'capture', 'capture', 'void', 'refund');
-  const drawn = fc.array(fc.tuple(type, fc.constantFrom(20, 60, 100)), { minLength: 1, maxLength: 5 }).map((all) => {
-    const recording = new Recording();
+  const type = fc.constantFrom('authorization', 'authorization', 'capture', 'capture', 'void', 'refund', 'reversal');
+  const entries = fc.array(fc.tuple(type, fc.constantFrom(20, 60, 100)), { minLength: 1, maxLength: 5 });
+  const drawn = fc.tuple(entries, fc.constantFrom('ok', 'fail', 'info')).map(([all, outcome]) => {
+    const recording = new Recording().invoke(0, 'authorize', { key: 'a' });
+    recording.complete(0, outcome, undefined, outcome === 'fail' ? { error: 'card declined' } : {});
     all.forEach(([name, cents], nth) => stated(recording, nth, name, `${name} ${nth}`, cents));
     return recording.history();
   });

@@ -4,7 +4,7 @@ import { describeInvocation, describeOutcome, indicesOf } from '../describe.ts';
 import { Findings } from '../findings.ts';
 import { fieldsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { MOVING, paymentOf, PAYMENTS, readPaymentKeys, unexpected } from './payments.ts';
+import { DECLINED, MOVING, paymentOf, PAYMENTS, readPaymentKeys, unexpected } from './payments.ts';
 import { type Journal, readJournals } from './journals.ts';
 
 export const EVENT_DELIVERY: Guarantee = {
@@ -31,7 +31,6 @@ const EVENTS_OF_SUCCESS: Readonly<Record<string, readonly string[]>> = {
 };
 const MONEY_MOVED: readonly string[] = ['charge.succeeded', 'charge.captured', 'charge.refunded'];
 const EVENTS_OF_DECLINE = ['charge.created', 'charge.failed'];
-const DECLINED = 'card declined';
 
 /** An event that a consumer reports to have applied. */
 interface Application {
@@ -170,7 +169,7 @@ function eventsOf({ invoke, completion, outcome }: Invocation): readonly string[
 }
 
 /** Events that consumers applied, in history order. Repeated reports of one application count once. */
-function readApplications(history: History): readonly Application[] {
+export function readApplications(history: History): readonly Application[] {
   const applications = new Map<string, Application>();
   for (const stated of history.observations('event-applied')) {
     const { entry, event, charge, reference, sequence, type } = fieldsOf(stated, SHAPE);

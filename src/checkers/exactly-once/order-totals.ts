@@ -14,7 +14,7 @@ export function* addUp(entries: readonly NetworkEntry[]): Iterable<readonly [Net
   const orders = new Map<string, Record<EntryType, number> & { readonly entries: NetworkEntry[] }>();
   for (const entry of entries) {
     const { order, type, amount } = entry;
-    const totals = orders.get(order) ?? { authorization: 0, capture: 0, void: 0, refund: 0, entries: [] };
+    const totals = orders.get(order) ?? { authorization: 0, capture: 0, void: 0, refund: 0, reversal: 0, entries: [] };
     orders.set(order, totals);
     totals[type] += amount;
     totals.entries.push(entry);

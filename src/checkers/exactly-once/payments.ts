@@ -12,7 +12,10 @@ export const PAYMENTS: readonly string[] = ['charge', 'authorize', 'capture', 'v
 /** Those that move money, and so have an entry in the ledger. */
 export const MOVING: readonly string[] = ['charge', 'capture', 'refund'];
 
-const ENTRY_TYPES = ['authorization', 'capture', 'void', 'refund'] as const;
+/** The error of a charge or authorization that has failed for good. */
+export const DECLINED = 'card declined';
+
+const ENTRY_TYPES = ['authorization', 'capture', 'void', 'refund', 'reversal'] as const;
 
 /** All attempts of one payment, by its idempotency key. */
 export interface PaymentKey {

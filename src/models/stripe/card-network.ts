@@ -5,7 +5,15 @@ import type { Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
 import { AuditLog } from '../parts/audit-log.ts';
 import { TOKEN_MICROS } from './config.ts';
-import type { AskStatement, MoveMoney, MoveMoneyReply, PaymentOrder, Statement, StripeMessage } from './messages.ts';
+import type {
+  AskStatement,
+  MoveMoney,
+  MoveMoneyReply,
+  PaymentOrder,
+  Reverse,
+  Statement,
+  StripeMessage,
+} from './messages.ts';
 
 const DECLINED_CARD = 'declined';
 /** One answer in this number is late. */
@@ -14,7 +22,7 @@ const SLOW_MICROS = 900_000;
 
 /** An entry of the network's ledger. */
 interface NetworkEntry {
-  readonly type: 'authorization' | 'capture' | 'void' | 'refund';
+  readonly type: 'authorization' | 'capture' | 'void' | 'refund' | 'reversal';
   readonly token: string;
   /** On the network's clock. */
   readonly at: number;
@@ -43,6 +51,7 @@ export class CardNetwork implements Program {
   readonly #ledger: AuditLog<NetworkEntry>;
   /** Entries by token; resolved once durable. */
   readonly #moved = new Map<string, Future<void>>();
+  readonly #reversed = new Set<string>();
 
   constructor(host: Host) {
     this.#host = host;
@@ -51,19 +60,36 @@ export class CardNetwork implements Program {
 
   start(): void {
     const settled = this.#ledger.start();
-    for (const { token } of this.#ledger.entries) this.#moved.set(token, settled);
+    for (const { token, type } of this.#ledger.entries) {
+      if (type === 'reversal') this.#reversed.add(token);
+      else this.#moved.set(token, settled);
+    }
   }
 
   receive(request: Request): void {
     const message = request.message as StripeMessage;
-    const task = message.kind === 'statement' ? this.#state(message) : this.#move(message as MoveMoney);
-    this.#host.spawn<unknown>(message.kind, task).onResolved((reply) => request.reply(reply));
+    this.#host.spawn<unknown>(message.kind, this.#answer(message)).onResolved((reply) => request.reply(reply));
+  }
+
+  #answer(message: StripeMessage): Task<unknown> {
+    if (message.kind === 'reverse') return this.#reverse(message);
+    return message.kind === 'statement' ? this.#state(message) : this.#move(message as MoveMoney);
+  }
+
+  *#reverse({ token, order }: Reverse): Task<true> {
+    const entry: NetworkEntry = { ...entryOf(token, order, this.#host.now()), type: 'reversal' };
+    const isKnown = this.#reversed.has(token);
+    this.#reversed.add(token);
+    this.#host.sometimes('stripe: reversal released held money', !isKnown && this.#moved.has(token));
+    yield* this.#ledger.append(isKnown ? [] : [entry]);
+    return true;
   }
 
   *#move({ token, issuedAt, order }: MoveMoney): Task<MoveMoneyReply> {
     const now = this.#host.now();
     if (now - issuedAt > TOKEN_MICROS) return { status: 'expired' };
     if ('card' in order && order.card === DECLINED_CARD) return { status: 'declined' };
+    if (this.#reversed.has(token)) return { status: 'declined' };
     const known = this.#moved.get(token);
     this.#host.sometimes('stripe: card network was asked again', known !== undefined);
     const moved = known ?? this.#host.spawn('write an entry', this.#ledger.append([entryOf(token, order, now)]));
@@ -77,7 +103,7 @@ export class CardNetwork implements Program {
   *#state({ since }: AskStatement): Task<Statement> {
     const until = this.#host.now();
     yield* this.#ledger.append([]);
-    const entries = this.#ledger.entries.filter(({ at }) => at >= since && at <= until);
+    const entries = this.#ledger.entries.filter(({ at, type }) => type !== 'reversal' && at >= since && at <= until);
     return { since, until, tokens: entries.map(({ token }) => token) };
   }
 }

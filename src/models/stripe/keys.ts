@@ -17,7 +17,7 @@ export interface KeyRow extends Payment {
   readonly token: string;
   readonly issuedAt: number;
   /** The last completed recovery point. Earlier phases are never repeated. */
-  readonly point: 'started' | 'accepted' | 'declined' | 'finished';
+  readonly point: 'started' | 'reversing' | 'accepted' | 'declined' | 'finished';
   readonly answer: PaymentAnswer | null;
   /** The last event that this request caused. */
   readonly event: ChargeEvent | null;
@@ -114,12 +114,31 @@ export function* recordReply(
 }
 
 /**
+ * Gives up an authorization without an answer. That is recorded before the reversal is sent, so that no other attempt
+ * approves what has been reversed. Returns null if another attempt has taken over the key, or the outcome is known.
+ */
+export function* beginReversal(tx: Transaction, argument: AttemptArgument): Task<KeyRow | null> {
+  const row = yield* rowOf(tx, argument);
+  if (row?.point !== 'started' && row?.point !== 'reversing') return null;
+  const reversing: KeyRow = { ...row, point: 'reversing' };
+  yield* tx.put(KEYS, row.key, reversing);
+  return reversing;
+}
+
+/** Records that the card network has the reversal. Returns false if another attempt has taken over the key. */
+export function* recordReversal(tx: Transaction, argument: AttemptArgument): Task<boolean> {
+  const row = yield* rowOf(tx, argument);
+  if (row?.point === 'reversing') yield* tx.put(KEYS, row.key, { ...row, point: 'declined' } satisfies KeyRow);
+  return row !== undefined;
+}
+
+/**
  * Atomic phase 3: writes ledger entry, events and answer in one transaction. Returns null if another attempt has taken
  * over the key.
  */
 export function* finishKey(tx: Transaction, argument: AttemptArgument, mechanisms: Mechanisms): Task<KeyRow | null> {
   const row = yield* rowOf(tx, argument);
-  if (row === undefined || row.point === 'started') return null;
+  if (row === undefined || row.point === 'started' || row.point === 'reversing') return null;
   if (row.answer !== null) return row;
   const { id, order } = row;
   const isAccepted = row.point === 'accepted';

@@ -113,6 +113,16 @@ export interface MoveMoneyReply {
   readonly status: 'accepted' | 'declined' | 'expired';
 }
 
+/**
+ * API server → card network: releases what an authorization holds, or refuses it if it is still on its way. Answered by
+ * true once that is durable.
+ */
+export interface Reverse extends Message {
+  readonly kind: 'reverse';
+  readonly token: string;
+  readonly order: PaymentOrder;
+}
+
 /** API server → card network: asks for the tokens under which money moved since a time. */
 export interface AskStatement extends Message {
   readonly kind: 'statement';
@@ -138,4 +148,5 @@ export interface Deliver extends Message {
   readonly events: readonly ChargeEvent[];
 }
 
-export type StripeMessage = PostPayment | PostTransaction | Cancel | Transact | MoveMoney | AskStatement | Deliver;
+export type StripeMessage =
+  PostPayment | PostTransaction | Cancel | Transact | MoveMoney | Reverse | AskStatement | Deliver;

@@ -12,6 +12,7 @@ import type {
   MoveMoneyReply,
   PaymentAnswer,
   PaymentOrder,
+  Reverse,
   Statement,
 } from './messages.ts';
 
@@ -19,6 +20,8 @@ import type {
 export interface Parties {
   readonly network: string;
   readonly broker: string;
+  /** Whether the card network takes reversals. If not, an authorization is repeated like any other payment. */
+  readonly takesReversals: boolean;
 }
 
 /**
@@ -88,7 +91,12 @@ export class PaymentFlow {
     const { key, attempt } = row;
     if (row.point === 'started') {
       this.#publish(row);
-      const answer = yield* this.#moveMoney(row);
+      const isReversible = row.order.type === 'authorize' && this.#parties.takesReversals;
+      const answer = yield* this.#moveMoney(row, isReversible ? 1 : NETWORK_TRIES);
+      if (answer === undefined && isReversible) {
+        const reversing = (yield* this.#database.transact<KeyRow | null>('begin-reversal', { key, attempt })) ?? null;
+        return reversing === null ? { status: 'unavailable' } : yield* this.#work(reversing);
+      }
       if (answer === undefined || answer.status === 'expired') {
         if (!this.#mechanisms.isKeyKeptOnError) yield* this.#database.transact('forget-key', { key, attempt });
         return { status: 'unavailable' };
@@ -97,16 +105,25 @@ export class PaymentFlow {
       const isRecorded = yield* this.#database.transact<boolean>('record-reply', { key, attempt, isAccepted });
       if (isRecorded !== true) return { status: 'unavailable' };
     }
+    if (row.point === 'reversing' && !(yield* this.#reverse(row))) return { status: 'unavailable' };
     const finished = (yield* this.#database.transact<KeyRow | null>('finish-key', { key, attempt })) ?? null;
     if (finished === null || finished.answer === null) return { status: 'unavailable' };
     this.#publish(finished);
     return replyOf(finished.answer);
   }
 
-  *#moveMoney({ attempt, order, issuedAt, ...row }: KeyRow): Task<MoveMoneyReply | undefined> {
+  /** A timeout reversal, as in ISO 8583. Returns whether it is done; if not, the next attempt sends it again. */
+  *#reverse({ key, attempt, token, order }: KeyRow): Task<boolean> {
+    const message: Reverse = { kind: 'reverse', token, order };
+    const reply = yield* this.#host.call<true>(this.#parties.network, message, NETWORK_TRY_MICROS);
+    if (reply === undefined && this.#mechanisms.isReversalRepeated) return false;
+    return (yield* this.#database.transact<boolean>('record-reversal', { key, attempt })) === true;
+  }
+
+  *#moveMoney({ attempt, order, issuedAt, ...row }: KeyRow, tries: number): Task<MoveMoneyReply | undefined> {
     const token = this.#mechanisms.hasRecoveryPoints ? row.token : `token of ${attempt}`;
     const message: MoveMoney = { kind: 'move-money', token, issuedAt, order };
-    for (let nth = 0; nth < NETWORK_TRIES; nth++) {
+    for (let nth = 0; nth < tries; nth++) {
       const reply = yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, NETWORK_TRY_MICROS);
       if (reply !== undefined) return reply;
       this.#host.reachable('stripe: outcome at the card network unknown');

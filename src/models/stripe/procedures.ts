@@ -1,5 +1,6 @@
 import {
   type AttemptArgument,
+  beginReversal,
   type ClaimArgument,
   claimKey,
   finishKey,
@@ -7,6 +8,7 @@ import {
   lookUpKey,
   reconcileKeys,
   recordReply,
+  recordReversal,
   sweepKeys,
 } from './keys.ts';
 import { readBalances, readJournal } from './ledger.ts';
@@ -75,6 +77,10 @@ export function runProcedure(
       return finishKey(tx, argument as AttemptArgument, mechanisms);
     case 'forget-key':
       return forgetKey(tx, argument as AttemptArgument);
+    case 'begin-reversal':
+      return beginReversal(tx, argument as AttemptArgument);
+    case 'record-reversal':
+      return recordReversal(tx, argument as AttemptArgument);
     case 'reconcile':
       return reconcileKeys(tx, argument as Statement, now);
     case 'sweep-keys':

@@ -38,6 +38,7 @@ export const STRIPE: System = {
     burst: 4,
     concurrentRequests: random.pick([4, 64]),
     impatientTimeoutMicros: random.pick(IMPATIENT_TIMEOUTS_MICROS),
+    reversals: random.percent(50),
   }),
   drawOperations: (random, topology, _settings, count) => drawStripeOperations(random, topology, count),
   build: buildStripe,
@@ -51,7 +52,8 @@ function buildStripe(simulation: Simulation, plan: SystemPlan): void {
   const databases = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const api = topology.servers.map(({ name }) => name).filter((name) => name.startsWith('api-'));
   for (const server of topology.servers) {
-    const factory = (host: Host): Program => programOf(host, server, databases, limits, mechanisms);
+    const factory = (host: Host): Program =>
+      programOf(host, server, databases, limits, mechanisms, settings['reversals'] === true);
     simulation.addNode(server.name, server, 'server', factory);
   }
   addClients(simulation, plan, PHASES, (host, { home }) => {
@@ -66,6 +68,7 @@ function programOf(
   databases: readonly string[],
   limits: AdmissionLimits,
   mechanisms: Mechanisms,
+  takesReversals: boolean,
 ): Program {
   if (votes) return new DatabaseServer(host, databases, BROKER, mechanisms);
   switch (name) {
@@ -78,7 +81,7 @@ function programOf(
     case MERCHANT:
       return new MerchantEndpoint(host, mechanisms.isConsumerDeduplicating);
     default: {
-      const parties = { network: CARD_NETWORK, broker: BROKER };
+      const parties = { network: CARD_NETWORK, broker: BROKER, takesReversals };
       return new ApiServer(host, { databases, parties, limits, mechanisms });
     }
   }

@@ -35,6 +35,8 @@ export interface Mechanisms {
    * at all; or as if it had executed none of them.
    */
   readonly reconciliation: 'by statement' | 'none' | 'assumed';
+  /** Whether a reversal is sent until the card network acknowledges it. */
+  readonly isReversalRepeated: boolean;
   /**
    * The delivery of events to the broker: through an outbox table that is written in the charge's transaction and
    * emptied after (or, wrongly, before) publishing, or without one.
@@ -61,6 +63,7 @@ const CORRECT: Mechanisms = {
   bookingLevel: 'serializable',
   areBalancesLocked: true,
   reconciliation: 'by statement',
+  isReversalRepeated: true,
   outbox: 'emptied-after-publishing',
   isConsumerDeduplicating: true,
   areWritesHedged: false,
@@ -92,7 +95,7 @@ const VARIANTS: readonly StripeVariant[] = [
     name: 'no-recovery-points',
     mistake:
       'Each attempt asks the card network with a new token, instead of one that was saved before the first attempt.',
-    anomaly: 'double charge: an attempt after a crash captures again',
+    anomaly: 'double charge: an attempt after a crash or a timeout captures again',
     guarantee: 'exactly-once-charge',
     preset: 'retry-storm',
     mechanisms: { hasRecoveryPoints: false },
@@ -186,6 +189,14 @@ const VARIANTS: readonly StripeVariant[] = [
     mechanisms: { reconciliation: 'assumed' },
   },
   {
+    name: 'reversal-sent-once',
+    mistake: 'The reversal of an authorization that timed out is sent once, whether it arrives or not.',
+    anomaly: 'refused but held: the card was declined, and its money stays held',
+    guarantee: 'no-over-capture',
+    preset: 'flapping',
+    mechanisms: { isReversalRepeated: false },
+  },
+  {
     name: 'dual-write',
     mistake: 'Events are sent to the broker after the commit, without an outbox.',
     anomaly: 'lost event',
@@ -220,7 +231,7 @@ const VARIANTS: readonly StripeVariant[] = [
   {
     name: 'key-without-lease',
     mistake: 'An idempotency key stays locked by its first attempt for ever, even if that attempt has crashed.',
-    anomaly: 'stuck: after a crash every retry meets a conflict',
+    anomaly: 'stuck: after a failed attempt every retry meets a conflict',
     guarantee: 'liveness',
     preset: 'flapping',
     mechanisms: { hasKeyLease: false },

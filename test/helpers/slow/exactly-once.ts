@@ -75,7 +75,7 @@ export function refundsTooMuch(history: History): boolean {
   });
 }
 
-/** Some order is captured before or beyond its authorization, captured and voided, or authorized twice. */
+/** Some order is captured before or beyond its authorization, captured and voided, authorized twice, or answered wrongly. */
 export function capturesTooMuch(history: History): boolean {
   const entries = stated<Capture & { readonly type: string; readonly order: string }>(history, 'network-entry').map(
     ({ value }) => value,
@@ -86,7 +86,18 @@ export function capturesTooMuch(history: History): boolean {
     const of = (type: string): readonly Capture[] => about.filter((other) => other.type === type);
     const captures = of('capture').filter(({ reference }) => reference !== entry.order);
     const isBeyond = entry.type === 'capture' && captures.length > 0 && sum(captures) > sum(of('authorization'));
-    return isBeyond || (captures.length > 0 && of('void').length > 0) || of('authorization').length > 1;
+    const attempts = history.of('authorize').filter((attempt) => askedFor(attempt).key === entry.order);
+    if (entry.type === 'reversal' && attempts.some(({ outcome }) => outcome === 'ok')) return true;
+    const isReleased = entries
+      .slice(nth)
+      .some(({ type, order }) => order === entry.order && ['void', 'reversal'].includes(type));
+    const isDeclined = attempts.some(({ completion }) => completion?.error === 'card declined');
+    if (entry.type === 'authorization' && isDeclined && !isReleased) return true;
+    return (
+      isBeyond ||
+      (captures.length > 0 && of('void').length + of('reversal').length > 0) ||
+      of('authorization').length > 1
+    );
   });
 }
 

@@ -49,3 +49,21 @@ test('captured before it was authorized; authorized twice', () => {
   expect(summaryFor(['capture', 'c', 100], ['authorization', 'a', 100])).toBe('violated unauthorized-capture');
   expect(summaryFor(['authorization', 'a', 100], ['authorization', 'a', 100])).toBe('violated double-authorization');
 });
+
+test.each([
+  ['fail', 'authorization reversal', 'vacuous'],
+  ['fail', 'authorization', 'violated refused-but-held'],
+  ['fail', 'reversal authorization', 'violated refused-but-held'],
+  ['ok', 'authorization reversal', 'violated approved-but-reversed'],
+] as const)('answered with %s after %s: %s', (outcome, types, summary) => {
+  const recording = new Recording().invoke(0, 'authorize', { key: 'a' });
+  types.split(' ').forEach((type, nth) => stated(recording, nth, type, 'a'));
+  recording.complete(0, outcome, undefined, outcome === 'fail' ? { error: 'card declined' } : {});
+  expect(summaryOf(checkNoOverCapture(recording.history()))).toBe(summary);
+});
+
+test('a decline that only an event tells', () => {
+  const event = { entry: 0, event: 'ch_a/2', charge: 'ch_a', reference: 'a', sequence: 2, type: 'charge.failed' };
+  const recording = recordingOf(['authorization', 'a', 100]).observe('merchant', 'event-applied', event);
+  expect(summaryOf(checkNoOverCapture(recording.history()))).toBe('violated refused-but-held');
+});

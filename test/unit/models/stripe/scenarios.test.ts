@@ -2,10 +2,13 @@ import { describe, expect, test } from 'vitest';
 import { judge } from '../../../../src/claims/judge.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
+import { CardNetwork } from '../../../../src/models/stripe/card-network.ts';
 import { STRIPE } from '../../../../src/models/stripe/stripe.ts';
 import { makeTopology } from '../../../../src/models/stripe/workload.ts';
 import type { SystemPlan } from '../../../../src/models/system.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
+import type { Task } from '../../../../src/simulation/task.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 
 const SECOND = 1_000_000;
@@ -18,7 +21,7 @@ function start(variant: string | null, ...steps: readonly Step[]): Simulation {
   const operations = steps.map(([client, thinkMicros, f, value, phase = 'chaos'], id): PlannedOperation => {
     return { id, client, phase, thinkMicros, f, value };
   });
-  const settings = { requestsPerSecond: 100, burst: 100, concurrentRequests: 100 };
+  const settings = { requestsPerSecond: 100, burst: 100, concurrentRequests: 100, reversals: true };
   const plan: SystemPlan = { variant, topology: makeTopology(true), settings, operations };
   const simulation = new Simulation(7);
   STRIPE.build(simulation, plan);
@@ -72,6 +75,55 @@ describe('a crash after the card network captured and before the key is complete
     expect(linesOf(simulation, 'network-entry')).toHaveLength(2);
     expect(broken(simulation)).toContain('exactly-once-charge');
   });
+});
+
+describe('an authorization whose answer is lost, while the card network goes down', () => {
+  function timeOut(variant: string | null): Simulation {
+    const again: Step = ['c3', 9 * SECOND, 'authorize', ORDER];
+    const simulation = start(variant, ['c1', 2 * SECOND, 'authorize', ORDER], again);
+    runUntilSeen(simulation, 'network-entry');
+    for (const name of ['api-1', 'card-network']) simulation.crash(simulation.nodeNamed(name));
+    simulation.kernel.runUntil(6 * SECOND);
+    simulation.restart(simulation.nodeNamed('card-network'));
+    simulation.kernel.runUntil(12 * SECOND);
+    expect(linesOf(simulation, 'authorize').at(-1)).toMatchObject({ type: 'fail', error: 'card declined' });
+    return simulation;
+  }
+
+  test('is reversed when the network is back', () => {
+    const simulation = timeOut(null);
+    expect(linesOf(simulation, 'network-entry').at(-1)?.value).toMatchObject({ entry: 1, type: 'reversal' });
+    expect(broken(simulation)).toEqual([]);
+  });
+
+  test('stays held if the reversal is sent only once', () => {
+    expect(broken(timeOut('reversal-sent-once'))).toEqual(['no-over-capture']);
+  });
+});
+
+test('the card network refuses an authorization that comes after its reversal, also after a restart', () => {
+  const simulation = new Simulation(7);
+  const [place] = makeTopology(true).servers;
+  const about = { token: 'ch_1', order: { type: 'authorize', ...ORDER } };
+  const replies: unknown[] = [];
+  function* ask(host: Host): Task<void> {
+    for (const kind of ['reverse', 'move-money', 'move-money']) {
+      const message = { kind, ...about, issuedAt: host.now() };
+      replies.push(yield* host.call('network', message, SECOND));
+      yield* host.sleep(SECOND / 2);
+    }
+  }
+  simulation.addNode('network', place!, 'server', (host) => new CardNetwork(host));
+  simulation.addNode('api', place!, 'server', (host) => ({
+    start: () => void host.spawn('ask', ask(host)),
+    receive: () => undefined,
+  }));
+  simulation.start();
+  simulation.kernel.runUntil(0.75 * SECOND);
+  simulation.crash(simulation.nodeNamed('network'));
+  simulation.restart(simulation.nodeNamed('network'));
+  simulation.kernel.runUntil(2 * SECOND);
+  expect(replies).toEqual([true, { status: 'declined' }, { status: 'declined' }]);
 });
 
 describe('a charge whose client gave up, and whose token expired before anybody saw the answer', () => {
