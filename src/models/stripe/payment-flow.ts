@@ -114,9 +114,10 @@ export class PaymentFlow {
 
   /** A timeout reversal, as in ISO 8583. Returns whether it is done; if not, the next attempt sends it again. */
   *#reverse({ key, attempt, token, order }: KeyRow): Task<boolean> {
-    const message: Reverse = { kind: 'reverse', token, order };
-    const reply = yield* this.#host.call<true>(this.#parties.network, message, NETWORK_TRY_MICROS);
-    if (reply === undefined && this.#mechanisms.isReversalRepeated) return false;
+    if (this.#mechanisms.isReversalSent) {
+      const message: Reverse = { kind: 'reverse', token, order };
+      if ((yield* this.#host.call<true>(this.#parties.network, message, NETWORK_TRY_MICROS)) !== true) return false;
+    }
     return (yield* this.#database.transact<boolean>('record-reversal', { key, attempt })) === true;
   }
 

@@ -35,8 +35,8 @@ export interface Mechanisms {
    * at all; or as if it had executed none of them.
    */
   readonly reconciliation: 'by statement' | 'none' | 'assumed';
-  /** Whether a reversal is sent until the card network acknowledges it. */
-  readonly isReversalRepeated: boolean;
+  /** Whether the card network is told that an authorization was given up. */
+  readonly isReversalSent: boolean;
   /**
    * The delivery of events to the broker: through an outbox table that is written in the charge's transaction and
    * emptied after (or, wrongly, before) publishing, or without one.
@@ -63,7 +63,7 @@ const CORRECT: Mechanisms = {
   bookingLevel: 'serializable',
   areBalancesLocked: true,
   reconciliation: 'by statement',
-  isReversalRepeated: true,
+  isReversalSent: true,
   outbox: 'emptied-after-publishing',
   isConsumerDeduplicating: true,
   areWritesHedged: false,
@@ -189,12 +189,12 @@ const VARIANTS: readonly StripeVariant[] = [
     mechanisms: { reconciliation: 'assumed' },
   },
   {
-    name: 'reversal-sent-once',
-    mistake: 'The reversal of an authorization that timed out is sent once, whether it arrives or not.',
+    name: 'no-reversal',
+    mistake: 'An authorization that timed out counts as declined, and the card network is not told.',
     anomaly: 'refused but held: the card was declined, and its money stays held',
     guarantee: 'no-over-capture',
-    preset: 'flapping',
-    mechanisms: { isReversalRepeated: false },
+    preset: 'retry-storm',
+    mechanisms: { isReversalSent: false },
   },
   {
     name: 'dual-write',

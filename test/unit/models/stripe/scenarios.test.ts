@@ -96,8 +96,8 @@ describe('an authorization whose answer is lost, while the card network goes dow
     expect(broken(simulation)).toEqual([]);
   });
 
-  test('stays held if the reversal is sent only once', () => {
-    expect(broken(timeOut('reversal-sent-once'))).toEqual(['no-over-capture']);
+  test('stays held without a reversal', () => {
+    expect(broken(timeOut('no-reversal'))).toEqual(['no-over-capture']);
   });
 });
 

@@ -173,8 +173,8 @@ describe('somebody else at work on a results file', () => {
       const file = ResultsFile.open(path);
       const holder = JSON.parse(readFileSync(lockOf(path), 'utf8')) as object;
       file.close();
-      // The parent is alive, and was started at another time.
-      writeFileSync(lockOf(path), JSON.stringify({ ...holder, pid: process.ppid }));
+      // Process 1 is alive, and older. The parent may have been started in the same tick.
+      writeFileSync(lockOf(path), JSON.stringify({ ...holder, pid: 1 }));
       expect(errorOf(() => ResultsFile.open(path).close())).toBeUndefined();
     },
   );
