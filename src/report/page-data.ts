@@ -1,3 +1,4 @@
+import { stringifyJson } from '../history/json/exact-json.ts';
 import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import type { TracedAnnotation, TracedMessage } from '../simulation/trace.ts';
@@ -203,7 +204,7 @@ class Interner<T> {
   readonly #numbers = new Map<string, number>();
 
   numberOf(item: T): number {
-    const text = JSON.stringify(item) ?? 'null';
+    const text = stringifyJson(item);
     const known = this.#numbers.get(text);
     if (known !== undefined) return known;
     this.#numbers.set(text, this.items.length);

@@ -1,3 +1,4 @@
+import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { fieldsOf } from '../values.ts';
 import { readPaymentKeys } from './payments.ts';
@@ -12,7 +13,7 @@ const NAMED: readonly string[] = ['reserve', 'confirm', 'cancel'];
 export function readRequests(history: History): readonly (readonly Invocation[])[] {
   const byName = new Map<string, Invocation[]>();
   for (const attempt of history.of(...NAMED)) {
-    const name = JSON.stringify([attempt.invoke.f, fieldsOf(attempt.invoke, '{ request, … }')['request']]);
+    const name = stringifyJson([attempt.invoke.f, fieldsOf(attempt.invoke, '{ request, … }')['request']]);
     const known = byName.get(name);
     if (known === undefined) byName.set(name, [attempt]);
     else known.push(attempt);

@@ -1,3 +1,4 @@
+import { stringifyJson } from '../../history/json/exact-json.ts';
 import { durationText } from '../../text/plain-text.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
@@ -116,7 +117,7 @@ function readAnswers({ invocations }: History): readonly LeasedAnswer[] {
     const stated = operation.completion?.['underLease'];
     if (!Array.isArray(stated)) return [];
     return (stated as readonly { group: string; ballot: unknown; at: number }[]).map(({ group, ballot, at }) => {
-      return { lease: `${group} under ballot ${JSON.stringify(ballot)}`, at, operation };
+      return { lease: `${group} under ballot ${stringifyJson(ballot)}`, at, operation };
     });
   });
 }
@@ -157,7 +158,7 @@ function readLeaseClaims(history: History): readonly LeaseClaim[] {
     const { group, ballot, from, until, released } = fieldsOf(claim, SHAPE);
     if (typeof group !== 'string' || typeof from !== 'number' || typeof until !== 'number')
       throw new HistoryError(`${show(claim.value)} is no lease; expected ${SHAPE}`, { operation: claim.index });
-    const under = ` under ballot ${JSON.stringify(ballot)}`;
+    const under = ` under ballot ${stringifyJson(ballot)}`;
     const [holder, lease] = [claim.process + under, group + under];
     return { group, holder, lease, from, until, isReleased: released === true, index: claim.index };
   });

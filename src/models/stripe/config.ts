@@ -21,6 +21,9 @@ export const NETWORK_TRIES = 2;
 export const DELIVERY_TRY_MICROS = 300_000;
 export const STALLED_POLL_MICROS = 500_000;
 
+/** An authorization without an answer is reversed after this time. A healthy card network answers sooner, even if late. */
+export const REVERSAL_MICROS = 1_200_000;
+
 /** After this time, an authorization is voided. Stripe keeps most of them for seven days; this is less than a run lasts. */
 export const AUTHORIZATION_MICROS: number = 12 * HOUR_MICROS;
 

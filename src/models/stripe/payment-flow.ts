@@ -1,6 +1,6 @@
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
-import { CLOCK_MARGIN_MICROS, COMMIT_MICROS, NETWORK_TRIES, NETWORK_TRY_MICROS } from './config.ts';
+import { CLOCK_MARGIN_MICROS, COMMIT_MICROS, NETWORK_TRIES, NETWORK_TRY_MICROS, REVERSAL_MICROS } from './config.ts';
 import type { DatabaseSession } from './database-session.ts';
 import type { Claim, ClaimArgument, KeyRow, Reconciliation } from './keys.ts';
 import type { Mechanisms } from './variants.ts';
@@ -92,7 +92,7 @@ export class PaymentFlow {
     if (row.point === 'started') {
       this.#publish(row);
       const isReversible = row.order.type === 'authorize' && this.#parties.takesReversals;
-      const answer = yield* this.#moveMoney(row, isReversible ? 1 : NETWORK_TRIES);
+      const answer = yield* this.#moveMoney(row, isReversible);
       if (answer === undefined && isReversible) {
         const reversing = (yield* this.#database.transact<KeyRow | null>('begin-reversal', { key, attempt })) ?? null;
         return reversing === null ? { status: 'unavailable' } : yield* this.#work(reversing);
@@ -121,10 +121,11 @@ export class PaymentFlow {
     return (yield* this.#database.transact<boolean>('record-reversal', { key, attempt })) === true;
   }
 
-  *#moveMoney({ attempt, order, issuedAt, ...row }: KeyRow, tries: number): Task<MoveMoneyReply | undefined> {
+  *#moveMoney({ attempt, order, issuedAt, ...row }: KeyRow, isReversible: boolean): Task<MoveMoneyReply | undefined> {
     const token = this.#mechanisms.hasRecoveryPoints ? row.token : `token of ${attempt}`;
     const message: MoveMoney = { kind: 'move-money', token, issuedAt, order };
-    for (let nth = 0; nth < tries; nth++) {
+    if (isReversible) return yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, REVERSAL_MICROS);
+    for (let nth = 0; nth < NETWORK_TRIES; nth++) {
       const reply = yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, NETWORK_TRY_MICROS);
       if (reply !== undefined) return reply;
       this.#host.reachable('stripe: outcome at the card network unknown');

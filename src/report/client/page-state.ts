@@ -1,3 +1,4 @@
+import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { OperationRow } from '../case/rows.ts';
 import { keysOf } from '../../text/operation-text.ts';
 import type { Window } from '../timeline/layout.ts';
@@ -95,7 +96,7 @@ function matches(model: PageModel, { text, key, client, f, outcomes }: Filter, r
   if (client !== '' && laneName(model, first.index) !== client) return false;
   if (key !== '' && (invocation === undefined || !keysOf(invocation).includes(key))) return false;
   if (text === '') return true;
-  const said = `${first.index} ${String(first.process)} ${rowText(row)} ${JSON.stringify(invocation?.completion ?? first)}`;
+  const said = `${first.index} ${String(first.process)} ${rowText(row)} ${stringifyJson(invocation?.completion ?? first)}`;
   return said.toLowerCase().includes(text.toLowerCase());
 }
 

@@ -1,3 +1,4 @@
+import { stringifyJson } from '../../history/json/exact-json.ts';
 import { scaleLinear } from 'd3-scale';
 import type { VNode } from 'preact';
 import { partitionPoint } from '../../binary-search.ts';
@@ -86,14 +87,14 @@ function readOf({
 }: Invocation): { readonly key: string; readonly values: readonly unknown[] } | undefined {
   if ((invoke.f !== 'read' && invoke.f !== 'get') || outcome !== 'ok' || !isPair(completion?.value)) return undefined;
   const [key, value] = completion.value;
-  return { key: JSON.stringify(key), values: Array.isArray(value) && value.length > 0 ? value : [value] };
+  return { key: stringifyJson(key), values: Array.isArray(value) && value.length > 0 ? value : [value] };
 }
 
 function outdatedAt(writes: KeyWrites | undefined, value: unknown): number {
   if (writes === undefined) return Infinity;
   const { begins, firstEnds, endOf } = writes;
   const isUnwritten = value === null || (Array.isArray(value) && value.length === 0);
-  const end = isUnwritten ? -Infinity : endOf.get(JSON.stringify(value));
+  const end = isUnwritten ? -Infinity : endOf.get(stringifyJson(value));
   if (end === undefined) return Infinity;
   return firstEnds[partitionPoint(0, begins.length, (nth) => (begins[nth] ?? 0) < end)] ?? Infinity;
 }
@@ -103,7 +104,7 @@ function writesOf(history: History): ReadonlyMap<string, KeyWrites> {
   for (const invocation of history.invocations) {
     const { f, value } = invocation.invoke;
     if ((f !== 'write' && f !== 'put') || !isPair(value)) continue;
-    const key = JSON.stringify(value[0]);
+    const key = stringifyJson(value[0]);
     const known = byKey.get(key);
     if (known === undefined) byKey.set(key, [invocation]);
     else known.push(invocation);
@@ -114,7 +115,7 @@ function writesOf(history: History): ReadonlyMap<string, KeyWrites> {
 function keyWritesOf(all: readonly Invocation[]): KeyWrites {
   const endOf = new Map<string, number | undefined>();
   for (const { invoke, completion, outcome } of all) {
-    const value = JSON.stringify((invoke.value as readonly unknown[])[1]);
+    const value = stringifyJson((invoke.value as readonly unknown[])[1]);
     endOf.set(value, endOf.has(value) || outcome !== 'ok' ? undefined : completion?.time);
   }
   const done = all

@@ -17,7 +17,7 @@ describe('what is run', () => {
 
   test('a variant runs under the chaos that shows it, on the system that has it', () => {
     expect(chooseSettings([], { ...OPS, variant: 'strict-quorum' })).toEqual([
-      { system: 'dynamo', variant: 'strict-quorum', operations: 200, preset: 'split-brain', pastContract: null },
+      { system: 'dynamo', variant: 'strict-quorum', operations: 200, preset: 'flapping', pastContract: null },
     ]);
   });
 

@@ -27,7 +27,7 @@ test('finds a variant in each range, shrinks it, and runs the correct system bes
     expect(shrunk?.after.faults).toBeLessThanOrEqual(3);
     expect(shrunk?.after.operations).toBeLessThanOrEqual(12);
   }
-  expect(found.correct).toMatchObject([{ system: 'dynamo', preset: 'split-brain', runs: 2, violatedSeeds: [] }]);
+  expect(found.correct).toMatchObject([{ system: 'dynamo', preset: 'flapping', runs: 2, violatedSeeds: [] }]);
   const document = composeRecall('x', found, EFFORT);
   expect(document).toMatchObject({ verdict: 'found', variants: [{ found: 2 }] });
   expect(formatRecall(document)).toContain('1 of 1 variants found in every range of seeds\n');
@@ -39,9 +39,7 @@ test('finds a variant in each range, shrinks it, and runs the correct system bes
     '0 of 1 variants shrink to at most 3 faults and 12 operations at the median; above: dynamo/strict-quorum\n',
   );
   expect(formatRecallPage(document)).toContain('The systems are dynamo; the code is version `x`.\n');
-  expect(formatRecallPage(document)).toMatch(
-    /\| dynamo \| strict-quorum \| yes \| total-availability \| split-brain \|/,
-  );
+  expect(formatRecallPage(document)).toMatch(/\| dynamo \| strict-quorum \| yes \| total-availability \| flapping \|/);
 });
 
 test('a variant that no run shows is lost, and so said', async () => {
