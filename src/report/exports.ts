@@ -1,3 +1,4 @@
+import { stringifyJson } from '../history/json/exact-json.ts';
 import type { CaseFile } from '../search/case-file.ts';
 import type { TracedMessage } from '../simulation/trace.ts';
 import type { CaseView } from './case/case-view.ts';
@@ -123,7 +124,7 @@ export function chromeTrace(view: CaseView): string {
     ...['clients', 'faults', 'messages'].map((name, nth) => named('process_name', nth + 1, 0, name)),
     ...(view.topology?.clients ?? []).map(({ name }, nth) => named('thread_name', CLIENTS, nth, name)),
   ];
-  return `${JSON.stringify({ displayTimeUnit: 'ms', traceEvents: [...names, ...operations, ...faults, ...messages] })}\n`;
+  return `${stringifyJson({ displayTimeUnit: 'ms', traceEvents: [...names, ...operations, ...faults, ...messages] })}\n`;
 }
 
 /**
