@@ -145,12 +145,14 @@ export class TransactionCoordinator {
 
   *#writeMarkers(state: TransactionState): Task<void> {
     const { host } = this.#context;
+    const { leadership } = this.#replica;
     // The outcome must be committed before the markers are written, because an earlier attempt may have failed before
     // that.
     if (!(yield* this.#state.write(state))) return;
     const pending = state.partitions.map((partition) => host.spawn('marker', this.#writeMarker(state, partition)));
     for (const done of pending) yield* host.wait(done, Infinity, 'markers of a transaction');
-    const isCurrent = this.#state.isLoaded && this.#states.get(state.id)?.epoch === state.epoch;
+    // While another broker coordinated, markers were given up, and the producer may have begun its next transaction.
+    const isCurrent = this.#replica.leadership === leadership && this.#states.get(state.id)?.epoch === state.epoch;
     if (isCurrent) yield* this.#write({ ...state, status: 'empty', partitions: [] });
   }
 
