@@ -1,6 +1,6 @@
 import { MINORITY_REFUSES } from '../checkers/availability/minority-refuses.ts';
 import { NO_NEEDLESS_THROTTLING } from '../checkers/availability/no-needless-throttling.ts';
-import { REGIONAL_AVAILABILITY } from '../checkers/availability/regional-availability.ts';
+import { REGIONAL_AVAILABILITY, TIMELY_EVACUATION } from '../checkers/availability/regional-availability.ts';
 import { AVAILABLE_READS, TOTAL_AVAILABILITY } from '../checkers/availability/total-availability.ts';
 import { CONSTANT_TOTAL } from '../checkers/bank/constant-total.ts';
 import { BOUNDED_RETRIES } from '../checkers/breakers/bounded-retries.ts';
@@ -31,7 +31,7 @@ import { MESSAGE_ORDER } from '../checkers/delivery/message-order.ts';
 import { NO_STUCK_MESSAGE } from '../checkers/delivery/no-stuck-message.ts';
 import { SESSION_ISOLATION } from '../checkers/delivery/session-isolation.ts';
 import { TRUTHFUL_TICKS } from '../checkers/delivery/truthful-ticks.ts';
-import { MISSED_DRIVERS } from '../checkers/dispatch/missed-drivers.ts';
+import { MATCH_LATENCY, MISSED_DRIVERS, SLOW_MATCHES } from '../checkers/dispatch/missed-drivers.ts';
 import { NO_DOUBLE_DISPATCH } from '../checkers/dispatch/no-double-dispatch.ts';
 import { NO_IDLE_DRIVER } from '../checkers/dispatch/no-idle-driver.ts';
 import { NO_LOST_TRIP } from '../checkers/dispatch/no-lost-trip.ts';
@@ -63,7 +63,7 @@ import { OFFSET_AGREEMENT } from '../checkers/log/offset-agreement.ts';
 import { RECORD_ORDER } from '../checkers/log/record-order.ts';
 import { LOCATION_AGREEMENT } from '../checkers/locations/location-agreement.ts';
 import { REGIONAL_REFUSAL } from '../checkers/locations/regional-refusal.ts';
-import { STEADY_INDEX } from '../checkers/locations/steady-index.ts';
+import { STEADY_INDEX, FRESH_LOCATIONS } from '../checkers/locations/steady-index.ts';
 import { DETECTOR_ACCURACY } from '../checkers/membership/detector-accuracy.ts';
 import { DETECTION_TIME, FALSE_DEATH_RATE, FALSE_DEATHS } from '../checkers/membership/detector-quality.ts';
 import { RING_AGREEMENT } from '../checkers/membership/ring-agreement.ts';
@@ -71,6 +71,7 @@ import { NO_PHANTOM_VALUES } from '../checkers/phantoms/no-phantom-values.ts';
 import { BOUNDED_SIBLINGS } from '../checkers/siblings/bounded-siblings.ts';
 import { REPEATABLE_SNAPSHOTS } from '../checkers/snapshots/repeatable-snapshots.ts';
 import { BOUNDED_STALENESS, RESURRECTED_ENTRIES, STALE_HITS } from '../checkers/staleness/bounded-staleness.ts';
+import { LOCAL_QUORUM } from '../checkers/staleness/local-quorum.ts';
 import { LOST_UPDATES } from '../checkers/staleness/lost-updates.ts';
 import { READ_YOUR_WRITES, STALE_OWN_READS, STALE_READS } from '../checkers/staleness/stale-reads.ts';
 import { LINEARIZABLE_STOCK } from '../checkers/stock/linearizable-stock.ts';
@@ -83,7 +84,7 @@ import { COMPLETE_TIMELINES } from '../checkers/timelines/complete-timelines.ts'
 import { NO_REAPPEARING_TWEET } from '../checkers/timelines/no-reappearing-tweet.ts';
 import { ORDERLY_TIMELINES } from '../checkers/timelines/orderly-timelines.ts';
 import { READ_YOUR_TWEETS } from '../checkers/timelines/read-your-tweets.ts';
-import { RESURRECTED_TWEETS, STALE_TIMELINES } from '../checkers/timelines/stale-timelines.ts';
+import { FRESH_TIMELINES, RESURRECTED_TWEETS, STALE_TIMELINES } from '../checkers/timelines/stale-timelines.ts';
 import { TIME_ORDERED_IDS } from '../checkers/timelines/time-ordered-ids.ts';
 import { DETERMINISTIC_REPLAY } from '../checkers/workflows/deterministic-replay.ts';
 import { EXACTLY_ONCE_PAYMENT } from '../checkers/workflows/exactly-once-payment.ts';
@@ -113,11 +114,13 @@ export const GUARANTEES: readonly Guarantee[] = [
   TOTAL_AVAILABILITY,
   AVAILABLE_READS,
   REGIONAL_AVAILABILITY,
+  TIMELY_EVACUATION,
   NO_NEEDLESS_THROTTLING,
   COHERENT_ZONES,
   NO_NEEDLESS_MISS,
   SILENT_SHADOW,
   BOUNDED_STALENESS,
+  LOCAL_QUORUM,
   NO_LOST_ADDITION,
   CONVERGENCE,
   REPLICA_AGREEMENT,
@@ -172,6 +175,7 @@ export const GUARANTEES: readonly Guarantee[] = [
   DETECTOR_ACCURACY,
   LOCATION_AGREEMENT,
   STEADY_INDEX,
+  FRESH_LOCATIONS,
   REGIONAL_REFUSAL,
   SINGLE_HISTORY,
   SIGNAL_DELIVERY,
@@ -180,6 +184,7 @@ export const GUARANTEES: readonly Guarantee[] = [
   DETERMINISTIC_REPLAY,
   TIME_ORDERED_IDS,
   COMPLETE_TIMELINES,
+  FRESH_TIMELINES,
   ORDERLY_TIMELINES,
   READ_YOUR_TWEETS,
   NO_REAPPEARING_TWEET,
@@ -192,6 +197,8 @@ export const TRADEOFFS: readonly Tradeoff[] = [
   STALE_READS,
   OVERRULED_WRITES,
   MISSED_DRIVERS,
+  MATCH_LATENCY,
+  ...SLOW_MATCHES,
   FALSE_DEATHS,
   FALSE_DEATH_RATE,
   DETECTION_TIME,

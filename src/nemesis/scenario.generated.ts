@@ -110,7 +110,8 @@ export interface Step {
     | 'hot-key'
     | 'membership-change'
     | 'leader-transfer'
-    | 'hung-disk';
+    | 'hung-disk'
+    | 'bad-configuration';
   /**
    * Servers that the fault hits; default `all`. A scope such as `minority` is drawn with the seed; `primaries` are found when the fault begins.
    */

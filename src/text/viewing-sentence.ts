@@ -3,9 +3,12 @@ import { type Fields, found, shown } from './values.ts';
 /** An operation of a streaming service as a predicate, to follow the client's name; undefined for any other operation. */
 export function viewingSentence(
   f: string,
-  { profile, title, titles, view, views }: Fields,
+  { profile, title, titles, user, version, view, views }: Fields,
   isKnown: boolean,
 ): string | undefined {
+  if (f === 'set-user') return `sets the record of ${shown(user)} to version ${shown(version)}`;
+  if (f === 'get-user')
+    return `reads the record of ${shown(user)}${isKnown ? ` and finds version ${shown(version)}` : ''}`;
   if (profile === undefined) return undefined;
   if (f === 'play') return `plays ${shown(title)} for ${shown(profile)} (${shown(view)})`;
   if (f === 'browse')
@@ -15,7 +18,9 @@ export function viewingSentence(
 }
 
 /** The same operation as a noun. */
-export function viewingNoun(f: string, { profile, title, view }: Fields): string | undefined {
+export function viewingNoun(f: string, { profile, title, user, version, view }: Fields): string | undefined {
+  if (f === 'set-user') return `change of ${shown(user)} to version ${shown(version)}`;
+  if (f === 'get-user') return `read of the record of ${shown(user)}`;
   if (profile === undefined) return undefined;
   if (f === 'play') return `view ${shown(view)} of ${shown(title)} for ${shown(profile)}`;
   if (f === 'browse') return `home page of ${shown(profile)}`;

@@ -40,7 +40,7 @@ interface Usage {
  */
 export function checkNoNeedlessThrottling(history: History): Verdict {
   const [capacity] = history.observations('capacity');
-  const writes = history.of('write', 'cas', 'put-session');
+  const writes = history.of('write', 'put', 'delete', 'cas', 'put-session');
   const throttled = writes.filter(isThrottled).length;
   const exercised = { writes: writes.length, throttled };
   if (capacity === undefined)

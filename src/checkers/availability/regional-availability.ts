@@ -6,6 +6,11 @@ import { isAnswered } from './asking.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { isUndisturbed, statedNanos } from '../cluster/first-disruption.ts';
+import { fieldsOf, resultOf } from '../values.ts';
+import { mayBeRefused } from './strong-operations.ts';
+import { groupBy } from '../../group-by.ts';
 
 export const REGIONAL_AVAILABILITY: Guarantee = {
   name: 'regional-availability',
@@ -102,4 +107,75 @@ function describeRefusal(invocation: Invocation, region: string | undefined): An
     message: `${describeInvocation(invocation)} ${describeOutcome(invocation)}, although no fault had touched ${region ?? 'its region'}.`,
     operations: indicesOf(invocation),
   };
+}
+
+export const TIMELY_EVACUATION: Guarantee = {
+  name: 'timely-evacuation',
+  promise: 'Clients whose zone or region has failed are served within a stated time, if another region is healthy.',
+  anomalies: {
+    'late-evacuation': 'A client whose server had failed was not served in time, although another region was healthy.',
+  },
+  check: checkTimelyEvacuation,
+};
+
+/** Faults that the check accounts for, or that delay no answer. */
+const PLAIN_FAULTS = [
+  'partition',
+  'crash',
+  'power-loss',
+  'pause',
+  'bad-configuration',
+  'clock-offset',
+  'clock-drift',
+  'hot-key',
+];
+
+/**
+ * Judges requests that begin while the client's own server is down or has had a bad configuration, and throughout which
+ * all voters of some region run and are linked to the client. O(operations × faults).
+ */
+function checkTimelyEvacuation(history: History): Verdict {
+  const cluster = Cluster.of(history);
+  const limit = statedNanos(history, 'evacuationMicros');
+  const exercised = { requests: 0, fromFailedRegions: 0 };
+  if (cluster === undefined || limit === Infinity)
+    return verdictOf([], exercised, 'no server states a time to evacuate');
+  const { servers, homes } = cluster.topology;
+  const regions = [
+    ...groupBy(
+      [...servers.keys()].filter((nth) => servers[nth]!.votes),
+      (nth) => servers[nth]!.region,
+    ).values(),
+  ];
+  const mistakes = history.nemesis().filter(({ f }) => f === 'start-bad-configuration');
+  const brokenAt = servers.map(
+    ({ name }) =>
+      mistakes.find((start) => [fieldsOf(start, '{ targets }')['targets']].flat().includes(name))?.index ?? Infinity,
+  );
+  const anomalies: Anomaly[] = [];
+  for (const request of history.invocations.filter(isUndisturbed(history, 0, PLAIN_FAULTS))) {
+    const home = servers.findIndex(({ name }) => name === homes[cluster.clientOf(request)]);
+    const states = cluster.statesDuring(request);
+    const hasFailed = (nth: number): boolean => states[0]?.live[nth] === 0 || brokenAt[nth]! < request.invoke.index;
+    const isHealthy = (nth: number): boolean =>
+      brokenAt[nth]! > resultOf(request).index &&
+      states.every(
+        ({ live, links }) =>
+          live[nth] === 1 && links[home * servers.length + nth] === 1 && links[nth * servers.length + home] === 1,
+      );
+    if (mayBeRefused(request) || !hasFailed(home) || !regions.some((region) => region.every(isHealthy))) continue;
+    exercised.requests++;
+    if (regions.some((region) => region.includes(home) && region.every(hasFailed))) exercised.fromFailedRegions++;
+    if (isAnswered(request) && resultOf(request).time - request.invoke.time <= limit) continue;
+    anomalies.push({
+      kind: 'late-evacuation',
+      message: `${describeInvocation(request)} was not served within ${limit / 1e9} s, although another region was healthy.`,
+      operations: indicesOf(request),
+    });
+  }
+  return verdictOf(
+    anomalies,
+    exercised,
+    exercised.requests === 0 ? 'no server failed while another region was healthy' : undefined,
+  );
 }

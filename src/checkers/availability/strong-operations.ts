@@ -43,7 +43,7 @@ function hasSent(value: unknown): boolean {
 }
 
 /** Operations that need a specific region or service, which may be unreachable. */
-const OPTIONAL: readonly string[] = ['travel', 'activity'];
+const OPTIONAL: readonly string[] = ['travel', 'activity', 'set-user', 'get-user'];
 
 /** Whether a system that prefers availability may refuse the operation. */
 export function mayBeRefused({ invoke }: Invocation): boolean {

@@ -33,3 +33,30 @@ function measureMissedDrivers(history: History): Measure {
 function nameOf(shown: unknown): unknown {
   return Array.isArray(shown) ? shown[0] : shown;
 }
+
+export const MATCH_LATENCY: Tradeoff = {
+  name: 'match-latency',
+  meaning: 'milliseconds from the request of a rider until it is answered with a driver, per match',
+  rate: (millis) => `${Math.round(millis)} ms on average`,
+  measure(history) {
+    const all = history.view(readMatchMillis);
+    return { observed: Math.round(all.reduce((sum, millis) => sum + millis, 0)), of: all.length, example: undefined };
+  },
+};
+
+/** The distribution of the latency, as buckets of a cumulative histogram: unlike percentiles, they add up over runs. */
+export const SLOW_MATCHES: readonly Tradeoff[] = [100, 1000].map((limit) => ({
+  name: `matches-over-${limit}-ms`,
+  meaning: `riders who waited more than ${limit} ms for their driver, out of all who got one`,
+  measure(history) {
+    const all = history.view(readMatchMillis);
+    return { observed: all.filter((millis) => millis > limit).length, of: all.length, example: undefined };
+  },
+}));
+
+function readMatchMillis(history: History): readonly number[] {
+  return history
+    .of('dispatch')
+    .filter((request) => request.outcome === 'ok' && fieldsOf(resultOf(request), '{ trip, driver }')['driver'] !== null)
+    .map((request) => (resultOf(request).time - request.invoke.time) / 1e6);
+}

@@ -1,10 +1,12 @@
 import { isAnswered, isServedWell } from '../availability/asking.ts';
 import { readCore } from '../cluster/core.ts';
 import { finalPhaseStart } from '../cluster/final-phase.ts';
+import { clientOf, readTopology } from '../cluster/topology.ts';
 import { describeInvocation, describeOutcome, indicesOf } from '../describe.ts';
 import type { Guarantee, Tradeoff } from '../guarantee.ts';
 import { fieldsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
+import { groupBy } from '../../group-by.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
@@ -13,7 +15,8 @@ export const GOODPUT_RECOVERY: Guarantee = {
   name: 'goodput-recovery',
   promise: 'Soon after the cause of an outage has ended, nearly all requests succeed again, under the same load.',
   anomalies: {
-    'metastable-failure': 'The cause of an outage had ended, but the outage continued under the usual load.',
+    'metastable-failure': 'The cause of an outage had ended, but the outage continued to the end of the run.',
+    'slow-recovery': 'Requests were served well again in the end, but later than promised.',
   },
   check: checkGoodputRecovery,
 };
@@ -55,8 +58,8 @@ interface Objective {
  * Checks for metastable failures, which outlast their trigger because the system sustains them (Bronson et al.,
  * "Metastable Failures in Distributed Systems", HotOS 2021). Clients continue their load after the heal. From the end
  * of the recovery time on, the required percentage of requests must succeed in time and without `isDegraded`. Requests
- * that have been open since before count as late. Servers report these limits in `objective`. A backlog that drains
- * too slowly violates them, too: a finite history cannot tell the two apart. O(operations).
+ * that have been open since before count as late. Servers report these limits in `objective`. A violation is a
+ * slow recovery if the last requests of the run meet them again. O(operations).
  */
 export function checkGoodputRecovery(history: History): Verdict {
   const [stated] = history.observations('objective');
@@ -86,7 +89,21 @@ export function checkGoodputRecovery(history: History): Verdict {
     return verdictOf([], exercised);
   const message = `Of ${exercised.requests} requests for which clients waited later than ${objective.recoveryMicros / 1e6} s after the last fault, ${exercised.servedWell === 0 ? 'none was' : `only ${exercised.servedWell} ${exercised.servedWell === 1 ? 'was' : 'were'}`} served well; the first that was not: ${describeInvocation(first)} ${lackOf(first, objective)}.`;
   const operations = indicesOf(...late.slice(0, LEAST_REQUESTS));
-  return verdictOf([{ kind: 'metastable-failure', message, operations }], exercised);
+  const kind = endsWell(history, until, objective) ? 'slow-recovery' : 'metastable-failure';
+  return verdictOf([{ kind, message, operations }], exercised);
+}
+
+/** Whether the later half of each client's final requests meets the objective. Without any, its last request counts. */
+function endsWell(history: History, finalIndex: number, objective: Objective): boolean {
+  const topology = readTopology(history);
+  const clients = groupBy(history.invocations, ({ invoke: { process } }) =>
+    topology === undefined ? process : clientOf(topology, process),
+  );
+  const last = [...clients.values()].flatMap((own) =>
+    own.slice(-Math.max(1, own.filter(({ invoke }) => invoke.index > finalIndex).length >> 1)),
+  );
+  const well = last.filter((request) => isServedWell(request) && isInTime(request, objective));
+  return well.length * 100 >= last.length * objective.percent;
 }
 
 /** Why a request does not count as served well. */

@@ -2,7 +2,9 @@ import type { Guarantee } from '../guarantee.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
+import { isUndisturbed, statedNanos } from '../cluster/first-disruption.ts';
 import { Findings } from '../findings.ts';
+import { findNearbyDrivers } from '../dispatch/reports.ts';
 import { fieldsOf, resultOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { partitionPoint } from '../../binary-search.ts';
@@ -30,14 +32,16 @@ interface IndexAnswer {
   readonly drivers: readonly (readonly [driver: string, version: number])[];
 }
 
-/**
- * The latest location of a driver that an index returned: its version, the latest lookup with it, and one lookup for
- * each cell.
- */
+/** A version of a driver's location, and the latest lookup that returned it. */
 interface Shown {
   readonly version: number;
-  look: Invocation;
-  readonly byCell: Map<string, Invocation>;
+  readonly look: Invocation;
+}
+
+/** What one index has shown: the latest location of each driver, and for each cell the drivers who may still be there. */
+interface Known {
+  readonly latest: Map<string, Shown>;
+  readonly byCell: Map<string, Map<string, Shown>>;
 }
 
 /** A driver's location report, from its invocation on. */
@@ -50,22 +54,22 @@ interface Report {
 /**
  * Checks that answers of one index never go back in time: compares each with the answers that completed before its
  * invocation. Answers marked as stale do not count. A driver may have left a cell as soon as the next report began.
- * O(answers × drivers).
+ * O(n log n) in the size of the history and the number of anomalies.
  */
 export function checkSteadyIndex(history: History): Verdict {
-  const looks = readLooks(history);
+  const looks = history.view(readLooks);
   const reports = groupBy(readReports(history), ({ driver }) => driver);
   const findings = new Findings();
-  const shown = new Map<string, Map<string, Shown>>();
+  const shown = new Map(looks.map(({ index }): [string, Known] => [index, { latest: new Map(), byCell: new Map() }]));
   const told = looks.toSorted((a, b) => answeredAt(a.invocation) - answeredAt(b.invocation));
   let next = 0;
   let compared = 0;
   for (const look of looks) {
     for (let earlier = told[next]; earlier !== undefined; earlier = told[++next]) {
       if (answeredAt(earlier.invocation) > look.invocation.invoke.index) break;
-      remember(shown, earlier);
+      remember(shown.get(earlier.index)!, earlier);
     }
-    compared += compare(look, shown.get(look.index) ?? new Map(), reports, findings);
+    compared += compare(look, shown.get(look.index)!, reports, findings);
   }
   const exercised = { looks: looks.length, driversShownBefore: compared };
   return verdictOf(findings.all(), exercised, compared === 0 ? 'no index was asked twice about a driver' : undefined);
@@ -73,47 +77,50 @@ export function checkSteadyIndex(history: History): Verdict {
 
 function compare(
   { invocation, cell, drivers }: IndexAnswer,
-  before: ReadonlyMap<string, Shown>,
+  { latest, byCell }: Known,
   reports: ReadonlyMap<unknown, readonly Report[]>,
   findings: Findings,
 ): number {
   const present = new Map(drivers);
-  const asked = describeInvocation(invocation);
+  const asked = (): string => describeInvocation(invocation);
   if (present.size < drivers.length)
     findings.add('doubled-driver', () => ({
-      message: `${asked} was shown a driver twice: ${drivers.map(([driver]) => driver).join(', ')}.`,
+      message: `${asked()} was shown a driver twice: ${drivers.map(([driver]) => driver).join(', ')}.`,
       operations: indicesOf(invocation),
     }));
   let compared = 0;
-  for (const [driver, known] of before) {
-    const version = present.get(driver);
-    const there = known.byCell.get(cell);
-    if (version !== undefined || there !== undefined) compared++;
-    if (version !== undefined && version < known.version)
+  for (const [driver, version] of present) {
+    const known = latest.get(driver);
+    if (known === undefined) continue;
+    compared++;
+    if (version < known.version)
       findings.add('older-location', () => ({
-        message: `${asked} was shown driver ${driver} at version ${version}; ${describeInvocation(known.look)} had been shown version ${known.version} by the same index.`,
+        message: `${asked()} was shown driver ${driver} at version ${version}; ${describeInvocation(known.look)} had been shown version ${known.version} by the same index.`,
         operations: indicesOf(known.look, invocation),
       }));
-    if (version === undefined && there !== undefined && sentBefore(invocation, reports.get(driver)) <= known.version)
+  }
+  const there = byCell.get(cell) ?? new Map<string, Shown>();
+  for (const [driver, { version, look }] of there) {
+    const isLatest = latest.get(driver)?.version === version;
+    if (!isLatest || sentBefore(invocation.invoke.index, reports.get(driver)) > version) there.delete(driver);
+    if (!isLatest || present.has(driver)) continue;
+    compared++;
+    if (sentBefore(answeredAt(invocation), reports.get(driver)) <= version)
       findings.add('vanished-driver', () => ({
-        message: `${asked} was not shown driver ${driver}; ${describeInvocation(there)} had been shown him there at version ${known.version}, and he sent no other report.`,
-        operations: indicesOf(there, invocation),
+        message: `${asked()} was not shown driver ${driver}; ${describeInvocation(look)} had been shown him there at version ${version}, and he sent no other report.`,
+        operations: indicesOf(look, invocation),
       }));
   }
   return compared;
 }
 
-function remember(shown: Map<string, Map<string, Shown>>, { invocation, index, cell, drivers }: IndexAnswer): void {
-  const known = shown.get(index) ?? new Map<string, Shown>();
-  shown.set(index, known);
+function remember({ latest, byCell }: Known, { invocation: look, cell, drivers }: IndexAnswer): void {
+  const there = byCell.get(cell) ?? new Map<string, Shown>();
+  byCell.set(cell, there);
   for (const [driver, version] of drivers) {
-    const latest = known.get(driver);
-    if (latest === undefined || version > latest.version)
-      known.set(driver, { version, look: invocation, byCell: new Map([[cell, invocation]]) });
-    else if (version === latest.version) {
-      latest.look = invocation;
-      latest.byCell.set(cell, invocation);
-    }
+    if (version < (latest.get(driver)?.version ?? -Infinity)) continue;
+    latest.set(driver, { version, look });
+    there.set(driver, { version, look });
   }
 }
 
@@ -141,13 +148,59 @@ function readReports(history: History): readonly Report[] {
   });
 }
 
-/** The latest version that a driver can have sent before an answer arrived. */
-function sentBefore(look: Invocation, reports: readonly Report[] = []): number {
-  const end = answeredAt(look);
+/** The latest version that a driver can have sent before an index of the history. */
+function sentBefore(end: number, reports: readonly Report[] = []): number {
   const later = partitionPoint(0, reports.length, (nth) => (reports[nth]?.from ?? end) < end);
   return reports[later - 1]?.version ?? -Infinity;
 }
 
 function answeredAt({ invoke, completion }: Invocation): number {
   return completion?.index ?? invoke.index;
+}
+
+export const FRESH_LOCATIONS: Guarantee = {
+  name: 'fresh-locations',
+  promise: 'While there is no fault, the location of a driver reaches every index within a stated time.',
+  anomalies: {
+    'late-location': 'An index lacked the report of a driver for longer than the bound, although there was no fault.',
+  },
+  check: checkFreshLocations,
+};
+
+/**
+ * Judges the lookups that began when there had been no fault for `staleMicros`. Of the reports that were acknowledged
+ * before that, they show no older version, and miss no driver who has stayed in their cell. O(n log n).
+ */
+function checkFreshLocations(history: History): Verdict {
+  const bound = statedNanos(history, 'staleMicros');
+  const isCalm = isUndisturbed(history, bound);
+  const staying = groupBy(findNearbyDrivers(history, 'nearby', Infinity), ({ asked }) => asked);
+  const coming = history
+    .of('locate')
+    .filter(({ outcome }) => outcome === 'ok')
+    .sort((a, b) => answeredAt(b) - answeredAt(a));
+  const due = new Map<unknown, { readonly version: number; readonly report: Invocation }>();
+  const findings = new Findings();
+  let owed = 0;
+  for (const { invocation, drivers } of history.view(readLooks).filter((look) => isCalm(look.invocation))) {
+    while (coming.length > 0 && resultOf(coming.at(-1)!).time < invocation.invoke.time - bound) {
+      const report = coming.pop()!;
+      const { driver, version } = fieldsOf(report.invoke, '{ driver, version }');
+      if (Number(version) > (due.get(driver)?.version ?? -Infinity))
+        due.set(driver, { version: Number(version), report });
+    }
+    const expected = (staying.get(invocation) ?? []).filter(({ driver, report }) => due.get(driver)?.report === report);
+    const shown = new Map<unknown, number>([...expected.map(({ driver }) => [driver, -Infinity] as const), ...drivers]);
+    for (const [driver, version] of shown) {
+      const known = due.get(driver);
+      if (known === undefined) continue;
+      owed++;
+      if (version < known.version)
+        findings.add('late-location', () => ({
+          message: `${describeInvocation(invocation)} misses ${describeInvocation(known.report)}, after more than ${bound / 1e9} s without a fault.`,
+          operations: indicesOf(known.report, invocation),
+        }));
+    }
+  }
+  return verdictOf(findings.all(), { owed }, owed === 0 ? 'no lookup was owed a location in a calm time' : undefined);
 }

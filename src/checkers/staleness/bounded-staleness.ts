@@ -35,13 +35,8 @@ export const RESURRECTED_ENTRIES: Tradeoff = {
   name: 'resurrected-entries',
   meaning: 'deletes after which a read returns an earlier value of the key, out of all acknowledged deletes',
   measure(history) {
-    const stale = groupBy(history.view(findStaleHits).stale, ({ read }) => keyOf(read));
     const deletes = history.of('delete').filter(({ outcome }) => outcome === 'ok');
-    const undone = deletes.filter((deletion) =>
-      (stale.get(keyOf(deletion)) ?? []).some(
-        ({ write, read }) => isAcknowledgedBefore(write, deletion) && isAcknowledgedBefore(deletion, read),
-      ),
-    );
+    const undone = deletes.length === 0 ? [] : findUndone(deletes, history.view(findStaleHits).stale);
     const [first] = undone;
     const example =
       first && `${describeInvocation(first)} was acknowledged, and a later read returned an earlier value`;
@@ -76,13 +71,19 @@ export function checkBoundedStaleness(history: History): Verdict {
     };
   const boundNanos = (Number(fieldsOf(stated, '{ micros }')['micros']) + MARGIN_MICROS) * NANOS_PER_MICRO;
   const replaced = history.view(findReplaced);
+  const earliest = new Map(
+    [...replaced].map(([key, known]) => [
+      key,
+      [...known.values()].reduce((least, { atNanos }) => Math.min(least, atNanos), Infinity),
+    ]),
+  );
   const exercised = { reads: reads.length, staleReads: 0, judgedReads: 0 };
   const anomalies: Anomaly[] = [];
   for (const read of reads) {
     const [key, values] = siblingsOf(resultOf(read));
     const known = replaced.get(canonicalText(key)) ?? new Map<string, Replaced>();
     const isPast = ({ atNanos }: Replaced): boolean => atNanos + boundNanos < read.invoke.time;
-    if ([...known.values()].some(isPast)) exercised.judgedReads++;
+    if ((earliest.get(canonicalText(key)) ?? Infinity) + boundNanos < read.invoke.time) exercised.judgedReads++;
     for (const value of values) {
       const found = known.get(canonicalText(value));
       if (found === undefined || found.atNanos >= read.invoke.time) continue;
@@ -113,6 +114,19 @@ function findStaleHits(history: History): { readonly hits: number; readonly stal
     if (found !== undefined && isAcknowledgedBefore(found.by, read)) stale.push({ ...found, read });
   }
   return { hits, stale };
+}
+
+/** Sweeps over the deletes, and keeps for each key the latest read of a value that was written before. */
+function findUndone(deletes: readonly Invocation[], stale: readonly StaleHit[]): readonly Invocation[] {
+  const coming = stale.toSorted((a, b) => acknowledgedAt(b.write) - acknowledgedAt(a.write));
+  const readAt = new Map<string, number>();
+  return deletes.filter((deletion) => {
+    while (coming.length > 0 && isAcknowledgedBefore(coming.at(-1)!.write, deletion)) {
+      const { read } = coming.pop()!;
+      readAt.set(keyOf(read), Math.max(readAt.get(keyOf(read)) ?? 0, read.invoke.index));
+    }
+    return acknowledgedAt(deletion) < (readAt.get(keyOf(deletion)) ?? 0);
+  });
 }
 
 function keyOf({ invoke }: Invocation): string {

@@ -1,5 +1,5 @@
 import { isServedWell } from '../availability/asking.ts';
-import { readCartItems, readCartViews, readPuts, readSiblings } from '../carts/updates.ts';
+import { type CartItem, readCartItems, readCartViews, readPuts, readSiblings } from '../carts/updates.ts';
 import { clientOf, readTopology } from '../cluster/topology.ts';
 import { firstDisruption } from '../cluster/first-disruption.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
@@ -10,6 +10,7 @@ import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { partitionPoint } from '../../binary-search.ts';
 
 /** Reads that are not linearizable with earlier updates, which an eventually consistent store allows. */
 export const STALE_READS: Tradeoff = {
@@ -97,31 +98,34 @@ function lookForUpdates(history: History): readonly ComparedRead[] {
   ];
 }
 
+/** Sweeps over the reads, and keeps only the items that a cart may still owe. */
 function lookIntoCarts(history: History): readonly ComparedRead[] {
-  const items = groupBy(readCartItems(history).values(), ({ cart }) => cart);
-  return readCartViews(history.of('cart')).map(({ cart, items: seen, read }) => ({
-    read,
-    due: (items.get(cart) ?? [])
-      .filter(
-        ({ add, removes }) => isAcknowledgedBefore(add, read) && !removes.some((remove) => mayPrecede(remove, read)),
-      )
-      .map(({ add, item }) => ({ update: add, isSeen: seen.includes(item) })),
-  }));
+  const coming = [...readCartItems(history).values()]
+    .filter(({ add }) => add.outcome === 'ok')
+    .sort((a, b) => b.add.invoke.index - a.add.invoke.index);
+  const carts = new Map<string, Set<CartItem>>();
+  return readCartViews(history.of('cart')).map(({ cart, items, read }) => {
+    while ((coming.at(-1)?.add.invoke.index ?? Infinity) < read.invoke.index) {
+      const added = coming.pop()!;
+      carts.set(added.cart, (carts.get(added.cart) ?? new Set<CartItem>()).add(added));
+    }
+    const held = carts.get(cart) ?? new Set<CartItem>();
+    for (const item of held) if ((item.removes[0]?.invoke.index ?? Infinity) < read.invoke.index) held.delete(item);
+    const seen = new Set(items);
+    const due = [...held].filter(
+      ({ add, removes: [remove] }) => isAcknowledgedBefore(add, read) && !(remove && mayPrecede(remove, read)),
+    );
+    return { read, due: due.map(({ add, item }) => ({ update: add, isSeen: seen.has(item) })) };
+  });
 }
 
 function lookIntoSiblings(history: History): readonly ComparedRead[] {
-  const puts = readPuts(history);
+  if (history.of('put').length === 0) return [];
+  const lastBefore = lastWrites(readPuts(history));
   return readSiblings(history.of('get')).map(({ key, siblings, operation: read }) => {
-    const known = puts.get(key) ?? [];
-    return {
-      read,
-      due: known
-        .filter(
-          ({ operation, isDeletion }) =>
-            !isDeletion && isAcknowledgedBefore(operation, read) && isLast(operation, known, read),
-        )
-        .map(({ operation, value }) => ({ update: operation, isSeen: siblings.includes(value) })),
-    };
+    const last = lastBefore(key, read);
+    if (last === undefined || last.isDeletion) return { read, due: [] };
+    return { read, due: [{ update: last.operation, isSeen: siblings.includes(last.value) }] };
   });
 }
 
@@ -133,16 +137,12 @@ function lookIntoRegisters(history: History): readonly ComparedRead[] {
       .map((operation) => ({ operation, pair: textsOf(operation.invoke) })),
     ({ pair }) => pair[0],
   );
+  const lastBefore = lastWrites(writes);
   const reads = history.of('read', 'get').filter(({ outcome }) => outcome === 'ok');
   return reads.map((read) => {
     const [key, found] = textsOf(resultOf(read));
-    const known = writes.get(key) ?? [];
-    return {
-      read,
-      due: known
-        .filter(({ operation }) => isAcknowledgedBefore(operation, read) && isLast(operation, known, read))
-        .map(({ operation, pair }) => ({ update: operation, isSeen: pair[1] === found })),
-    };
+    const last = lastBefore(key, read);
+    return { read, due: last === undefined ? [] : [{ update: last.operation, isSeen: last.pair[1] === found }] };
   });
 }
 
@@ -152,13 +152,12 @@ function lookIntoHomePages(history: History): readonly ComparedRead[] {
     history.of('play').flatMap((operation) => (operation.outcome === 'fail' ? [] : { operation })),
     ({ operation }) => String(fieldsOf(operation.invoke, '{ profile, title }')['profile']),
   );
+  const lastBefore = lastWrites(plays);
   const pages = history.of('browse').filter(isServedWell);
   return pages.map((read) => {
     const { profile, titles } = fieldsOf(resultOf(read), '{ profile, titles }');
-    const known = plays.get(String(profile)) ?? [];
-    const update = known.findLast(({ operation }) => mayPrecede(operation, read))?.operation;
-    if (update === undefined || !isAcknowledgedBefore(update, read) || !isLast(update, known, read))
-      return { read, due: [] };
+    const update = lastBefore(String(profile), read)?.operation;
+    if (update === undefined) return { read, due: [] };
     const { title } = fieldsOf(update.invoke, '{ profile, title }');
     return { read, due: [{ update, isSeen: Array.isArray(titles) && titles.includes(title) }] };
   });
@@ -171,11 +170,32 @@ function textsOf(operation: Operation): readonly [key: string, value: string] {
   return [canonicalText(key), canonicalText(isList ? (held.at(-1) ?? null) : held)];
 }
 
-/** Whether no other write can have taken effect between an update and a read. */
-function isLast(update: Invocation, writes: readonly { readonly operation: Invocation }[], read: Invocation): boolean {
-  return writes.every(
-    ({ operation }) => operation === update || !mayPrecede(operation, read) || isAcknowledgedBefore(operation, update),
-  );
+/**
+ * Finds the write of a key that a read must return. It can only be the last one to begin before the read ends, and only if
+ * all earlier ones were acknowledged before it, and itself before the read. O(log writes) for a read.
+ */
+function lastWrites<Write extends { readonly operation: Invocation }>(
+  byKey: ReadonlyMap<string, readonly Write[]>,
+): (key: string, read: Invocation) => Write | undefined {
+  const unrivalled = new Set<Write>();
+  for (const writes of byKey.values()) {
+    let settledAt = -Infinity;
+    for (const write of writes) {
+      const { operation } = write;
+      if (settledAt < operation.invoke.index) unrivalled.add(write);
+      settledAt = Math.max(settledAt, operation.outcome === 'ok' ? resultOf(operation).index : Infinity);
+    }
+  }
+  return (key, read) => {
+    const writes = byKey.get(key) ?? [];
+    const last = writes[countPreceding(writes, read) - 1];
+    return last !== undefined && unrivalled.has(last) && isAcknowledgedBefore(last.operation, read) ? last : undefined;
+  };
+}
+
+/** The number of updates that may precede a read. They must be in the order of their invocations. */
+export function countPreceding(updates: readonly { readonly operation: Invocation }[], read: Invocation): number {
+  return partitionPoint(0, updates.length, (nth) => mayPrecede(updates[nth]!.operation, read));
 }
 
 export function isAcknowledgedBefore({ outcome, completion }: Invocation, { invoke }: Invocation): boolean {

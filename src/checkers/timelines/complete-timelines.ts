@@ -1,5 +1,6 @@
 import { Relations } from './relations.ts';
 import {
+  endOf,
   readTerms,
   readTweets,
   type ShownTimeline,
@@ -14,7 +15,7 @@ import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { fieldsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { partitionPoint } from '../../binary-search.ts';
+import { groupBy } from '../../group-by.ts';
 import type { History, Invocation } from '../../history/history.ts';
 
 export const COMPLETE_TIMELINES: Guarantee = {
@@ -32,7 +33,7 @@ export const COMPLETE_TIMELINES: Guarantee = {
 /**
  * Compares each final timeline with the tweets that it must contain: every acknowledged tweet of the authors whom the
  * user certainly follows, up to the timeline's length. A tweet may have been displaced by any tweet that is not
- * certainly older. O(timelines × tweets).
+ * certainly older. After the tweets are sorted, a timeline costs its length for each followed author.
  */
 export function checkCompleteTimelines(history: History): Verdict {
   const start = finalPhaseStart(history) ?? Infinity;
@@ -53,6 +54,8 @@ class FinalTimelines {
   readonly #terms: TimelineTerms;
   readonly #relations: Relations;
   readonly #tweets: ReadonlyMap<string, Tweeted>;
+  /** The tweets of each author, the last to complete first. */
+  readonly #written: ReadonlyMap<string, readonly Tweeted[]>;
   readonly #deletions = new Map<string, Invocation>();
   readonly #hasReached: (operation: Invocation) => boolean;
   readonly #isSure: (operation: Invocation) => boolean;
@@ -63,6 +66,7 @@ class FinalTimelines {
     this.#terms = readTerms(history);
     this.#relations = new Relations(history, start);
     this.#tweets = readTweets(history);
+    this.#written = groupBy([...this.#tweets.values()].sort(lastFirst), ({ author }) => author);
     this.#isSure = (operation) =>
       operation.outcome === 'ok' && (operation.completion?.index ?? Infinity) < start && hasReached(operation);
     for (const deletion of history.of('delete-tweet')) {
@@ -105,16 +109,27 @@ class FinalTimelines {
   }
 
   #owedTo(user: string): readonly Tweeted[] {
-    const possible = [...this.#tweets.values()].filter(
-      ({ author }) => this.#relations.between(user, author) !== 'stranger',
-    );
-    const ends = possible.map(({ operation }) => operation.completion?.time ?? Infinity).sort((a, b) => a - b);
-    return possible.filter(({ text, author, operation }) => {
-      if (!this.#isSure(operation) || this.#deletions.has(text) || this.#relations.between(user, author) !== 'follows')
-        return false;
-      const latest = operation.invoke.time - this.#terms.idBoundNanos;
-      const older = partitionPoint(0, ends.length, (nth) => (ends[nth] ?? Infinity) < latest);
-      return possible.length - older <= this.#terms.length;
-    });
+    const { length, idBoundNanos } = this.#terms;
+    const possible = this.#relations
+      .authorsOf(user)
+      .flatMap((author) => this.#written.get(author)?.slice(0, length + 1) ?? [])
+      .sort(lastFirst);
+    const rival = possible[length];
+    return possible
+      .slice(0, length)
+      .reverse()
+      .filter(({ text, author, operation }) => {
+        if (
+          !this.#isSure(operation) ||
+          this.#deletions.has(text) ||
+          this.#relations.between(user, author) !== 'follows'
+        )
+          return false;
+        return rival === undefined || endOf(rival) < operation.invoke.time - idBoundNanos;
+      });
   }
+}
+
+function lastFirst(a: Tweeted, b: Tweeted): number {
+  return endOf(b) - endOf(a);
 }

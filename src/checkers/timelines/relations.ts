@@ -17,6 +17,7 @@ export class Relations {
    */
   readonly #follows = new Map<string, Relation>();
   readonly #blocks = new Map<string, Relation>();
+  readonly #authors = new Map<string, Set<string>>();
 
   constructor(history: History, until: number) {
     const hasReached = reachesCore(history);
@@ -33,6 +34,11 @@ export class Relations {
     return block === undefined || follow === 'stranger' ? follow : block;
   }
 
+  /** The authors who are no strangers to a user. */
+  authorsOf(user: string): readonly string[] {
+    return [...(this.#authors.get(user) ?? [user])].filter((author) => this.between(user, author) !== 'stranger');
+  }
+
   #decide(decision: Invocation): void {
     if (decision.outcome === 'fail') return;
     const { user, author } = fieldsOf(decision.invoke, '{ user, author }');
@@ -44,6 +50,8 @@ export class Relations {
         if (this.#blocks.get(each) !== 'stranger') this.#blocks.set(each, relation);
       return;
     }
+    const authors = this.#authors.get(String(user)) ?? new Set([String(user)]);
+    this.#authors.set(String(user), authors.add(String(author)));
     const decided = decision.invoke.f === 'follow' ? 'follows' : 'stranger';
     const isChanged = decided !== (this.#follows.get(pair) ?? 'stranger');
     if (isSure) this.#follows.set(pair, decided);

@@ -66,6 +66,11 @@ function parseTweets(history: History): ReadonlyMap<string, Tweeted> {
   );
 }
 
+/** The time of a tweet's completion; later than all others if it has none. */
+export function endOf({ operation }: Tweeted): number {
+  return operation.completion?.time ?? Number.MAX_VALUE;
+}
+
 /** The first attempt to delete each tweet, by its text. */
 export function readDeletions(history: History): ReadonlyMap<string, Invocation> {
   const deletions = new Map<string, Invocation>();

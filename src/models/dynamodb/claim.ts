@@ -22,7 +22,7 @@ export const CLAIM: Claim = {
     'liveness',
     'goodput-recovery',
   ],
-  tradeoffs: ['stale-reads', 'lost-updates'],
+  tradeoffs: ['stale-reads', 'lost-updates', 'resurrected-entries'],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,
@@ -43,5 +43,5 @@ export const CLAIM: Claim = {
    * Maximum time from the last client's last try until every partition has a leader and the replication streams have
    * caught up.
    */
-  recoveryMicros: 8_000_000,
+  recoveryMicros: 6_500_000,
 };

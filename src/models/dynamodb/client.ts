@@ -28,7 +28,8 @@ const FEWEST_TURNS = 5;
 const NO_ANSWER = 'no answer, or an internal server error';
 
 /**
- * An application. `read` and `get` are GetItem with and without `ConsistentRead`, `query` is Query of the secondary index, `write` is PutItem,
+ * An application. `read` and `get` are GetItem with and without `ConsistentRead`, `query` is Query of the secondary index, `write` and `put` are PutItem,
+ * `delete` is DeleteItem, which writes a tombstone,
  * `cas` is PutItem on the condition that the item has the old value, and `txn` is a transaction on lists. `put-session` and
  * `get-session` use an item with a time to live.
  */
@@ -60,12 +61,14 @@ export class Application implements Client {
       case 'read':
         return this.#read(key);
       case 'write':
+      case 'put':
+      case 'delete':
         return this.#write(key, argument);
       case 'cas':
         return this.#replace(key, argument as readonly [old: unknown, value: unknown]);
       default:
         throw new RangeError(
-          `an application can't perform "${f}"; it can get, read, query, write, cas, txn, put-session and get-session`,
+          `an application can't perform "${f}"; it can get, read, query, write, put, delete, cas, txn, put-session and get-session`,
         );
     }
   }

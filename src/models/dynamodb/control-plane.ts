@@ -1,4 +1,13 @@
-import { HOST_CHECK_MICROS, HOST_RENEWAL_MICROS, LEASE_TRY_MICROS, PLAN_MICROS, REPAIR_MICROS } from './config.ts';
+import {
+  HEALTH_GRACE_MICROS,
+  HOST_CHECK_MICROS,
+  HOST_RENEWAL_MICROS,
+  LEASE_TRY_MICROS,
+  PLAN_MICROS,
+  PROPAGATION_MICROS,
+  REPAIR_MICROS,
+  THROTTLE_MICROS,
+} from './config.ts';
 import type { ActivatePlan, ControlMessage, DeletePlans, Lease, RenewLease } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import type { Host } from '../../simulation/host.ts';
@@ -13,7 +22,7 @@ export function controlPlaneOf(region: string): string {
 
 /**
  * The services on which the machines of a region depend: DNS with the addresses of the region's endpoint, the planner of
- * these addresses, and the manager of the hosts' leases.
+ * these addresses, the manager of the hosts' leases, and the manager of their network state.
  */
 export class ControlPlane implements Program {
   readonly #host: Host;
@@ -26,6 +35,12 @@ export class ControlPlane implements Program {
   /** Number of the plan to which the endpoint refers. */
   #active = 0;
   #busyUntil = 0;
+  /** Since when all leases have been granted too late. */
+  #lateSince = Infinity;
+  #isThrottled = false;
+  /** For each host, the last interval in which its network state was out of date. */
+  readonly #outdated = new Map<string, { readonly from: number; readonly until: number }>();
+  #propagatingUntil = 0;
 
   constructor(host: Host, addresses: readonly string[], mechanisms: Mechanisms) {
     this.#host = host;
@@ -39,7 +54,7 @@ export class ControlPlane implements Program {
     const message = request.message as ControlMessage;
     switch (message.kind) {
       case 'resolve':
-        return request.reply(this.#resolved);
+        return request.reply(this.#resolved.filter((address) => this.#isHealthy(address)));
       case 'renew-lease':
         return this.#renew(message, request);
       case 'activate-plan':
@@ -71,8 +86,10 @@ export class ControlPlane implements Program {
     this.#noticeOutage();
   }
 
+  /** The sender's own plan may never have become active, since messages get lost. */
   #delete({ before }: DeletePlans): void {
-    for (const plan of this.#plans.keys()) if (plan < before) this.#plans.delete(plan);
+    const kept = this.#mechanisms.isWorkCheckedAgain ? Math.min(before, this.#active) : before;
+    for (const plan of this.#plans.keys()) if (plan < kept) this.#plans.delete(plan);
     this.#noticeOutage();
   }
 
@@ -93,14 +110,43 @@ export class ControlPlane implements Program {
   #renew({ isValid }: RenewLease, request: Request): void {
     const now = this.#host.now();
     const doneAt = Math.max(now, this.#busyUntil) + (isValid ? HOST_RENEWAL_MICROS : HOST_CHECK_MICROS);
-    if (this.#mechanisms.isWorkCheckedAgain && doneAt > now + LEASE_TRY_MICROS) return;
+    if ((this.#mechanisms.isWorkCheckedAgain || this.#isThrottled) && doneAt > now + LEASE_TRY_MICROS) return;
     this.#busyUntil = doneAt;
-    this.#host.spawn('renew a lease', this.#grant(doneAt - now, request));
+    this.#host.spawn('renew a lease', this.#grant(doneAt - now, isValid, request));
   }
 
-  *#grant(micros: number, request: Request): Task<void> {
+  *#grant(micros: number, isValid: boolean, request: Request): Task<void> {
+    const wasThrottled = this.#isThrottled;
     yield* this.#host.sleep(micros);
-    if (this.#resolved.length === 0) return;
+    if (this.#resolved.length === 0 || wasThrottled !== this.#isThrottled) return;
+    if (!isValid) this.#propagate(request.from);
     request.reply({ newestPlan: this.#plan(), activePlan: this.#active } satisfies Lease);
+    this.#noticeCollapse(micros > LEASE_TRY_MICROS);
+  }
+
+  /** Operators end a collapse of the manager of leases: they throttle it, and restart it with an empty queue. */
+  #noticeCollapse(isLate: boolean): void {
+    const now = this.#host.now();
+    this.#lateSince = isLate ? Math.min(this.#lateSince, now) : Infinity;
+    if (now - this.#lateSince < THROTTLE_MICROS) return;
+    this.#isThrottled = true;
+    this.#busyUntil = now;
+  }
+
+  /** Queues the network state of a host with a new lease. One entry in the queue is enough for a host. */
+  #propagate(address: string): void {
+    const now = this.#host.now();
+    const last = this.#outdated.get(address);
+    const isQueued = last !== undefined && now < last.until;
+    if (isQueued && this.#mechanisms.isWorkCheckedAgain) return;
+    this.#propagatingUntil = Math.max(now, this.#propagatingUntil) + PROPAGATION_MICROS;
+    this.#outdated.set(address, { from: isQueued ? last.from : now, until: this.#propagatingUntil });
+  }
+
+  /** Health checks take a host out of DNS while its network state is overdue, although it could serve. */
+  #isHealthy(address: string): boolean {
+    const outdated = this.#outdated.get(address);
+    const now = this.#host.now();
+    return outdated === undefined || now < outdated.from + HEALTH_GRACE_MICROS || now >= outdated.until;
   }
 }

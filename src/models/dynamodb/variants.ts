@@ -27,7 +27,8 @@ export interface Mechanisms {
   readonly isServingWithoutMetadata: boolean;
   /**
    * Whether the control plane checks at the time of an action that it is still wanted: that a plan of addresses is not
-   * older than the active one, and that a host still waits for its lease.
+   * older than the active one, that a deleted one is not in use,
+   * that a host still waits for its lease, and that its network state is not queued already.
    */
   readonly isWorkCheckedAgain: boolean;
   /** Whether changes that a follower did not take are sent to it again: another region, or the index. */
@@ -148,7 +149,8 @@ const VARIANTS: readonly DynamodbVariant[] = [
     name: 'outdated-work',
     mistake:
       'The control plane does not check whether work is outdated: an old plan of DNS records replaces a newer one, and leases are renewed for hosts that no longer wait.',
-    anomaly: 'metastable failure: the endpoint has no addresses, and its repair overloads the manager of the hosts',
+    anomaly:
+      'cascading failure: the endpoint has no addresses, its repair overloads the manager of the hosts, and then health checks remove good hosts',
     guarantee: 'goodput-recovery',
     preset: 'dns-race-2025',
     mechanisms: { isWorkCheckedAgain: false },

@@ -1,4 +1,5 @@
 import { CLAIM } from './claim.ts';
+import { OBJECTIVE } from './config.ts';
 import { GROUPS } from './replicator.ts';
 import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
 import { type Phases, phasesOf } from '../../workloads/client-program.ts';
@@ -32,7 +33,7 @@ export function drawTopology(): Topology {
 }
 
 export const PHASES: Phases = phasesOf({
-  loadAfterHealMicros: 1_500_000,
+  loadAfterHealMicros: OBJECTIVE.recoveryMicros + 1_000_000,
   recoveryMicros: CLAIM.recoveryMicros,
   finalOperationsMicros: 40_000_000,
 });
@@ -63,6 +64,15 @@ function drawTransaction(random: Random, region: string, id: number): DrawnOpera
   return ['txn', listsOf(region).map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
 }
 
+/**
+ * Puts, deletes or reads an item that has no conditional puts. The SDK repeats those, so after a delete, one that expects no
+ * item could succeed twice.
+ */
+function drawOffer(random: Random, id: number): DrawnOperation {
+  const f = random.pick(['put', 'delete', 'get', 'get', 'get']);
+  return [f, ['offer', f === 'put' ? `o${id}` : null]];
+}
+
 /** Every client has a session of its own, and renews it before or after it expires. */
 function drawSession(random: Random, client: string, id: number): DrawnOperation {
   const session = `session-${client}`;
@@ -75,7 +85,7 @@ function drawSession(random: Random, client: string, id: number): DrawnOperation
  * every group. Values are unique.
  */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
-  const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
+  const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
   const written = new Map<string, number[]>(KEYS.map((key) => [key, []]));
   const write = (key: string, id: number): number => {
     written.get(key)?.push(id);
@@ -83,17 +93,19 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
   };
   const hasTransactions = random.percent(40);
   const hasSessions = random.percent(25);
+  const hasDeletes = !hasTransactions && random.percent(50);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const { name: client = '', region = '' } = clients[id % clients.length] ?? {};
     const thinkMicros = stagger(random, {
       burstPercent: 40,
       burstMicros: 2_000,
-      spreadMicros: 3 * paceMicros,
+      spreadMicros: 4 * paceMicros,
     });
     const key = random.pick(KEYS);
     const [f, value] = mix<DrawnOperation>(random, [
       [hasTransactions ? 60 : 0, () => drawTransaction(random, region, id)],
       [hasSessions ? 50 : 0, () => drawSession(random, client, id)],
+      [hasDeletes ? 80 : 0, () => drawOffer(random, id)],
       [25, () => ['read', [key, null]]],
       [20, () => ['get', [key, null]]],
       [5, () => ['query', { group: random.between(0, GROUPS - 1), groups: GROUPS, items: null }]],

@@ -10,6 +10,7 @@ export const CLAIM: Claim = {
   guarantees: [
     'location-agreement',
     'steady-index',
+    'fresh-locations',
     'total-availability',
     'regional-refusal',
     'goodput-recovery',

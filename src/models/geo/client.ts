@@ -10,6 +10,10 @@ import type { Completion, PlannedOperation } from '../../workloads/planned-opera
 
 const TRY_MICROS = 500_000;
 const TRIES = 12;
+/** The retry budget for map data, without which an app can go on. */
+const MAP_TRIES = 2;
+/** The circuit breaker for map data opens after so many failures in a row, and admits a probe after its sleep. */
+const BREAKER = { failures: 2, sleepMicros: 2_000_000 } as const;
 
 /**
  * Value of `locate`. The cell is derived from the point, for readers of the history. Both are null when the driver goes
@@ -46,6 +50,7 @@ export class PhoneClient implements Client {
   readonly #mechanisms: Mechanisms;
   /** Versions of map data: the newest that a server has, the newest that was read, and the one that is drawn. */
   readonly #map = { known: 0, seen: 0, drawn: 0 };
+  readonly #breaker = { failures: 0, openUntil: -Infinity };
   #isCrashing = false;
 
   /** @param servers all servers: the client's local one, then the others of its region, then the rest */
@@ -112,10 +117,16 @@ export class PhoneClient implements Client {
 
   /** Reads the newest map data. If they can't be drawn, the app keeps the previous map. */
   *#readMap(): Task<void> {
-    const data = yield* this.#ask<MapData | null>({ kind: 'read-map' });
-    if (data === undefined || data === null) return;
-    const isUsable = canBeDrawn(data);
-    if (!isUsable && !this.#mechanisms.isMapChecked) return this.#crash();
+    const breaker = this.#breaker;
+    const { isMapChecked, hasMapBreaker } = this.#mechanisms;
+    if (hasMapBreaker && this.#host.now() < breaker.openUntil) return;
+    const data = yield* this.#ask<MapData | null>({ kind: 'read-map' }, hasMapBreaker ? MAP_TRIES : TRIES);
+    if (data === null) return;
+    const isUsable = data !== undefined && canBeDrawn(data);
+    breaker.failures = isUsable ? 0 : breaker.failures + 1;
+    if (breaker.failures >= BREAKER.failures) breaker.openUntil = this.#host.now() + BREAKER.sleepMicros;
+    if (data === undefined) return;
+    if (!isUsable && !isMapChecked) return this.#crash();
     this.#host.sometimes('geo: an app went on with its old map', !isUsable);
     this.#map.seen = data.version;
     if (isUsable) this.#map.drawn = data.version;

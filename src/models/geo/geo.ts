@@ -15,8 +15,9 @@ export const GEO: System = {
   variants: GEO_VARIANTS,
   phases: PHASES,
   drawTopology,
-  drawSettings: () => ({}),
-  drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
+  drawSettings: () => ({ malformedPercent: 40 }),
+  drawOperations: (random, topology, settings, count) =>
+    drawOperations(random, topology, Number(settings['malformedPercent']), count),
   build,
 };
 

@@ -19,7 +19,7 @@ import type { Mechanisms } from './variants.ts';
 import { Processor } from '../parts/processor.ts';
 import { TokenBucket } from '../parts/token-bucket.ts';
 import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
+import type { Configurable } from '../../nemesis/faults/process.ts';
 import type { Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
 
@@ -39,8 +39,9 @@ const SILENCE_MICROS = 2_500_000;
 const EXPECT_MICROS = 250_000;
 /**
  * Recovery objective: from two seconds after the last fault, 90 percent of all requests are answered within one second.
+ * Without faults, an index is at most two seconds behind.
  */
-const OBJECTIVE = { percent: 90, withinMicros: 1_000_000, recoveryMicros: 2_000_000 };
+const OBJECTIVE = { percent: 90, withinMicros: 1_000_000, recoveryMicros: 2_000_000, staleMicros: 2_000_000 };
 
 export interface Neighbour {
   readonly name: string;
@@ -48,7 +49,7 @@ export interface Neighbour {
 }
 
 /** A server of one region. It accepts reports and lookups from any client, and indexes all drivers. */
-export class GeoServer implements Program {
+export class GeoServer implements Configurable {
   readonly #host: Host;
   readonly #mechanisms: Mechanisms;
   readonly #neighbours: readonly Neighbour[];
@@ -97,6 +98,12 @@ export class GeoServer implements Program {
       default:
         this.#host.spawn(message.kind, this.#serve(message)).onResolved((reply) => request.reply(reply));
     }
+  }
+
+  /** The maker of the map releases malformed data, or corrected ones. The time of a release is its version. */
+  misconfigure(isBad: boolean): void {
+    const data = { version: this.#host.now(), streets: isBad ? null : ['Market Street'] };
+    this.#host.spawn('adopt a map', this.#map.adopt(data));
   }
 
   *#serve(message: AppMessage): Task<unknown> {

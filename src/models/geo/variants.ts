@@ -22,6 +22,8 @@ export interface Mechanisms {
   readonly areTombstonesKept: boolean;
   /** Whether apps validate map data before they draw it. */
   readonly isMapChecked: boolean;
+  /** Whether apps read map data through a circuit breaker, and with few retries. */
+  readonly hasMapBreaker: boolean;
   /** Whether an overloaded server repeats earlier answers. */
   readonly isLoadShed: boolean;
   /** Number of attempts that each app of a crowd makes. */
@@ -38,6 +40,7 @@ const CORRECT: Mechanisms = {
   isRejoining: true,
   areTombstonesKept: true,
   isMapChecked: true,
+  hasMapBreaker: true,
   isLoadShed: true,
   triesOfCrowd: 2,
 };
@@ -118,7 +121,7 @@ const VARIANTS: readonly GeoVariant[] = [
     anomaly: 'malformed map data put an end to dispatch',
     guarantee: 'total-availability',
     preset: 'none',
-    mechanisms: { isMapChecked: false },
+    mechanisms: { isMapChecked: false, hasMapBreaker: false },
   },
   {
     name: 'no-load-shedding',

@@ -54,7 +54,12 @@ export function atStadium(operation: PlannedOperation): PlannedOperation {
 }
 
 /** Draws reports of moving drivers, lookups, map updates, and trips within and between regions. */
-export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
+export function drawOperations(
+  random: Random,
+  { clients }: Topology,
+  malformedPercent: number,
+  count: number,
+): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
   const stands = Array.from({ length: 3 }, () => drawPlace(random));
   const cells = stands.map(({ cell }) => cell);
@@ -64,7 +69,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
     const [f, value] = mix<DrawnOperation>(random, [
       [43, () => ['locate', drawReport(random, nth, id + 1, stands)]],
       [33, () => ['nearby', { cell: random.pick(cells) }]],
-      [4, () => ['publish-map', drawMap(random, id + 1)]],
+      [4, () => ['publish-map', drawMap(random, id + 1, malformedPercent)]],
       [10, () => ['ride', { trip: `t${id}`, from: region, to: region }]],
       [10, () => ['travel', { trip: `t${id}`, from: region, to: otherRegion(region) }]],
     ]);
@@ -93,9 +98,8 @@ function drawReport(random: Random, client: number, version: number, stands: rea
   return { driver, version, ...(random.percent(25) ? HOME : place) };
 }
 
-/** Draws map data, of which 40 percent are malformed. */
-function drawMap(random: Random, version: number): MapData {
-  return { version, streets: random.percent(40) ? null : [`Street ${version}`] };
+function drawMap(random: Random, version: number, malformedPercent: number): MapData {
+  return { version, streets: random.percent(malformedPercent) ? null : [`Street ${version}`] };
 }
 
 function drawPlace(random: Random): Place {

@@ -1,7 +1,7 @@
-import type { Consume, View } from './messages.ts';
 import { DurableLog } from '../parts/durable-log.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
+import type { Message } from '../../simulation/request.ts';
 
 const BATCH = 64;
 const LINGER_MICROS = 100_000;
@@ -12,38 +12,47 @@ const IDLE_WAIT_MICROS = 3_600_000_000;
  * A gateway's part of the event bus: a durable log that delivers every event to each consumer in order, at least once.
  * Consumer offsets are not synced, so events can be redelivered after a power loss.
  */
-export class Bus {
+export class Bus<Event> {
   readonly #host: Host;
-  readonly #log: DurableLog<View>;
+  readonly #log: DurableLog<Event>;
+  readonly #topic: string;
+  readonly #messageOf: (events: readonly Event[]) => Message;
 
-  constructor(host: Host, consumers: readonly string[]) {
+  constructor(
+    host: Host,
+    topic: string,
+    consumers: readonly string[],
+    messageOf: (events: readonly Event[]) => Message,
+  ) {
+    this.#topic = topic;
+    this.#messageOf = messageOf;
     this.#host = host;
-    this.#log = new DurableLog(host, 'views');
+    this.#log = new DurableLog(host, topic);
     host.spawn('settle', this.#log.settle());
-    for (const consumer of consumers) host.spawn(`deliver to ${consumer}`, this.#deliverTo(consumer));
+    for (const consumer of consumers) host.spawn(`deliver ${topic} to ${consumer}`, this.#deliverTo(consumer));
   }
 
   /** Returns once the event is durable. */
-  *publish(view: View): Task<void> {
-    this.#log.append(view);
+  *publish(event: Event): Task<void> {
+    this.#log.append(event);
     yield* this.#log.settle();
   }
 
   /** Keeps the event in memory first, as a producer does that fills batches. */
-  *publishLater(view: View): Task<void> {
+  *publishLater(event: Event): Task<void> {
     yield* this.#host.sleep(LINGER_MICROS);
-    yield* this.publish(view);
+    yield* this.publish(event);
   }
 
   *#deliverTo(consumer: string): Task<void> {
-    const offsets = `offset of ${consumer}`;
+    const offsets = `offset of ${consumer} in ${this.#topic}`;
     let offset = Math.min(this.#host.read<number>(offsets).at(-1) ?? 0, this.#log.entries.length);
     for (;;) {
       while (offset >= this.#log.durable) yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
-      const views = this.#log.entries.slice(offset, Math.min(this.#log.durable, offset + BATCH));
-      const message: Consume = { kind: 'consume', views };
+      const events = this.#log.entries.slice(offset, Math.min(this.#log.durable, offset + BATCH));
+      const message = this.#messageOf(events);
       if ((yield* this.#host.call<true>(consumer, message, TRY_MICROS)) !== true) continue;
-      offset += views.length;
+      offset += events.length;
       this.#host.append(offsets, offset);
     }
   }

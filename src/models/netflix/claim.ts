@@ -9,6 +9,8 @@ export const CLAIM: Claim = {
   guarantees: [
     'total-availability',
     'exactly-once-views',
+    'local-quorum',
+    'timely-evacuation',
     'goodput-recovery',
     'breaker-contract',
     'bounded-retries',
@@ -28,7 +30,7 @@ export const CLAIM: Claim = {
       description: 'The disks of all servers are lost at once.',
       breaks: 'exactly-once-views',
       kind: 'disk-loss',
-      amount: 8,
+      amount: 10,
     },
   ],
   /** Time until every consumer has all events and all circuit breakers are closed. */

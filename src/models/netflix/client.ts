@@ -42,10 +42,12 @@ export class Device implements Client {
   *perform({ f, value }: PlannedOperation): Task<Completion> {
     const asked = value as object;
     const answer = yield* this.#ask({ kind: f, ...asked } as GatewayRequest);
-    if (answer === undefined) return { type: f === 'play' ? 'info' : 'fail', value, error: NO_ANSWER };
+    if (answer === undefined)
+      return { type: f === 'play' || f === 'set-user' ? 'info' : 'fail', value, error: NO_ANSWER };
     const [node, reply] = answer;
     if (reply.status === 'page')
       return { type: 'ok', value: { ...asked, titles: reply.titles }, extra: { node, isDegraded: reply.isDegraded } };
+    if (reply.status === 'user') return { type: 'ok', value: { ...asked, version: reply.version }, extra: { node } };
     if (reply.status === 'activity')
       return { type: 'ok', value: { ...asked, views: reply.views }, extra: { node: reply.server } };
     return { type: 'ok', value, extra: { node, encoding: reply.encoding, plan: reply.plan } };

@@ -26,16 +26,22 @@ export function readConfig(settings: Settings): Config {
  * The service-level objective, for `goodput-recovery`. Failures from before the heal can trip a breaker for as long as they
  * are in its window, and it then refuses calls for its sleep.
  */
-export const OBJECTIVE: Readonly<Record<'percent' | 'withinMicros' | 'recoveryMicros', number>> = {
+export const OBJECTIVE: Readonly<Record<'percent' | 'withinMicros' | 'recoveryMicros' | 'evacuationMicros', number>> = {
   percent: 90,
   withinMicros: 1_000_000,
   recoveryMicros: BREAKER.windowMicros + LONGEST_SLEEP_MICROS,
+  // For `timely-evacuation`: two rounds of four attempts, since the other region may shed the first.
+  evacuationMicros: 4_000_000,
 };
 
 /** The limit of queueing and processing at a gateway. It is below the timeout of devices. */
 export const QUEUE_MICROS = 400_000;
 /** A gateway's timeout for one instance of a dependency. */
 export const INSTANCE_TRY_MICROS = 80_000;
+/** A gateway's timeout for a quorum of the user service. */
+export const QUORUM_MICROS = 300_000;
+/** Longest time until automation next scales a load balancer. */
+export const SCALING_MICROS = 3_000_000;
 /** The retry budget: retries per hundred calls, and a reserve. */
 export const RETRY_PERCENT = 20;
 export const RETRY_RESERVE = 3;

@@ -1,46 +1,43 @@
 import { Bus } from './bus.ts';
-import { type Config, OBJECTIVE } from './config.ts';
+import { type Config, OBJECTIVE, SCALING_MICROS } from './config.ts';
 import { Dependency } from './dependency.ts';
 import { EdgeCache } from './edge-cache.ts';
 import { LoadShedder } from './load-shedder.ts';
-import type { GatewayReply, GatewayRequest, GetProfile, Play, Profile, Renew } from './messages.ts';
+import type { Consume, GatewayReply, GatewayRequest, GetProfile, Play, Profile, Renew, View } from './messages.ts';
 import { Registry } from './registry.ts';
+import { type Instances, UserService } from './users.ts';
 import type { Mechanisms } from './variants.ts';
 import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
+import type { Configurable } from '../../nemesis/faults/process.ts';
 import type { Request } from '../../simulation/request.ts';
 import type { Task } from '../../simulation/task.ts';
 
 /** Home page that is the same for all profiles. It is served if no profile server answers or the gateway sheds load. */
 const POPULAR: GatewayReply = { status: 'page', titles: ['crown', 'witcher', 'dark'], isDegraded: true };
 const UNAVAILABLE: GatewayReply = { status: 'unavailable' };
+const BALANCER = 'load balancer';
 
 /** The gateway of a zone. It serves devices, and needs no other server to start playback. */
-export class Gateway implements Program {
+export class Gateway implements Configurable {
   readonly #host: Host;
-  readonly #bus: Bus;
+  readonly #bus: Bus<View>;
+  readonly #users: UserService;
   readonly #shedder: LoadShedder;
   readonly #registry: Registry;
   readonly #profiles: Dependency;
   readonly #catalog: EdgeCache;
   readonly #billing: EdgeCache;
   readonly #mechanisms: Mechanisms;
+  /** Whether the load balancer in front of the gateway has it as a back end. */
+  #isRouted: boolean;
 
-  /**
-   * @param consumers the profile servers of all regions
-   * @param profileServers those of the gateway's own region
-   */
-  constructor(
-    host: Host,
-    consumers: readonly string[],
-    profileServers: readonly string[],
-    config: Config,
-    mechanisms: Mechanisms,
-  ) {
+  constructor(host: Host, profileServers: Instances, userReplicas: Instances, config: Config, mechanisms: Mechanisms) {
     this.#host = host;
-    this.#bus = new Bus(host, consumers);
+    this.#bus = new Bus<View>(host, 'views', profileServers.all, (views): Consume => ({ kind: 'consume', views }));
+    this.#users = new UserService(host, userReplicas, mechanisms);
+    this.#isRouted = host.read<boolean>(BALANCER).at(-1) ?? true;
     this.#shedder = new LoadShedder(host, config, mechanisms);
-    this.#registry = new Registry(host, profileServers);
+    this.#registry = new Registry(host, profileServers.near);
     this.#mechanisms = mechanisms;
     const dependency = (name: string): Dependency => new Dependency(host, name, this.#registry, config, mechanisms);
     this.#profiles = dependency('profiles');
@@ -55,7 +52,21 @@ export class Gateway implements Program {
   receive(request: Request): void {
     const message = request.message as GatewayRequest | Renew;
     if (message.kind === 'renew') return this.#registry.renew(request.from);
+    if (!this.#isRouted) return request.reply(UNAVAILABLE);
     this.#host.spawn(message.kind, this.#serve(message)).onResolved((reply) => request.reply(reply));
+  }
+
+  /** A job deletes the state from which the load balancer is configured. Its end does not bring the state back. */
+  misconfigure(isBad: boolean): void {
+    if (isBad) this.#host.spawn('scale the load balancer', this.#scaleWithoutState());
+  }
+
+  /** The balancer works until automation next scales it, and gives it a configuration without back ends. */
+  *#scaleWithoutState(): Task<void> {
+    yield* this.#host.sleep(this.#host.randomBelow(SCALING_MICROS));
+    this.#isRouted = false;
+    this.#host.append(BALANCER, false);
+    yield* this.#host.sync(BALANCER);
   }
 
   *#serve(message: GatewayRequest): Task<GatewayReply> {
@@ -65,6 +76,10 @@ export class Gateway implements Program {
         return yield* this.#play(message);
       case 'browse':
         return yield* this.#browse(message.profile);
+      case 'set-user':
+        return yield* this.#users.set(message);
+      case 'get-user':
+        return yield* this.#users.get(message);
       case 'activity':
         return yield* this.#listActivity(message.profile);
     }

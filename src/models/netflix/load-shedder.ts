@@ -6,7 +6,13 @@ import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
 
 /** From 1 (critical) to 100. */
-const PRIORITIES: Readonly<Record<GatewayRequest['kind'], number>> = { play: 10, browse: 60, activity: 70 };
+const PRIORITIES: Readonly<Record<GatewayRequest['kind'], number>> = {
+  play: 10,
+  'get-user': 30,
+  'set-user': 30,
+  browse: 60,
+  activity: 70,
+};
 
 /**
  * Load shedding by priority: a gateway admits at most as many requests as it can serve before their devices time out. The

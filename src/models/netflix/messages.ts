@@ -25,7 +25,30 @@ export interface Activity extends Message {
   readonly profile: string;
 }
 
-export type GatewayRequest = Play | Browse | Activity;
+/** The record of a user. Its version, which the writer chooses, stands for its contents; 0 for none. */
+export interface User {
+  readonly user: string;
+  readonly version: number;
+}
+
+/** Device → gateway: changes the record of a user. */
+export interface SetUser extends Message, User {
+  readonly kind: 'set-user';
+}
+
+/** Device → gateway → replicas, which answer with their version. */
+export interface GetUser extends Message {
+  readonly kind: 'get-user';
+  readonly user: string;
+}
+
+/** Gateway → replica; answered by true once the records are synced to disk. */
+export interface StoreUsers extends Message {
+  readonly kind: 'store-users';
+  readonly users: readonly User[];
+}
+
+export type GatewayRequest = Play | Browse | Activity | SetUser | GetUser;
 
 export type GatewayReply =
   /** The best encoding of the title, and the viewer's plan. */
@@ -34,6 +57,7 @@ export type GatewayReply =
   | { readonly status: 'page'; readonly titles: readonly string[]; readonly isDegraded: boolean }
   /** `server` is the profile server that has the views. */
   | { readonly status: 'activity'; readonly views: readonly string[]; readonly server: string }
+  | { readonly status: 'user'; readonly version: number }
   | { readonly status: 'unavailable' };
 
 /** Gateway → profile server; answered by a `Profile`. */
@@ -67,4 +91,4 @@ export interface GetRecord extends Message {
   readonly key: string;
 }
 
-export type ProfileRequest = GetProfile | GetRecord | Consume;
+export type ProfileRequest = GetProfile | GetRecord | Consume | GetUser | StoreUsers;

@@ -3,8 +3,9 @@ import { Device } from './client.ts';
 import { LONGEST_SLEEP_MICROS, readConfig } from './config.ts';
 import { Gateway } from './gateway.ts';
 import { ProfileServer } from './profile-server.ts';
+import { type Instances, UserReplica } from './users.ts';
 import { mechanismsOf, NETFLIX_VARIANTS } from './variants.ts';
-import { drawOperations, drawTopology, PHASES } from './workload.ts';
+import { drawOperations, drawTopology, hasOnlyUsers, PHASES } from './workload.ts';
 import type { System, SystemPlan } from '../system.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { PlannedServer } from '../../simulation/topology.ts';
@@ -20,11 +21,13 @@ export const NETFLIX: System = {
   faultTargets(kind, { servers }) {
     return servers.filter(({ votes }) => !votes || kind !== 'slow-dependency').map(({ name }) => name);
   },
-  /** Draws one zone of each region. */
+  /** Draws one zone with a gateway of each region, and adds the replica that completes its quorum. */
   drawCore(random, { servers }) {
     const regions = [...new Set(servers.map(({ region }) => region))];
-    const zones = regions.map((region) => random.pick(servers.filter((server) => server.region === region)).zone);
-    return servers.filter(({ zone }) => zones.includes(zone)).map(({ name }) => name);
+    const zones = regions.map(
+      (region) => random.pick(servers.filter((server) => server.votes && server.region === region)).zone,
+    );
+    return servers.filter((server) => zones.includes(server.zone) || hasOnlyUsers(server)).map(({ name }) => name);
   },
   drawTopology: () => drawTopology(),
   drawSettings: (random) => ({
@@ -43,14 +46,16 @@ function buildNetflix(simulation: Simulation, plan: SystemPlan): void {
   const mechanisms = mechanismsOf(plan.variant);
   const config = readConfig(plan.settings);
   const gateways = servers.filter(({ votes }) => votes);
-  const profileServers = servers.filter(({ votes }) => !votes);
+  const userReplicas = servers.filter(({ votes }) => !votes);
+  const profileServers = userReplicas.filter((server) => !hasOnlyUsers(server));
   const namesOf = (chosen: typeof servers): readonly string[] => chosen.map(({ name }) => name);
-  const consumers = namesOf(profileServers);
   for (const { name, votes, ...place } of servers)
     simulation.addNode(name, place, 'server', (host) => {
       const isNear = ({ region }: PlannedServer): boolean => region === place.region;
+      const instances = (all: typeof servers): Instances => ({ all: namesOf(all), near: namesOf(all.filter(isNear)) });
+      if (hasOnlyUsers({ name })) return new UserReplica(host);
       if (!votes) return new ProfileServer(host, namesOf(gateways.filter(isNear)), mechanisms);
-      return new Gateway(host, consumers, namesOf(profileServers.filter(isNear)), config, mechanisms);
+      return new Gateway(host, instances(profileServers), instances(userReplicas), config, mechanisms);
     });
   addClients(simulation, plan, PHASES, (host, { home, region }) => {
     const others = gateways.filter(({ name }) => name !== home);

@@ -1,5 +1,6 @@
 import { RENEW_MICROS } from './config.ts';
 import type { Consume, Profile, ProfileRequest, Renew, View } from './messages.ts';
+import { UserReplica } from './users.ts';
 import type { Mechanisms } from './variants.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
@@ -16,6 +17,7 @@ export class ProfileServer implements Program {
   readonly #host: Host;
   readonly #gateways: readonly string[];
   readonly #mechanisms: Mechanisms;
+  readonly #users: UserReplica;
   readonly #applied = new Set<string>();
   readonly #profiles = new Map<string, View[]>();
 
@@ -23,6 +25,7 @@ export class ProfileServer implements Program {
     this.#host = host;
     this.#gateways = gateways;
     this.#mechanisms = mechanisms;
+    this.#users = new UserReplica(host);
     for (const view of host.read<View>(LOG)) this.#apply(view);
   }
 
@@ -32,6 +35,7 @@ export class ProfileServer implements Program {
 
   receive(request: Request): void {
     const message = request.message as ProfileRequest;
+    if (message.kind === 'get-user' || message.kind === 'store-users') return this.#users.receive(request);
     if (message.kind === 'look') return request.reply(this.#look(message.profile));
     if (message.kind !== 'consume') return request.reply(RECORDS[message.kind]);
     this.#host.spawn('consume', this.#consume(message)).onResolved((isDone) => request.reply(isDone));

@@ -23,6 +23,8 @@ export interface Mechanisms {
   readonly isStaleServed: boolean;
   /** Whether an event is durable on the bus before the device has its answer. */
   readonly isPublishedFirst: boolean;
+  /** The number of a region's replicas for which the user service waits. */
+  quorumOf(replicas: number): number;
 }
 
 const CORRECT: Mechanisms = {
@@ -37,6 +39,7 @@ const CORRECT: Mechanisms = {
   hasFallback: true,
   isStaleServed: true,
   isPublishedFirst: true,
+  quorumOf: (replicas) => (replicas >> 1) + 1,
 };
 
 interface NetflixVariant extends Variant {
@@ -132,6 +135,14 @@ const VARIANTS: readonly NetflixVariant[] = [
     guarantee: 'exactly-once-views',
     preset: 'chaos-monkey',
     mechanisms: { isPublishedFirst: false },
+  },
+  {
+    name: 'one-replica',
+    mistake: 'The user service waits for one replica instead of a majority of its region.',
+    anomaly: 'stale read: a region misses a change that it has acknowledged',
+    guarantee: 'local-quorum',
+    preset: 'split-brain',
+    mechanisms: { quorumOf: () => 1 },
   },
 ];
 

@@ -14,7 +14,7 @@ const DEVICES_PER_GATEWAY = 3;
 
 /**
  * Two regions with two zones each. Each zone has a gateway, a profile server and three devices. Only gateways serve
- * devices.
+ * devices. The records of users are on the profile servers, and on one more server in a third zone.
  */
 export function drawTopology(): Topology {
   const zones = REGIONS.flatMap((region) => ZONES.map((nth) => ({ region, zone: `${region}-${nth}` })));
@@ -22,11 +22,19 @@ export function drawTopology(): Topology {
     { name: zone, rack: `${zone}-edge`, zone, region, votes: true },
     { name: `${zone}-profiles`, rack: `${zone}-inner`, zone, region, votes: false },
   ]);
+  for (const region of REGIONS) {
+    const zone = `${region}-3`;
+    servers.push({ name: `${zone}-users`, rack: `${zone}-inner`, zone, region, votes: false });
+  }
   const clients = Array.from({ length: zones.length * DEVICES_PER_GATEWAY }, (_, nth): PlannedClient => {
     const { region = '', zone = '' } = zones[nth % zones.length] ?? {};
     return { name: `c${nth + 1}`, home: zone, rack: `${zone}-edge`, zone, region };
   });
   return { servers, clients };
+}
+
+export function hasOnlyUsers({ name }: Pick<PlannedServer, 'name'>): boolean {
+  return name.endsWith('-users');
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -45,7 +53,8 @@ const RUSH_MICROS = 20_000;
 
 /** Redirects an operation to the hot profile. */
 export function onHotProfile(operation: PlannedOperation): PlannedOperation {
-  return { ...operation, value: { ...(operation.value as object), profile: PROFILES[0] } };
+  const field = operation.f.endsWith('-user') ? 'user' : 'profile';
+  return { ...operation, value: { ...(operation.value as object), [field]: PROFILES[0] } };
 }
 
 /**
@@ -61,6 +70,7 @@ export function drawOperations(
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
   const hasRushes = config.callsAtOnce >= DEVICES_PER_GATEWAY && config.workMicros < RUSH_MICROS;
+  const hasUsers = !hasRushes && random.percent(40);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const { name: client = '', home = '' } = clients[id % clients.length] ?? {};
     const profile = random.pick(PROFILES);
@@ -77,6 +87,8 @@ export function drawOperations(
     }
     const thinkMicros = stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros: 3 * paceMicros });
     const [f, value] = mix<DrawnOperation>(random, [
+      [hasUsers ? 25 : 0, () => ['set-user', { user: profile, version: id + 1 }]],
+      [hasUsers ? 45 : 0, () => ['get-user', { user: profile }]],
       [50, () => ['browse', { profile }]],
       [50, () => ['play', { profile, title: zipf(random, TITLES), view: `v${id}` }]],
     ]);
@@ -85,6 +97,7 @@ export function drawOperations(
   const final = clients.flatMap(({ name: client }, nth) => [
     { client, f: 'play', value: { profile: PROFILES[0], title: TITLES[0], view: `final-${nth + 1}` } },
     ...PROFILES.map((profile) => ({ client, f: 'activity', value: { profile } })),
+    ...(hasUsers ? [{ client, f: 'get-user', value: { user: PROFILES[nth % PROFILES.length] } }] : []),
   ]);
   return [
     ...chaos,

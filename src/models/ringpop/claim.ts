@@ -17,7 +17,15 @@ export const CLAIM: Claim = {
     'minority-refuses',
     'liveness',
   ],
-  tradeoffs: ['missed-drivers', 'false-deaths', 'false-death-rate', 'detection-time'],
+  tradeoffs: [
+    'missed-drivers',
+    'false-deaths',
+    'false-death-rate',
+    'detection-time',
+    'match-latency',
+    'matches-over-100-ms',
+    'matches-over-1000-ms',
+  ],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key', 'membership-change'],
     clockOffsetMicros: SECOND_MICROS,

@@ -27,10 +27,6 @@ export class Positions {
     this.#drivers.set(driver, { cell, number, heardAt: this.#host.now() });
   }
 
-  forget(driver: string): void {
-    this.#drivers.delete(driver);
-  }
-
   /** Drivers in a cell, newest report first. */
   in(cell: string): readonly string[] {
     const since = this.#host.now() - this.#forgetMicros;

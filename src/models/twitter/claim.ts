@@ -8,6 +8,7 @@ export const CLAIM: Claim = {
   guarantees: [
     'time-ordered-ids',
     'complete-timelines',
+    'fresh-timelines',
     'orderly-timelines',
     'read-your-tweets',
     'no-reappearing-tweet',

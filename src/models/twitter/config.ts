@@ -22,5 +22,10 @@ export const READ_MICROS = 3_000;
 /** Limit of the time to copy a batch of tweets, below the timeout of the sender. Above it, a server rebuilds timelines on read. */
 export const COPYING_MICROS = 200_000;
 
-/** The service-level objective, for `goodput-recovery`. */
-export const OBJECTIVE = { percent: 90, withinMicros: 1_000_000, recoveryMicros: 2_000_000 } as const;
+/** The service-level objective, for `goodput-recovery` and `fresh-timelines`. */
+export const OBJECTIVE = {
+  percent: 90,
+  withinMicros: 1_000_000,
+  recoveryMicros: 2_000_000,
+  staleMicros: 2_000_000,
+} as const;

@@ -88,6 +88,7 @@ export const FAULTS: readonly AnyDefinition[] = [
   membership.MEMBERSHIP_CHANGE,
   leaderTransfer.LEADER_TRANSFER,
   disk.HUNG_DISK,
+  process.BAD_CONFIGURATION,
 ];
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));

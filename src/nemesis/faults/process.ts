@@ -1,5 +1,8 @@
 import type { FaultDefinition, OnTargets } from '../fault-definition.ts';
-import { hit } from '../targets.ts';
+import { hit, namesOf, nodesOf } from '../targets.ts';
+import { mix } from '../../simulation/hash.ts';
+import { purposeOf } from '../../simulation/keyed-random.ts';
+import type { Program } from '../../simulation/node.ts';
 
 export const CRASH: FaultDefinition<'crash', OnTargets> = {
   kind: 'crash',
@@ -100,4 +103,36 @@ export const SLOW_CPU: FaultDefinition<'slow-cpu', { targets: 'targets'; micros:
       { micros },
     ),
   describe: ({ who }) => `Everything takes longer on ${who}.`,
+};
+
+/** A program that operators supply with configuration or data. */
+export interface Configurable extends Program {
+  /** Called with true when an operator's job begins to supply bad data, and with false when it ends. */
+  misconfigure?(isBad: boolean): void;
+}
+
+const CONFIGURE = purposeOf('change of configuration');
+
+export const BAD_CONFIGURATION: FaultDefinition<'bad-configuration', OnTargets> = {
+  kind: 'bad-configuration',
+  nouns: ['bad configuration', 'bad configurations'],
+  effect: 'a job of an operator gives running servers bad data, in systems that take any',
+  end: 'the job ends; its damage may stay',
+  frequency: 'past-contract',
+  group: 'process',
+  fields: { targets: 'targets' },
+  draw: ({ targets }) => ({ targets: targets() }),
+  begin(simulation, { id, targets }) {
+    const nodes = nodesOf(simulation, targets);
+    const configure = (isBad: boolean): void => {
+      for (const node of nodes.filter(({ activePauses }) => activePauses === 0)) {
+        const program: Configurable | undefined = node.program;
+        const label = mix(mix(CONFIGURE, Number(isBad)), mix(id, node.label));
+        simulation.kernel.withLabel(label, () => program?.misconfigure?.(isBad));
+      }
+    };
+    configure(true);
+    return { resolved: { targets: namesOf(nodes) }, heal: () => configure(false) };
+  },
+  describe: ({ who }) => `A job of an operator gives ${who} bad data.`,
 };

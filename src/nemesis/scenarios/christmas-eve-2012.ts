@@ -12,8 +12,7 @@ export const CHRISTMAS_EVE_2012: KnownScenario = {
   source:
     'AWS, "Summary of the December 24, 2012 Amazon ELB Service Event in the US-East Region" (Netflix was down for a day)',
   system: 'netflix',
-  steps: [
-    { at: '3s', for: '7s', fault: 'crash', target: { servers: ['east-1'] } },
-    { at: '4s', for: '6s', fault: 'crash', target: { servers: ['east-2'] } },
-  ],
+  // The other region has spare capacity.
+  workload: { settings: { workMicros: 1_000 } },
+  steps: [{ at: '3s', for: '0.5s', fault: 'bad-configuration', target: { servers: ['east-1', 'east-2'] } }],
 };

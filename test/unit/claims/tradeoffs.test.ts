@@ -4,6 +4,9 @@ import { scoreRuns } from '../../../src/claims/scorecard.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
 import { runPlan } from '../../../src/search/run-plan.ts';
 import { Recording } from '../../helpers/recording.ts';
+import { Cluster } from '../../../src/checkers/cluster/cluster.ts';
+import { pairOf } from '../../../src/checkers/values.ts';
+import { placementOf, regionOf } from '../../../src/models/evcache/placement.ts';
 
 function measured(name: string, recording: Recording): string {
   const [measure] = judge(recording.history(), { guarantees: [], tradeoffs: [name] }).tradeoffs;
@@ -118,4 +121,54 @@ test('evcache resurrects entries without any fault, but only if it has two regio
     )
     .map(({ topology }) => new Set(topology.servers.map(({ region }) => region)).size);
   expect(new Set(regionCounts)).toEqual(new Set([2]));
+});
+
+test('the latency of matches leaves out riders without a driver', () => {
+  const recording = new Recording();
+  for (const [millis, driver] of [
+    [100, 'a'],
+    [400, 'b'],
+    [1500, 'c'],
+    [9000, null],
+  ] as const)
+    recording
+      .invoke(0, 'dispatch', {})
+      .wait(millis - 1)
+      .complete(0, 'ok', { driver });
+  expect(measured('match-latency', recording)).toBe('2000 of 3');
+  expect(measured('matches-over-100-ms', recording)).toBe('2 of 3');
+  expect(measured('matches-over-1000-ms', recording)).toBe('1 of 3');
+});
+
+const PARTITIONS = { variant: null, preset: 'split-brain', pastContract: null, operations: 200 } as const;
+
+test('dynamodb resurrects items in partitions, and has load to recover under afterwards', () => {
+  const results = Array.from(
+    { length: 10 },
+    (_, nth) => runPlan(drawPlan({ ...PARTITIONS, system: 'dynamodb', seed: nth + 1 })).result,
+  );
+  expect(scoreRuns(results).tradeoffs.find(({ name }) => name === 'resurrected-entries')?.observed).toBeGreaterThan(0);
+  for (const { judgement } of results)
+    expect(judgement.guarantees.find(({ name }) => name === 'goodput-recovery')?.verdict.verdict).toBe('holds');
+});
+
+test('in partitions, evcache acknowledges every write that reaches the servers of its key in two zones', () => {
+  const reached = Array.from({ length: 20 }, (_, nth) => {
+    const plan = drawPlan({ ...PARTITIONS, system: 'evcache', seed: nth + 1 });
+    const { history } = runPlan({ ...plan, faults: plan.faults.filter(({ kind }) => kind === 'partition') }).run;
+    const { servers, clients } = plan.topology;
+    const cluster = Cluster.of(history)!;
+    const numberOf = (server: string): number => servers.findIndex(({ name }) => name === server);
+    return history
+      .of('put', 'delete')
+      .filter(({ outcome }) => outcome !== 'ok')
+      .map((write) => {
+        const { home, region } = clients[cluster.clientOf(write)]!;
+        const isLinked = (from: string, to: string): boolean =>
+          cluster.statesDuring(write).every(({ links }) => links[numberOf(from) * servers.length + numberOf(to)] === 1);
+        const owners = regionOf(placementOf(servers), region).ownersOf(String(pairOf(write.invoke)[0]));
+        return owners.filter((owner) => isLinked(home, owner) && isLinked(owner, home)).length;
+      });
+  });
+  expect(Math.max(...reached.flat())).toBe(1);
 });

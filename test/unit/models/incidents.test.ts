@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
+import { isAnswered } from '../../../src/checkers/availability/asking.ts';
 import type { PresetName } from '../../../src/claims/vocabulary.ts';
-import type { MapData } from '../../../src/models/geo/messages.ts';
-import { GATEWAY_TRY_MICROS } from '../../../src/models/netflix/config.ts';
 import { SYSTEMS } from '../../../src/models/registry.ts';
 import { renderReport } from '../../../src/report/write-report.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
@@ -26,6 +25,8 @@ test.each([
   ['dns-race-2025', 'dynamodb', 'outdated-work'],
   ['world-cup-2014', 'twitter', 'unbounded-fan-out'],
   ['new-years-eve-2016', 'geo', 'no-load-shedding'],
+  ['malformed-map-2019', 'geo', 'unvalidated-map-data'],
+  ['christmas-eve-2012', 'netflix', 'no-way-out'],
 ] as const)('%s: %s stays down, which takes both the trigger and the mistake %s', (preset, system, variant) => {
   const plan = planOf(system, variant, preset);
   expect(violatedBy(plan)).toEqual(STAYS_DOWN);
@@ -33,29 +34,18 @@ test.each([
   expect(violatedBy({ ...plan, variant: null })).toEqual([]);
 });
 
-test('malformed-map-2019: geo can stay down although a good map was sent after the malformed one', () => {
-  const plans = Array.from({ length: 20 }, (_, nth) =>
-    planOf('geo', 'unvalidated-map-data', 'malformed-map-2019', nth + 1),
-  );
-  const isNewestGood = (plan: Plan): boolean => {
-    const maps = runPlan(plan)
-      .run.history.of('publish-map')
-      .map(({ invoke }) => invoke.value as MapData);
-    return Array.isArray(maps.toSorted((a, b) => b.version - a.version)[0]?.streets);
-  };
-  const down = plans.find((plan) => isNewestGood(plan) && violatedBy(plan).includes('liveness'));
-  expect(down && violatedBy(down)).toEqual(STAYS_DOWN);
-  expect(down && violatedBy({ ...down, variant: null })).toEqual([]);
+test('christmas-eve-2012: only devices that can leave their region are evacuated in time', () => {
+  const plan = planOf('netflix', null, 'christmas-eve-2012');
+  const { guarantees } = runPlan(plan).result.judgement;
+  expect(guarantees.find(({ name }) => name === 'timely-evacuation')?.verdict.verdict).toBe('holds');
+  expect(violatedBy({ ...plan, variant: 'no-way-out' })).toContain('timely-evacuation');
 });
 
-test('christmas-eve-2012: with spare capacity, a device reaches the other region within two seconds', () => {
-  const plan = planOf('netflix', null, 'christmas-eve-2012');
-  const { invocations } = runPlan({ ...plan, settings: { ...plan.settings, workMicros: 1_000 } }).run.history;
-  const slowest = Math.max(
-    ...invocations.map(({ invoke, completion }) => (completion?.time ?? Infinity) - invoke.time),
-  );
-  // It tries its own gateway, the other one of its region, and its own one again.
-  expect(Math.floor(slowest / 1000 / GATEWAY_TRY_MICROS)).toBe(3);
+test('dns-race-2025: the region serves again after the second act, and then fails once more', () => {
+  const { history } = runPlan(planOf('dynamodb', 'outdated-work', 'dns-race-2025')).run;
+  // The first three of the six clients are in the east.
+  const east = history.of('read', 'write', 'cas').filter(({ invoke }) => Number(invoke.process) % 6 < 3);
+  expect(east.map((request) => (isAnswered(request) ? '+' : '-')).join('')).toMatch(/\+.*-{3}.*\+{10}-{10}/);
 });
 
 test('the index shows both runs of one plan side by side, on the same axes', () => {

@@ -51,6 +51,14 @@ test.each([
   );
 });
 
+test('a backlog that has drained by the end is a slow recovery', () => {
+  const recording = new Recording().observe('s1', 'objective', OBJECTIVE).start('crash', 1, { targets: ['s1'] });
+  recording.stop('crash', 1).heal().wait(30);
+  for (const millis of [150, 120, 90, 60, 30, 1])
+    recording.invoke(0, 'get', ['x', null]).wait(millis).complete(0, 'ok');
+  expect(summaryOf(checkGoodputRecovery(recording.history()))).toBe('violated slow-recovery');
+});
+
 test('what happens before the time to recover is over does not count', () => {
   const early = times(6, { ...WELL, type: 'fail', millis: 1 });
   expect(summaryOf(checkGoodputRecovery(historyOf([...early, ...times(10, WELL)], 0)))).toBe('holds');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { controlPlaneOf } from '../../../../src/models/dynamodb/control-plane.ts';
-import type { Admit } from '../../../../src/models/dynamodb/messages.ts';
+import { ControlPlane, controlPlaneOf } from '../../../../src/models/dynamodb/control-plane.ts';
+import type { Admit, DeletePlans } from '../../../../src/models/dynamodb/messages.ts';
 import { DynamodbServer } from '../../../../src/models/dynamodb/server.ts';
 import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
@@ -19,10 +19,34 @@ test('who no longer waits for admission takes no capacity', () => {
   }
   const receive = (request: Request, host: Host): void => {
     if (host.name !== 'n2') return;
-    const settings = { regions: { eu: ['n2'] }, mechanisms: mechanismsOf(null), writesPerSecond: 1, splitAfter: 9 };
+    const settings = {
+      regions: { eu: ['n2'] },
+      mechanisms: mechanismsOf(null),
+      writesPerSecond: 1,
+      splitAfter: 9,
+      leaseMicros: 720_000,
+    };
     server ??= new DynamodbServer(host, settings);
     server.receive(request);
   };
   clusterWithTask(work, receive, { names: ['n1', 'n2', controlPlaneOf('eu')] }).kernel.runUntil(1_000_000);
   expect(admitted).toEqual([true, false]);
+});
+
+test.each([
+  [null, ['n1']],
+  ['outdated-work', []],
+])('variant %s: the clean-up after a lost activation leaves the addresses %j', (variant, expected) => {
+  let addresses: unknown;
+  let control: ControlPlane | undefined;
+  function* work(host: Host): Task<void> {
+    const cleanUp: DeletePlans = { kind: 'delete-plans', before: 1 };
+    host.send('n2', cleanUp);
+    yield* host.sleep(100_000);
+    addresses = yield* host.call('n2', { kind: 'resolve' }, 100_000);
+  }
+  const receive = (request: Request, host: Host): void =>
+    (control ??= new ControlPlane(host, ['n1'], mechanismsOf(variant))).receive(request);
+  clusterWithTask(work, receive, { names: ['n1', 'n2'] }).kernel.runUntil(1_000_000);
+  expect(addresses).toEqual(expected);
 });

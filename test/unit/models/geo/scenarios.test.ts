@@ -103,3 +103,24 @@ test('a driver who went home is not found, although an older report of him comes
   simulation.kernel.runUntil(3 * SECOND);
   expect(completions(simulation).at(-1)).toMatchObject({ f: 'nearby', type: 'ok', value: { drivers: [] } });
 });
+
+test('after two malformed maps an app asks for none until its breaker has slept for two seconds', () => {
+  const round = (version: number, streets: unknown, pause = 20_000): readonly Step[] => [
+    ['c1', pause, 'publish-map', { version, streets }],
+    ['c1', 20_000, 'nearby', { cell: latLngToCell(37.78, -122.42, CELL_RESOLUTION) }],
+    ['c1', 20_000, 'ride', { trip: `t${version}`, from: 'west', to: 'west' }],
+  ];
+  const simulation = start(
+    ...round(1, null),
+    ...round(2, null),
+    ...round(3, []),
+    ...round(4, [], 2 * SECOND),
+    ...round(5, []),
+  );
+  simulation.kernel.runUntil(5 * SECOND);
+  expect(
+    completions(simulation)
+      .filter(({ f }) => f === 'ride')
+      .map((ride) => ride['map']),
+  ).toEqual([0, 0, 0, 4, 5]);
+});

@@ -1,0 +1,89 @@
+import { Bus } from './bus.ts';
+import { QUORUM_MICROS } from './config.ts';
+import type { GatewayReply, GetUser, SetUser, StoreUsers, User } from './messages.ts';
+import type { Mechanisms } from './variants.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Program } from '../../simulation/node.ts';
+import type { Request } from '../../simulation/request.ts';
+import type { Task } from '../../simulation/task.ts';
+
+const LOG = 'users';
+
+/** The servers of a service: those of all regions, and those of one's own. */
+export interface Instances {
+  readonly all: readonly string[];
+  readonly near: readonly string[];
+}
+
+/**
+ * The user service. As with Cassandra's `LOCAL_QUORUM`, reads and writes wait for a majority of the replicas in their own
+ * region. All other replicas get a write later, from a durable log.
+ */
+export class UserService {
+  readonly #host: Host;
+  readonly #near: readonly string[];
+  readonly #quorum: number;
+  readonly #bus: Bus<User>;
+
+  constructor(host: Host, { all, near }: Instances, mechanisms: Mechanisms) {
+    this.#host = host;
+    this.#near = near;
+    this.#quorum = mechanisms.quorumOf(near.length);
+    this.#bus = new Bus(host, LOG, all, storing);
+  }
+
+  *set({ user, version }: SetUser): Task<GatewayReply> {
+    yield* this.#bus.publish({ user, version });
+    const { isReached } = yield* this.#host.quorum<true>(
+      this.#near,
+      storing([{ user, version }]),
+      this.#quorum,
+      QUORUM_MICROS,
+      () => true,
+    );
+    return isReached ? { status: 'user', version } : { status: 'unavailable' };
+  }
+
+  *get(message: GetUser): Task<GatewayReply> {
+    const { isReached, accepted } = yield* this.#host.quorum<number>(
+      this.#near,
+      message,
+      this.#quorum,
+      QUORUM_MICROS,
+      () => true,
+    );
+    if (!isReached) return { status: 'unavailable' };
+    return { status: 'user', version: Math.max(...accepted.map(({ reply }) => reply)) };
+  }
+}
+
+function storing(users: readonly User[]): StoreUsers {
+  return { kind: 'store-users', users };
+}
+
+/** A replica of the records of all users. The highest version wins. */
+export class UserReplica implements Program {
+  readonly #host: Host;
+  readonly #versions: Map<string, number>;
+
+  constructor(host: Host) {
+    this.#host = host;
+    this.#versions = new Map(host.read<User>(LOG).map(({ user, version }) => [user, version]));
+  }
+
+  receive(request: Request): void {
+    const message = request.message as GetUser | StoreUsers;
+    if (message.kind === 'get-user') return request.reply(this.#versions.get(message.user) ?? 0);
+    this.#host.spawn(message.kind, this.#store(message)).onResolved((isDone) => request.reply(isDone));
+  }
+
+  *#store({ users }: StoreUsers): Task<true> {
+    for (const record of users) {
+      if (record.version <= (this.#versions.get(record.user) ?? 0)) continue;
+      this.#versions.set(record.user, record.version);
+      this.#host.append(LOG, record);
+    }
+    yield* this.#host.sync(LOG);
+    return true;
+  }
+}
