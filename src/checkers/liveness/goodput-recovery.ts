@@ -16,7 +16,7 @@ export const GOODPUT_RECOVERY: Guarantee = {
   promise: 'Soon after the cause of an outage has ended, nearly all requests succeed again, under the same load.',
   anomalies: {
     'metastable-failure': 'The cause of an outage had ended, but the outage continued to the end of the run.',
-    'slow-recovery': 'Requests were served well again in the end, but later than promised.',
+    'slow-recovery': 'Requests were served again in the end, but the recovery took longer than promised.',
   },
   check: checkGoodputRecovery,
 };
@@ -59,7 +59,7 @@ interface Objective {
  * "Metastable Failures in Distributed Systems", HotOS 2021). Clients continue their load after the heal. From the end
  * of the recovery time on, the required percentage of requests must succeed in time and without `isDegraded`. Requests
  * that have been open since before count as late. Servers report these limits in `objective`. A violation is a
- * slow recovery if the last requests of the run meet them again. O(operations).
+ * slow recovery if the last requests of the run are served, however late. O(operations).
  */
 export function checkGoodputRecovery(history: History): Verdict {
   const [stated] = history.observations('objective');
@@ -85,15 +85,32 @@ export function checkGoodputRecovery(history: History): Verdict {
   if (exercised.requests < LEAST_REQUESTS)
     return { verdict: 'vacuous', exercised, reason: 'hardly anything was asked after the time to recover' };
   const [first] = late;
-  if (first === undefined || exercised.servedWell * 100 >= exercised.requests * objective.percent)
-    return verdictOf([], exercised);
+  const demand = exercised.requests + countOmitted(history, late, from, objective);
+  if (first === undefined || exercised.servedWell * 100 >= demand * objective.percent) return verdictOf([], exercised);
   const message = `Of ${exercised.requests} requests for which clients waited later than ${objective.recoveryMicros / 1e6} s after the last fault, ${exercised.servedWell === 0 ? 'none was' : `only ${exercised.servedWell} ${exercised.servedWell === 1 ? 'was' : 'were'}`} served well; the first that was not: ${describeInvocation(first)} ${lackOf(first, objective)}.`;
   const operations = indicesOf(...late.slice(0, LEAST_REQUESTS));
   const kind = endsWell(history, until, objective) ? 'slow-recovery' : 'metastable-failure';
   return verdictOf([{ kind, message, operations }], exercised);
 }
 
-/** Whether the later half of each client's final requests meets the objective. Without any, its last request counts. */
+/**
+ * Corrects for coordinated omission: a client that waits sends nothing, so that the others would outnumber it. A request
+ * counts once for each full response time that it took between the recovery and the final phase.
+ */
+function countOmitted(
+  history: History,
+  late: readonly Invocation[],
+  from: number,
+  { withinMicros }: Objective,
+): number {
+  const end = (history.nemesis().find(({ f }) => f === 'final') ?? history.operations.at(-1))?.time ?? from;
+  return late.reduce((sum, { invoke, completion }) => {
+    const waited = Math.min(end, completion?.time ?? end) - Math.max(from, invoke.time);
+    return sum + Math.max(0, Math.floor(waited / NANOS_PER_MICRO / withinMicros) - 1);
+  }, 0);
+}
+
+/** Whether the later half of each client's final requests is served, however late. Without any, its last request counts. */
 function endsWell(history: History, finalIndex: number, objective: Objective): boolean {
   const topology = readTopology(history);
   const clients = groupBy(history.invocations, ({ invoke: { process } }) =>
@@ -102,7 +119,7 @@ function endsWell(history: History, finalIndex: number, objective: Objective): b
   const last = [...clients.values()].flatMap((own) =>
     own.slice(-Math.max(1, own.filter(({ invoke }) => invoke.index > finalIndex).length >> 1)),
   );
-  const well = last.filter((request) => isServedWell(request) && isInTime(request, objective));
+  const well = last.filter(isServedWell);
   return well.length * 100 >= last.length * objective.percent;
 }
 

@@ -64,10 +64,10 @@ export const LEASE_TRY_MICROS = 400_000;
 export const HOST_CHECK_MICROS = 200_000;
 export const HOST_RENEWAL_MICROS = 2_000;
 /** Time after which operators throttle and restart a manager of leases that answers only too late. */
-export const THROTTLE_MICROS = 1_500_000;
+export const THROTTLE_MICROS = 2_500_000;
 /** Time to propagate the network state of a host with a new lease, and time without it after which health checks fail. */
-export const PROPAGATION_MICROS = 1_200_000;
-export const HEALTH_GRACE_MICROS = 3_600_000;
+export const PROPAGATION_MICROS = 900_000;
+export const HEALTH_GRACE_MICROS = 2_700_000;
 
 /** Total timeout of an application for an eventually consistent read. */
 export const READ_PATIENCE_MICROS = 6_000_000;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
-import { isAnswered } from '../../../src/checkers/availability/asking.ts';
+import { finalInvocations } from '../../../src/checkers/cluster/final-phase.ts';
 import type { PresetName } from '../../../src/claims/vocabulary.ts';
+import { ATTEMPT_MICROS } from '../../../src/models/dynamodb/config.ts';
 import { SYSTEMS } from '../../../src/models/registry.ts';
 import { renderReport } from '../../../src/report/write-report.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
@@ -41,11 +42,13 @@ test('christmas-eve-2012: only devices that can leave their region are evacuated
   expect(violatedBy({ ...plan, variant: 'no-way-out' })).toContain('timely-evacuation');
 });
 
-test('dns-race-2025: the region serves again after the second act, and then fails once more', () => {
+test('dns-race-2025: long after the repair of DNS, health checks leave the region without addresses', () => {
   const { history } = runPlan(planOf('dynamodb', 'outdated-work', 'dns-race-2025')).run;
   // The first three of the six clients are in the east.
-  const east = history.of('read', 'write', 'cas').filter(({ invoke }) => Number(invoke.process) % 6 < 3);
-  expect(east.map((request) => (isAnswered(request) ? '+' : '-')).join('')).toMatch(/\+.*-{3}.*\+{10}-{10}/);
+  const east = finalInvocations(history, 'read').find(({ invoke }) => Number(invoke.process) % 6 < 3);
+  expect(east?.outcome).toBe('fail');
+  // A host without a lease, as in the second act, would let every attempt time out.
+  expect(east!.completion!.time - east!.invoke.time).toBeLessThan(ATTEMPT_MICROS * 1000);
 });
 
 test('the index shows both runs of one plan side by side, on the same axes', () => {

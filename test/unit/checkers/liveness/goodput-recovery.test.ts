@@ -51,12 +51,18 @@ test.each([
   );
 });
 
-test('a backlog that has drained by the end is a slow recovery', () => {
+test('a backlog that drains is a slow recovery', () => {
   const recording = new Recording().observe('s1', 'objective', OBJECTIVE).start('crash', 1, { targets: ['s1'] });
   recording.stop('crash', 1).heal().wait(30);
-  for (const millis of [150, 120, 90, 60, 30, 1])
+  for (const millis of [150, 120, 90, 80, 70, 60])
     recording.invoke(0, 'get', ['x', null]).wait(millis).complete(0, 'ok');
   expect(summaryOf(checkGoodputRecovery(recording.history()))).toBe('violated slow-recovery');
+});
+
+test('a request that waits for four response times counts four times', () => {
+  const verdictAfter = (millis: number): string =>
+    checkGoodputRecovery(historyOf([...times(9, WELL), { ...WELL, millis }])).verdict;
+  expect([verdictAfter(150), verdictAfter(200)]).toEqual(['holds', 'violated']);
 });
 
 test('what happens before the time to recover is over does not count', () => {

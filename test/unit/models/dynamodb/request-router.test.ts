@@ -55,6 +55,6 @@ test.each([null, 'silent'])('a router backs off while nobody leads, with the hin
     request.reply({ status: 'not-leading', leader });
   };
   clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(2_000_000);
-  // Pauses of 0, 15, 30 … 135 ms are the first to exceed its 600 ms.
-  expect(refusals).toBe(10);
+  // Pauses of 0, 30, 60 and five times 120 ms are the first to exceed its 600 ms.
+  expect(refusals).toBe(8);
 });

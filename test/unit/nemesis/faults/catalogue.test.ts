@@ -4,6 +4,7 @@ import { readFaultStates } from '../../../../src/checkers/cluster/fault-states.t
 import { History } from '../../../../src/history/history.ts';
 import { drawFault, type FaultField } from '../../../../src/nemesis/draw-fault.ts';
 import { type Fault, type FaultKind, FAULTS } from '../../../../src/nemesis/faults/catalogue.ts';
+import type { Configurable } from '../../../../src/nemesis/faults/process.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { fieldUnder, stateOf } from '../../../helpers/nemesis.ts';
 import { topologyOf } from '../../../helpers/topology.ts';
@@ -41,6 +42,7 @@ function run(faults: readonly Fault[]) {
     for (const server of servers) {
       const { name, program, disk, clock, isRunning } = server;
       if (program !== undefined) {
+        (program as Configurable).misconfigure = (isBad) => note(name, isBad);
         program.orderMembership = (isMember) => {
           note(name, isMember);
           return true;
