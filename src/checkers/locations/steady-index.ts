@@ -38,7 +38,7 @@ interface Shown {
   readonly look: Invocation;
 }
 
-/** What one index has shown: the latest location of each driver, and for each cell the drivers who may still be there. */
+/** For one index: the latest location of each driver, and for each cell the drivers who may still be there. */
 interface Known {
   readonly latest: Map<string, Shown>;
   readonly byCell: Map<string, Map<string, Shown>>;
