@@ -176,9 +176,9 @@ function writeCycle(file: string, history: History, findings: readonly Finding[]
 /** Below this size, a check takes hardly longer than the start of a thread. */
 const SMALL_BYTES = 65_536;
 
-/** The search for an order of transactions is exponential. The size of a packed file or a pipe says nothing. */
-function mayTakeMinutes(file: string, { isolation }: CheckOptions): boolean {
-  if (isolation === undefined) return false;
+/** The search for an order of operations or transactions is exponential. The size of a packed file or a pipe says nothing. */
+function mayTakeMinutes(file: string, { isolation, spec }: CheckOptions): boolean {
+  if (isolation === undefined && spec === undefined) return false;
   const isSmall = existsSync(file) && statSync(file).isFile() && statSync(file).size < SMALL_BYTES;
   return !isSmall || file.endsWith('.gz');
 }
