@@ -77,13 +77,32 @@ test('a lock or merged results that do not fit are named, and no part of them st
   expect(readdirSync(join(cwd, 'kept'))).toEqual([]);
 });
 
-test('a page that does not fit costs no verdict', async () => {
-  const args = ['check', 'history.jsonl', '--spec', 'register', '--out', 'kept'];
-  expect(await runInShell('ulimit -f 1; "$@"', args, folderWith('history.jsonl', readBack))).toEqual({
-    code: 254,
-    out: expect.stringContaining('holds'),
-    err: expect.stringContaining("can't be written"),
-  });
+test.each(['--out kept', '--engine porcupine --visualize page.html'])(
+  'a page that does not fit costs no verdict: %s',
+  async (flags) => {
+    const args = ['check', 'history.jsonl', '--spec', 'register', ...flags.split(' ')];
+    expect(await runInShell('ulimit -f 1; "$@"', args, folderWith('history.jsonl', readBack))).toEqual({
+      code: 254,
+      out: expect.stringContaining('holds'),
+      err: expect.stringContaining("can't be written"),
+    });
+  },
+);
+
+test('a history with integers beyond 2^53 has a page', async () => {
+  const [key, written, read] = [1n, 2n, 3n].map((small) => 2n ** 60n + small);
+  const line = (type: string, f: string, value: bigint | null = null): string =>
+    `{"process":0,"type":"${type}","f":"${f}","value":[${key},${value}]}\n`;
+  const lines = [
+    line('invoke', 'write', written),
+    line('ok', 'write', written),
+    line('invoke', 'read'),
+    line('ok', 'read', read),
+  ];
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, 'big.jsonl'), lines.join(''));
+  const args = ['check', 'big.jsonl', '--spec', 'register', '--independent', '--out', 'kept'];
+  expect(await runInShell('"$@"', args, cwd)).toMatchObject({ code: 1, err: expect.stringContaining('page: ') });
 });
 
 test('what a file name says is no command for a terminal or for GitHub', async () => {

@@ -35,6 +35,8 @@ export interface Mechanisms {
    * at all; or as if it had executed none of them.
    */
   readonly reconciliation: 'by statement' | 'none' | 'assumed';
+  /** Whether the card network is told that an authorization was given up. */
+  readonly isReversalSent: boolean;
   /**
    * The delivery of events to the broker: through an outbox table that is written in the charge's transaction and
    * emptied after (or, wrongly, before) publishing, or without one.
@@ -61,6 +63,7 @@ const CORRECT: Mechanisms = {
   bookingLevel: 'serializable',
   areBalancesLocked: true,
   reconciliation: 'by statement',
+  isReversalSent: true,
   outbox: 'emptied-after-publishing',
   isConsumerDeduplicating: true,
   areWritesHedged: false,
@@ -85,16 +88,16 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'When the card network does not answer, the key is deleted so that the client can try again.',
     anomaly: 'double charge: the unanswered capture had been made',
     guarantee: 'exactly-once-charge',
-    preset: 'everything',
+    preset: 'retry-storm',
     mechanisms: { isKeyKeptOnError: false },
   },
   {
     name: 'no-recovery-points',
     mistake:
       'Each attempt asks the card network with a new token, instead of one that was saved before the first attempt.',
-    anomaly: 'double charge: an attempt after a crash captures again',
+    anomaly: 'double charge: an attempt after a crash or a timeout captures again',
     guarantee: 'exactly-once-charge',
-    preset: 'chaos-monkey',
+    preset: 'retry-storm',
     mechanisms: { hasRecoveryPoints: false },
   },
   {
@@ -186,11 +189,19 @@ const VARIANTS: readonly StripeVariant[] = [
     mechanisms: { reconciliation: 'assumed' },
   },
   {
+    name: 'no-reversal',
+    mistake: 'An authorization that timed out counts as declined, and the card network is not told.',
+    anomaly: 'refused but held: the card was declined, and its money stays held',
+    guarantee: 'no-over-capture',
+    preset: 'retry-storm',
+    mechanisms: { isReversalSent: false },
+  },
+  {
     name: 'dual-write',
     mistake: 'Events are sent to the broker after the commit, without an outbox.',
     anomaly: 'lost event',
     guarantee: 'event-delivery',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { outbox: 'none' },
   },
   {
@@ -198,7 +209,7 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'The relay deletes events from the outbox before the broker has acknowledged them.',
     anomaly: 'lost event',
     guarantee: 'event-delivery',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { outbox: 'emptied-before-publishing' },
   },
   {
@@ -214,15 +225,15 @@ const VARIANTS: readonly StripeVariant[] = [
     mistake: 'A commit is acknowledged before the standby has it.',
     anomaly: 'lost charge: a fail-over forgets what was acknowledged',
     guarantee: 'ledger-agreement',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { isStandbySynchronous: false },
   },
   {
     name: 'key-without-lease',
     mistake: 'An idempotency key stays locked by its first attempt for ever, even if that attempt has crashed.',
-    anomaly: 'stuck: after a crash every retry meets a conflict',
+    anomaly: 'stuck: after a failed attempt every retry meets a conflict',
     guarantee: 'liveness',
-    preset: 'chaos-monkey',
+    preset: 'flapping',
     mechanisms: { hasKeyLease: false },
   },
 ];

@@ -113,6 +113,11 @@ describe('a results file', () => {
       `line 2: field "digest" must match pattern "^[0-9a-f]{16}$".${AGAIN}`,
     ],
     [
+      'a changed digit that the schema allows',
+      `${JSON.stringify(HEAD)}\n${formatOutcome(OUTCOMES[0]!).replace('"events":', '"events":1')}\n`,
+      `line 2: its checksum is missing or wrong.${AGAIN}`,
+    ],
+    [
       'a campaign without end',
       `${JSON.stringify({ ...HEAD, seeds: { first: 1, last: 2_000_000 } })}\n`,
       'line 1: seeds 1 to 2000000 are more than 1000000.',
@@ -168,8 +173,8 @@ describe('somebody else at work on a results file', () => {
       const file = ResultsFile.open(path);
       const holder = JSON.parse(readFileSync(lockOf(path), 'utf8')) as object;
       file.close();
-      // The parent is alive, and was started at another time.
-      writeFileSync(lockOf(path), JSON.stringify({ ...holder, pid: process.ppid }));
+      // Process 1 is alive, and older. The parent may have been started in the same tick.
+      writeFileSync(lockOf(path), JSON.stringify({ ...holder, pid: 1 }));
       expect(errorOf(() => ResultsFile.open(path).close())).toBeUndefined();
     },
   );
