@@ -53,7 +53,8 @@ async function findCase(system: System, variant: Variant): Promise<Found | undef
 function refresh(path: string, system: System, { name, guarantee }: Variant): boolean {
   const { plan, shrunk } = readCase(path);
   const judged = runPlan(plan);
-  if (signatureOf(judged.result.judgement, system, name, guarantee) === undefined) return false;
+  const signature = signatureOf(judged.result.judgement, system, name, guarantee);
+  if (signature === undefined || (shrunk !== undefined && shrunk.signature.kind !== signature.kind)) return false;
   if (runPlan({ ...plan, variant: null }).result.judgement.verdict === 'violated') return false;
   writeCase(path, { ...caseOf(judged), ...(shrunk !== undefined && { shrunk }) });
   return true;

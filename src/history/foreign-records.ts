@@ -239,16 +239,21 @@ function hasFractions(head: Buffer, { fields = new Map() }: Names): boolean {
 /** Whether the first lines of a file need conversion, which the fast reader can't do. */
 export function isForeign(head: Buffer, parse: (text: string) => unknown): boolean {
   if (hasFractions(head, {})) return true;
-  const [first = ''] = head.toString('utf8').trimStart().split('\n', 1);
-  let record: unknown;
-  try {
-    record = parse(first.replace(/^[[(]/, ''));
-  } catch {
-    return false;
+  let isFirst = true;
+  for (const line of head.toString('utf8').split('\n')) {
+    if (line.trim() === '') continue;
+    let record: unknown;
+    try {
+      record = parse(line.trimStart().replace(/^[[(]/, ''));
+    } catch {
+      return false;
+    }
+    if (!isPlainObject(record)) return false;
+    const { process, type, time } = record;
+    if (isFirst && !isNothing(time) && !(typeof time === 'number' && time < MOST_NANOS)) return true;
+    isFirst = false;
+    // A native history can begin with `info` records of servers or the nemesis, but not with a client's completion.
+    if (typeof process !== 'string' || type !== 'info') return type !== 'invoke';
   }
-  if (!isPlainObject(record)) return false;
-  const { process, type, time } = record;
-  const isCounted = isNothing(time) || (typeof time === 'number' && time < MOST_NANOS);
-  // A native history can begin with an `info` record of a server or the nemesis, but not with a client's completion.
-  return !isCounted || (type !== 'invoke' && (typeof process !== 'string' || type !== 'info'));
+  return false;
 }

@@ -8,9 +8,9 @@ import type { CaseFile } from '../../src/search/case-file.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const CASE = 'reports/cases/spanner-no-read-locks-none-1.json';
+const CASE = 'reports/cases/spanner-no-read-locks-none-4.json';
 const EXPLAINED = fileURLToPath(new URL('../../histories/spanner/no-commit-wait.case.json', import.meta.url));
-const SHRUNK = 'reports/cases/spanner-no-read-locks-none-1.shrunk.json';
+const SHRUNK = 'reports/cases/spanner-no-read-locks-none-4.shrunk.json';
 
 describe('capcheck shrink', () => {
   const cwd = temporaryFolder(afterAll);
@@ -18,7 +18,7 @@ describe('capcheck shrink', () => {
   let shrunkText: string;
 
   beforeAll(async () => {
-    await runBuiltCli(['run', 'spanner', '--variant', 'no-read-locks', '--seed', '1'], { cwd });
+    await runBuiltCli(['run', 'spanner', '--variant', 'no-read-locks', '--seed', '4'], { cwd });
     const { out } = await runBuiltCli(['shrink', CASE, '--json', '--workers', '2'], { cwd });
     document = JSON.parse(out) as ShrinkDocument;
     shrunkText = readFileSync(join(cwd, SHRUNK), 'utf8');

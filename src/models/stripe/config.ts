@@ -17,7 +17,8 @@ export const COMMIT_MICROS = 400_000;
 export const DATABASE_TRY_MICROS = 450_000;
 export const DATABASE_TIMEOUT_MICROS = 1_200_000;
 export const NETWORK_TRY_MICROS = 300_000;
-export const NETWORK_TRIES = 2;
+/** The last try outlasts the latest answer of a healthy card network, and ends within the lease of the key. */
+export const NETWORK_TRIES_MICROS: readonly number[] = [NETWORK_TRY_MICROS, SECOND_MICROS];
 export const DELIVERY_TRY_MICROS = 300_000;
 export const STALLED_POLL_MICROS = 500_000;
 

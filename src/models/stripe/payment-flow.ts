@@ -1,6 +1,12 @@
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
-import { CLOCK_MARGIN_MICROS, COMMIT_MICROS, NETWORK_TRIES, NETWORK_TRY_MICROS, REVERSAL_MICROS } from './config.ts';
+import {
+  CLOCK_MARGIN_MICROS,
+  COMMIT_MICROS,
+  NETWORK_TRIES_MICROS,
+  NETWORK_TRY_MICROS,
+  REVERSAL_MICROS,
+} from './config.ts';
 import type { DatabaseSession } from './database-session.ts';
 import type { Claim, ClaimArgument, KeyRow, Reconciliation } from './keys.ts';
 import type { Mechanisms } from './variants.ts';
@@ -125,8 +131,8 @@ export class PaymentFlow {
     const token = this.#mechanisms.hasRecoveryPoints ? row.token : `token of ${attempt}`;
     const message: MoveMoney = { kind: 'move-money', token, issuedAt, order };
     if (isReversible) return yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, REVERSAL_MICROS);
-    for (let nth = 0; nth < NETWORK_TRIES; nth++) {
-      const reply = yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, NETWORK_TRY_MICROS);
+    for (const tryMicros of NETWORK_TRIES_MICROS) {
+      const reply = yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, tryMicros);
       if (reply !== undefined) return reply;
       this.#host.reachable('stripe: outcome at the card network unknown');
       yield* this.#host.sleep(this.#host.randomBelow(COMMIT_MICROS >> 3));

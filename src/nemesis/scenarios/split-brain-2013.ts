@@ -22,7 +22,7 @@ export const SPLIT_BRAIN_2013: KnownScenario = {
     },
     {
       at: '3.5s',
-      for: '1.6s',
+      for: '2.4s',
       fault: 'partition',
       shape: 'primaries',
       every: '4s',

@@ -204,3 +204,11 @@ test('while two servers of the database are down, requests are not answered; the
   expect(linesOf(simulation, 'write').at(-1)?.type).toBe('info');
   expect(linesOf(simulation, 'read').at(-1)?.type).toBe('fail');
 });
+
+test('an attempt waits for the latest answer of a healthy card network, and leaves no locked key behind', () => {
+  const simulation = start(null, ['c1', 2 * SECOND, 'charge', ORDER]);
+  simulation.nodeNamed('card-network').disk.slowMicros = 850_000;
+  // A key stays locked for 1.5 s, so no second attempt can have answered by now.
+  simulation.kernel.runUntil(3.4 * SECOND);
+  expect(linesOf(simulation, 'charge').map(({ type }) => type)).toEqual(['invoke', 'ok']);
+});

@@ -1,5 +1,6 @@
 import { setFlagsFromString } from 'node:v8';
 import { expect, test, vi } from 'vitest';
+import { localEngine } from '../../../../src/cli/engine-options.ts';
 import { runCampaign } from '../../../../src/search/campaign/run-campaign.ts';
 import { threadEngine } from '../../../../src/search/engine/engine.ts';
 import type { PlanRequest } from '../../../../src/search/plan.ts';
@@ -25,8 +26,9 @@ test('a run that is the death of its thread is broken, and those that waited bes
   expect(told).toEqual(requests.map(({ seed }) => (seed === 5 ? 'a worker thread died' : 'done')));
 });
 
-test('with threads, helpers collect no garbage: bench/campaign.ts shows what they would cost', async () => {
-  const engine = threadEngine(1, DEADLY);
+test('engines of the command run without pretenuring and helpers of the collector: docs/speed.md has their cost', async () => {
+  const engine = localEngine(1, 1);
   await engine.close();
   expect(setFlagsFromString).toHaveBeenCalledWith('--no-parallel-scavenge');
+  expect(setFlagsFromString).toHaveBeenCalledWith('--no-allocation-site-pretenuring');
 });
