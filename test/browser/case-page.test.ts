@@ -173,7 +173,8 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await page.getByRole('checkbox', { name: 'ok' }).uncheck();
     await expect.poll(() => rows.count()).toBe(0);
     await page.getByRole('checkbox', { name: 'ok' }).check();
-    await page.getByRole('searchbox').fill('c5');
+    // Only one of the two transactions reads.
+    await page.getByRole('searchbox').fill('"r"');
     await expect.poll(() => rows.count()).toBe(1);
     await close();
   });

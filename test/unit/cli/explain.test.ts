@@ -27,7 +27,7 @@ test('explain says in words what is necessary and what is not, and leaves a docu
   expect(spare).toMatch(/ {2}.*\d+ partitions.*, which shrinking removed\n/);
   expect(text).not.toMatch(/process \d|\d µs,/);
   const [headline = ''] = text.split('\n');
-  expect(headline).toMatch(/ got the earlier timestamp; an? [a-z ]+ and clock uncertainty led to it\.$/);
+  expect(headline).toMatch(/ got the earlier timestamp; a power loss, clock uncertainty and [a-z ]+ led to it\.$/);
   expect(readFileSync(out.replace('.json', '.html'), 'utf8')).toContain(`>${headline}</h1>`);
   const document = JSON.parse(readFileSync(out, 'utf8')) as Explanation;
   expect(document.format).toBe('capcheck-explanation/1');
