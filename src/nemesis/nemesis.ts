@@ -24,17 +24,21 @@ export class Nemesis {
   }
 
   /**
-   * Ends all active faults and prevents later ones. If a core is given, the effects on other servers stay permanently.
+   * Ends all active faults and the priorities of links, and prevents later faults. If a core is given,
+   * the effects on other servers stay permanently.
    */
   heal(core?: readonly string[]): void {
     this.#isOver = true;
+    const { network } = this.#simulation.kernel;
+    const ended = { ...(core && { core }), ...(network.priorities && { hadPriorities: true }) };
+    network.priorities = undefined;
     for (const [fault, { resolved }] of [...this.#active]) {
       const staying = core && outsideCore(fault, resolved, new Set(core));
       // The permanent part begins first, so that a server which stays down doesn't restart in between.
       if (staying !== undefined) this.#begin(staying);
       this.#end(fault);
     }
-    this.#simulation.recorder.observe('nemesis', 'heal', core === undefined ? null : { core });
+    this.#simulation.recorder.observe('nemesis', 'heal', Object.keys(ended).length === 0 ? null : ended);
   }
 
   #beginUnlessOver(fault: Fault): void {

@@ -102,7 +102,6 @@ export function simulate(plan: Plan, options: SimulateOptions = {}): Run {
         const nemesis = new Nemesis(simulation, plan.faults);
         simulation.start();
         runUntil(system.phases.healMicros);
-        kernel.network.priorities = undefined;
         nemesis.heal(plan.core);
         kernel.deviations?.end();
         runUntil(system.phases.finalMicros);

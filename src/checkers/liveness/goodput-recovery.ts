@@ -41,7 +41,7 @@ export const DEGRADED_ANSWERS: Tradeoff = {
 const SHAPE = '{ withinMicros, recoveryMicros, percent }';
 const NANOS_PER_MICRO = 1000;
 const NANOS_PER_MILLI = 1_000_000;
-/** With fewer requests, their success rate means little. */
+/** With fewer requests, those that waiting clients omitted included, their success rate means little. */
 const LEAST_REQUESTS = 6;
 
 /** The service-level objective that servers report. */
@@ -71,7 +71,10 @@ export function checkGoodputRecovery(history: History): Verdict {
   if (heal === undefined || !hadFaults || readCore(history) !== undefined)
     return { verdict: 'vacuous', exercised, reason: 'there were no faults, or not all of them ended' };
   const objective = objectiveOf(stated);
-  const from = Math.min(heal.time, lastEnd) + objective.recoveryMicros * NANOS_PER_MICRO;
+  const { hadPriorities }: { hadPriorities?: unknown } = heal.value ?? {};
+  // Priorities of links delay messages until the heal, whatever other faults do.
+  const from =
+    (hadPriorities === true ? heal.time : Math.min(heal.time, lastEnd)) + objective.recoveryMicros * NANOS_PER_MICRO;
   const until = finalPhaseStart(history) ?? Infinity;
   const late: Invocation[] = [];
   for (const request of history.invocations) {
@@ -82,10 +85,10 @@ export function checkGoodputRecovery(history: History): Verdict {
     if (isServedWell(request) && isInTime(request, objective)) exercised.servedWell++;
     else late.push(request);
   }
-  if (exercised.requests < LEAST_REQUESTS)
+  const demand = exercised.requests + countOmitted(history, late, from, objective);
+  if (demand < LEAST_REQUESTS)
     return { verdict: 'vacuous', exercised, reason: 'hardly anything was asked after the time to recover' };
   const [first] = late;
-  const demand = exercised.requests + countOmitted(history, late, from, objective);
   if (first === undefined || exercised.servedWell * 100 >= demand * objective.percent) return verdictOf([], exercised);
   const message = `Of ${exercised.requests} requests for which clients waited later than ${objective.recoveryMicros / 1e6} s after the last fault, ${exercised.servedWell === 0 ? 'none was' : `only ${exercised.servedWell} ${exercised.servedWell === 1 ? 'was' : 'were'}`} served well; the first that was not: ${describeInvocation(first)} ${lackOf(first, objective)}.`;
   const operations = indicesOf(...late.slice(0, LEAST_REQUESTS));
@@ -110,8 +113,15 @@ function countOmitted(
   }, 0);
 }
 
-/** Whether the later half of each client's final requests is served, however late. Without any, its last request counts. */
+/**
+ * Whether the later half of each client's final requests is served, however late. Of a client without any, the last
+ * request counts; of a run without any, the one that ends last.
+ */
 function endsWell(history: History, finalIndex: number, objective: Objective): boolean {
+  if (history.invocations.every(({ invoke }) => invoke.index < finalIndex)) {
+    const endOf = ({ completion }: Invocation): number => completion?.index ?? Infinity;
+    return isServedWell(history.invocations.reduce((last, next) => (endOf(next) > endOf(last) ? next : last)));
+  }
   const topology = readTopology(history);
   const clients = groupBy(history.invocations, ({ invoke: { process } }) =>
     topology === undefined ? process : clientOf(topology, process),

@@ -127,3 +127,15 @@ function staysDown({ operations }: History): boolean {
   );
   return asked.length >= 6 && well.length < 0.75 * asked.length;
 }
+
+test('where links had priorities, the time to recover begins with the heal', () => {
+  const served = [...times(6, { ...WELL, type: 'fail', millis: 1 }), ...times(10, WELL)];
+  const verdictAfter = (value: unknown): string =>
+    checkGoodputRecovery(historyOf(served, 0, (it) => it.wait(30).nemesis('heal', value))).verdict;
+  expect([verdictAfter(null), verdictAfter({ hadPriorities: true })]).toEqual(['violated', 'holds']);
+});
+
+test('one request that waits for six response times is enough for a verdict', () => {
+  const verdictAfter = (millis: number): string => checkGoodputRecovery(historyOf([{ ...WELL, millis }])).verdict;
+  expect([verdictAfter(250), verdictAfter(300)]).toEqual(['vacuous', 'violated']);
+});
