@@ -1,9 +1,8 @@
 import { type Call, Future } from './future.ts';
 import { Coverage } from './coverage.ts';
 import type { Deviations } from './deviations.ts';
-import { Digest, type EventLog } from './digest.ts';
+import { Digest, type EventLog, EventRing } from './digest.ts';
 import { EventQueue } from './event-queue.ts';
-import { EventRing } from './event-ring.ts';
 import { hashText, mix } from './hash.ts';
 import { KeyedRandom } from './keyed-random.ts';
 import { Network } from './network.ts';

@@ -109,7 +109,7 @@ const VARIANTS: readonly NetflixVariant[] = [
     mistake: 'A gateway has an unbounded queue instead of load shedding.',
     anomaly: 'slow recovery: long after an overload, the gateway still serves requests whose devices have timed out',
     guarantee: 'goodput-recovery',
-    preset: 'retry-storm',
+    preset: 'new-years-eve-2016',
     mechanisms: { isLoadShed: false },
   },
   {

@@ -218,6 +218,7 @@ function detoursOf(best: Plan, original: Plan): readonly Plan[] {
   const actors = new Set(best.operations.map(({ client }) => client));
   return [
     ...otherSettings(best),
+    crowded(original),
     original,
     ...otherSettings(original),
     { ...original, steadyLatency: true },
@@ -226,6 +227,15 @@ function detoursOf(best: Plan, original: Plan): readonly Plan[] {
       operations: original.operations.filter(({ client }) => client !== actor),
     })),
   ];
+}
+
+/** The plan with all clients of a region at the server of its first one, which fewer operations overload. */
+function crowded(plan: Plan): Plan {
+  const { topology } = plan;
+  const clients = topology.clients.map(({ name, region }) => {
+    return { ...topology.clients.find((first) => first.region === region)!, name };
+  });
+  return { ...plan, topology: { ...topology, clients } };
 }
 
 /** Enough to see nearly all combinations of five settings with two values each. */
@@ -245,9 +255,10 @@ function otherSettings(plan: Plan): readonly Plan[] {
     .map((settings) => ({ ...plan, settings }));
 }
 
-/** Operations come first here: many of them may be needed to do the work of one fault that was dropped early. */
+/** Operations come before faults here: many of them may be needed to do the work of one fault that was dropped early. */
 const DETOUR_PASSES: readonly Pass[] = [
   dropPriorities,
+  dropServers,
   dropClients,
   dropOperations,
   dropFaults,

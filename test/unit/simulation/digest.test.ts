@@ -1,6 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { Digest } from '../../../src/simulation/digest.ts';
-import { EventRing } from '../../../src/simulation/event-ring.ts';
+import { Digest, EventRing } from '../../../src/simulation/digest.ts';
 
 type Event = readonly [timeMicros: number, node: number, kind: number, label: number];
 

@@ -51,3 +51,11 @@ test('a budget that ends on a detour leaves the best plan', async () => {
   expect(shrunk).toMatchObject({ runs: budget, end: 'budget', plan: { faults: [] } });
   expect(shrunk?.plan.operations).toHaveLength(15);
 });
+
+const fewAtFirstServer = ({ topology }: Plan): number => (topology.clients.every(({ home }) => home === 'n1') ? 3 : 15);
+
+test('moves the clients of a region to one server, if that saves operations', async () => {
+  const first = { ...PLAN.topology.clients[0]!, name: 'c0', home: 'n1' };
+  const topology = { ...PLAN.topology, clients: [first, { ...first, name: 'c1', home: 'n2' }] };
+  expect((await shrink({ ...PLAN, topology }, fewAtFirstServer))?.plan.operations).toHaveLength(3);
+});
