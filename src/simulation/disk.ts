@@ -207,7 +207,7 @@ export class Disk {
   }
 }
 
-/** What a log had when a sync began. */
+/** The state of a log at the start of a sync. */
 interface Extent extends Pick<Log, 'version' | 'records'> {
   readonly log: Log;
   readonly length: number;

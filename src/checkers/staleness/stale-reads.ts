@@ -120,7 +120,6 @@ function lookIntoCarts(history: History): readonly ComparedRead[] {
 }
 
 function lookIntoSiblings(history: History): readonly ComparedRead[] {
-  if (history.of('put').length === 0) return [];
   const lastBefore = lastWrites(readPuts(history));
   return readSiblings(history.of('get')).map(({ key, siblings, operation: read }) => {
     const last = lastBefore(key, read);
