@@ -1,7 +1,7 @@
 // Writes one small failing case for every variant of every system: histories/<system>/<variant>.case.json.
 // Run after a change of a model, when test/e2e/golden-cases.test.ts says that a case no longer fails:
 //   npx tsx scripts/golden-cases.ts [--anew] [SYSTEM | SYSTEM/VARIANT …]
-// A case that still shows its mistake is kept, with its new digest, unless --anew is given.
+// A case that still shows its mistake and is still minimal is kept, with its new digest, unless --anew is given.
 import { existsSync, mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -9,12 +9,14 @@ import { SYSTEMS } from '../src/models/registry.ts';
 import type { System, Variant } from '../src/models/system.ts';
 import { caseOf, readCase, writeCase } from '../src/search/case-file.ts';
 import { drawPlan } from '../src/search/draw-plan.ts';
+import { withoutFault, withoutOperation } from '../src/search/explain/explain-plan.ts';
 import type { Plan } from '../src/search/plan.ts';
-import { runPlan } from '../src/search/run-plan.ts';
+import { type JudgedRun, runPlan } from '../src/search/run-plan.ts';
+import { evidenceOf, probe } from '../src/search/shrink/probe.ts';
 import { startProber } from '../src/search/shrink/prober.ts';
 import { shrinkPlan, type Shrunk } from '../src/search/shrink/shrink-plan.ts';
 import { type ShrunkFrom, shrunkFrom } from '../src/search/shrink/shrunk-from.ts';
-import { signatureOf } from '../src/search/shrink/signature.ts';
+import { findAnomaly, type Signature, signatureOf } from '../src/search/shrink/signature.ts';
 
 const OPERATIONS = 200;
 const SEEDS = 400;
@@ -49,13 +51,26 @@ async function findCase(system: System, variant: Variant): Promise<Found | undef
   return found.sort((a, b) => lengthOf(a) - lengthOf(b))[0];
 }
 
-/** Records a case again. Returns false if it no longer tells the variant from the correct system. */
+/** Whether a run fails in the same way without one of its faults or operations. */
+function hasSpareParts({ run, result }: JudgedRun, signature: Signature): boolean {
+  const { plan } = run;
+  const anomaly = findAnomaly(result.judgement, signature);
+  if (anomaly === undefined) return false;
+  const best = { plan, ...evidenceOf(run, anomaly) };
+  return [
+    ...plan.faults.map((fault) => withoutFault(plan, fault)),
+    ...plan.operations.map(({ id }) => withoutOperation(best, id)),
+  ].some((smaller) => probe({ plan: smaller, signature, isControlled: true }).evidence !== undefined);
+}
+
+/** Records a case again. Returns false if it no longer tells the variant from the correct system, or is no longer minimal. */
 function refresh(path: string, system: System, { name, guarantee }: Variant): boolean {
   const { plan, shrunk } = readCase(path);
   const judged = runPlan(plan);
   const signature = signatureOf(judged.result.judgement, system, name, guarantee);
   if (signature === undefined || (shrunk !== undefined && shrunk.signature.kind !== signature.kind)) return false;
   if (runPlan({ ...plan, variant: null }).result.judgement.verdict === 'violated') return false;
+  if (shrunk?.end === 'minimal' && hasSpareParts(judged, signature)) return false;
   writeCase(path, { ...caseOf(judged), ...(shrunk !== undefined && { shrunk }) });
   return true;
 }

@@ -16,7 +16,7 @@ import { partitionPoint } from '../../binary-search.ts';
 export const STALE_READS: Tradeoff = {
   name: 'stale-reads',
   meaning: 'reads that miss an update acknowledged before they began, out of all reads that had one to show',
-  measure: (history) => measure(lookForUpdates(history)),
+  measure: (history) => measure(history.view(lookForUpdates)),
 };
 
 /** Violations of read-your-writes, a session guarantee (Terry et al., 1994). */
@@ -35,7 +35,9 @@ export const READ_YOUR_WRITES: Guarantee = {
   },
   check(history) {
     const disruptedAt = firstDisruption(history);
-    const looks = lookForOwnUpdates(history).filter(({ read }) => (read.completion?.index ?? Infinity) < disruptedAt);
+    const looks = history
+      .view(lookForOwnUpdates)
+      .filter(({ read }) => (read.completion?.index ?? Infinity) < disruptedAt);
     const bound = looks.filter(({ due }) => due.length > 0);
     const anomalies = bound.filter(isStale).map((look) => ({
       kind: 'missed-own-update',
@@ -50,14 +52,14 @@ export const READ_YOUR_WRITES: Guarantee = {
 };
 
 function measureStaleOwnReads(history: History): Measure {
-  return measure(lookForOwnUpdates(history));
+  return measure(history.view(lookForOwnUpdates));
 }
 
 function lookForOwnUpdates(history: History): readonly ComparedRead[] {
   const topology = readTopology(history);
   const sessionOf = ({ invoke }: Invocation): number | string =>
     topology === undefined ? invoke.process : clientOf(topology, invoke.process);
-  return lookForUpdates(history).map(({ read, due }) => ({
+  return history.view(lookForUpdates).map(({ read, due }) => ({
     read,
     due: due.filter(({ update }) => sessionOf(update) === sessionOf(read)),
   }));

@@ -22,16 +22,6 @@ export function addDot(set: DotSet, { actor, count }: Dot): DotSet {
   return { ...set, [actor]: join(set[actor] ?? [0], [0, count]) };
 }
 
-export function uniteDots(a: DotSet, b: DotSet): DotSet {
-  const united: Record<string, readonly [number, ...number[]]> = { ...a };
-  for (const actor in b) {
-    const other = b[actor] ?? [0];
-    const mine = united[actor];
-    united[actor] = mine === undefined ? other : join(mine, other);
-  }
-  return united;
-}
-
 /** Canonical text: `a:3 b:0+2+5`. */
 export function formatDots(set: DotSet): string {
   const actors = Object.keys(set).sort();
@@ -101,7 +91,16 @@ export function mergeSiblings<T>(
 
 /** The causal context of a client that read these siblings. */
 export function contextOf(siblings: Siblings<unknown>): DotSet {
-  return siblings.reduce((seen, { context, dot }) => addDot(uniteDots(seen, context), dot), NO_DOTS);
+  const seen: Record<string, DotSet[string]> = {};
+  for (const { context, dot } of siblings) {
+    for (const actor in context) {
+      const known = seen[actor];
+      const counts = context[actor]!;
+      if (known !== counts) seen[actor] = known === undefined ? counts : join(known, counts);
+    }
+    seen[dot.actor] = join(seen[dot.actor] ?? [0], [0, dot.count]);
+  }
+  return seen;
 }
 
 /** Canonical text of a set of versions. */

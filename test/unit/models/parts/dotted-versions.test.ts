@@ -11,7 +11,6 @@ import {
   identityOf,
   mergeSiblings,
   NO_DOTS,
-  uniteDots,
   type Version,
 } from '../../../../src/models/parts/dotted-versions.ts';
 
@@ -52,12 +51,11 @@ describe('a set of dots', () => {
     );
   });
 
-  test('unites as sets do', () => {
+  test('of a read is the union of the dots and contexts of its siblings', () => {
     fc.assert(
-      fc.property(anyDots, anyDots, (a, b) => {
-        const united = uniteDots(setOf(a), setOf(b));
-        expect(formatDots(united)).toBe(formatDots(setOf([...a, ...b])));
-        expect(formatDots(united)).toBe(formatDots(uniteDots(setOf(b), setOf(a))));
+      fc.property(fc.array(fc.tuple(anyDot, anyDots), { maxLength: 4 }), (writes) => {
+        const siblings = writes.map(([{ actor, count }, seen]) => version(actor, count, setOf(seen)));
+        expect(formatDots(contextOf(siblings))).toBe(formatDots(setOf(writes.flat(2))));
       }),
     );
   });
