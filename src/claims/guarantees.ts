@@ -91,6 +91,7 @@ import { EXACTLY_ONCE_PAYMENT } from '../checkers/workflows/exactly-once-payment
 import { PUNCTUAL_TIMERS } from '../checkers/workflows/punctual-timers.ts';
 import { SIGNAL_DELIVERY } from '../checkers/workflows/signal-delivery.ts';
 import { SINGLE_HISTORY } from '../checkers/workflows/single-history.ts';
+import { WORKFLOW_PROGRESS } from '../checkers/workflows/workflow-progress.ts';
 import type { Claim } from './vocabulary.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import type { TradeoffMeasure } from './judgement.ts';
@@ -180,6 +181,7 @@ export const GUARANTEES: readonly Guarantee[] = [
   SINGLE_HISTORY,
   SIGNAL_DELIVERY,
   PUNCTUAL_TIMERS,
+  WORKFLOW_PROGRESS,
   EXACTLY_ONCE_PAYMENT,
   DETERMINISTIC_REPLAY,
   TIME_ORDERED_IDS,

@@ -27,7 +27,7 @@ const SENTENCES: Readonly<Record<string, (value: Fields, about: string) => strin
     Array.isArray(inSync) ? `counts ${listText(inSync.map(shown))} in sync for ${shown(partition)}` : undefined,
   backlog: ({ queue, pending }) => `has ${countOf(Number(pending), 'event')} waiting in its ${shown(queue)}`,
   payment: ({ workflow }) => `takes the money for ${shown(workflow)}`,
-  'replay-mismatch': ({ workflow }) => `finds that the code of ${shown(workflow)} asks for something else than before`,
+  replayed: ({ workflow }) => `runs the code of ${shown(workflow)} again`,
   triggered: ({ row, column, ref }) => `runs a trigger for ${shown(row)}/${shown(column)}/${shown(ref)}`,
   ...CHAT_STATEMENTS,
   ...RING_STATEMENTS,

@@ -47,14 +47,14 @@ function eventsOf(before: readonly Step[], now: readonly Step[], drawn: readonly
   return events;
 }
 
-/** A worker replays a workflow whose code may have changed since, and reports what differs. */
+/** A worker replays a workflow whose code may have changed since, and reports what it asks for. */
 const histories: fc.Arbitrary<History> = fc
   .record({ before: steps, now: fc.option(steps), drawn: happenings })
   .map(({ before, now, drawn }) => {
     const events = eventsOf(before, now ?? before, drawn);
     const recording = new Recording();
-    const outcome = replay(follow, events, () => 0);
-    if ('mismatch' in outcome) recording.observe('w1', 'replay-mismatch', { workflow: 'trip', ...outcome.mismatch });
+    const { decisions } = replay(follow, events, () => 0);
+    recording.observe('w1', 'replayed', { workflow: 'trip', run: 1, decisions });
     const workflow = { workflow: 'trip' };
     return recording
       .heal()

@@ -4,10 +4,11 @@ import { checkPayments } from '../../src/checkers/workflows/exactly-once-payment
 import { checkPunctualTimers } from '../../src/checkers/workflows/punctual-timers.ts';
 import { checkSignalDelivery } from '../../src/checkers/workflows/signal-delivery.ts';
 import { checkSingleHistory } from '../../src/checkers/workflows/single-history.ts';
+import { checkWorkflowProgress } from '../../src/checkers/workflows/workflow-progress.ts';
 import type { History } from '../../src/history/history.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
-import { isDeaf, isPaidWrongly, isTangled, isUnpunctual } from '../helpers/slow/workflows.ts';
+import { isDeaf, isPaidWrongly, isStuck, isTangled, isUnpunctual } from '../helpers/slow/workflows.ts';
 
 const MINUTE_MICROS = 60_000_000;
 const TRIP = { workflow: 'trip' };
@@ -71,8 +72,9 @@ const histories: fc.Arbitrary<History> = fc
     drawn: happenings,
     reads: fc.array(fc.record({ client: fc.nat({ max: 2 }), lag: fc.nat({ max: 9 }) }), { maxLength: 8 }),
     isSlow: fc.boolean(),
+    isReadLate: fc.boolean(),
   })
-  .map(({ drawn, reads, isSlow }) => {
+  .map(({ drawn, reads, isSlow, isReadLate }) => {
     const events = tell(drawn);
     const recording = new Recording().perform(0, 'start-workflow', TRIP);
     for (const [nth, { what, slip }] of drawn.entries())
@@ -95,7 +97,8 @@ const histories: fc.Arbitrary<History> = fc
     recording
       .wait(isSlow ? 70_000 : 0)
       .heal()
-      .final();
+      .final()
+      .wait(isReadLate ? 70_000 : 0);
     return recording.perform(0, 'read-history', TRIP, { ...TRIP, events }).history();
   });
 
@@ -109,6 +112,47 @@ test('signals: run by run as by looking for each', () => {
 
 test('timers: in one pass as by looking for the end of each', () => {
   expectAgreement(histories, checkPunctualTimers, isUnpunctual, 2_000);
+});
+
+/** Activities begin and end twenty seconds apart, over several runs; the recovery and the reading come at any time. */
+const labours: fc.Arbitrary<History> = fc
+  .record({
+    steps: fc.array(fc.constantFrom('schedule', 'schedule', 'complete', 'complete', 'decide', 'decide-late', 'again'), {
+      maxLength: 8,
+    }),
+    isOver: fc.constantFrom(false, false, false, true),
+    seconds: fc.tuple(fc.nat({ max: 90 }), fc.integer({ min: 30, max: 200 })),
+  })
+  .map(({ steps, isOver, seconds: [untilRecovery, untilRead] }) => {
+    const events: Event[] = [{ type: 'workflow-started', at: 0 }];
+    let run = { from: 0, scheduled: 0, completed: 0 };
+    for (const [nth, step] of [...steps, ...(isOver ? ['end'] : [])].entries()) {
+      const at = (nth * MINUTE_MICROS) / 3;
+      const seen = events.length - run.from - (step === 'decide-late' ? 1 : 0);
+      const decide = (...commands: readonly Event[]): number =>
+        events.push({ type: 'decision-completed', seen, commands, at });
+      if (step === 'schedule') decide({ type: 'schedule-activity', number: run.scheduled++ });
+      else if (step === 'end') decide({ type: 'complete-workflow' });
+      else if (step === 'again') {
+        run = { from: decide({ type: 'continue-as-new' }), scheduled: 0, completed: 0 };
+        events.push({ type: 'workflow-started', at });
+      } else if (step === 'complete' && run.completed < run.scheduled)
+        events.push({ type: 'activity-completed', number: run.completed++, at });
+      else decide();
+    }
+    const recovered = new Recording()
+      .perform(0, 'start-workflow', TRIP)
+      .wait(1000 * untilRecovery)
+      .heal()
+      .final();
+    return recovered
+      .wait(1000 * untilRead)
+      .perform(0, 'read-history', TRIP, { ...TRIP, events })
+      .history();
+  });
+
+test('progress: from the last run as by searching an answer to each event', () => {
+  expectAgreement(labours, checkWorkflowProgress, isStuck, 2_000);
 });
 
 /** Workflows whose payment the provider has entered so often, perhaps twice under one number, and what their histories say. */

@@ -20,6 +20,10 @@ const STRONG: readonly string[] = [
   'confirm',
   'cancel',
   'stock',
+  'start-workflow',
+  'signal-workflow',
+  'cancel-workflow',
+  'read-history',
   ...PAYMENTS,
   ...ALWAYS_STRONG,
 ];
@@ -27,7 +31,16 @@ const STRONG: readonly string[] = [
  * Strong operations that may succeed without a change: a payment under a used idempotency key only reads the
  * stored answer.
  */
-const READINGS: readonly string[] = ['read', 'get-session', 'balances', 'journal', 'stock', 'trip', ...PAYMENTS];
+const READINGS: readonly string[] = [
+  'read',
+  'get-session',
+  'balances',
+  'journal',
+  'stock',
+  'trip',
+  'read-history',
+  ...PAYMENTS,
+];
 
 /**
  * Whether an operation needs a majority. Processing of log records needs one only if it wrote results: an empty poll

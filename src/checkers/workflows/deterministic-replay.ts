@@ -1,9 +1,13 @@
+import { sameValue } from '../../history/canonical.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { indicesOf } from '../describe.ts';
 import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { fieldsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { readFinalWorkflows } from './workflow-history.ts';
+import { commandsOf, readWorkflows, runsOf } from './workflow-history.ts';
 
 export const DETERMINISTIC_REPLAY: Guarantee = {
   name: 'deterministic-replay',
@@ -14,26 +18,63 @@ export const DETERMINISTIC_REPLAY: Guarantee = {
   check: checkDeterministicReplay,
 };
 
+const SHAPE = '{ workflow, run, decisions: [{ position, at, commands }, …] }';
+
+/** What the code asked for when a worker replayed the decision at this position and time of a run. */
+interface Replayed {
+  readonly position: number;
+  readonly at: unknown;
+  readonly commands: readonly unknown[];
+}
+
 /**
- * Checks that workflow code is deterministic. Workers report each replay whose decision differs from the recorded one.
- * O(observations + events).
+ * Compares the commands that workers got in each replay with those in the last read of the workflow's history. A
+ * decision that this read lacks is a matter of `single-history`. O(replayed commands + events).
  */
 export function checkDeterministicReplay(history: History): Verdict {
   const findings = new Findings();
-  for (const stated of history.observations('replay-mismatch')) {
-    const { workflow, position, recorded, replayed } = fieldsOf(stated, '{ workflow, position, recorded, replayed }');
-    const isAlike = nameOf(recorded) === nameOf(replayed);
-    findings.add('non-deterministic-code', () => ({
-      message: `The code of ${String(workflow)} asked for ${nameOf(replayed)} (observation ${stated.index}), where its history has ${nameOf(recorded)}${isAlike ? ' with other contents' : ''}, in event ${String(position)}.`,
-      operations: [stated.index],
-    }));
+  const last = new Map(readWorkflows(history).map((reading) => [reading.workflow, reading]));
+  const known = new Map([...last].map(([workflow, { read, events }]) => [workflow, { read, runs: runsOf(events) }]));
+  let replayed = 0;
+  for (const stated of history.observations('replayed')) {
+    const { workflow, run, decisions } = replayOf(stated);
+    const found = known.get(workflow);
+    for (const { position, at, commands } of decisions) {
+      const event = found?.runs[run - 1]?.[position];
+      if (found === undefined || event === undefined || event.at !== at) continue;
+      replayed++;
+      const recorded = commandsOf(event);
+      if (sameValue(commands, recorded)) continue;
+      const differing = commands.findIndex((command, nth) => !sameValue(command, recorded[nth]));
+      const nth = differing < 0 ? commands.length : differing;
+      const [now, before] = [nameOf(commands[nth]), nameOf(recorded[nth])];
+      findings.add('non-deterministic-code', () => ({
+        message: `The code of ${workflow} asked for ${now} (observation ${stated.index}), where its history has ${before}${now === before ? ' with other contents' : ''}, in event ${position}.`,
+        operations: [stated.index, ...indicesOf(found.read)],
+      }));
+    }
   }
-  let decisions = 0;
-  for (const { events } of readFinalWorkflows(history).values())
-    decisions += Math.max(0, events.filter(({ type }) => type === 'decision-completed').length - 1);
-  if (decisions === 0 && findings.all().length === 0)
-    return { verdict: 'vacuous', exercised: { replayed: decisions }, reason: 'no decision was replayed' };
-  return verdictOf(findings.all(), { replayed: decisions });
+  return verdictOf(findings.all(), { replayed }, replayed === 0 ? 'no decision was replayed' : undefined);
+}
+
+function replayOf(stated: Operation): { workflow: string; run: number; decisions: readonly Replayed[] } {
+  const { workflow, run, decisions } = fieldsOf(stated, SHAPE);
+  if (
+    typeof workflow === 'string' &&
+    typeof run === 'number' &&
+    Array.isArray(decisions) &&
+    decisions.every(isReplayed)
+  )
+    return { workflow, run, decisions };
+  throw new HistoryError(`${show(stated.value)} is no replay; expected ${SHAPE}`, {
+    operation: stated.index,
+    field: 'value',
+  });
+}
+
+function isReplayed(decision: unknown): decision is Replayed {
+  const { position, commands } = (decision ?? {}) as Partial<Replayed>;
+  return typeof position === 'number' && Array.isArray(commands);
 }
 
 /** Names a command: `start-timer 1`, `schedule-activity charge`; `nothing` if it is missing on one side. */

@@ -1,11 +1,9 @@
 import type { History } from '../../history/history.ts';
-import { finalPhaseStart } from '../cluster/final-phase.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
 import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
-import { fieldsOf, resultOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { commandsOf, endsRun, readFinalWorkflows, type WorkflowReading } from './workflow-history.ts';
+import { commandsOf, endsRun, readTimedWorkflows, type WorkflowReading } from './workflow-history.ts';
 import { durationText } from '../../text/plain-text.ts';
 
 export const PUNCTUAL_TIMERS: Guarantee = {
@@ -15,48 +13,34 @@ export const PUNCTUAL_TIMERS: Guarantee = {
   anomalies: {
     'early-timer': 'A timer fired before its time.',
     'unasked-timer': 'A timer fired for which its workflow did not wait.',
-    'late-timer': 'A timer fired more than a minute after its time, although the system had recovered by then.',
+    'late-timer': 'A timer fired more than a minute after both its time and the recovery.',
     'lost-timer': 'The time of a timer was long over, and it had not fired.',
   },
   check: checkPunctualTimers,
 };
 
-/** Time after which a due timer must have fired if there are no faults. */
-const GRACE_MICROS = 60_000_000;
-const NANOS_PER_MICRO = 1_000;
-
 /**
  * Compares the firing time of each timer with its due time, and the due time of unfired ones with the time of the last
- * read. O(events).
+ * read. A timer that came due during the faults is late from the recovery on. O(events).
  */
 export function checkPunctualTimers(history: History): Verdict {
   const findings = new Findings();
   const counts = { fired: 0, waiting: 0 };
-  const recovered = (history.operations[finalPhaseStart(history) ?? Infinity]?.time ?? Infinity) / NANOS_PER_MICRO;
-  /** Completion time of the request that started each workflow. The workflow had begun by about then. */
-  const begun = new Map(
-    history
-      .of('start-workflow')
-      .map((start) => [fieldsOf(start.invoke, '{ workflow, … }')['workflow'], resultOf(start).time / NANOS_PER_MICRO]),
-  );
-  for (const reading of readFinalWorkflows(history).values()) {
-    const { read, workflow, events } = reading;
+  for (const reading of readTimedWorkflows(history)) {
+    const { read, readAt, isOverdue } = reading;
     const report = (kind: string, found: string): void =>
       findings.add(kind, () => ({
         message: `${describeInvocation(read)} found ${found}.`,
         operations: indicesOf(read),
       }));
-    // Converts times of the hosts' clocks to times of the run. The result can be slightly too late.
-    const shift = (begun.get(workflow) ?? Infinity) - (events[0]?.at ?? 0);
     const { fired, waiting } = timersOf(reading);
     for (const { due, at } of fired) {
       if (due === undefined) report('unasked-timer', 'a timer that fired although nothing waited for it');
       else if (at < due) report('early-timer', `a timer that fired ${durationText(due - at)} early`);
-      else if (at - due > GRACE_MICROS && due + shift > recovered)
-        report('late-timer', `a timer that fired ${durationText(at - due)} late`);
+      else if (isOverdue(due, at)) report('late-timer', `a timer that fired ${durationText(at - due)} late`);
     }
     for (const due of waiting)
-      if (resultOf(read).time / NANOS_PER_MICRO > due + shift + GRACE_MICROS)
+      if (isOverdue(due, readAt))
         report('lost-timer', 'a timer that had not fired, though its time had long been over');
     counts.fired += fired.length;
     counts.waiting += waiting.length;

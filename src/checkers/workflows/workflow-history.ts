@@ -22,6 +22,10 @@ export interface WorkflowReading {
 
 /** Successful reads, in the order of their invocations. */
 export function readWorkflows(history: History): readonly WorkflowReading[] {
+  return history.view(findReadings);
+}
+
+function findReadings(history: History): readonly WorkflowReading[] {
   const reads = history.of('read-history').filter(({ outcome }) => outcome === 'ok');
   return reads.map((read) => {
     const result = resultOf(read);
@@ -40,11 +44,42 @@ export function readFinalWorkflows(history: History): ReadonlyMap<string, Workfl
   return new Map(final.map((reading) => [reading.workflow, reading]));
 }
 
+/** Time after which what is due must have happened if there are no faults. */
+const GRACE_MICROS = 60_000_000;
+const NANOS_PER_MICRO = 1_000;
+
+/** The final read of a workflow, with times in microseconds by the clocks of its hosts. */
+export interface TimedReading extends WorkflowReading {
+  readonly readAt: number;
+  /** Whether `at` is more than a minute after both `due` and the recovery. */
+  readonly isOverdue: (due: number, at: number) => boolean;
+}
+
+/** The final reads. The start of each workflow relates the clocks of its hosts to the time of the run. */
+export function readTimedWorkflows(history: History): readonly TimedReading[] {
+  const recovered = (history.operations[finalPhaseStart(history) ?? Infinity]?.time ?? Infinity) / NANOS_PER_MICRO;
+  /** Completion time of the request that started each workflow. The workflow had begun by about then. */
+  const begun = new Map(
+    history
+      .of('start-workflow')
+      .map((start) => [fieldsOf(start.invoke, '{ workflow, … }')['workflow'], resultOf(start).time / NANOS_PER_MICRO]),
+  );
+  return [...readFinalWorkflows(history).values()].map((reading) => {
+    const shift = (begun.get(reading.workflow) ?? Infinity) - (reading.events[0]?.at ?? 0);
+    return {
+      ...reading,
+      readAt: resultOf(reading.read).time / NANOS_PER_MICRO - shift,
+      isOverdue: (due, at) => at > Math.max(due, recovered - shift) + GRACE_MICROS,
+    };
+  });
+}
+
 /** A command in a completed decision. */
 export interface RecordedCommand {
   readonly type: string;
   readonly number?: number;
   readonly micros?: number;
+  readonly activity?: string;
 }
 
 export function commandsOf({ commands }: WorkflowEvent): readonly RecordedCommand[] {

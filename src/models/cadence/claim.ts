@@ -6,14 +6,16 @@ const SECOND_MICROS = 1_000_000;
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'A workflow has one history, which only grows, whatever crashes: each step is in it once, no accepted signal and no timer is lost. What an activity does outside may happen more than once, unless it carries a token. Without a majority of the store nothing goes on.',
+    'A workflow has one history, which only grows, whatever crashes: each step is in it once, no accepted signal and no timer is lost. What an activity does outside may happen more than once, unless it carries a token. Without a majority of the store nothing goes on. Idle hosts may take 90 minutes to replace a dead one, whose timers wait that long.',
   guarantees: [
     'single-history',
     'signal-delivery',
     'punctual-timers',
+    'workflow-progress',
     'exactly-once-payment',
     'deterministic-replay',
     'lease-disjointness',
+    'minority-refuses',
     'liveness',
   ],
   tradeoffs: [],

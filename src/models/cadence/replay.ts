@@ -1,5 +1,5 @@
 import type { Command, WorkflowEvent } from './messages.ts';
-import { canonicalText } from '../../history/canonical.ts';
+import { sameValue } from '../../history/canonical.ts';
 
 /** An activity, a timer or a signal that workflow code waits for. */
 export interface Awaited {
@@ -85,15 +85,20 @@ export class WorkflowContext {
   }
 }
 
-/** A difference between the replayed commands and the recorded ones. */
-export interface Mismatch {
-  /** Position of the decision in the history. */
+/** The commands that the code issued when a recorded decision was replayed. */
+interface ReplayedDecision {
+  /** Position and time of the decision in its run. */
   readonly position: number;
-  readonly recorded: Command | null;
-  readonly replayed: Command | null;
+  readonly at: number;
+  readonly commands: readonly Command[];
 }
 
-export type Replay = { readonly commands: readonly Command[] } | { readonly mismatch: Mismatch };
+export interface Replay {
+  /** Up to the first decision that came out otherwise. */
+  readonly decisions: readonly ReplayedDecision[];
+  /** The new commands; undefined if a decision came out otherwise. */
+  readonly commands: readonly Command[] | undefined;
+}
 
 /**
  * Replays workflow code against its history. At each decision, the code sees the same events as before, and must issue
@@ -123,15 +128,14 @@ export function replay(code: WorkflowCode, events: readonly WorkflowEvent[], clo
       } else awaited = step.value;
     }
   };
+  const decisions: ReplayedDecision[] = [];
   for (const [position, event] of events.entries()) {
     if (event.type !== 'decision-completed') continue;
-    const replayed = decide(event.seen);
-    for (let nth = 0; nth < Math.max(replayed.length, event.commands.length); nth++) {
-      const mismatch = { position, recorded: event.commands[nth] ?? null, replayed: replayed[nth] ?? null };
-      if (canonicalText(mismatch.recorded) !== canonicalText(mismatch.replayed)) return { mismatch };
-    }
+    const commands = decide(event.seen);
+    decisions.push({ position, at: event.at, commands });
+    if (!sameValue(commands, event.commands)) return { decisions, commands: undefined };
   }
-  return { commands: decide(events.length) };
+  return { decisions, commands: decide(events.length) };
 }
 
 /** The item that ended first; undefined if all are pending. */

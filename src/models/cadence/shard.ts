@@ -1,5 +1,5 @@
 import type { LeaderSession } from '../parts/leader-session.ts';
-import { STORE_TIMEOUT_MICROS, STORE_TRY_MICROS } from './config.ts';
+import { MINUTE_MICROS, STORE_TIMEOUT_MICROS, STORE_TRY_MICROS } from './config.ts';
 import { Execution } from './execution.ts';
 import type { AppendEvents, EventRow, HostReply, Run, StoreReply, WorkflowEvent } from './messages.ts';
 import type { TaskQueue } from './task-queue.ts';
@@ -7,6 +7,9 @@ import { CORRECT, type Mechanisms } from './variants.ts';
 import type { Condition } from '../../simulation/condition.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
+
+/** Time until a host that has overlooked a timer reads all timers again. */
+const TIMER_SCAN_MICROS = 5 * MINUTE_MICROS;
 
 /** The events that a request adds to a history, or the reason for its refusal. */
 export type Change = readonly WorkflowEvent[] | { readonly refused: string };
@@ -111,7 +114,8 @@ export class Shard {
   }
 
   /** Creates the missing tasks and timers of a workflow. */
-  #resume(execution: Execution, { areTimersResumed, areSignalsResumed }: Mechanisms): void {
+  #resume(execution: Execution, mechanisms: Mechanisms): void {
+    const { areTimersResumed, areOverdueTimersFired, areActivitiesResumed, areSignalsResumed } = mechanisms;
     const { workflow, run, activities, timers } = execution;
     if (!this.isOpen || execution.isClosed) return;
     if (execution.needsDecision && (areSignalsResumed || execution.events.at(-1)?.type !== 'signaled'))
@@ -120,7 +124,7 @@ export class Shard {
           ? { kind: 'decision', workflow, run: execution.run, events: execution.eventsOfRun }
           : undefined,
       );
-    for (const [number, command] of activities) {
+    for (const [number, command] of areActivitiesResumed ? activities : []) {
       const { activity, input } = command;
       this.#tasks.add(activityName(execution, number), (attempt, details) =>
         activities.get(number) === command
@@ -132,7 +136,10 @@ export class Shard {
       const name = activityName(execution, number);
       if (this.#timing.has(name) || !areTimersResumed) continue;
       this.#timing.add(name);
-      this.#host.spawn('timer', this.#fire({ workflow, run }, number, due));
+      const now = this.#host.now();
+      this.#host.sometimes('cadence: a timer came due while its shard had no owner', due < now);
+      const at = due < now && !areOverdueTimersFired ? now + TIMER_SCAN_MICROS : due - this.#mechanisms.timerLeadMicros;
+      this.#host.spawn('timer', this.#fire({ workflow, run }, number, at));
     }
   }
 

@@ -42,7 +42,8 @@ export class TaskQueue {
   heartbeat(name: string, details: unknown): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
-    entry.deadline = this.#host.now() + TASK_TIMEOUT_MICROS;
+    // Nothing watches a task that waits for a worker: with a deadline, it would never be offered again.
+    if (entry.deadline !== undefined) entry.deadline = this.#host.now() + TASK_TIMEOUT_MICROS;
     entry.details = details;
   }
 

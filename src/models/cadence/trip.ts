@@ -6,19 +6,25 @@ const ARRIVAL_MICROS: number = 30 * MINUTE_MICROS;
 const TRIP_MICROS: number = 8 * HOUR_MICROS;
 const RATING_MICROS: number = 15 * MINUTE_MICROS;
 
+interface Input {
+  /** Replaces all three maximum times, so that timers also come due during the seconds in which there are faults. */
+  readonly patienceMicros?: number;
+}
+
 /**
  * A trip: a driver is found, arrives and drives; the rider pays and may rate. The rider can cancel until the driver
  * arrives.
  */
 export const trip: WorkflowCode = function* trip(context, input) {
+  const { patienceMicros } = input as Input;
   const driver: Awaited = yield [context.activity('find-driver', input)];
   const arrival = context.signal('driver-arrived');
-  const met = yield [arrival, context.timer(ARRIVAL_MICROS), context.cancellation];
+  const met = yield [arrival, context.timer(patienceMicros ?? ARRIVAL_MICROS), context.cancellation];
   if (met !== arrival) return met === context.cancellation ? 'cancelled' : 'nobody came';
-  yield [context.signal('trip-completed'), context.timer(TRIP_MICROS)];
+  yield [context.signal('trip-completed'), context.timer(patienceMicros ?? TRIP_MICROS)];
   yield [context.activity('charge', driver.value)];
   const rating = context.signal('rated');
-  return (yield [rating, context.timer(RATING_MICROS)]) === rating ? 'rated' : 'not rated';
+  return (yield [rating, context.timer(patienceMicros ?? RATING_MICROS)]) === rating ? 'rated' : 'not rated';
 };
 
 /** A trip with code that reads the worker's clock, which differs in each replay. */

@@ -13,6 +13,12 @@ export interface Mechanisms {
   readonly isUnknownAnswerSuccess: boolean;
   /** Whether a new owner of a shard continues its timers. */
   readonly areTimersResumed: boolean;
+  /** Whether a new owner at once fires the timers that came due before it had the shard. */
+  readonly areOverdueTimersFired: boolean;
+  /** How long before its time a timer fires. */
+  readonly timerLeadMicros: number;
+  /** Whether a new owner offers the activities that have no result yet. */
+  readonly areActivitiesResumed: boolean;
   /** Whether a new owner looks for signals that no decision has seen. */
   readonly areSignalsResumed: boolean;
   /** Whether a decision that ends a run without having seen all events is refused. */
@@ -26,6 +32,9 @@ export const CORRECT: Mechanisms = {
   isTokenStable: true,
   isUnknownAnswerSuccess: false,
   areTimersResumed: true,
+  areOverdueTimersFired: true,
+  timerLeadMicros: 0,
+  areActivitiesResumed: true,
   areSignalsResumed: true,
   isUnseenSignalRefused: true,
   codes: { trip, pass },
@@ -67,6 +76,30 @@ const VARIANTS: readonly CadenceVariant[] = [
     guarantee: 'punctual-timers',
     preset: 'everything',
     mechanisms: { areTimersResumed: false },
+  },
+  {
+    name: 'overdue-timers-wait',
+    mistake: 'A host that takes over a shard leaves timers whose time has passed to a scan, five minutes later.',
+    anomaly: 'a timer fires minutes after the recovery',
+    guarantee: 'punctual-timers',
+    preset: 'everything',
+    mechanisms: { areOverdueTimersFired: false },
+  },
+  {
+    name: 'timers-fired-when-read',
+    mistake: 'A host reads timers a second ahead, and fires them as soon as it has read them.',
+    anomaly: 'a timer fires early',
+    guarantee: 'punctual-timers',
+    preset: 'none',
+    mechanisms: { timerLeadMicros: 1_000_000 },
+  },
+  {
+    name: 'activities-not-resumed',
+    mistake: 'A host that takes over a shard does not offer the activities that were under way to any worker.',
+    anomaly: 'a workflow waits for an activity for ever',
+    guarantee: 'workflow-progress',
+    preset: 'everything',
+    mechanisms: { areActivitiesResumed: false },
   },
   {
     name: 'signals-not-resumed',

@@ -64,11 +64,11 @@ export class Worker implements Program {
   *#work(offer: TaskOffer, giver: string): Task<void> {
     if (offer.kind === 'activity') return yield* this.#act(offer, giver);
     const { workflow, run, events } = offer;
-    const outcome = replay(this.#codeOf(events), events, () => this.#host.now());
-    if ('commands' in outcome)
-      yield* this.#tell({ kind: 'complete-decision', workflow, run, seen: events.length, commands: outcome.commands });
-    // The workflow is stuck and retried until its code is repaired.
-    else this.#host.observe('replay-mismatch', { workflow, ...outcome.mismatch });
+    const { decisions, commands } = replay(this.#codeOf(events), events, () => this.#host.now());
+    if (decisions.length > 0) this.#host.observe('replayed', { workflow, run, decisions });
+    // Without commands, the workflow is stuck and retried until its code is repaired.
+    if (commands !== undefined)
+      yield* this.#tell({ kind: 'complete-decision', workflow, run, seen: events.length, commands });
   }
 
   #codeOf([started]: readonly WorkflowEvent[]): WorkflowCode {

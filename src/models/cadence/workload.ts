@@ -65,7 +65,9 @@ export function drawCadenceOperations(
       const type = random.percent(80) ? 'trip' : 'pass';
       const workflow = `${type}-${id}`;
       begun.push({ workflow, type, signals: 0 });
-      return ['start-workflow', { workflow, workflowType: type, input: { rider: `rider-${id}` } }];
+      const isHurried = type === 'trip' && random.percent(25);
+      const hurry = isHurried ? { patienceMicros: random.between(1, 5) * SECOND_MICROS } : {};
+      return ['start-workflow', { workflow, workflowType: type, input: { rider: `rider-${id}`, ...hurry } }];
     };
     const recent = begun.slice(-RECENT);
     const signal = (): DrawnOperation => {

@@ -87,14 +87,36 @@ export function isUnpunctual(history: History): boolean {
       type === 'start-timer' ? [{ end: endOf(from, number), due: event.at + micros }] : [],
     ),
   );
-  const isLate = (at: number, due: number): boolean => at > due + MINUTE_MICROS;
+  const isLate = (at: number, due: number): boolean =>
+    at > due + MINUTE_MICROS && at + begun > recovered + MINUTE_MICROS;
   return (
     events.some((event) => event.type === 'timer-fired' && timers.every(({ end }) => end !== event)) ||
     timers.some(({ end, due }) => {
-      if (end === undefined) return isLate(timeOf(last.completion), due + begun);
-      return end.type === 'timer-fired' && (end.at < due || (isLate(end.at, due) && due + begun > recovered));
+      if (end === undefined) return isLate(timeOf(last.completion) - begun, due);
+      return end.type === 'timer-fired' && (end.at < due || isLate(end.at, due));
     })
   );
+}
+
+/** Whether the last reading has an old activity or event that nothing after it answers: searches the rest for each. */
+export function isStuck(history: History): boolean {
+  const last = history.of('read-history').at(-1) as Invocation;
+  const events = eventsOf(last);
+  const begun = timeOf(history.of('start-workflow')[0]?.completion) - (events[0]?.at ?? 0);
+  const recovered = timeOf(history.nemesis().find(({ f }) => f === 'final'));
+  const longAgo = timeOf(last.completion) - MINUTE_MICROS;
+  return events.some((event, position) => {
+    const rest = events.slice(position);
+    const isOver = rest.some((later) => asksFor(later, 'complete-workflow', 'continue-as-new'));
+    if (isOver || recovered >= longAgo || event.at + begun >= longAgo) return false;
+    if (event.type !== 'decision-completed')
+      return rest.every(({ seen = 0 }) => startOf(events, position) + seen <= position);
+    return (event.commands ?? []).some(
+      ({ type, number }) =>
+        type === 'schedule-activity' &&
+        !rest.some((later) => later.type === 'activity-completed' && later.number === number),
+    );
+  });
 }
 
 /** Whether the provider has several entries of one workflow, or none of one whose history says that it was paid. */

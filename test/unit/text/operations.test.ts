@@ -277,11 +277,7 @@ test.each<[string, string, unknown]>([
     { dependency: 'profiles', call: 7, what: 'failed', at: 1, attempts: 2 },
   ],
   ['takes the money for trip-3', 'payment', { entry: 0, token: 'trip-3/2', workflow: 'trip-3' }],
-  [
-    'finds that the code of trip-3 asks for something else than before',
-    'replay-mismatch',
-    { workflow: 'trip-3', position: 3, recorded: null, replayed: null },
-  ],
+  ['runs the code of trip-3 again', 'replayed', { workflow: 'trip-3', run: 1, decisions: [] }],
   ['runs a trigger for trip-0a/base/1', 'triggered', { shard: 0, position: 0, row: 'trip-0a', column: 'base', ref: 1 }],
   ['has 1 event waiting in its outbox', 'backlog', { queue: 'outbox', pending: 1 }],
   [

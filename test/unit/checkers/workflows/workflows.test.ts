@@ -4,6 +4,7 @@ import { checkPayments } from '../../../../src/checkers/workflows/exactly-once-p
 import { checkPunctualTimers } from '../../../../src/checkers/workflows/punctual-timers.ts';
 import { checkSignalDelivery } from '../../../../src/checkers/workflows/signal-delivery.ts';
 import { checkSingleHistory } from '../../../../src/checkers/workflows/single-history.ts';
+import { checkWorkflowProgress } from '../../../../src/checkers/workflows/workflow-progress.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
@@ -27,6 +28,10 @@ const read = (recording: Recording, ...events: object[]): Recording =>
 /** A run whose last reading, after the recovery, found these events. */
 const ended = (recording: Recording, ...events: object[]): ReturnType<Recording['history']> =>
   read(recording.heal().final(), ...events).history();
+
+/** The same, read more than a minute after the recovery. */
+const endedLater = (...events: object[]): ReturnType<Recording['history']> =>
+  read(begun().heal().final().wait(70_000), ...events).history();
 
 test('a history only grows', () => {
   const known = (): Recording => read(begun(), STARTED, signaled('a'));
@@ -74,7 +79,7 @@ test('a timer fires, and not before its time', () => {
   const early = checkPunctualTimers(ended(begun(), STARTED, decided(1, TIMER), fired(59)));
   expect(summaryOf(early)).toBe('violated early-timer');
   expect(messageOf(early)).toContain('fired 1 µs early');
-  const waiting = ended(begun().wait(70_000), STARTED, decided(1, TIMER));
+  const waiting = endedLater(STARTED, decided(1, TIMER));
   expect(summaryOf(checkPunctualTimers(waiting))).toBe('violated lost-timer');
   expect(summaryOf(checkPunctualTimers(ended(begun(), STARTED, decided(1, TIMER))))).toBe('vacuous');
   const again = [STARTED, decided(1, TIMER), decided(2, AGAIN), STARTED, decided(1, TIMER)];
@@ -84,6 +89,27 @@ test('a timer fires, and not before its time', () => {
     summaryOf(checkPunctualTimers(ended(begun(), STARTED, decided(1, later), fired(at))));
   expect(after(60_050_010)).toBe('holds');
   expect(after(60_050_011)).toBe('violated late-timer');
+});
+
+test('a timer that came due during the faults has a minute from the recovery on', () => {
+  const firedAfter = (seconds: number): string =>
+    summaryOf(checkPunctualTimers(ended(begun().wait(100_000), STARTED, decided(1, TIMER), fired(seconds * 1e6))));
+  expect(firedAfter(100 + 59)).toBe('holds');
+  expect(firedAfter(100 + 61)).toBe('violated late-timer');
+});
+
+test('an activity ends, and the code hears of it', () => {
+  const charging = [STARTED, decided(1, { type: 'schedule-activity', number: 0, activity: 'charge' })];
+  const done = { type: 'activity-completed', number: 0, at: 20 };
+  const stuck = checkWorkflowProgress(endedLater(...charging));
+  expect(summaryOf(stuck)).toBe('violated stuck-activity');
+  expect(messageOf(stuck)).toContain('the activity charge had no result');
+  expect(summaryOf(checkWorkflowProgress(endedLater(...charging, done)))).toBe('violated stuck-decision');
+  expect(summaryOf(checkWorkflowProgress(endedLater(...charging, done, decided(3))))).toBe('holds');
+  expect(summaryOf(checkWorkflowProgress(endedLater(...charging, decided(2, END))))).toBe('holds');
+  expect(summaryOf(checkWorkflowProgress(ended(begun(), ...charging)))).toBe('holds');
+  const inCore = read(begun().heal(['s1', 's2']).final().wait(70_000), ...charging);
+  expect(summaryOf(checkWorkflowProgress(inCore.history()))).toBe('vacuous');
 });
 
 test('a trip is paid once, and the provider knows of it', () => {
@@ -97,11 +123,19 @@ test('a trip is paid once, and the provider knows of it', () => {
 });
 
 test('code that asks for something else when it is run again', () => {
-  expect(summaryOf(checkDeterministicReplay(ended(begun(), STARTED, decided(1), decided(2))))).toBe('holds');
-  expect(summaryOf(checkDeterministicReplay(ended(begun(), STARTED, decided(1))))).toBe('vacuous');
-  const mismatch = { ...TRIP, position: 1, recorded: TIMER, replayed: { ...TIMER, micros: 60 } };
-  const verdict = checkDeterministicReplay(begun().observe('worker-1', 'replay-mismatch', mismatch).history());
-  expect(messageOf(verdict)).toBe(
+  const replayed = (commands: object[], at = 10): ReturnType<typeof checkDeterministicReplay> => {
+    const replay = { ...TRIP, run: 1, decisions: [{ position: 1, at, commands }] };
+    return checkDeterministicReplay(ended(begun().observe('worker-1', 'replayed', replay), STARTED, decided(1, TIMER)));
+  };
+  expect(summaryOf(replayed([TIMER]))).toBe('holds');
+  expect(messageOf(replayed([{ ...TIMER, micros: 60 }]))).toBe(
     'The code of trip asked for start-timer 0 (observation 3), where its history has start-timer 0 with other contents, in event 1.',
   );
+  expect(messageOf(replayed([]))).toContain('asked for nothing');
+  expect(messageOf(replayed([TIMER, END]))).toContain('where its history has nothing');
+  // A decision of another time belongs to a history that was overwritten.
+  expect(summaryOf(replayed([END], 11))).toBe('vacuous');
+  expect(summaryOf(checkDeterministicReplay(ended(begun(), STARTED, decided(1), decided(2))))).toBe('vacuous');
+  const malformed = begun().observe('worker-1', 'replayed', { ...TRIP, run: 1, decisions: [null] });
+  expect(() => checkDeterministicReplay(malformed.history())).toThrow(/is no replay/);
 });

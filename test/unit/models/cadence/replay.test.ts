@@ -23,33 +23,39 @@ const GO: WorkflowEvent = { type: 'signaled', signal: 'go', request: 's', at };
 const FIRED: WorkflowEvent = { type: 'timer-fired', number: 1, at };
 
 test('asks for what comes next, and for nothing twice', () => {
-  expect(replay(code, [STARTED], CLOCK)).toEqual({ commands: [WORK] });
+  expect(replay(code, [STARTED], CLOCK)).toMatchObject({ commands: [WORK] });
   const working = [STARTED, decided(1, WORK)];
-  expect(replay(code, working, CLOCK)).toEqual({ commands: [] });
-  expect(replay(code, [...working, DONE], CLOCK)).toEqual({ commands: [TIMER] });
+  expect(replay(code, working, CLOCK)).toMatchObject({ commands: [] });
+  expect(replay(code, [...working, DONE], CLOCK)).toMatchObject({ commands: [TIMER] });
 });
 
 test('goes on with whatever came first', () => {
   const waiting = [STARTED, decided(1, WORK), DONE, decided(3, TIMER)];
   const resultOf = (...events: WorkflowEvent[]): unknown => replay(code, [...waiting, ...events], CLOCK);
-  expect(resultOf(GO, FIRED)).toEqual({ commands: [{ type: 'complete-workflow', result: 'y' }] });
-  expect(resultOf(FIRED, GO)).toEqual({ commands: [{ type: 'complete-workflow', result: 'late' }] });
+  expect(resultOf(GO, FIRED)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'y' }] });
+  expect(resultOf(FIRED, GO)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'late' }] });
 });
 
 test('a signal that came before anybody waited for it is not lost', () => {
   const early = [STARTED, GO, decided(2, WORK), DONE];
-  expect(replay(code, early, CLOCK)).toEqual({ commands: [TIMER, { type: 'complete-workflow', result: 'y' }] });
+  expect(replay(code, early, CLOCK)).toMatchObject({ commands: [TIMER, { type: 'complete-workflow', result: 'y' }] });
 });
 
 test('a decision sees again what it saw then, and not what came while it was made', () => {
   const unseen = [STARTED, decided(1, WORK), DONE, GO, decided(3, TIMER)];
-  expect(replay(code, unseen, CLOCK)).toEqual({ commands: [{ type: 'complete-workflow', result: 'y' }] });
+  expect(replay(code, unseen, CLOCK)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'y' }] });
 });
 
-test('names the command that came out otherwise, be it only in its contents', () => {
+test('stops at a command that came out otherwise, be it only in its contents', () => {
   const other = { ...TIMER, micros: 60 };
   const history = [STARTED, decided(1, WORK), DONE, { ...decided(3), commands: [other] } as WorkflowEvent];
-  expect(replay(code, history, CLOCK)).toEqual({ mismatch: { position: 3, recorded: other, replayed: TIMER } });
+  expect(replay(code, history, CLOCK)).toEqual({
+    decisions: [
+      { position: 1, at, commands: [WORK] },
+      { position: 3, at, commands: [TIMER] },
+    ],
+    commands: undefined,
+  });
 });
 
 test('code sees that it was cancelled, and the time of the last event, the same at each replay', () => {
@@ -59,10 +65,10 @@ test('code sees that it was cancelled, and the time of the last event, the same 
   };
   const cancelled = { type: 'cancel-requested', request: 'c', at: 9 } as const;
   const done = { type: 'complete-workflow', result: 9 } as const;
-  expect(replay(patient, [STARTED], CLOCK)).toEqual({ commands: [] });
-  expect(replay(patient, [STARTED, decided(1), cancelled], CLOCK)).toEqual({ commands: [done] });
+  expect(replay(patient, [STARTED], CLOCK)).toMatchObject({ commands: [] });
+  expect(replay(patient, [STARTED, decided(1), cancelled], CLOCK)).toMatchObject({ commands: [done] });
   const over = { type: 'decision-completed', seen: 3, commands: [done], at: 12 } as const;
-  expect(replay(patient, [STARTED, decided(1), cancelled, over], CLOCK)).toEqual({ commands: [] });
+  expect(replay(patient, [STARTED, decided(1), cancelled, over], CLOCK)).toMatchObject({ commands: [] });
 });
 
 test('code goes on in a new run', () => {
@@ -71,5 +77,5 @@ test('code goes on in a new run', () => {
     return new ContinueAsNew([input]);
   };
   const commands = [{ type: 'continue-as-new', input: ['x'] }];
-  expect(replay(endless, [STARTED, GO], CLOCK)).toEqual({ commands });
+  expect(replay(endless, [STARTED, GO], CLOCK)).toMatchObject({ commands });
 });

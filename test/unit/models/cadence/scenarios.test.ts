@@ -2,7 +2,13 @@ import { expect, test } from 'vitest';
 import { judge } from '../../../../src/claims/judge.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { CADENCE } from '../../../../src/models/cadence/cadence.ts';
-import { DAY_MICROS, HOUR_MICROS, MINUTE_MICROS } from '../../../../src/models/cadence/config.ts';
+import {
+  DAY_MICROS,
+  HOUR_MICROS,
+  IDLE_PING_MICROS,
+  MINUTE_MICROS,
+  PATIENCE_ROUNDS,
+} from '../../../../src/models/cadence/config.ts';
 import type { WorkflowEvent } from '../../../../src/models/cadence/messages.ts';
 import { PROVIDER } from '../../../../src/models/cadence/workload.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
@@ -79,4 +85,23 @@ test('a rider who cancels before the driver is there does not pay; one who cance
     );
   expect(cancelled('trip').at(-1)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'cancelled' }] });
   expect(cancelled('pass').at(-2)).toMatchObject({ type: 'activity-completed', result: 'paid' });
+});
+
+test.each([1, 25, 31, 55])('idle hosts replace an owner that dies after %d minutes within 90 minutes', (minutes) => {
+  const bound = (PATIENCE_ROUNDS + 1) * IDLE_PING_MICROS;
+  expect(CADENCE.claim.statement).toContain(`${bound / MINUTE_MICROS} minutes`);
+  const patienceMicros = (minutes + 1) * MINUTE_MICROS;
+  const steps: readonly Step[] = [
+    [0, 'start-workflow', { workflowType: 'trip', input: { rider: 'ann', patienceMicros } }],
+    [4 * HOUR_MICROS, 'read-history', {}],
+  ];
+  const delays = ['host-1', 'host-2', 'host-3'].map((host) => {
+    const atMicros = minutes * MINUTE_MICROS;
+    const crash: Fault = { kind: 'crash', id: 1, atMicros, durationMicros: 5 * HOUR_MICROS, targets: [host] };
+    const events = eventsOf(run('trip', 1, steps, [crash]).history);
+    return (events.find(({ type }) => type === 'timer-fired')?.at ?? Infinity) - events[0]!.at - patienceMicros;
+  });
+  // One of the three was the owner.
+  expect(delays.filter((delay) => delay > MINUTE_MICROS)).toHaveLength(1);
+  expect(Math.max(...delays)).toBeLessThan(bound);
 });
