@@ -61,6 +61,7 @@ import { NO_LOST_RECORD } from '../checkers/log/no-lost-record.ts';
 import { NO_PHANTOM_RECORD } from '../checkers/log/no-phantom-record.ts';
 import { OFFSET_AGREEMENT } from '../checkers/log/offset-agreement.ts';
 import { RECORD_ORDER } from '../checkers/log/record-order.ts';
+import { EXACT_GEOMETRY } from '../checkers/locations/exact-geometry.ts';
 import { LOCATION_AGREEMENT } from '../checkers/locations/location-agreement.ts';
 import { REGIONAL_REFUSAL } from '../checkers/locations/regional-refusal.ts';
 import { STEADY_INDEX, FRESH_LOCATIONS } from '../checkers/locations/steady-index.ts';
@@ -176,6 +177,7 @@ export const GUARANTEES: readonly Guarantee[] = [
   DETECTOR_ACCURACY,
   LOCATION_AGREEMENT,
   STEADY_INDEX,
+  EXACT_GEOMETRY,
   FRESH_LOCATIONS,
   REGIONAL_REFUSAL,
   SINGLE_HISTORY,

@@ -32,6 +32,8 @@ export interface PastContract {
   readonly kind: FaultKind;
   /** Microseconds for clocks, parts per million for clock uncertainty, number of affected servers for other faults. */
   readonly amount: number;
+  /** For a `clock-jump` that shows only once a server is missed: one clock jumps by `amount`, and its server pauses so long. */
+  readonly pauseMicros?: number;
 }
 
 /** A system's description of its guarantees and limits. Plain data. */

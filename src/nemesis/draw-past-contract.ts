@@ -11,7 +11,7 @@ const SCOPES: Pick<Preset, 'scopes' | 'shapes'> = { scopes: ['all'], shapes: ['h
 
 /** Draws faults that exceed the contract by one step, and no others. */
 export function drawPastContract(random: Random, past: PastContract, field: FaultField): readonly Fault[] {
-  if (past.kind === 'clock-jump') return drawJumps(random, past.amount, field);
+  if (past.kind === 'clock-jump' && past.pauseMicros === undefined) return drawJumps(random, past.amount, field);
   const servers = random.shuffle(field.targetsOf(past.kind));
   const atMicros = random.between(field.healMicros >> 2, field.healMicros >> 1);
   const targets = servers.slice(0, past.amount);
@@ -25,6 +25,18 @@ export function drawPastContract(random: Random, past: PastContract, field: Faul
     case 'snapshot-rollback':
     case 'lying-fsync':
       return [{ kind: past.kind, id: 1, atMicros, durationMicros: field.healMicros >> 2, targets }];
+    case 'clock-jump':
+      return [
+        {
+          kind: past.kind,
+          id: 1,
+          atMicros,
+          durationMicros: OUTAGE_MICROS,
+          targets: servers.slice(0, 1),
+          amount: past.amount,
+        },
+        { kind: 'pause', id: 2, atMicros, durationMicros: past.pauseMicros ?? 0, targets: servers.slice(0, 1) },
+      ];
     case 'clock-uncertainty':
       return drawLie(past.amount, field);
     case 'clock-offset':

@@ -79,6 +79,26 @@ test('fresh-locations agrees with its definition', () => {
   );
 });
 
+test.each([
+  [false, 1_900, 'hot-key', 'vacuous'],
+  [false, 2_100, 'hot-key', 'violated late-location'],
+  [true, 2_900, 'hot-key', 'vacuous'],
+  [true, 3_100, 'hot-key', 'violated late-location'],
+  [true, 3_100, 'delay', 'vacuous'],
+])(
+  'fresh-locations: an answer (repeated: %s) lacks a report after %d ms under %s: %s',
+  (isStale, millis, fault, expected) => {
+    const history = new Recording()
+      .observe('s1', 'objective', { staleMicros: 2_000_000, repeatMicros: 1_000_000 })
+      .start(fault, 1, {})
+      .perform(0, 'locate', { driver: 'd', version: 1, cell: 'x' })
+      .wait(millis)
+      .perform(1, 'nearby', { cell: 'x' }, { cell: 'x', index: 'i', drivers: [], isStale })
+      .history();
+    expect(summaryOf(FRESH_LOCATIONS.check(history))).toBe(expected);
+  },
+);
+
 test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the definition of %s', (kind) => {
   const act = (it: Recording, { does, pick }: Step, nth: number): Recording => {
     if (does === 'write') return it.perform(0, 'tweet', { user: 'bo', text: `t${nth}`, id: `${nth}` });

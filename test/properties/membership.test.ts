@@ -11,7 +11,11 @@ const MILLI = 1_000_000;
 
 test('rings agree: by one ring for each set of members as by all pairs', () => {
   const members = fc.oneof(fc.constant(SERVERS), fc.constant(['s2', 's1']), fc.shuffledSubarray(SERVERS));
-  const ring = fc.record({ members, owners: fc.record({ cell: fc.constantFrom('s1', 's1', 's1', 's2') }) });
+  const ring = fc.record({
+    members,
+    checksum: fc.constantFrom(1, 1, 1, 1, 2),
+    owners: fc.record({ cell: fc.constantFrom('s1', 's1', 's1', 's2') }),
+  });
   const histories = fc.tuple(fc.boolean(), fc.tuple(ring, ring, ring)).map(([isOneDead, rings]) => {
     const recording = new Recording();
     if (isOneDead) recording.start('crash', 1, { targets: ['s3'] });
@@ -23,9 +27,11 @@ test('rings agree: by one ring for each set of members as by all pairs', () => {
     const running = history.observations('ring').map(({ process }) => process);
     const rings = history
       .observations('ring')
-      .map(({ value }) => value as { members: string[]; owners: { cell: string } });
+      .map(({ value }) => value as { members: string[]; checksum: number; owners: { cell: string } });
     return rings.some(
-      (a) => a.members.toSorted().join() !== running.join() || rings.some((b) => a.owners.cell !== b.owners.cell),
+      (a) =>
+        a.members.toSorted().join() !== running.join() ||
+        rings.some((b) => a.owners.cell !== b.owners.cell || a.checksum !== b.checksum),
     );
   };
   expectAgreement(histories, checkRingAgreement, isWrong, 2_000);

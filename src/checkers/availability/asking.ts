@@ -14,6 +14,7 @@ const DECISIONS: ReadonlySet<unknown> = new Set([
   'insufficient funds',
   'its time is over',
   'no partition is its own',
+  'no such place',
   'no such reservation',
   'no such workflow',
   'parameters differ from those first used',

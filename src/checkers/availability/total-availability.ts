@@ -30,12 +30,15 @@ export const AVAILABLE_READS: Guarantee = {
 /**
  * Checks that a system that prefers availability answers every request to a live server that the client can reach. Each
  * operation must end `ok`, unless at some moment every server was down, paused or partitioned from its client.
- * Operations that may be refused are judged by `minority-refuses` and `regional-refusal`.
+ * Operations that may be refused are judged by `minority-refuses` and `regional-refusal`, and reports that are
+ * refused for their coordinates by `exact-geometry`.
  */
 export function checkTotalAvailability(history: History): Verdict {
   return checkAvailability(
     history,
-    history.invocations.filter((invocation) => !mayBeRefused(invocation)),
+    history.invocations.filter(
+      (invocation) => !mayBeRefused(invocation) && invocation.completion?.['error'] !== 'no such place',
+    ),
   );
 }
 

@@ -10,7 +10,7 @@ export function firstDisruption(history: History): number {
 }
 
 /** A time limit that servers report in their `objective`, in nanoseconds; `Infinity` if they report none. */
-export function statedNanos(history: History, limit: 'staleMicros' | 'evacuationMicros'): number {
+export function statedNanos(history: History, limit: 'staleMicros' | 'repeatMicros' | 'evacuationMicros'): number {
   const [stated] = history.observations('objective');
   const micros = stated && fieldsOf(stated, `{ ${limit} }`)[limit];
   return typeof micros === 'number' ? micros * 1000 : Infinity;

@@ -1,5 +1,6 @@
+import { partitionPoint } from '../../binary-search.ts';
 import type { Guarantee } from '../guarantee.ts';
-import type { History } from '../../history/history.ts';
+import type { History, Invocation } from '../../history/history.ts';
 import { readCore } from '../cluster/core.ts';
 import { finalInvocations } from '../cluster/final-phase.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
@@ -7,7 +8,7 @@ import { Findings } from '../findings.ts';
 import { fieldsOf, resultOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { findNearbyDrivers } from './reports.ts';
-import { answeredAt, readTrips, type TripReport } from './trips.ts';
+import { answeredAt, readTrips } from './trips.ts';
 
 export const NO_IDLE_DRIVER: Guarantee = {
   name: 'no-idle-driver',
@@ -18,36 +19,26 @@ export const NO_IDLE_DRIVER: Guarantee = {
   check: checkNoIdleDriver,
 };
 
-/** The time in which a trip may have had a driver, as indices of the history. */
-interface Hold {
-  /** Undefined if no answer names him: it may be anyone. */
-  readonly driver: string | undefined;
-  readonly from: number;
-  readonly until: number;
-}
+/**
+ * The trips that a driver may have had, in the order of their first requests. Times are indices of the history; `until`
+ * is the latest end of this trip and those before it.
+ */
+type Holds = readonly { readonly from: number; readonly until: number }[];
 
 /**
  * Checks requests for a driver in the final phase. A request may find none only if every driver who had reported from
- * that cell may have been on a trip: from the first request for it until an answer says that it has ended. O(requests
- * and reports + final requests * trips).
+ * that cell may have been on a trip: from the first request for it until an answer says that it has ended. O(n log n) in
+ * the size of the history and the number of drivers near final requests.
  */
 export function checkNoIdleDriver(history: History): Verdict {
   const last = new Set(readCore(history) === undefined ? finalInvocations(history, 'dispatch', 'locate') : []);
   const due = findNearbyDrivers(history, 'dispatch').filter(({ asked, report }) => last.has(asked) && last.has(report));
-  const trips = readTrips(history);
-  const holds = readHolds(history, trips);
+  const holds = readHolds(history);
   const findings = new Findings();
   const exercised = { requests: new Set(due.map(({ asked }) => asked)).size };
   for (const { asked, driver, report } of due) {
-    const { trip, status } = fieldsOf(resultOf(asked), '{ trip, status }');
-    const isBusy = [...holds].some(
-      ([other, hold]) =>
-        other !== trip &&
-        (hold.driver ?? driver) === driver &&
-        hold.from < answeredAt(asked) &&
-        hold.until > asked.invoke.index,
-    );
-    if (status !== 'unmatched' || isBusy) continue;
+    const { status } = fieldsOf(resultOf(asked), '{ trip, status }');
+    if (status !== 'unmatched' || overlaps(asked, holds.get(driver)) || overlaps(asked, holds.get(undefined))) continue;
     findings.add('idle-driver', () => ({
       message: `${describeInvocation(asked)} found no driver, though ${describeInvocation(report)} had been acknowledged, and every trip of ${showValue(driver)} had ended.`,
       operations: indicesOf(report, asked),
@@ -60,20 +51,28 @@ export function checkNoIdleDriver(history: History): Verdict {
   );
 }
 
-/** By trip. Trips that got no driver are left out. */
-function readHolds(history: History, trips: ReadonlyMap<string, readonly TripReport[]>): ReadonlyMap<unknown, Hold> {
-  const holds = new Map<unknown, Hold>();
+function overlaps(asked: Invocation, holds: Holds = []): boolean {
+  const begun = partitionPoint(0, holds.length, (nth) => holds[nth]!.from < answeredAt(asked));
+  return (holds[begun - 1]?.until ?? -Infinity) > asked.invoke.index;
+}
+
+/** By driver; undefined where no answer names him, so that it may be anyone. Trips that got no driver are left out. */
+function readHolds(history: History): ReadonlyMap<unknown, Holds> {
+  const trips = readTrips(history);
+  const seen = new Set<string>();
+  const holds = new Map<unknown, Holds[number][]>();
   for (const { invoke } of history.of('dispatch')) {
     const { trip } = invoke.value as { readonly trip: string };
+    if (seen.has(trip)) continue;
+    seen.add(trip);
     const statements = trips.get(trip) ?? [];
-    if (holds.has(trip) || statements.some(({ status }) => status === 'unmatched')) continue;
+    if (statements.some(({ status }) => status === 'unmatched')) continue;
     const driver = statements.find((statement) => statement.driver !== null)?.driver ?? undefined;
     const ended = statements.find(({ status }) => status === 'ended');
-    holds.set(trip, {
-      driver,
-      from: invoke.index,
-      until: ended === undefined ? Infinity : answeredAt(ended.invocation),
-    });
+    const until = ended === undefined ? Infinity : answeredAt(ended.invocation);
+    const own = holds.get(driver) ?? [];
+    own.push({ from: invoke.index, until: Math.max(until, own.at(-1)?.until ?? until) });
+    holds.set(driver, own);
   }
   return holds;
 }

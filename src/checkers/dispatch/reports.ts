@@ -26,6 +26,7 @@ export function findNearbyDrivers(
   const momentOf = ({ invoke, completion }: Invocation): number =>
     invoke.f === 'locate' ? invoke.index : (completion?.index ?? Infinity);
   for (const invocation of history.of('locate', f).toSorted((a, b) => momentOf(a) - momentOf(b))) {
+    if (invocation.outcome === 'fail') continue;
     const { driver, cell } = fieldsOf(invocation.invoke, '{ cell }');
     const there = latest.get(cell) ?? new Map<unknown, Invocation>();
     if (invocation.invoke.f === 'locate') {

@@ -1,12 +1,12 @@
 import type { Guarantee } from '../guarantee.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
 import { isUndisturbed, statedNanos } from '../cluster/first-disruption.ts';
 import { Findings } from '../findings.ts';
-import { findNearbyDrivers } from '../dispatch/reports.ts';
+import { findNearbyDrivers, type NearbyDriver } from '../dispatch/reports.ts';
 import { fieldsOf, resultOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
+import { type IndexAnswer, readLooks } from './index-answers.ts';
 import { partitionPoint } from '../../binary-search.ts';
 import { groupBy } from '../../group-by.ts';
 
@@ -22,26 +22,16 @@ export const STEADY_INDEX: Guarantee = {
   check: checkSteadyIndex,
 };
 
-const SHAPE = '{ cell, drivers: [[driver, version], …], index, isStale }';
-
-/** An answer of an index, with the location versions of the drivers in it. */
-interface IndexAnswer {
-  readonly invocation: Invocation;
-  readonly index: string;
-  readonly cell: string;
-  readonly drivers: readonly (readonly [driver: string, version: number])[];
-}
-
 /** A version of a driver's location, and the latest lookup that returned it. */
 interface Shown {
   readonly version: number;
   readonly look: Invocation;
 }
 
-/** For one index: the latest location of each driver, and for each cell the drivers who may still be there. */
+/** For one index: the latest location of each driver, and for each area the drivers who may still be there. */
 interface Known {
   readonly latest: Map<string, Shown>;
-  readonly byCell: Map<string, Map<string, Shown>>;
+  readonly byArea: Map<string, Map<string, Shown>>;
 }
 
 /** A driver's location report, from its invocation on. */
@@ -57,10 +47,10 @@ interface Report {
  * O(n log n) in the size of the history and the number of anomalies.
  */
 export function checkSteadyIndex(history: History): Verdict {
-  const looks = history.view(readLooks);
+  const looks = history.view(readLooks).filter(({ isStale }) => !isStale);
   const reports = groupBy(readReports(history), ({ driver }) => driver);
   const findings = new Findings();
-  const shown = new Map(looks.map(({ index }): [string, Known] => [index, { latest: new Map(), byCell: new Map() }]));
+  const shown = new Map(looks.map(({ index }): [string, Known] => [index, { latest: new Map(), byArea: new Map() }]));
   const told = looks.toSorted((a, b) => answeredAt(a.invocation) - answeredAt(b.invocation));
   let next = 0;
   let compared = 0;
@@ -76,8 +66,8 @@ export function checkSteadyIndex(history: History): Verdict {
 }
 
 function compare(
-  { invocation, cell, drivers }: IndexAnswer,
-  { latest, byCell }: Known,
+  { invocation, area, drivers }: IndexAnswer,
+  { latest, byArea }: Known,
   reports: ReadonlyMap<unknown, readonly Report[]>,
   findings: Findings,
 ): number {
@@ -99,7 +89,7 @@ function compare(
         operations: indicesOf(known.look, invocation),
       }));
   }
-  const there = byCell.get(cell) ?? new Map<string, Shown>();
+  const there = byArea.get(area) ?? new Map<string, Shown>();
   for (const [driver, { version, look }] of there) {
     const isLatest = latest.get(driver)?.version === version;
     if (!isLatest || sentBefore(invocation.invoke.index, reports.get(driver)) > version) there.delete(driver);
@@ -114,9 +104,9 @@ function compare(
   return compared;
 }
 
-function remember({ latest, byCell }: Known, { invocation: look, cell, drivers }: IndexAnswer): void {
-  const there = byCell.get(cell) ?? new Map<string, Shown>();
-  byCell.set(cell, there);
+function remember({ latest, byArea }: Known, { invocation: look, area, drivers }: IndexAnswer): void {
+  const there = byArea.get(area) ?? new Map<string, Shown>();
+  byArea.set(area, there);
   for (const [driver, version] of drivers) {
     if (version < (latest.get(driver)?.version ?? -Infinity)) continue;
     latest.set(driver, { version, look });
@@ -124,28 +114,14 @@ function remember({ latest, byCell }: Known, { invocation: look, cell, drivers }
   }
 }
 
-/** Successful lookups in the order of their invocations, without stale answers. */
-function readLooks(history: History): readonly IndexAnswer[] {
-  return history.of('nearby').flatMap((invocation): readonly IndexAnswer[] => {
-    if (invocation.outcome !== 'ok') return [];
-    const result = resultOf(invocation);
-    const { cell, drivers, index, isStale } = fieldsOf(result, SHAPE);
-    const isShown = (entry: unknown): boolean =>
-      Array.isArray(entry) && typeof entry[0] === 'string' && typeof entry[1] === 'number';
-    if (typeof cell !== 'string' || typeof index !== 'string' || !Array.isArray(drivers) || !drivers.every(isShown))
-      throw new HistoryError(`${show(result.value)} is no look at an index; expected ${SHAPE}`, {
-        operation: result.index,
-        field: 'value',
-      });
-    return isStale === true ? [] : [{ invocation, index, cell, drivers: drivers as IndexAnswer['drivers'] }];
-  });
-}
-
 function readReports(history: History): readonly Report[] {
-  return history.of('locate').map(({ invoke }) => {
-    const { driver, version } = fieldsOf(invoke, '{ driver, version }');
-    return { driver, version: Number(version), from: invoke.index };
-  });
+  return history
+    .of('locate')
+    .filter(({ outcome }) => outcome !== 'fail')
+    .map(({ invoke }) => {
+      const { driver, version } = fieldsOf(invoke, '{ driver, version }');
+      return { driver, version: Number(version), from: invoke.index };
+    });
 }
 
 /** The latest version that a driver can have sent before an index of the history. */
@@ -167,22 +143,43 @@ export const FRESH_LOCATIONS: Guarantee = {
   check: checkFreshLocations,
 };
 
+/** Faults that only add requests. The bounds hold under them. */
+const LOAD: readonly string[] = ['hot-key', 'retry-storm'];
+
 /**
- * Judges the lookups that began when there had been no fault for `staleMicros`. Of the reports that were acknowledged
- * before that, they show no older version, and miss no driver who has stayed in their cell. O(n log n).
+ * Judges the lookups that began when there had been no fault for `staleMicros`, or `repeatMicros` longer if the answer
+ * is marked as stale. Of the reports that were acknowledged before that, they show no older version, and miss no driver
+ * who has stayed in their cell. O(n log n + lookups × faults).
  */
 function checkFreshLocations(history: History): Verdict {
+  const findings = new Findings();
+  const looks = history.view(readLooks);
   const bound = statedNanos(history, 'staleMicros');
-  const isCalm = isUndisturbed(history, bound);
-  const staying = groupBy(findNearbyDrivers(history, 'nearby', Infinity), ({ asked }) => asked);
+  const [fresh, stale] = [looks.filter(({ isStale }) => !isStale), looks.filter(({ isStale }) => isStale)];
+  const repeated = findLate(history, stale, bound + statedNanos(history, 'repeatMicros'), findings);
+  const owed = findLate(history, fresh, bound, findings) + repeated;
+  return verdictOf(
+    findings.all(),
+    { owed, repeated },
+    owed === 0 ? 'no lookup was owed a location in a calm time' : undefined,
+  );
+}
+
+function readStaying(history: History): ReadonlyMap<Invocation, readonly NearbyDriver[]> {
+  return groupBy(findNearbyDrivers(history, 'nearby', Infinity), ({ asked }) => asked);
+}
+
+/** Returns the number of locations that the lookups were owed. */
+function findLate(history: History, looks: readonly IndexAnswer[], bound: number, findings: Findings): number {
+  const isCalm = isUndisturbed(history, bound, LOAD);
+  const staying = history.view(readStaying);
   const coming = history
     .of('locate')
     .filter(({ outcome }) => outcome === 'ok')
     .sort((a, b) => answeredAt(b) - answeredAt(a));
   const due = new Map<unknown, { readonly version: number; readonly report: Invocation }>();
-  const findings = new Findings();
   let owed = 0;
-  for (const { invocation, drivers } of history.view(readLooks).filter((look) => isCalm(look.invocation))) {
+  for (const { invocation, drivers } of looks.filter((look) => isCalm(look.invocation))) {
     while (coming.length > 0 && resultOf(coming.at(-1)!).time < invocation.invoke.time - bound) {
       const report = coming.pop()!;
       const { driver, version } = fieldsOf(report.invoke, '{ driver, version }');
@@ -202,5 +199,5 @@ function checkFreshLocations(history: History): Verdict {
         }));
     }
   }
-  return verdictOf(findings.all(), { owed }, owed === 0 ? 'no lookup was owed a location in a calm time' : undefined);
+  return owed;
 }

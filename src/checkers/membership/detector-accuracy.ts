@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../binary-search.ts';
 import type { Guarantee } from '../guarantee.ts';
 import type { History } from '../../history/history.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
@@ -28,12 +29,17 @@ const MEMORY = 8;
 export function checkDetectorAccuracy(history: History): Verdict {
   const troubles = readFaultIntervals(history);
   const declarations = readDeclarations(history);
+  /** The total length of the first so many intervals. They do not overlap. */
+  const sums = [0];
+  for (const { from, until } of troubles) sums.push(sums.at(-1)! + until - from);
+  const troubledBefore = (nanos: number): number => {
+    const over = partitionPoint(0, troubles.length, (nth) => troubles[nth]!.until <= nanos);
+    return sums[over]! + Math.max(0, nanos - (troubles[over]?.from ?? Infinity));
+  };
   const anomalies = declarations.flatMap((declaration) => {
     const { nanos, toleratedMicros } = declaration;
     const since = nanos - MEMORY * toleratedMicros * NANOS_PER_MICRO;
-    const troubled = troubles.reduce((sum, { from, until }) => {
-      return sum + Math.max(0, Math.min(until, nanos) - Math.max(from, since));
-    }, 0);
+    const troubled = troubledBefore(nanos) - troubledBefore(since);
     return troubled > toleratedMicros * NANOS_PER_MICRO ? [] : [describeHaste(declaration, troubled)];
   });
   const exercised = { troubles: troubles.length, declarations: declarations.length };

@@ -1,3 +1,4 @@
+import { partitionPoint } from '../../binary-search.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { Measure, Tradeoff } from '../guarantee.ts';
 import { readDeclarations } from './declarations.ts';
@@ -31,11 +32,14 @@ export const DETECTION_TIME: Tradeoff = {
 
 function measureDetectionTime(history: History): Measure {
   const { states = [], topology } = Cluster.of(history) ?? {};
+  const statesAlive = new Map(
+    topology?.servers.map(({ name }, nth) => [name, states.filter(({ live }) => live[nth] === 1)]),
+  );
   const millisByFailure = new Map<string, number>();
   let example: string | undefined;
   for (const { member, index, nanos } of readDeclarations(history)) {
-    const server = topology?.servers.findIndex(({ name }) => name === member) ?? -1;
-    const lastAlive = states.findLast(({ from, live }) => from < index && live[server] === 1);
+    const alive = statesAlive.get(member) ?? [];
+    const lastAlive = alive[partitionPoint(0, alive.length, (nth) => alive[nth]!.from < index) - 1];
     const failure = `${member} ${lastAlive?.until}`;
     if (lastAlive === undefined || lastAlive.until > index || millisByFailure.has(failure)) continue;
     const millis = Math.round((nanos - lastAlive.untilNanos) / 1e6);
@@ -50,11 +54,12 @@ function measureDetectionTime(history: History): Measure {
 }
 
 function measureFalseDeaths(history: History): Measure {
-  const cluster = Cluster.of(history);
+  const { states = [], topology } = Cluster.of(history) ?? {};
+  const numbers = new Map(topology?.servers.map(({ name }, nth) => [name, nth]));
   const declarations = readDeclarations(history);
   const isRunning = (member: string, index: number): boolean => {
-    const nth = cluster?.topology.servers.findIndex(({ name }) => name === member) ?? -1;
-    return cluster?.states.find(({ until }) => until > index)?.live[nth] === 1;
+    const state = states[partitionPoint(0, states.length, (nth) => states[nth]!.until <= index)];
+    return state?.live[numbers.get(member) ?? -1] === 1;
   };
   const wrong = declarations.filter(({ member, index }) => isRunning(member, index));
   const [first] = wrong;

@@ -15,26 +15,29 @@ export const RING_AGREEMENT: Guarantee = {
   anomalies: {
     'dead-for-ever': 'A node that runs is held for dead, long after all faults were over.',
     'kept-though-dead': 'A node that has long been dead is still in the ring, and still owns keys.',
+    'diverged-checksum': 'Two nodes with the same ring have different member lists, long after all faults were over.',
     'disputed-owner': 'Two nodes that know the same members name different owners of a key.',
   },
   check: checkRingAgreement,
 };
 
-const SHAPE = '{ members: [server, …], owners: { key: server } }';
+const SHAPE = '{ members: [server, …], checksum?, owners: { key: server } }';
 
 /** The ring as one node reported it. */
 interface RingReport {
   readonly server: string;
   readonly members: readonly string[];
+  /** Of the whole member list, with the status and incarnation of each member. */
+  readonly checksum: unknown;
   readonly owners: Readonly<Record<string, string>>;
   readonly index: number;
 }
 
 /**
  * Checks that all nodes have the same ring after the recovery. The ring of each node must contain every other reporting
- * node, no node that has been down since the heal, and the same owner of each key as the other rings. If only a core of
- * the cluster healed, only its nodes are checked, and owners are compared between nodes with the same members. O(nodes
- * × (nodes + keys)).
+ * node, no node that has been down since the heal, and the same owner of each key and checksum as the other rings. If
+ * only a core of the cluster healed, only its nodes are checked, and owners are compared between nodes with the same
+ * members; checksums are not, since rumours about the others go on. O(nodes × (nodes + keys)).
  */
 export function checkRingAgreement(history: History): Verdict {
   const core = readCore(history);
@@ -52,7 +55,8 @@ export function checkRingAgreement(history: History): Verdict {
     const ring = [...members].sort().join(' ');
     const first = rings.get(ring);
     if (first === undefined) rings.set(ring, statement);
-    else anomalies.push(...findDispute(first, statement));
+    else
+      anomalies.push(...findDispute(first, statement), ...(core === undefined ? findDivergence(first, statement) : []));
   }
   const keys = Object.keys(statements[0]?.owners ?? {}).length;
   const exercised = { nodes: names.length, keys, deadNodes: dead.length };
@@ -76,12 +80,12 @@ function readRings(history: History): readonly RingReport[] {
   return [...latest].map(([server, statement]) => ({ server, ...ringOf(statement), index: statement.index }));
 }
 
-function ringOf(statement: Operation): Pick<RingReport, 'members' | 'owners'> {
-  const { members, owners } = fieldsOf(statement, SHAPE);
+function ringOf(statement: Operation): Pick<RingReport, 'members' | 'checksum' | 'owners'> {
+  const { members, checksum, owners } = fieldsOf(statement, SHAPE);
   const areNames = (values: unknown): boolean =>
     typeof values === 'object' && values !== null && Object.values(values).every((name) => typeof name === 'string');
   if (Array.isArray(members) && areNames(members) && areNames(owners))
-    return { members: members as string[], owners: owners as Record<string, string> };
+    return { members: members as string[], checksum, owners: owners as Record<string, string> };
   throw new HistoryError(`${show(statement.value)} is no ring; expected ${SHAPE}`, {
     operation: statement.index,
     field: 'value',
@@ -111,6 +115,17 @@ function findDispute(a: RingReport, b: RingReport): readonly Anomaly[] {
     {
       kind: 'disputed-owner',
       message: `${a.server} says that ${showValue(key)} belongs to ${a.owners[key]}; ${b.server}, with the same members in its ring, says to ${b.owners[key]}.`,
+      operations: [a.index, b.index],
+    },
+  ];
+}
+
+function findDivergence(a: RingReport, b: RingReport): readonly Anomaly[] {
+  if (a.checksum === b.checksum) return [];
+  return [
+    {
+      kind: 'diverged-checksum',
+      message: `The member list of ${a.server} has the checksum ${showValue(a.checksum)}; that of ${b.server}, with the same members in its ring, has ${showValue(b.checksum)}.`,
       operations: [a.index, b.index],
     },
   ];

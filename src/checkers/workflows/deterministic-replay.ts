@@ -44,7 +44,8 @@ export function checkDeterministicReplay(history: History): Verdict {
       if (found === undefined || event === undefined || event.at !== at) continue;
       replayed++;
       const recorded = commandsOf(event);
-      if (sameValue(commands, recorded)) continue;
+      // The first comparison is much cheaper, and nearly always decides.
+      if (JSON.stringify(commands) === JSON.stringify(recorded) || sameValue(commands, recorded)) continue;
       const differing = commands.findIndex((command, nth) => !sameValue(command, recorded[nth]));
       const nth = differing < 0 ? commands.length : differing;
       const [now, before] = [nameOf(commands[nth]), nameOf(recorded[nth])];

@@ -133,9 +133,14 @@ export function replay(code: WorkflowCode, events: readonly WorkflowEvent[], clo
     if (event.type !== 'decision-completed') continue;
     const commands = decide(event.seen);
     decisions.push({ position, at: event.at, commands });
-    if (!sameValue(commands, event.commands)) return { decisions, commands: undefined };
+    if (!areSame(commands, event.commands)) return { decisions, commands: undefined };
   }
   return { decisions, commands: decide(events.length) };
+}
+
+/** Equal commands nearly always have their fields in the same order, which spares their canonical texts. */
+function areSame(a: readonly Command[], b: readonly Command[]): boolean {
+  return JSON.stringify(a) === JSON.stringify(b) || sameValue(a, b);
 }
 
 /** The item that ended first; undefined if all are pending. */

@@ -1,5 +1,5 @@
-import { cellToParent, gridDisk } from 'h3-js';
-import type { Location, Placed } from './messages.ts';
+import { cellToBoundary, cellToLatLng, cellToParent, greatCircleDistance, gridDisk, latLngToCell } from 'h3-js';
+import type { Circle, Location, Placed, Point } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
@@ -28,9 +28,8 @@ interface District {
   isMoving: boolean;
 }
 
-/** A cell and the coarser cells that contain it. */
-interface CellAncestry {
-  readonly cell: string;
+/** A quarter, and the district that it belongs to. */
+interface Quarter {
   readonly district: string;
   readonly quarter: string;
 }
@@ -40,10 +39,9 @@ export class CellIndex {
   readonly #host: Host;
   readonly #mechanisms: Mechanisms;
   readonly #districts = new Map<string, District>();
+  readonly #byCell = new Map<string, District>();
   /** The latest location of each driver, which determines the bucket. */
   readonly #latest = new Map<string, Location>();
-  /** By cell: the cells that a lookup covers. Cached, since riders look up the same cells repeatedly. */
-  readonly #covered = new Map<string, readonly CellAncestry[]>();
 
   constructor(host: Host, mechanisms: Mechanisms) {
     this.#host = host;
@@ -65,14 +63,13 @@ export class CellIndex {
     this.#balance(district);
   }
 
-  /** Drivers in a cell and the cells around it. */
-  around(cell: string): readonly Placed[] {
-    let places = this.#covered.get(cell);
-    if (places === undefined) this.#covered.set(cell, (places = gridDisk(cell, 1).map(placeOf)));
-    const cells = new Set(places.map((place) => place.cell));
+  /** Drivers in a circle. The cells that cover it reach beyond it, so their drivers are filtered by distance. */
+  within(circle: Circle): readonly Placed[] {
+    const { isCircleCovered, isDistanceChecked } = this.#mechanisms;
+    const places = quartersOf(circle, isCircleCovered);
     const buckets = new Set(places.flatMap((place) => this.#bucketsToRead(place)));
     const found = [...buckets].flatMap((bucket) => [...bucket.values()]);
-    return found.filter((location) => cells.has(location.cell));
+    return found.filter(({ at }) => !isDistanceChecked || metersBetween(at, circle.at) <= circle.radiusMeters);
   }
 
   /** Every location that lookups can find. */
@@ -88,12 +85,15 @@ export class CellIndex {
   }
 
   #districtOf(cell: string): District {
+    const known = this.#byCell.get(cell);
+    if (known !== undefined) return known;
     const name = cellToParent(cell, DISTRICT_RESOLUTION);
     let district = this.#districts.get(name);
     if (district === undefined) {
       district = { whole: new Map(), quarters: new Map(), isSplit: false, isMoving: false };
       this.#districts.set(name, district);
     }
+    this.#byCell.set(cell, district);
     return district;
   }
 
@@ -105,7 +105,7 @@ export class CellIndex {
     return bucket;
   }
 
-  #bucketsToRead(place: CellAncestry): readonly Bucket[] {
+  #bucketsToRead(place: Quarter): readonly Bucket[] {
     const district = this.#districts.get(place.district);
     if (district === undefined) return [];
     const quarter = district.quarters.get(place.quarter);
@@ -147,12 +147,42 @@ export class CellIndex {
   }
 }
 
-function placeOf(cell: string): CellAncestry {
-  return {
-    cell,
-    district: cellToParent(cell, DISTRICT_RESOLUTION),
-    quarter: cellToParent(cell, QUARTER_RESOLUTION),
-  };
+/** Equal for equal circles. */
+export function nameOf({ at, radiusMeters }: Circle): string {
+  return `${at.join()} ${radiusMeters}`;
+}
+
+/** Pure geometry, which H3 is slow at. Riders search in the same places repeatedly. */
+const knownQuarters = new Map<string, readonly Quarter[]>();
+const MOST_KNOWN = 256;
+
+/** The quarters of the cells that cover a circle. */
+function quartersOf(circle: Circle, isCircleCovered: boolean): readonly Quarter[] {
+  const key = `${nameOf(circle)} ${isCircleCovered}`;
+  const known = knownQuarters.get(key);
+  if (known !== undefined) return known;
+  const { at, radiusMeters } = circle;
+  const cell = latLngToCell(...at, CELL_RESOLUTION);
+  const cells = gridDisk(cell, isCircleCovered ? ringsFor(cell, radiusMeters) : 1);
+  const quarters = new Set(cells.map((each) => cellToParent(each, QUARTER_RESOLUTION)));
+  const places = [...quarters].map((quarter) => ({ quarter, district: cellToParent(quarter, DISTRICT_RESOLUTION) }));
+  if (knownQuarters.size === MOST_KNOWN) knownQuarters.clear();
+  knownQuarters.set(key, places);
+  return places;
+}
+
+/**
+ * The number of rings around a cell that cover a radius from any of its points: k rings reach at least 1.5 k − 0.5
+ * edges. Cells differ in size over the earth and are not regular, so the nearest corner counts, less a twentieth.
+ */
+function ringsFor(cell: string, radiusMeters: number): number {
+  const centre = cellToLatLng(cell);
+  const edgeMeters = 0.95 * Math.min(...cellToBoundary(cell).map((corner) => metersBetween(centre, corner)));
+  return Math.ceil((radiusMeters / edgeMeters + 0.5) / 1.5);
+}
+
+function metersBetween(a: Point, b: Point): number {
+  return greatCircleDistance([...a], [...b], 'm');
 }
 
 function bucketsOf({ whole, quarters }: District): readonly Bucket[] {

@@ -10,6 +10,7 @@ export const CLAIM: Claim = {
   guarantees: [
     'location-agreement',
     'steady-index',
+    'exact-geometry',
     'fresh-locations',
     'total-availability',
     'regional-refusal',

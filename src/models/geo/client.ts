@@ -1,4 +1,4 @@
-import type { AppMessage, BookReply, LocateReply, MapData, NearbyReply, Point } from './messages.ts';
+import type { AppMessage, BookReply, Circle, LocateReply, MapData, NearbyReply, Point } from './messages.ts';
 import { canBeDrawn } from './street-map.ts';
 import type { Mechanisms } from './variants.ts';
 import { atStadium, BLOCK } from './workload.ts';
@@ -28,7 +28,8 @@ export interface Report {
 }
 
 /** Value of `nearby`. */
-interface NearbyQuery {
+interface NearbyQuery extends Circle {
+  /** The cell of the point, for readers of the history. */
   readonly cell: string;
   /** Number of people who send the same request, including the client. */
   readonly crowd?: number;
@@ -89,7 +90,7 @@ export class PhoneClient implements Client {
   }
 
   *#look(value: NearbyQuery): Task<Completion> {
-    const message = { kind: 'nearby', cell: value.cell } as const;
+    const message = { kind: 'nearby', at: value.at, radiusMeters: value.radiusMeters } as const;
     for (let other = 1; other < (value.crowd ?? 1); other++)
       this.#host.spawn('somebody else', this.#ask(message, this.#mechanisms.triesOfCrowd));
     const reply = yield* this.#ask<NearbyReply>(message);

@@ -45,10 +45,15 @@ export interface Locate extends Message {
 
 export type LocateReply = { readonly status: 'accepted' } | { readonly status: 'invalid'; readonly why: string };
 
-/** Rider → any server: requests the drivers in a cell and its neighbours. */
-export interface Nearby extends Message {
+/** The area within a distance of a point. */
+export interface Circle {
+  readonly at: Point;
+  readonly radiusMeters: number;
+}
+
+/** Rider → any server: requests the drivers in a circle. */
+export interface Nearby extends Message, Circle {
   readonly kind: 'nearby';
-  readonly cell: string;
 }
 
 export interface NearbyReply {

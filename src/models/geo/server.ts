@@ -1,5 +1,5 @@
 import { latLngToCell } from 'h3-js';
-import { CELL_RESOLUTION, CellIndex } from './cell-index.ts';
+import { CELL_RESOLUTION, CellIndex, nameOf } from './cell-index.ts';
 import { LocationStore } from './location-store.ts';
 import type {
   AppMessage,
@@ -18,6 +18,7 @@ import { StreetMap } from './street-map.ts';
 import type { Mechanisms } from './variants.ts';
 import { Processor } from '../parts/processor.ts';
 import { TokenBucket } from '../parts/token-bucket.ts';
+import type { Future } from '../../simulation/future.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Configurable } from '../../nemesis/faults/process.ts';
 import type { Request } from '../../simulation/request.ts';
@@ -39,9 +40,15 @@ const SILENCE_MICROS = 2_500_000;
 const EXPECT_MICROS = 250_000;
 /**
  * Recovery objective: from two seconds after the last fault, 90 percent of all requests are answered within one second.
- * Without faults, an index is at most two seconds behind.
+ * Without faults, an index is at most two seconds behind, and an answer is repeated for at most one more.
  */
-const OBJECTIVE = { percent: 90, withinMicros: 1_000_000, recoveryMicros: 2_000_000, staleMicros: 2_000_000 };
+const OBJECTIVE = {
+  percent: 90,
+  withinMicros: 1_000_000,
+  recoveryMicros: 2_000_000,
+  staleMicros: 2_000_000,
+  repeatMicros: 1_000_000,
+};
 
 export interface Neighbour {
   readonly name: string;
@@ -58,7 +65,9 @@ export class GeoServer implements Configurable {
   readonly #map: StreetMap;
   readonly #processor: Processor;
   readonly #searches: TokenBucket;
-  readonly #answers = new Map<string, NearbyReply>();
+  /** By circle: the latest answer with its time, and the latest search that waits for the processor. */
+  readonly #answers = new Map<string, { readonly answer: NearbyReply; readonly at: number }>();
+  readonly #waiting = new Map<string, Future<unknown>>();
   /**
    * Time of the last contact with each region, in microseconds of the local clock; initially the start of this server.
    */
@@ -95,6 +104,8 @@ export class GeoServer implements Configurable {
         for (const location of message.locations) this.#index.put(location);
         if (message.map !== null) this.#host.spawn('adopt a map', this.#map.adopt(message.map));
         return request.reply(this.#host.restarts);
+      case 'nearby':
+        return this.#search(message, request);
       default:
         this.#host.spawn(message.kind, this.#serve(message)).onResolved((reply) => request.reply(reply));
     }
@@ -107,8 +118,6 @@ export class GeoServer implements Configurable {
   }
 
   *#serve(message: AppMessage): Task<unknown> {
-    const earlier = message.kind === 'nearby' ? this.#repeat(message) : undefined;
-    if (earlier !== undefined) return earlier;
     yield* this.#processor.work(WORK_MICROS[message.kind]);
     switch (message.kind) {
       case 'locate':
@@ -139,25 +148,38 @@ export class GeoServer implements Configurable {
       yield* this.#store.accept({ driver, version, at, cell: null });
       return { status: 'accepted' };
     }
-    if (!isOnEarth(at)) return { status: 'invalid', why: 'no such place' };
+    if (this.#mechanisms.arePointsChecked && !isOnEarth(at)) return { status: 'invalid', why: 'no such place' };
     yield* this.#store.accept({ driver, version, at, cell: latLngToCell(...at, CELL_RESOLUTION) });
     return { status: 'accepted' };
   }
 
-  /** The earlier answer for a cell if the server is overloaded. */
-  #repeat({ cell }: Nearby): NearbyReply | undefined {
-    const isOverloaded = this.#searches.take(this.#host.now()) > 0;
-    const earlier = this.#answers.get(cell);
-    if (!isOverloaded || earlier === undefined || !this.#mechanisms.isLoadShed) return undefined;
-    this.#host.reachable('geo: an earlier answer was repeated under load');
-    return { ...earlier, isStale: true };
+  /**
+   * Queues a search. An overloaded server repeats a recent answer instead. If it has none, all who ask the same share
+   * one search: otherwise each expiry of an answer would let a whole crowd into the queue.
+   */
+  #search(message: Nearby, request: Request): void {
+    const { isLoadShed, doAnswersExpire } = this.#mechanisms;
+    const name = nameOf(message);
+    const now = this.#host.now();
+    const isShed = this.#searches.take(now) > 0 && isLoadShed;
+    const earlier = this.#answers.get(name);
+    if (isShed && earlier !== undefined && (now - earlier.at <= OBJECTIVE.repeatMicros || !doAnswersExpire)) {
+      this.#host.reachable('geo: an earlier answer was repeated under load');
+      return request.reply({ ...earlier.answer, isStale: true });
+    }
+    const search = (isShed ? this.#waiting.get(name) : undefined) ?? this.#host.spawn('nearby', this.#serve(message));
+    this.#waiting.set(name, search);
+    search.onResolved((reply) => {
+      if (this.#waiting.get(name) === search) this.#waiting.delete(name);
+      request.reply(reply);
+    });
   }
 
-  #look({ cell }: Nearby): NearbyReply {
-    const drivers = this.#index.around(cell).map(({ driver, version }) => [driver, version] as const);
+  #look(circle: Nearby): NearbyReply {
+    const drivers = this.#index.within(circle).map(({ driver, version }) => [driver, version] as const);
     const index = `${this.#host.name}/${this.#host.restarts}`;
     const answer: NearbyReply = { drivers, index, isStale: false, map: this.#map.newest?.version ?? 0 };
-    this.#answers.set(cell, answer);
+    this.#answers.set(nameOf(circle), { answer, at: this.#host.now() });
     return answer;
   }
 

@@ -10,6 +10,12 @@ export interface Mechanisms {
   quarterOf(location: Placed, resolution: number): string;
   /** Whether lookups read both buckets while drivers move between them. */
   readonly isReadTwice: boolean;
+  /** Whether the number of rings that a lookup reads depends on its radius. */
+  readonly isCircleCovered: boolean;
+  /** Whether a lookup leaves out the drivers beyond its radius. */
+  readonly isDistanceChecked: boolean;
+  /** Whether coordinates are validated before they are stored. */
+  readonly arePointsChecked: boolean;
   /** Whether a location is synced to disk before it is acknowledged or sent. */
   readonly isSyncedFirst: boolean;
   /** Whether locations are resent to an index until it has them, and again after its restart. */
@@ -26,6 +32,8 @@ export interface Mechanisms {
   readonly hasMapBreaker: boolean;
   /** Whether an overloaded server repeats earlier answers. */
   readonly isLoadShed: boolean;
+  /** Whether only recent answers are repeated. */
+  readonly doAnswersExpire: boolean;
   /** Number of attempts that each app of a crowd makes. */
   readonly triesOfCrowd: number;
 }
@@ -34,6 +42,9 @@ const CORRECT: Mechanisms = {
   isNewer: (location, than) => location.version > than.version,
   quarterOf: ({ cell }, resolution) => cellToParent(cell, resolution),
   isReadTwice: true,
+  isCircleCovered: true,
+  isDistanceChecked: true,
+  arePointsChecked: true,
   isSyncedFirst: true,
   hasOutbox: true,
   isExpectedAbroad: true,
@@ -42,6 +53,7 @@ const CORRECT: Mechanisms = {
   isMapChecked: true,
   hasMapBreaker: true,
   isLoadShed: true,
+  doAnswersExpire: true,
   triesOfCrowd: 2,
 };
 
@@ -90,6 +102,38 @@ const VARIANTS: readonly GeoVariant[] = [
     guarantee: 'steady-index',
     preset: 'none',
     mechanisms: { quarterOf: ({ at }, resolution) => latLngToCell(...at, resolution) },
+  },
+  {
+    name: 'one-ring',
+    mistake: 'A lookup reads the cell of its rider and the six around it, whatever its radius.',
+    anomaly: 'drivers within the radius are overlooked',
+    guarantee: 'exact-geometry',
+    preset: 'none',
+    mechanisms: { isCircleCovered: false },
+  },
+  {
+    name: 'no-distance-filter',
+    mistake: 'A lookup shows every driver in the parts of the index that it reads.',
+    anomaly: 'drivers beyond the radius are shown',
+    guarantee: 'exact-geometry',
+    preset: 'none',
+    mechanisms: { isDistanceChecked: false },
+  },
+  {
+    name: 'unchecked-coordinates',
+    mistake: 'A server stores every point for which H3 returns a cell.',
+    anomaly: 'a driver at a latitude that does not exist',
+    guarantee: 'exact-geometry',
+    preset: 'none',
+    mechanisms: { arePointsChecked: false },
+  },
+  {
+    name: 'answers-never-expire',
+    mistake: 'An overloaded server repeats its last answer, however old that is.',
+    anomaly: 'riders see where drivers were long ago',
+    guarantee: 'fresh-locations',
+    preset: 'new-years-eve-2016',
+    mechanisms: { doAnswersExpire: false },
   },
   {
     name: 'booked-blindly',

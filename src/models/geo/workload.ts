@@ -39,6 +39,10 @@ const SPREAD = 18_000;
 const MILLION = 1_000_000;
 const DRIVERS_PER_CLIENT = 2;
 
+/** The least radius of a search includes the whole cell of its rider. */
+const LEAST_RADIUS_METERS = 500;
+const MOST_RADIUS_METERS = 750;
+
 type Place = Pick<Placed, 'at' | 'cell'>;
 
 /** Number of people in a crowd that sends the same request. */
@@ -50,7 +54,9 @@ export function atStadium(operation: PlannedOperation): PlannedOperation {
   const stadium = placeAt(SPREAD >> 1, SPREAD >> 1);
   if (f === 'locate' && (value as Report).at !== null)
     return { ...operation, value: { ...(value as Report), ...stadium } };
-  return f === 'nearby' ? { ...operation, value: { cell: stadium.cell, crowd: BLOCK } } : operation;
+  return f === 'nearby'
+    ? { ...operation, value: { ...stadium, radiusMeters: LEAST_RADIUS_METERS, crowd: BLOCK } }
+    : operation;
 }
 
 /** Draws reports of moving drivers, lookups, map updates, and trips within and between regions. */
@@ -62,13 +68,16 @@ export function drawOperations(
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
   const stands = Array.from({ length: 3 }, () => drawPlace(random));
-  const cells = stands.map(({ cell }) => cell);
+  const circles = stands.map((stand) => ({
+    ...stand,
+    radiusMeters: random.between(LEAST_RADIUS_METERS, MOST_RADIUS_METERS),
+  }));
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const nth = id % clients.length;
     const { name: client = '', region = '' } = clients[nth] ?? {};
     const [f, value] = mix<DrawnOperation>(random, [
       [43, () => ['locate', drawReport(random, nth, id + 1, stands)]],
-      [33, () => ['nearby', { cell: random.pick(cells) }]],
+      [33, () => ['nearby', random.pick(circles)]],
       [4, () => ['publish-map', drawMap(random, id + 1, malformedPercent)]],
       [10, () => ['ride', { trip: `t${id}`, from: region, to: region }]],
       [10, () => ['travel', { trip: `t${id}`, from: region, to: otherRegion(region) }]],
@@ -76,7 +85,7 @@ export function drawOperations(
     return { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros), f, value };
   });
   const final = clients.flatMap(({ name, region }, nth) => [
-    ...cells.map((cell) => ({ client: name, f: 'nearby', value: { cell } })),
+    ...circles.map((value) => ({ client: name, f: 'nearby', value })),
     { client: name, f: 'travel', value: { trip: `final-${nth + 1}`, from: region, to: otherRegion(region) } },
   ]);
   return [
@@ -95,6 +104,7 @@ function otherRegion(region: string): string {
 function drawReport(random: Random, client: number, version: number, stands: readonly Place[]): Report {
   const driver = `d${client + 1}-${1 + random.below(DRIVERS_PER_CLIENT)}`;
   const place = random.percent(25) ? random.pick(stands) : drawPlace(random);
+  if (random.percent(3)) return { driver, version, ...exchanged(place) };
   return { driver, version, ...(random.percent(25) ? HOME : place) };
 }
 
@@ -104,6 +114,11 @@ function drawMap(random: Random, version: number, malformedPercent: number): Map
 
 function drawPlace(random: Random): Place {
   return placeAt(random.below(SPREAD), random.below(SPREAD));
+}
+
+/** Latitude and longitude in the wrong order, which makes a latitude of −122 degrees. H3 has a cell for it. */
+function exchanged({ at: [latitude, longitude] }: Place): Place {
+  return { at: [longitude, latitude], cell: latLngToCell(longitude, latitude, CELL_RESOLUTION) };
 }
 
 const HOME = { at: null, cell: null } as const;

@@ -41,6 +41,14 @@ export const CLAIM: Claim = {
       kind: 'disk-loss',
       amount: 3,
     },
+    {
+      name: 'clock-set-back',
+      description: 'The clock of a node is set back by two minutes, and the node pauses until it is suspected.',
+      breaks: 'ring-agreement',
+      kind: 'clock-jump',
+      amount: -120 * SECOND_MICROS,
+      pauseMicros: 3 * SECOND_MICROS,
+    },
   ],
   /**
    * Maximum time from the heal until there is a single ring: suspicions expire, and the healer has made contact twice.

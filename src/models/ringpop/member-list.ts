@@ -102,14 +102,17 @@ export class MemberList {
   }
 
   #set(member: Member): void {
+    const before = this.#members.get(member.name);
     this.#members.set(member.name, member);
     this.#checksum = undefined;
-    this.#ring = undefined;
+    if (before === undefined || isPingable(before) !== isPingable(member)) this.#ring = undefined;
   }
 
   #refutationOf(change: Member): Member | undefined {
     const { name, incarnation, status } = this.own;
-    if (change.status === 'alive' || status === 'leave' || change.incarnation < incarnation) return undefined;
+    if (status === 'leave' || change.incarnation < incarnation) return undefined;
+    // An entry from before a restart, when the clock was further on. Unless the node adopts it, the lists never agree.
+    if (change.status === 'alive') return change;
     this.#host.reachable('ringpop: a node refutes that it is dead');
     return alive(name, this.#nextIncarnation());
   }

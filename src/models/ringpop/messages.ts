@@ -109,4 +109,12 @@ export interface Transact extends Message {
   readonly drivers: readonly string[];
 }
 
-export type RingpopMessage = SwimMessage | CellRequest | Forward | TripRequest | Transact;
+/** Node → owner of a driver, where the ring decides: gives him to a trip, or frees him from it. */
+export interface Hold extends Message {
+  readonly kind: 'hold';
+  readonly driver: string;
+  readonly trip: string;
+  readonly isHeld: boolean;
+}
+
+export type RingpopMessage = SwimMessage | Hold | CellRequest | Forward | TripRequest | Transact;

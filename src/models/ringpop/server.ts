@@ -1,3 +1,4 @@
+import { BusyDrivers } from './busy-drivers.ts';
 import type { Config } from './config.ts';
 import { Healer } from './healer.ts';
 import { MemberList } from './member-list.ts';
@@ -35,6 +36,7 @@ export class RingpopServer implements Program {
   readonly #healer: Healer;
   readonly #positions: Positions;
   readonly #router: Router;
+  readonly #busy: BusyDrivers;
   readonly #trips: LeaderSession;
   readonly #store: ReturnType<typeof tripStore> | undefined;
 
@@ -47,6 +49,7 @@ export class RingpopServer implements Program {
     this.#healer = new Healer(host, config, this.#members, this.#swim, cluster.nodes);
     this.#positions = new Positions(host, config.forgetMicros);
     this.#router = new Router(host, config, mechanisms, this.#members, this.#positions);
+    this.#busy = new BusyDrivers(host, config, this.#members, cluster.nodes.length);
     this.#trips = new LeaderSession(host, cluster.stores);
     this.#store = cluster.stores.includes(host.name) ? tripStore(host, cluster.stores, mechanisms) : undefined;
   }
@@ -69,6 +72,8 @@ export class RingpopServer implements Program {
         return this.#answerWhenDone(request, this.#router.route(message));
       case 'forward':
         return request.reply(this.#router.receive(message));
+      case 'hold':
+        return request.reply(this.#busy.receive(message));
       case 'dispatch':
       case 'end-trip':
       case 'trip':
@@ -88,10 +93,14 @@ export class RingpopServer implements Program {
     return false;
   }
 
-  /** Reports the members of the ring and the owner of each cell. */
+  /** Reports the members of the ring, the checksum of the member list, and the owner of each cell. */
   report(): void {
     const owners = this.#cluster.cells.map((cell) => [cell, this.#members.ownerOf(cell)]);
-    this.#host.observe('ring', { members: this.#members.ringMembers(), owners: Object.fromEntries(owners) });
+    this.#host.observe('ring', {
+      members: this.#members.ringMembers(),
+      checksum: this.#members.checksum,
+      owners: Object.fromEntries(owners),
+    });
   }
 
   /** Finds nearby drivers through the owner of the cell, and lets the trip store choose one. */
@@ -99,6 +108,11 @@ export class RingpopServer implements Program {
     const near: CellRequest | null = cell === null ? null : { kind: 'nearby', cell };
     const reply: CellReply | undefined = near === null ? undefined : yield* this.#router.route(near);
     const message: Transact = { kind: 'transact', procedure: kind, trip, drivers: reply?.drivers ?? [] };
+    if (this.#mechanisms.isConditional) return yield* this.#transact(message);
+    return yield* this.#busy.decide(message, (chosen) => this.#transact(chosen));
+  }
+
+  *#transact(message: Transact): Task<TripReply> {
     const decided = yield* this.#trips.ask<TripReply>(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     return decided ?? { status: 'unknown', why: 'no leader of the trip store answered' };
   }

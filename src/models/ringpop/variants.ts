@@ -15,7 +15,7 @@ export interface Mechanisms {
   readonly hasHealer: boolean;
   /** Whether a node serves a request itself if the owner of its cell does not answer. */
   readonly isServedByOthers: boolean;
-  /** Whether the trip store assigns only drivers without a trip. */
+  /** Whether the trip store assigns only drivers without a trip. If not, their owners on the ring see to that. */
   readonly isConditional: boolean;
   /** Whether the driver of an ended trip can get another one. */
   readonly isDriverFreed: boolean;
@@ -42,10 +42,10 @@ const VARIANTS: readonly RingpopVariant[] = [
   {
     name: 'ring-decides',
     mistake:
-      'The owner of a map cell assigns its drivers alone, and the trip store accepts every assignment unchecked.',
+      'Only the owner of a driver on the ring remembers that he is busy, and the trip store accepts every assignment.',
     anomaly: 'double dispatch',
     guarantee: 'no-double-dispatch',
-    preset: 'none',
+    preset: 'double-dispatch-2010',
     mechanisms: { isConditional: false },
   },
   {

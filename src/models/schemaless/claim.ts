@@ -6,7 +6,7 @@ const SECOND_MICROS = 1_000_000;
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'A cell is written once and never changes, and no acknowledged cell is lost. While a shard’s leader is away, its writes are accepted elsewhere and not readable yet: of two acknowledged writers of one cell one may lose then.',
+    'A cell is written once and never changes, and no acknowledged cell is lost. While a shard’s leader is away, its writes are accepted elsewhere and not readable yet: of two acknowledged writers of one cell one may lose then. A minority is not refused: leaders are not elected, so one that is cut off from its followers goes on.',
   guarantees: [
     'immutable-cells',
     'linearizable-cells',

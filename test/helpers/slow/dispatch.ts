@@ -42,3 +42,44 @@ function decide(
   if (driver === null) return busy;
   return busy.has(driver) ? undefined : new Map([...busy, [driver, trip]]);
 }
+
+/**
+ * Whether a rider got nobody after the recovery, although a driver had reported and was certainly free at each line of
+ * the request. All are in one cell, and all reports are recent and acknowledged at once.
+ */
+export function isDriverIdle(history: History): boolean {
+  const final = history.nemesis().find(({ f }) => f === 'final')?.index ?? Infinity;
+  const answers = history
+    .of('dispatch', 'end-trip')
+    .flatMap(({ outcome, completion }) =>
+      outcome === 'ok' && completion !== undefined
+        ? [{ ...(completion.value as Told & { status: string }), index: completion.index }]
+        : [],
+    );
+  const mayDrive = (driver: string | null, line: number): boolean =>
+    history.of('dispatch').some(({ invoke }) => {
+      const told = answers.filter(({ trip }) => trip === (invoke.value as Told).trip);
+      const isRuledOut = told.some(
+        (answer) =>
+          answer.status === 'unmatched' ||
+          (answer.driver ?? driver) !== driver ||
+          (answer.status === 'ended' && answer.index <= line),
+      );
+      return invoke.index <= line && !isRuledOut;
+    });
+  return history.of('dispatch').some(({ invoke, completion = invoke }) => {
+    if (!answers.some(({ index, status }) => index === completion.index && status === 'unmatched')) return false;
+    const during = history.operations.slice(invoke.index, completion.index);
+    return history.of('locate').some((report) => {
+      const { driver } = report.invoke.value as Told;
+      const isLast = history
+        .of('locate')
+        .every(
+          ({ invoke: { index, value } }) =>
+            (value as Told).driver !== driver || index <= report.invoke.index || index > completion.index,
+        );
+      const isNear = isLast && report.invoke.index > final && report.invoke.index < invoke.index;
+      return isNear && during.every(({ index }) => !mayDrive(driver, index));
+    });
+  });
+}

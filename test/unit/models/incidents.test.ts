@@ -19,18 +19,20 @@ function violatedBy(plan: Plan): readonly string[] {
 }
 
 /** `liveness` judges requests after the quiet phase, in which a mere backlog has time to drain. */
-const STAYS_DOWN: unknown = expect.arrayContaining(['goodput-recovery', 'liveness']);
+const STAYS_DOWN = ['goodput-recovery', 'liveness'];
 
 test.each([
-  ['metadata-overload-2015', 'dynamodb', 'leaves-without-metadata'],
-  ['dns-race-2025', 'dynamodb', 'outdated-work'],
-  ['world-cup-2014', 'twitter', 'unbounded-fan-out'],
-  ['new-years-eve-2016', 'geo', 'no-load-shedding'],
-  ['malformed-map-2019', 'geo', 'unvalidated-map-data'],
-  ['christmas-eve-2012', 'netflix', 'no-way-out'],
-] as const)('%s: %s stays down, which takes both the trigger and the mistake %s', (preset, system, variant) => {
+  ['metadata-overload-2015', 'dynamodb', 'leaves-without-metadata', STAYS_DOWN],
+  ['dns-race-2025', 'dynamodb', 'outdated-work', STAYS_DOWN],
+  ['world-cup-2014', 'twitter', 'unbounded-fan-out', STAYS_DOWN],
+  ['new-years-eve-2016', 'geo', 'no-load-shedding', STAYS_DOWN],
+  ['malformed-map-2019', 'geo', 'unvalidated-map-data', STAYS_DOWN],
+  ['christmas-eve-2012', 'netflix', 'no-way-out', STAYS_DOWN],
+  ['double-dispatch-2010', 'ringpop', 'ring-decides', ['no-double-dispatch']],
+  ['free-meals-2019', 'cadence', 'unknown-answer-is-success', ['exactly-once-payment']],
+] as const)('%s: %s fails, which takes both the trigger and the mistake %s', (preset, system, variant, broken) => {
   const plan = planOf(system, variant, preset);
-  expect(violatedBy(plan)).toEqual(STAYS_DOWN);
+  expect(violatedBy(plan)).toEqual(expect.arrayContaining([...broken]));
   expect(violatedBy({ ...plan, faults: [] })).toEqual([]);
   expect(violatedBy({ ...plan, variant: null })).toEqual([]);
 });

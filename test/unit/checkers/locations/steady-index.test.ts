@@ -37,6 +37,16 @@ test('he may have left as soon as he began to send another report', () => {
   expect(summaryOf(checkSteadyIndex(later.history()))).toBe('violated vanished-driver');
 });
 
+test('a refused report takes him nowhere, and a smaller circle need not show him', () => {
+  const refused = answers(shown([['d1', 1]]))
+    .invoke(0, 'locate', report(2))
+    .complete(0, 'fail')
+    .perform(1, 'nearby', LOOK, shown([]));
+  expect(summaryOf(checkSteadyIndex(refused.history()))).toBe('violated vanished-driver');
+  const narrowed = answers({ ...shown([['d1', 1]]), radiusMeters: 700 }, { ...shown([]), radiusMeters: 500 });
+  expect(summaryOf(checkSteadyIndex(narrowed.history()))).toBe('vacuous');
+});
+
 test('an older location, and a driver shown twice', () => {
   expect(summaryOf(checkSteadyIndex(answers(shown([['d1', 2]]), shown([['d1', 1]])).history()))).toBe(
     'violated older-location',

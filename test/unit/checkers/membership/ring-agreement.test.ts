@@ -35,6 +35,15 @@ test('the same members and another owner', () => {
   );
 });
 
+test('the same ring from different member lists', () => {
+  const stated = (recording: Recording): string => {
+    recording.observe('s1', 'ring', { ...ring(ALL), checksum: 1 }).observe('s2', 'ring', { ...ring(ALL), checksum: 2 });
+    return summaryOf(checkRingAgreement(recording.history()));
+  };
+  expect(stated(new Recording().heal())).toBe('violated diverged-checksum');
+  expect(stated(new Recording().heal(['s1', 's2']))).toBe('holds');
+});
+
 test('nothing is promised to or by those that never healed', () => {
   const recording = new Recording()
     .heal(['s1', 's2'])

@@ -10,6 +10,7 @@ import type { PlannedOperation } from '../../../../src/workloads/planned-operati
 const SECOND = 1_000_000;
 const WEST = ['west-1', 'west-2', 'west-3'];
 const EAST = ['east-1', 'east-2', 'east-3'];
+const HERE = { at: [37.78, -122.42], cell: latLngToCell(37.78, -122.42, CELL_RESOLUTION), radiusMeters: 500 };
 
 type Step = readonly [client: string, thinkMicros: number, f: string, value: unknown];
 
@@ -42,11 +43,10 @@ test('a latitude that is none is refused, although H3 has a cell for it', () => 
 
 test('drivers are found while a hot district is split, and after it was merged', () => {
   const drivers = ['d1', 'd2', 'd3', 'd4', 'd5', 'd6'];
-  const place = { cell: latLngToCell(37.78, -122.42, CELL_RESOLUTION) };
   const arrive = drivers.map((driver, nth) => locate(driver, 1 + nth, 37.78));
-  const looks = Array.from({ length: 12 }, (): Step => ['c1', 15_000, 'nearby', place]);
+  const looks = Array.from({ length: 12 }, (): Step => ['c1', 15_000, 'nearby', HERE]);
   const leave = drivers.slice(2).map((driver, nth) => locate(driver, 10 + nth, 37.6));
-  const simulation = start(...arrive, ...looks, ...leave, ['c1', SECOND, 'nearby', place]);
+  const simulation = start(...arrive, ...looks, ...leave, ['c1', SECOND, 'nearby', HERE]);
   simulation.kernel.runUntil(5 * SECOND);
   const found = completions(simulation).filter(({ f }) => f === 'nearby');
   const namesOf = ({ value }: Operation): readonly string[] =>
@@ -81,7 +81,7 @@ test('a region that is cut off books trips inside it, and refuses others until t
 test('an app goes on with its old map when the newest one is malformed, and takes the next', () => {
   const ride = (trip: string): Step => ['c1', 20_000, 'ride', { trip, from: 'west', to: 'west' }];
   const publish = (version: number, streets: unknown): Step => ['c1', 20_000, 'publish-map', { version, streets }];
-  const look: Step = ['c1', 20_000, 'nearby', { cell: latLngToCell(37.78, -122.42, CELL_RESOLUTION) }];
+  const look: Step = ['c1', 20_000, 'nearby', HERE];
   const simulation = start(
     ...[publish(1, ['Main Street']), look, ride('t1')],
     ...[publish(2, null), look, ride('t2')],
@@ -97,9 +97,8 @@ test('an app goes on with its old map when the newest one is malformed, and take
 });
 
 test('a driver who went home is not found, although an older report of him comes later', () => {
-  const cell = latLngToCell(37.78, -122.42, CELL_RESOLUTION);
   const home = ['c1', 20_000, 'locate', { driver: 'd1', version: 2, at: null, cell: null }] as const;
-  const simulation = start(home, locate('d1', 1, 37.78), ['c1', SECOND, 'nearby', { cell }]);
+  const simulation = start(home, locate('d1', 1, 37.78), ['c1', SECOND, 'nearby', HERE]);
   simulation.kernel.runUntil(3 * SECOND);
   expect(completions(simulation).at(-1)).toMatchObject({ f: 'nearby', type: 'ok', value: { drivers: [] } });
 });
@@ -107,7 +106,7 @@ test('a driver who went home is not found, although an older report of him comes
 test('after two malformed maps an app asks for none until its breaker has slept for two seconds', () => {
   const round = (version: number, streets: unknown, pause = 20_000): readonly Step[] => [
     ['c1', pause, 'publish-map', { version, streets }],
-    ['c1', 20_000, 'nearby', { cell: latLngToCell(37.78, -122.42, CELL_RESOLUTION) }],
+    ['c1', 20_000, 'nearby', HERE],
     ['c1', 20_000, 'ride', { trip: `t${version}`, from: 'west', to: 'west' }],
   ];
   const simulation = start(
@@ -123,4 +122,20 @@ test('after two malformed maps an app asks for none until its breaker has slept 
       .filter(({ f }) => f === 'ride')
       .map((ride) => ride['map']),
   ).toEqual([0, 0, 0, 4, 5]);
+});
+
+test('a crowd is told an earlier answer only while that is recent, and otherwise shares one search', () => {
+  const behindCrowd = (pauseMicros: number): unknown => {
+    const simulation = start(['c1', 20_000, 'nearby', HERE], locate('d1', 1, 37.78), [
+      'c1',
+      pauseMicros,
+      'nearby',
+      { ...HERE, crowd: 50 },
+    ]);
+    simulation.kernel.runUntil(5 * SECOND);
+    return completions(simulation).at(-1)?.value;
+  };
+  expect(behindCrowd(SECOND / 2)).toMatchObject({ isStale: true, drivers: [] });
+  // Fifty searches would take two seconds, and the app would have turned to another server.
+  expect(behindCrowd(2 * SECOND)).toMatchObject({ isStale: false, drivers: [['d1', 1]], index: 'west-1/0' });
 });

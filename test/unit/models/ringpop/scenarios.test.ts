@@ -4,6 +4,8 @@ import { History } from '../../../../src/history/history.ts';
 import { DEFAULT_CONFIG } from '../../../../src/models/ringpop/config.ts';
 import { RINGPOP } from '../../../../src/models/ringpop/ringpop.ts';
 import { drawTopology } from '../../../../src/models/ringpop/workload.ts';
+import { drawPlan } from '../../../../src/search/draw-plan.ts';
+import { simulate } from '../../../../src/search/simulate.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { Random } from '../../../../src/workloads/random.ts';
@@ -22,6 +24,7 @@ function start(operations: readonly PlannedOperation[] = []): Simulation {
 
 interface Ring {
   readonly members: readonly string[];
+  readonly checksum: number;
   readonly owners: Readonly<Record<string, string>>;
 }
 
@@ -58,9 +61,12 @@ test('both sides of a partition have an owner for each cell, and find each other
     expect(members).toEqual(side);
     for (const owner of Object.values(owners)) expect(side).toContain(owner);
   }
+  const checksums = (): number => new Set([...ringsOf(simulation).values()].map(({ checksum }) => checksum)).size;
+  expect(checksums()).toBeGreaterThan(1);
   heal();
   simulation.kernel.runUntil(40 * SECOND);
   for (const { members } of ringsOf(simulation).values()) expect(members).toEqual([...LEFT, ...RIGHT]);
+  expect(checksums()).toBe(1);
   expect(checkRingAgreement(new History(simulation.recorder.operations)).verdict).toBe('holds');
 });
 
@@ -75,6 +81,32 @@ test('a node whose clock was set back is dead to the others until the clock has 
   expect(ringsOf(simulation).get('n1')?.members).not.toContain('n4');
   simulation.kernel.runUntil(90 * SECOND);
   expect(ringsOf(simulation).get('n1')?.members).toContain('n4');
+});
+
+test('a node that restarts with an earlier incarnation takes over the one that the others know', () => {
+  const simulation = start();
+  const node = simulation.nodeNamed('n4');
+  simulation.crash(node);
+  node.clock.shift(-60 * SECOND);
+  simulation.restart(node);
+  simulation.kernel.runUntil(15 * SECOND);
+  expect(new Set([...ringsOf(simulation).values()].map(({ checksum }) => checksum)).size).toBe(1);
+});
+
+test('the step past the contract breaks the ring by its clock, and not by its pause', () => {
+  const plan = drawPlan({
+    system: 'ringpop',
+    variant: null,
+    seed: 1,
+    preset: 'none',
+    pastContract: 'clock-set-back',
+    operations: 10,
+  });
+  expect(checkRingAgreement(simulate(plan).history)).toMatchObject({
+    anomalies: expect.arrayContaining([expect.objectContaining({ kind: 'dead-for-ever' })]) as unknown,
+  });
+  const faults = plan.faults.filter(({ kind }) => kind === 'pause');
+  expect(checkRingAgreement(simulate({ ...plan, faults }).history).verdict).toBe('holds');
 });
 
 test('the trip store serves soon after its idle leader has lost power', () => {

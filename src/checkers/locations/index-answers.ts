@@ -1,0 +1,34 @@
+import { HistoryError, show } from '../../history/history-error.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { fieldsOf, resultOf } from '../values.ts';
+
+const SHAPE = '{ cell, drivers: [[driver, version], …], index, isStale }';
+
+/** An answer of an index, with the location versions of the drivers in it. */
+export interface IndexAnswer {
+  readonly invocation: Invocation;
+  readonly index: string;
+  /** Equal for lookups of the same cell or circle. */
+  readonly area: string;
+  readonly drivers: readonly (readonly [driver: string, version: number])[];
+  /** Whether it is an earlier answer, repeated under load. */
+  readonly isStale: boolean;
+}
+
+/** Successful lookups in the order of their invocations. */
+export function readLooks(history: History): readonly IndexAnswer[] {
+  return history.of('nearby').flatMap((invocation): readonly IndexAnswer[] => {
+    if (invocation.outcome !== 'ok') return [];
+    const result = resultOf(invocation);
+    const { cell, at, radiusMeters, drivers, index, isStale } = fieldsOf(result, SHAPE);
+    const isShown = (entry: unknown): boolean =>
+      Array.isArray(entry) && typeof entry[0] === 'string' && typeof entry[1] === 'number';
+    if (typeof cell !== 'string' || typeof index !== 'string' || !Array.isArray(drivers) || !drivers.every(isShown))
+      throw new HistoryError(`${show(result.value)} is no look at an index; expected ${SHAPE}`, {
+        operation: result.index,
+        field: 'value',
+      });
+    const area = JSON.stringify([cell, at, radiusMeters]);
+    return [{ invocation, index, area, drivers: drivers as IndexAnswer['drivers'], isStale: isStale === true }];
+  });
+}
