@@ -50,7 +50,7 @@ export function checkExactGeometry(history: History): Verdict {
   for (const invocation of history.of('locate')) {
     const { driver, version, at } = fieldsOf(invocation.invoke, '{ driver, version, at }');
     const point = at === null ? undefined : pointOf(invocation);
-    if (point !== undefined) checkValidation(invocation, point, findings);
+    if (point !== undefined) checkValidation(history, invocation, point, findings);
     if (invocation.outcome === 'fail') continue;
     const report = { invocation, version: Number(version), place: point && placeOf(point) };
     reports.set(`${String(driver)} ${report.version}`, report);
@@ -92,13 +92,21 @@ export function checkExactGeometry(history: History): Verdict {
   );
 }
 
-function checkValidation(report: Invocation, [latitude, longitude]: Point, findings: Findings): void {
+function checkValidation(history: History, report: Invocation, [latitude, longitude]: Point, findings: Findings): void {
   const exists = Math.abs(latitude) <= 90 && Math.abs(longitude) <= 180;
   if (exists ? resultOf(report)['error'] !== 'no such place' : report.outcome !== 'ok') return;
-  findings.add(exists ? 'refused-location' : 'impossible-location', () => ({
-    message: `${describeInvocation(report)} was ${exists ? 'refused' : 'accepted'} with the latitude ${latitude} and the longitude ${longitude}.`,
-    operations: indicesOf(report),
-  }));
+  findings.add(exists ? 'refused-location' : 'impossible-location', () => {
+    const { driver, version } = fieldsOf(report.invoke, '{ driver, version, at }');
+    const kept = history.observations('locations').find((stated) => {
+      const { indexed } = fieldsOf(stated, '{ stored, indexed }') as { indexed?: Record<string, readonly unknown[]> };
+      return indexed?.[String(driver)]?.[0] === version;
+    });
+    const outcome = kept === undefined ? '' : `; the index of ${kept.process} has driver ${String(driver)} there`;
+    return {
+      message: `${describeInvocation(report)} was ${exists ? 'refused' : 'accepted'} with the latitude ${latitude} and the longitude ${longitude}${outcome}.`,
+      operations: [...indicesOf(report), ...(kept === undefined ? [] : [kept.index])],
+    };
+  });
 }
 
 function pointOf({ invoke }: Invocation): Point {

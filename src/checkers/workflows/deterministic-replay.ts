@@ -20,7 +20,7 @@ export const DETERMINISTIC_REPLAY: Guarantee = {
 
 const SHAPE = '{ workflow, run, decisions: [{ position, at, commands }, …] }';
 
-/** What the code asked for when a worker replayed the decision at this position and time of a run. */
+/** The commands that the code issued when a worker replayed the decision at this position and time of a run. */
 interface Replayed {
   readonly position: number;
   readonly at: unknown;
