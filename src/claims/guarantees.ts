@@ -61,6 +61,7 @@ import { NO_LOST_RECORD } from '../checkers/log/no-lost-record.ts';
 import { NO_PHANTOM_RECORD } from '../checkers/log/no-phantom-record.ts';
 import { OFFSET_AGREEMENT } from '../checkers/log/offset-agreement.ts';
 import { RECORD_ORDER } from '../checkers/log/record-order.ts';
+import { EXACT_GEOMETRY } from '../checkers/locations/exact-geometry.ts';
 import { LOCATION_AGREEMENT } from '../checkers/locations/location-agreement.ts';
 import { REGIONAL_REFUSAL } from '../checkers/locations/regional-refusal.ts';
 import { STEADY_INDEX, FRESH_LOCATIONS } from '../checkers/locations/steady-index.ts';
@@ -91,6 +92,7 @@ import { EXACTLY_ONCE_PAYMENT } from '../checkers/workflows/exactly-once-payment
 import { PUNCTUAL_TIMERS } from '../checkers/workflows/punctual-timers.ts';
 import { SIGNAL_DELIVERY } from '../checkers/workflows/signal-delivery.ts';
 import { SINGLE_HISTORY } from '../checkers/workflows/single-history.ts';
+import { WORKFLOW_PROGRESS } from '../checkers/workflows/workflow-progress.ts';
 import type { Claim } from './vocabulary.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import type { TradeoffMeasure } from './judgement.ts';
@@ -175,11 +177,13 @@ export const GUARANTEES: readonly Guarantee[] = [
   DETECTOR_ACCURACY,
   LOCATION_AGREEMENT,
   STEADY_INDEX,
+  EXACT_GEOMETRY,
   FRESH_LOCATIONS,
   REGIONAL_REFUSAL,
   SINGLE_HISTORY,
   SIGNAL_DELIVERY,
   PUNCTUAL_TIMERS,
+  WORKFLOW_PROGRESS,
   EXACTLY_ONCE_PAYMENT,
   DETERMINISTIC_REPLAY,
   TIME_ORDERED_IDS,
