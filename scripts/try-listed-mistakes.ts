@@ -1,32 +1,61 @@
-// Plants each mistake of listed-mistakes.ts alone, and prints the first seeds of `everything` that detect it.
-// Run: npm run mutants:listed -- [--seeds 300] [--hits 3] [part of a system or a mistake …]
+// Plants each mistake of listed-mistakes.ts alone, and prints the first seeds of `everything` that detect it, and a tally.
+// Run: npm run mutants:listed -- [--seeds 300] [--hits 1] [--write] [part of a system or a mistake …]
+import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { format, resolveConfig } from 'prettier';
 import type { PlanRequest } from '../src/search/plan.ts';
-import { LISTED_MISTAKES, mutantOf } from './listed-mistakes.ts';
+import { LISTED_MISTAKES, type ListedMistake, mutantOf, titleOf } from './listed-mistakes.ts';
+import { type Hit, rowOf, TABLE_HEAD, tallyOf, type Trial } from './listed-mistakes/table.ts';
 import { tryMutant } from './try-mutant.ts';
 
 /** So many runs stay well below the time after which a mutant counts as endless. */
-const BATCH = 75;
+const BATCH = 50;
+
+const PAGE = 'docs/mutants.md';
+const MEASURED = /(?<=<!-- measured -->).*(?=<!-- end of measured -->)/s;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { seeds: { type: 'string', default: '300' }, hits: { type: 'string', default: '3' } },
+  options: {
+    seeds: { type: 'string', default: '300' },
+    hits: { type: 'string', default: '1' },
+    write: { type: 'boolean', default: false },
+  },
 });
 const seeds = Number(values.seeds);
+if (values.write && positionals.length > 0) throw new Error(`--write is for all mistakes; leave out ${positionals[0]}`);
 
-for (const listed of LISTED_MISTAKES) {
-  const { system, mistake } = listed;
-  const title = `${system}: ${mistake}`;
-  if (positionals.length > 0 && !positionals.some((part) => title.includes(part))) continue;
-  const hits: string[] = [];
+async function hitsOf(listed: ListedMistake): Promise<readonly Hit[]> {
+  const { system } = listed;
+  const [variant, mutant] = 'variant' in listed ? [listed.variant, undefined] : [null, mutantOf(listed)];
+  const hits: Hit[] = [];
   for (let done = 0; done < seeds && hits.length < Number(values.hits);) {
     const requests = Array.from({ length: Math.min(BATCH, seeds - done) }, (_, at): PlanRequest => {
-      return { system, variant: null, seed: done + at + 1, preset: 'everything', pastContract: null, operations: 200 };
+      return { system, variant, seed: done + at + 1, preset: 'everything', pastContract: null, operations: 200 };
     });
-    const outcomes = await tryMutant(mutantOf(listed), requests, 'listed');
+    const outcomes = await tryMutant(mutant, requests, `listed-${system}`);
     done += outcomes.length;
     const broken = outcomes.at(-1)?.broken ?? null;
-    if (broken !== null) hits.push(`${done} (${broken})`);
+    // An error may come of an edit that no longer fits the code around it, so it detects nothing.
+    if (broken?.startsWith('error: ') === true) console.error(`${titleOf(listed)}: seed ${done}: ${broken}`);
+    else if (broken !== null) hits.push({ seed: done, guarantee: broken });
   }
-  console.log(`${title}: ${hits.join(', ') || `not detected in ${seeds} seeds`}`);
+  return hits;
 }
+
+const trials: Trial[] = [];
+console.log(TABLE_HEAD);
+for (const listed of LISTED_MISTAKES) {
+  if (positionals.length > 0 && !positionals.some((part) => titleOf(listed).includes(part))) continue;
+  const trial = { listed, hits: await hitsOf(listed) };
+  trials.push(trial);
+  console.log(rowOf(trial));
+}
+const { text, isMet } = tallyOf(trials, seeds);
+console.log(`\n${text}`);
+if (values.write) {
+  const measured = ['', '', TABLE_HEAD, ...trials.map(rowOf), '', text, '', ''].join('\n');
+  const page = readFileSync(PAGE, 'utf8').replace(MEASURED, () => measured);
+  writeFileSync(PAGE, await format(page, { ...(await resolveConfig(PAGE)), filepath: PAGE }));
+}
+if (!isMet) process.exitCode = 1;

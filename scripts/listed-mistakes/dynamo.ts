@@ -1,0 +1,72 @@
+import type { Mistake } from './mistake.ts';
+
+export const DYNAMO: readonly Mistake[] = [
+  {
+    mistake: 'a restarted server uses the names of versions again',
+    variant: 'actor-reused',
+  },
+  {
+    mistake: 'owners acknowledge before the sync',
+    file: 'dynamo/replica.ts',
+    right: 'yield* this.#host.sync(hintFor === null ? STORE : HINTS);',
+    wrong:
+      "if (hintFor !== null) yield* this.#host.sync(HINTS); else this.#host.spawn('sync', (function* (host) { yield* host.sync(STORE); })(this.#host));",
+  },
+  {
+    mistake: 'a register returns only its latest sibling',
+    file: 'dynamo/coordinator.ts',
+    right: 'liveValues(merged)',
+    wrong:
+      "liveValues(!key.startsWith('register') ? merged : merged.toSorted((a, b) => a.writtenMicros - b.writtenMicros).slice(-1))",
+  },
+  {
+    mistake: 'replicas are not spread over zones',
+    file: 'parts/hash-ring.ts',
+    right: ' && isNewPlace',
+    wrong: '',
+  },
+  {
+    mistake: 'a key has one owner too few',
+    file: 'dynamo/membership.ts',
+    right: '.slice(0, this.#config.replicas)',
+    wrong: '.slice(0, this.#config.replicas - 1)',
+  },
+  {
+    mistake: 'an emptied server returns with its first role',
+    file: 'dynamo/membership.ts',
+    right: 'this.#restate(own.status, own.changes)',
+    wrong: 'this.#restate(this.status, own.changes + 1)',
+  },
+  {
+    mistake: 'a former owner drops a key without handing it over',
+    file: 'dynamo/hand-off.ts',
+    right: 'yield* this.#isTaken(owner, [entry])',
+    wrong: 'true',
+  },
+  {
+    mistake: 'a former owner hands a key to one owner only',
+    file: 'dynamo/hand-off.ts',
+    right: 'yield* this.#isTaken(owner, [entry])',
+    wrong: 'takers.size > 0 || (yield* this.#isTaken(owner, [entry]))',
+  },
+  {
+    mistake: 'a delivered hint is deleted with what was added meanwhile',
+    file: 'parts/hint-store.ts',
+    right: 'if (this.#hints.get(target)?.get(key) !== delivered) return;',
+    wrong: '',
+  },
+  {
+    mistake: 'a server is a member before it has its data',
+    file: 'dynamo/ring-change.ts',
+    right: 'const transfer:',
+    wrong: "this.#membership.become('member'); const transfer:",
+    invisible: 'Reads may be stale while the ring changes, and the data follows.',
+  },
+  {
+    mistake: 'anti-entropy only pulls',
+    file: 'dynamo/anti-entropy.ts',
+    right: 'this.#store.absorb(entries);',
+    wrong: '',
+    invisible: 'The peer pulls in its turn.',
+  },
+];

@@ -1,0 +1,52 @@
+import type { Mistake } from './mistake.ts';
+
+export const INVENTORY: readonly Mistake[] = [
+  {
+    mistake: 'the store ignores the error of its clock',
+    variant: 'trusts-its-clock',
+  },
+  {
+    mistake: 'the store accepts any fencing token',
+    file: 'inventory/stock-table.ts',
+    right: 'token === state.token && ',
+    wrong: '',
+  },
+  {
+    mistake: 'the store takes changes out of order',
+    file: 'inventory/stock-table.ts',
+    right: ' && sequence === state.sequence + 1',
+    wrong: '',
+  },
+  {
+    mistake: 'a repeated answer counts the expiry from its own time',
+    file: 'inventory/shop-server.ts',
+    right: 'replyOf(decision.answer, 0)',
+    wrong:
+      "replyOf(order.kind === 'reserve' && isRepeated ? { value: (at) => ({ ...decision.answer.value(at), until: at + this.#rules.catalog.lifeOf(order.item) }) } : decision.answer, reply.at)",
+  },
+  {
+    mistake: 'a sold reservation is cancelled',
+    file: 'inventory/decide.ts',
+    right: '!isHolding(row) && (',
+    wrong: "!isHolding(row) && status !== 'sold' && (",
+  },
+  {
+    mistake: 'a repeated confirmation is refused',
+    file: 'inventory/decide.ts',
+    right: "status === 'sold' && row.endedBy === request",
+    wrong: 'false',
+  },
+  {
+    mistake: 'a repeated request reserves again',
+    file: 'inventory/decide.ts',
+    right: 'held.reservations.get(request)',
+    wrong: 'undefined',
+  },
+  {
+    mistake: "a shop releases another's lock",
+    file: 'inventory/lock-replica.ts',
+    right: '?.token === change.token',
+    wrong: '',
+    invisible: 'The store refuses the older token.',
+  },
+];

@@ -1,0 +1,13 @@
+/** In a file of src/models, `wrong` takes the place of `right`. */
+export interface Edit {
+  readonly file: string;
+  readonly right: string;
+  readonly wrong: string;
+}
+
+/** A mistake from the bug lists of real systems: an edit, or a variant that has it already. */
+export type Mistake = (Edit | { readonly variant: string }) & {
+  readonly mistake: string;
+  /** Why no schedule can show it to a client. That none has done so is no such reason. */
+  readonly invisible?: string;
+};

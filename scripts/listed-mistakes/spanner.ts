@@ -1,0 +1,78 @@
+import type { Mistake } from './mistake.ts';
+
+export const SPANNER: readonly Mistake[] = [
+  {
+    mistake: 'a commit of unknown outcome counts as aborted',
+    file: 'spanner/transaction.ts',
+    right: "return { type: 'unknown' };",
+    wrong: "return { type: 'aborted', why: 'no answer' };",
+  },
+  {
+    mistake: 'a new leader serves before its log is complete',
+    file: 'parts/replicated-log/leadership.ts',
+    right: 'for (const result of pending)',
+    wrong:
+      'this.#log.owner.elected(); return void (yield* this.propose({ barrier: this.ballot })); for (const result of pending)',
+  },
+  {
+    mistake: 'a closed timestamp counts before the commands below it are applied',
+    file: 'parts/replicated-log/replicated-log.ts',
+    right: ' || this.chosenUpTo < pending.slot',
+    wrong: '',
+  },
+  {
+    mistake: 'the delay to a time master counts as symmetric',
+    file: 'parts/true-time.ts',
+    right: 'answeredAt, latest: time + error - askedAt',
+    wrong: 'Math.round((askedAt + answeredAt) / 2), latest: time + error - Math.round((askedAt + answeredAt) / 2)',
+  },
+  {
+    mistake: 'a wounded transaction commits',
+    file: 'spanner/transaction-manager.ts',
+    right: 'this.locks.holds(id, key)',
+    wrong: 'true',
+  },
+  {
+    mistake: 'a replica learns what it accepted under another ballot',
+    file: 'parts/replicated-log/replicated-log.ts',
+    right: 'accepted?.ballot !== ballot',
+    wrong: 'accepted === undefined',
+  },
+  {
+    mistake: 'a snapshot lacks the commit at its own timestamp',
+    file: 'parts/version-store.ts',
+    right: 'version.timestamp <= timestamp',
+    wrong: 'version.timestamp < timestamp',
+  },
+  {
+    mistake: 'a new leader does not restore read locks',
+    file: 'spanner/transaction-manager.ts',
+    right: "for (const key of reads) this.locks.restore(transaction, key, 'shared');",
+    wrong: '',
+  },
+  {
+    mistake: 'a presumed abort is not logged',
+    file: 'spanner/coordinator.ts',
+    right: "!tablet.outcomes.has(id) && !(yield* this.#manager.replica.propose({ type: 'abort', id }))",
+    wrong: 'false',
+  },
+  {
+    mistake: 'moved keys lose their timestamp floor',
+    file: 'spanner/tablet.ts',
+    right: 'floor: Math.max(floor, this.floor)',
+    wrong: 'floor: 0',
+  },
+  {
+    mistake: 'a new leader does not wait out the timestamps in its log',
+    file: 'spanner/tablet-replica.ts',
+    right: 'yield* mechanisms.commitWait(host, clock, this.tablet.floor);',
+    wrong: '',
+  },
+  {
+    mistake: 'a commit is applied twice',
+    file: 'spanner/tablet.ts',
+    right: 'if (this.outcomes.has(command.id)) return undefined;',
+    wrong: '',
+    invisible: 'Nobody proposes one twice.',
+  },
+];
