@@ -8,6 +8,6 @@ export interface Edit {
 /** A mistake from the bug lists of real systems: an edit, or a variant that has it already. */
 export type Mistake = (Edit | { readonly variant: string }) & {
   readonly mistake: string;
-  /** Why no schedule can show it to a client. That none has done so is no such reason. */
+  /** Why no schedule makes it break a promise. That none has done so is no such reason. */
   readonly invisible?: string;
 };

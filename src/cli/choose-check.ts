@@ -149,8 +149,13 @@ function parsePairs(
   return pairs && new Map(pairs as [string, string][]);
 }
 
+/** Whether `--spec` names a file, whose code may take any time for a step. */
+export function isOwnSpec(given: string): boolean {
+  return /[./\\]/.test(given);
+}
+
 async function againstSpec(given: string, options: CheckOptions, reading: ReadOptions): Promise<Check> {
-  const builtIn = /[./\\]/.test(given) ? undefined : parseName('spec', given, specNames);
+  const builtIn = isOwnSpec(given) ? undefined : parseName('spec', given, specNames);
   const spec = builtIn === undefined ? await loadSpec(given) : specOf(builtIn);
   const read = { ...reading, isClientIrrelevant: spec.byProcess !== true };
   const { initial, only, workers, memory, steps } = options;
@@ -238,5 +243,7 @@ function refuseStrayFlags(options: CheckOptions, useful: readonly string[]): voi
     ['--dot', options.dot],
   ];
   const [stray] = given.find(([flag, value]) => value !== undefined && !useful.includes(flag)) ?? [];
+  if (stray === '--memory' && options.isolation !== undefined)
+    throw new UsageError('--memory goes with --spec only. With --isolation, fewer --steps take less memory.');
   if (stray !== undefined) throw new UsageError(`${stray} goes with ${HOMES[stray]} only.`);
 }

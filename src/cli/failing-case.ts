@@ -5,7 +5,7 @@ import { knownSystems, systemNamed } from '../models/registry.ts';
 import type { FailureCase } from '../report/report-view.ts';
 import { CaseError, type CaseFile, isEdited, readCase } from '../search/case-file.ts';
 import { codeVersion } from '../search/code-version.ts';
-import { explanationBeside } from '../search/explain/explanation.ts';
+import { type Explanation, explanationBeside } from '../search/explain/explanation.ts';
 import type { Plan } from '../search/plan.ts';
 import { type JudgedRun, runPlan } from '../search/run-plan.ts';
 import { findAnomaly, type Signature, signatureOf } from '../search/shrink/signature.ts';
@@ -108,10 +108,13 @@ export function openFailingCase(path: string, options: FailingCaseOptions): Fail
  * Runs a case again with a trace, and collects all data for its page. Omits a stored explanation if it belongs to an
  * older version of the case or the code.
  */
-export function loadFailureCase(caseFile: string, recorded: CaseFile): FailureCase {
+export function loadFailureCase(
+  caseFile: string,
+  recorded: CaseFile,
+  { explanation }: { readonly explanation?: Explanation } = explanationBeside(caseFile),
+): FailureCase {
   const { run, result } = runCase(caseFile, recorded, { trace: true });
   const { shrunk } = recorded;
-  const { explanation } = explanationBeside(caseFile);
   const anomaly = explanation && findAnomaly(result.judgement, explanation.signature);
   return {
     caseFile,

@@ -24,7 +24,8 @@ export function reportError(error: unknown, program: Command, argv: readonly str
   return isBadInput ? EXIT_USAGE : EXIT_INTERNAL;
 }
 
-function isAboutInput(error: unknown): boolean {
+/** Whether an error is the fault of what was given, not of this program. */
+export function isAboutInput(error: unknown): boolean {
   const files = [HistoryError, CaseError, ModuleError, ScenarioError, ResultsFileError, WriteError];
   const kinds = [UsageError, UnknownNameError, StoreError, IsolationError, EngineError, ...files];
   return kinds.some((kind) => error instanceof kind) || isFileSystemError(error);

@@ -4,7 +4,7 @@ import type { CampaignSummary } from '../search/campaign/summary.ts';
 import { writeWhole, makeFolderFor } from '../write-whole.ts';
 import { prepareDirectory } from './campaign-options.ts';
 import { type OptionEntry, parseName, UsageError } from './arguments.ts';
-import type { Terminal } from './terminal.ts';
+import { type Terminal, withoutControls } from './terminal.ts';
 
 /** Options that select the reporters. */
 export interface ReporterOptions {
@@ -63,7 +63,7 @@ export function runReporters(summary: CampaignSummary, reporters: readonly Chose
     if (file === undefined) (name === 'github' ? terminal.annotate : terminal.out)(text);
     else {
       makeFolderFor(file);
-      writeWhole(file, text);
+      writeWhole(file, name === 'console' ? withoutControls(text) : text);
     }
   }
 }

@@ -1,4 +1,5 @@
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
+import { onLongSearch } from '../checkers/long-search.ts';
 
 const INTERVAL_MILLIS = 10_000;
 
@@ -11,18 +12,34 @@ const PROGRAM = `
     process.getBuiltinModule('node:fs').writeSync(2, 'after ' + seconds + ' s: ' + text + '\\n');
   }, intervalMillis);`;
 
-/** Runs work that blocks this thread, while another thread writes a line to standard error at intervals. */
+interface ProgressLines {
+  readonly text: string;
+  /** Whether the work may be long even without a long search. If not, the thread starts only with one. */
+  readonly isLarge: boolean;
+  readonly intervalMillis?: number;
+}
+
+/**
+ * Runs work that blocks this thread, while another thread writes a line to standard error at intervals. To start that
+ * thread takes longer than most small checks do.
+ */
 export async function withProgressLines<T>(
-  text: string,
+  { text, isLarge, intervalMillis = INTERVAL_MILLIS }: ProgressLines,
   work: () => Promise<T>,
-  intervalMillis: number = INTERVAL_MILLIS,
 ): Promise<T> {
-  const worker = new Worker(PROGRAM, { eval: true, workerData: { text, intervalMillis } });
-  // A closed or full standard error ends the lines, not the work.
-  worker.on('error', () => undefined);
+  let worker: Worker | undefined;
+  const start = (): void => {
+    const threads = process.getBuiltinModule('node:worker_threads');
+    worker = new threads.Worker(PROGRAM, { eval: true, workerData: { text, intervalMillis } });
+    // A closed or full standard error ends the lines, not the work.
+    worker.on('error', () => undefined);
+  };
+  if (isLarge) start();
+  else onLongSearch(start);
   try {
     return await work();
   } finally {
-    await worker.terminate();
+    onLongSearch(undefined);
+    await worker?.terminate();
   }
 }

@@ -1,4 +1,5 @@
 import type { VerdictKind } from '../checkers/verdict.ts';
+import { renderPaint } from '../reporters/text/paint.ts';
 import { troubleOf } from '../write-whole.ts';
 
 /** Output streams and interruption of a command. */
@@ -55,19 +56,15 @@ export function processTerminal(): Terminal {
   };
 }
 
-/**
- * Matches a coloured verdict, or a control character: C0 except tab and newline, DEL, C1, and Unicode's direction marks
- * and line separators.
- */
-const PAINTED_OR_CONTROL =
-  /\u001b\[3\dm[a-z]+\u001b\[39m|[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
+/** C0 except tab and newline, DEL, C1, and Unicode's direction marks and line separators. */
+const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
 /**
  * Escapes control characters, so that text from files can't manipulate the terminal. In a JSON document, the escapes
- * have the same meaning.
+ * have the same meaning. Only words that this process has painted get colours.
  */
 export function withoutControls(text: string): string {
-  return text.replace(PAINTED_OR_CONTROL, (found) => (found.length === 1 ? escapeCharacter(found) : found));
+  return renderPaint(text, (plain) => plain.replace(CONTROL, escapeCharacter));
 }
 
 /** Escapes GitHub's workflow commands, which begin a line with `::`, or contain `##[`. */

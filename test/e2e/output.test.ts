@@ -110,6 +110,19 @@ test('what a file name says is no command for a terminal or for GitHub', async (
   expect(err).toBe('capcheck: x\\u001b[31m\n \\u003a:error::forged: there is no such file\n');
 });
 
+test('in colours, a verdict is painted, and a file name that looks like one is not', async () => {
+  const name = '\u001b[32mholds\u001b[39m';
+  const cwd = folderWith(name, linesOf('0 invoke write 1', '0 ok write 1', '0 invoke read', '0 ok read 2'));
+  const { out } = await runInShell('env -u NO_COLOR FORCE_COLOR=1 "$@"', ['check', name, '--spec', 'register'], cwd);
+  expect(
+    out
+      .split('\u001b')
+      .slice(1)
+      .map((rest) => rest.slice(0, 4)),
+  ).toEqual(['[31m', '[39m']);
+  expect(out).toContain('\u001b[31mviolated\u001b[39m');
+});
+
 test('a working directory that somebody has deleted ends in an error, not in a run without end', async () => {
   const args = ['run', 'dynamo', '--variant', 'equal-clocks-concurrent', '--seed', '1', '--ops', '60'];
   const script = 'mkdir gone && cd gone && rmdir ../gone && timeout --signal KILL 60 "$@"';

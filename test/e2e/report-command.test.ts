@@ -58,6 +58,23 @@ test.each([
   });
 });
 
+test.each(['golden.explain.json', 'another.json', 'recall.json', 'boundary.json'])(
+  'a damaged %s is named, and all other pages are written',
+  async (name) => {
+    const folder = temporaryFolder();
+    copyFileSync(GOLDEN, join(folder, 'golden.json'));
+    const [whole, rest] = [temporaryFolder(), temporaryFolder()];
+    await runCliHere('report', folder, '--out', whole);
+    writeFileSync(join(folder, name), '{"format');
+    expect(await runCliHere('report', folder, '--out', rest)).toMatchObject({
+      code: 254,
+      err: expect.stringContaining(`the report lacks ${join(folder, name)}.`),
+    });
+    expect(readdirSync(rest)).toContain('index.html');
+    expect(readdirSync(rest)).toEqual(readdirSync(whole));
+  },
+);
+
 test('a folder with nothing to show is bad usage', async () => {
   const { code, err } = await runCliHere('report', temporaryFolder());
   expect(code).toBe(254);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { WORKLOADS } from '../../src/cli/ask-workload.ts';
 import { linesOf } from '../helpers/check-content.ts';
 import { readCorpus } from '../helpers/input/seed-files.ts';
 import { type InputTally, tryCorpus, trySeed } from '../helpers/input/try-file.ts';
@@ -12,6 +13,9 @@ test('each history of the project has one verdict, whoever judges it, and with i
   expect(tally['by a spec: violated']).toBeGreaterThan(10);
   expect(tally['same verdict with a shift by 2^60']).toBeGreaterThan(10);
   expect(tally['by a claim: holds']).toBeGreaterThan(5);
+  // The first three are judged by levels, and the last four are parts of `session-guarantees`.
+  for (const workload of WORKLOADS.slice(3, -4))
+    expect(tally[`same verdict with large integers in ${workload}`], workload).toBeGreaterThan(0);
 });
 
 test('changed histories are refused or judged, without a crash and with one verdict', async () => {

@@ -1,4 +1,5 @@
 import { showKey } from '../describe.ts';
+import { noteSearchSteps } from '../long-search.ts';
 import {
   checkOperationsVerbose,
   type CheckResult,
@@ -207,6 +208,7 @@ function modelOf(spec: Spec, initial: unknown): PorcupineModel {
   return toModel<KeyedState, Call, undefined, number>({
     init: () => [keyed(initial)],
     step({ state }, call) {
+      noteSearchSteps(1);
       const next = spec.step(state, call).map(keyed);
       return call.known ? next : [keyed(state), ...next];
     },

@@ -9,11 +9,12 @@ import { FORMATS } from '../../history/format.ts';
 import { stringifyDocument } from '../../history/json/exact-json.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
 import { locateInFile, readHistory } from '../../history/read.ts';
-import { chooseCheck, type CheckOptions, type Finding } from '../choose-check.ts';
+import { chooseCheck, type CheckOptions, type Finding, isOwnSpec } from '../choose-check.ts';
 import { exitCodeOf, type Terminal } from '../terminal.ts';
 import { addOptions, type OptionEntry, UsageError } from '../arguments.ts';
 import type { Headline } from '../circumstances.ts';
 import { formatFindings } from '../findings-text.ts';
+import { withProgressLines } from '../still-working.ts';
 import { WriteError, writingTo } from '../../write-whole.ts';
 
 const OPTIONS: readonly OptionEntry[] = [
@@ -35,7 +36,10 @@ const OPTIONS: readonly OptionEntry[] = [
     flags: '--workers <n>',
     help: 'with --spec: threads for the objects of a large history (default: one for each core); the verdict does not depend on it',
   },
-  { flags: '--memory <mib>', help: 'with --spec: mebibytes that all searches together may take (default: 1024)' },
+  {
+    flags: '--memory <mib>',
+    help: 'with --spec: mebibytes that all searches together may take (default: 1024); with --isolation, --steps bounds the memory',
+  },
   {
     flags: '--steps <n>',
     help:
@@ -109,7 +113,10 @@ export function addCheck(program: Command, terminal: Terminal, exit: (code: numb
     );
   addOptions(command, OPTIONS).action(async (files: readonly string[], options: CheckCommandOptions) => {
     const paths = files.map((file) => (file === '-' ? STANDARD_INPUT : historyIn(file)));
-    exit(await check(paths, options, terminal));
+    const hasSteps = (options.spec ?? options.isolation) !== undefined;
+    const text = hasSteps ? 'still checking; --steps limits the search' : 'still checking';
+    const isLarge = mayBeLarge(paths) || isOwnSpec(options.spec ?? '');
+    exit(await withProgressLines({ text, isLarge }, () => check(paths, options, terminal)));
   });
 }
 
@@ -173,14 +180,17 @@ function writeCycle(file: string, history: History, findings: readonly Finding[]
   else writingTo(file, () => writeFileSync(file, cycleToDot(history, cycle)));
 }
 
-/** Below this size, a check takes hardly longer than the start of a thread. */
-const SMALL_BYTES = 65_536;
+/** Below this size, only a search can take long. */
+const SMALL_BYTES = 262_144;
 
-/** The search for an order of operations or transactions is exponential. The size of a packed file or a pipe says nothing. */
-function mayTakeMinutes(file: string, { isolation, spec }: CheckOptions): boolean {
-  if (isolation === undefined && spec === undefined) return false;
-  const isSmall = existsSync(file) && statSync(file).isFile() && statSync(file).size < SMALL_BYTES;
-  return !isSmall || file.endsWith('.gz');
+/** The size of a packed file or a pipe says nothing. A missing file is reported by its reader. */
+function mayBeLarge(files: readonly string[]): boolean {
+  const sizeOf = (file: string): number => {
+    if (!existsSync(file)) return 0;
+    const stats = statSync(file);
+    return stats.isFile() && file !== STANDARD_INPUT && !file.endsWith('.gz') ? stats.size : Infinity;
+  };
+  return files.reduce((bytes, file) => bytes + sizeOf(file), 0) >= SMALL_BYTES;
 }
 
 async function check(files: readonly string[], options: CheckCommandOptions, terminal: Terminal): Promise<number> {
@@ -195,7 +205,7 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
   const pages: string[] = [];
   const unwritten: WriteError[] = [];
   for (const file of files) {
-    const findings = await (mayTakeMinutes(file, options) ? judgeWithProgress(file) : judgeOne(file));
+    const findings = await judgeOne(file);
     results.push({
       file,
       verdict: overallVerdict(findings.map(({ verdict }) => verdict.verdict)),
@@ -216,11 +226,6 @@ async function check(files: readonly string[], options: CheckCommandOptions, ter
     if (violated?.verdict.verdict !== 'violated') return undefined;
     const { tellViolation } = await import('../circumstances.ts');
     return tellViolation(violated.name, violated.verdict, file, read);
-  }
-
-  async function judgeWithProgress(file: string): Promise<readonly Finding[]> {
-    const { withProgressLines } = await import('../still-working.ts');
-    return withProgressLines('still checking; --steps limits the search', () => judgeOne(file));
   }
 
   /** Judges a file. Errors that name an operation by position get its line number. */

@@ -4,13 +4,15 @@ import type { Command } from 'commander';
 import type { FailureCase, Measured, OtherRuns } from '../../report/report-view.ts';
 import { writeReport } from '../../report/write-report.ts';
 import { readCase, validateFile } from '../../search/case-file.ts';
+import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { compileSchema, COUNTS, fields, listOf } from '../../search/schemas.ts';
 import { readResults, RESULTS_FILE } from '../../search/stored-results.ts';
 import { addOptions, type OptionEntry, UsageError } from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
 import { loadFailureCase } from '../failing-case.ts';
-import type { Terminal } from '../terminal.ts';
+import { isAboutInput } from '../report-error.ts';
+import { EXIT_USAGE, type Terminal } from '../terminal.ts';
 
 const CAMPAIGN_FILE = 'campaign.jsonl';
 const CASES_FOLDER = 'cases';
@@ -41,20 +43,42 @@ export function addReport(program: Command, terminal: Terminal, exit: (code: num
   });
 }
 
+/** Reads a file that the report can do without. A damaged one is named, and yields undefined. */
+type Tolerance = <T>(path: string, read: () => T) => T | undefined;
+
 async function report(directory: string, options: ReportOptions, terminal: Terminal): Promise<number> {
-  const failures = caseFilesIn(directory).map((path) => rerun(path, terminal));
+  const damaged: string[] = [];
+  const unlessDamaged: Tolerance = (path, read) => {
+    try {
+      return read();
+    } catch (error) {
+      if (!(error instanceof Error) || !isAboutInput(error)) throw error;
+      damaged.push(path);
+      terminal.err(`capcheck: ${error.message.includes(path) ? '' : `${path}: `}${error.message}\n`);
+      return undefined;
+    }
+  };
+  const failures = caseFilesIn(directory).flatMap(
+    (path) => unlessDamaged(path, () => rerun(path, terminal, unlessDamaged)) ?? [],
+  );
   const stored = storedResults(directory);
   const results = stored ?? failures.map(({ result }) => result);
+  if (results.length === 0 && failures.length === 0 && damaged.length > 0) return EXIT_USAGE;
   if (failures.length + results.length === 0)
     throw new UsageError(
       `${directory} has neither ${RESULTS_FILE} nor case files; expected what \`capcheck run --out\` wrote.`,
     );
   const { out = directory, compare } = options;
-  const measured = { ...readMeasured(directory), ...(compare === undefined ? {} : { other: readOther(compare) }) };
+  const measured = {
+    ...readMeasured(directory, unlessDamaged),
+    ...(compare === undefined ? {} : { other: readOther(compare) }),
+  };
   prepareDirectory(out);
   const { index } = await writeReport(out, results, failures, measured);
   terminal.out(`report: ${index}\n`);
-  return 0;
+  if (damaged.length === 0) return 0;
+  terminal.err(`capcheck: the report lacks ${damaged.join(', ')}.\n`);
+  return EXIT_USAGE;
 }
 
 /** The stored results; undefined if there are none. */
@@ -82,9 +106,10 @@ function caseFilesIn(directory: string): readonly string[] {
     .map((name) => join(folder, name));
 }
 
-function rerun(path: string, terminal: Terminal): FailureCase {
+function rerun(path: string, terminal: Terminal, unlessDamaged: Tolerance): FailureCase {
   const recorded = readCase(path);
-  const failure = loadFailureCase(path, recorded);
+  const explained = unlessDamaged(explanationPath(path), () => explanationBeside(path));
+  const failure = loadFailureCase(path, recorded, explained ?? {});
   if (failure.result.digest !== recorded.digest)
     terminal.err(`capcheck: ${path} runs differently now; it was recorded by code version ${recorded.codeVersion}.\n`);
   return failure;
@@ -95,22 +120,17 @@ const RECALL_FILE = 'recall.json';
 const BOUNDARY_FILE = 'boundary.json';
 const MEASURED_FILES: readonly string[] = [RECALL_FILE, BOUNDARY_FILE];
 
-/**
- * Reads these files.
- *
- * @throws UsageError for a file that is no JSON; CaseError for one with other content
- */
-function readMeasured(directory: string): Pick<Measured, 'recall' | 'boundary'> {
-  const recall = readJson(join(directory, RECALL_FILE));
-  const boundary = readJson(join(directory, BOUNDARY_FILE));
-  return {
-    ...(recall === undefined ? {} : { recall: expectRecall(join(directory, RECALL_FILE), recall) }),
-    ...(boundary === undefined ? {} : { boundary: expectBoundary(join(directory, BOUNDARY_FILE), boundary) }),
+function readMeasured(directory: string, unlessDamaged: Tolerance): Pick<Measured, 'recall' | 'boundary'> {
+  const read = <T>(name: string, expect: (path: string, found: unknown) => T): T | undefined => {
+    const path = join(directory, name);
+    return existsSync(path) ? unlessDamaged(path, () => expect(path, readJson(path))) : undefined;
   };
+  const recall = read(RECALL_FILE, expectRecall);
+  const boundary = read(BOUNDARY_FILE, expectBoundary);
+  return { ...(recall === undefined ? {} : { recall }), ...(boundary === undefined ? {} : { boundary }) };
 }
 
 function readJson(path: string): unknown {
-  if (!existsSync(path)) return undefined;
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as unknown;
   } catch {

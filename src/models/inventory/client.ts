@@ -43,7 +43,12 @@ export class Customer implements Client {
     const isReaderInHaste = f === 'stock' && isImpatient(operation);
     const timeoutMicros = isReaderInHaste ? READER_TIMEOUT_MICROS : CLIENT_TIMEOUT_MICROS;
     const answer = yield* this.#shops.ask(questionOf(f, value), timeoutMicros, !isImpatient(operation));
-    if (answer.status === 'done') return { type: 'ok', value: answer.value };
+    if (answer.status === 'done')
+      return {
+        type: 'ok',
+        value: answer.value,
+        ...(answer.underLease && { extra: { underLease: [answer.underLease] } }),
+      };
     // A read without an answer has changed nothing.
     return { type: answer.status === 'retry' && f !== 'stock' ? 'info' : 'fail', value, error: answer.why };
   }

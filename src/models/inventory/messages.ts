@@ -1,5 +1,5 @@
 import type { Connection } from '../parts/connections.ts';
-import type { NotLeading } from '../parts/leader-session.ts';
+import type { NotLeading, UnderLease } from '../parts/leader-session.ts';
 import type { Message } from '../../simulation/request.ts';
 
 /**
@@ -70,7 +70,7 @@ export type Order = Reserve | EndReservation | Expire;
  * the outcome is unknown.
  */
 export type ShopReply =
-  | { readonly status: 'done'; readonly value: unknown }
+  | { readonly status: 'done'; readonly value: unknown; readonly underLease?: UnderLease | undefined }
   | { readonly status: 'refused'; readonly why: string }
   | { readonly status: 'unavailable'; readonly why: string }
   | { readonly status: 'retry'; readonly why: string }
@@ -160,7 +160,7 @@ export type StoreReply =
   | { readonly status: 'opened'; readonly contents: StripeContents }
   /** `at`: the creation time that the store recorded for new reservations. */
   | { readonly status: 'changed'; readonly at: number }
-  | { readonly status: 'reading'; readonly reading: StockReading }
+  | { readonly status: 'reading'; readonly reading: StockReading; readonly underLease?: UnderLease }
   /** The token is outdated, or the change is not the next one under it. */
   | { readonly status: 'fenced' }
   | { readonly status: 'too-early' }

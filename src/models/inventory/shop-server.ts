@@ -49,7 +49,8 @@ export class ShopServer implements Program {
 
   *#read({ item }: AskStock): Task<ShopReply> {
     const reply = yield* this.#stripes.askStore({ kind: 'read-item', item });
-    return reply?.status === 'reading' ? { status: 'done', value: reply.reading } : UNAVAILABLE;
+    if (reply?.status !== 'reading') return UNAVAILABLE;
+    return { status: 'done', value: reply.reading, underLease: reply.underLease };
   }
 
   *#serve(order: Order): Task<ShopReply> {

@@ -101,7 +101,12 @@ export class StockReplica implements LogOwner {
       case 'change-stripes':
         return yield* this.#change(message);
       case 'read-item': {
-        const isSure = this.log.holdsLease || (yield* this.#decide({ type: 'look', id: this.#nextId() })) === true;
+        const { leadership, holdsLease, clock } = this.log;
+        if (leadership !== undefined && holdsLease) {
+          const underLease = { group: STOCK_LOG, ballot: leadership.ballot, at: clock.now().earliest };
+          return { status: 'reading', reading: this.table.read(message.item), underLease };
+        }
+        const isSure = (yield* this.#decide({ type: 'look', id: this.#nextId() })) === true;
         return isSure ? { status: 'reading', reading: this.table.read(message.item) } : { status: 'unknown' };
       }
     }

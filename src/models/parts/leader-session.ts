@@ -11,6 +11,13 @@ export interface NotLeading {
   readonly leader: string | null;
 }
 
+/** The lease under which a leader answered: its group and ballot, and a time that had certainly passed. */
+export interface UnderLease {
+  readonly group: string;
+  readonly ballot: number;
+  readonly at: number;
+}
+
 /**
  * Sends requests to the leader of one group. All requests of a session share the known leader, so a hint in one reply
  * redirects the others, too.

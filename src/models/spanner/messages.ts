@@ -1,5 +1,5 @@
 import type { Message } from '../../simulation/request.ts';
-import type { NotLeading } from '../parts/leader-session.ts';
+import type { NotLeading, UnderLease } from '../parts/leader-session.ts';
 import type { LockOwner } from '../parts/lock-table.ts';
 import type { Handover, TabletState, Write } from './tablet.ts';
 
@@ -134,13 +134,6 @@ export type ReadReply =
   | { readonly status: 'ok'; readonly value: unknown; readonly lockTable: string; readonly underLease: UnderLease }
   | Refused
   | NotLeading;
-
-/** The lease under which a leader answered: its group and ballot, and a time that had certainly passed. */
-export interface UnderLease {
-  readonly group: string;
-  readonly ballot: number;
-  readonly at: number;
-}
 
 export type LocateReply =
   { readonly status: 'ok'; readonly group: string; readonly leader: string | null } | NotLeading;

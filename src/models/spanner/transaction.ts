@@ -1,4 +1,4 @@
-import { askLeader, type NotLeading } from '../parts/leader-session.ts';
+import { askLeader, type NotLeading, type UnderLease } from '../parts/leader-session.ts';
 import type { LockOwner } from '../parts/lock-table.ts';
 import type {
   CommitReply,
@@ -8,7 +8,6 @@ import type {
   LockedRead,
   ReadReply,
   ReadRequest,
-  UnderLease,
 } from './messages.ts';
 import type { Write } from './tablet.ts';
 import type { Host } from '../../simulation/host.ts';

@@ -68,9 +68,10 @@ export class ApiServer implements Program {
   *#transact({ request, key, f, value }: PostTransaction): Task<ApiReply> {
     const isWanted = (): boolean => !this.#cancelled.has(request);
     const [procedure, argument] = key === null ? ['read', { f, value }] : ['perform', { key, f, value }];
-    const result = yield* this.#database.transact<object>(procedure, argument, isWanted);
+    const reply = yield* this.#database.commit(procedure, argument, isWanted);
     this.#host.sometimes('stripe: hedged reading cancelled', !isWanted());
-    return result === undefined ? { status: 'unavailable' } : { status: 'done', value: result };
+    if (reply === undefined) return { status: 'unavailable' };
+    return { status: 'done', value: reply.result, underLease: reply.underLease };
   }
 
   /** The completer: completes payments of failed attempts, and voids authorizations that have expired. */

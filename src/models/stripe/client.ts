@@ -110,6 +110,7 @@ function completionOf(value: unknown, result: SdkResult): Completion {
       return {
         type: 'ok',
         value: 'order' in (result.value as object) ? paidValue(result.value as PaymentAnswer) : result.value,
+        ...(result.underLease && { extra: { underLease: [result.underLease] } }),
       };
     case 'declined':
       return { type: 'fail', value, error: result.why };

@@ -98,12 +98,14 @@ export class DatabaseServer implements Program, ReplicatedRowStoreOwner {
 
   *#transact({ procedure, argument }: Transact): Task<TransactReply> {
     const transactions = this.#transactions;
-    if (transactions === undefined || !this.#store.isServing)
-      return { status: 'not-leading', leader: this.#store.log.lease.holderHint };
+    const { serving, options, lease } = this.#store.log;
+    if (transactions === undefined || serving === undefined) return { status: 'not-leading', leader: lease.holderHint };
     const now = this.#host.now();
-    return yield* transactions.run(procedure, levelOf(procedure, this.#mechanisms), (tx) =>
+    const underLease = { group: options.group, ballot: serving.token, at: now - CLOCK_MARGIN_MICROS };
+    const result = yield* transactions.run(procedure, levelOf(procedure, this.#mechanisms), (tx) =>
       runProcedure(tx, procedure, argument, now, this.#mechanisms),
     );
+    return { ...result, underLease };
   }
 
   #empty(events: readonly ChargeEvent[]): Task<boolean> {

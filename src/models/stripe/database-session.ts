@@ -20,13 +20,22 @@ export class DatabaseSession {
   /**
    * Runs a stored procedure in a transaction, again while the database aborts it. Undefined if the outcome is unknown.
    */
-  *transact<R>(procedure: string, argument: unknown, isWanted?: () => boolean): Task<R | undefined> {
+  *transact<R>(procedure: string, argument: unknown): Task<R | undefined> {
+    return (yield* this.commit(procedure, argument))?.result as R | undefined;
+  }
+
+  /** The same, with the lease under which the database has served it. */
+  *commit(
+    procedure: string,
+    argument: unknown,
+    isWanted?: () => boolean,
+  ): Task<Extract<TransactReply, { status: 'committed' }> | undefined> {
     const message: Transact = { kind: 'transact', procedure, argument };
     const deadline = this.#host.now() + DATABASE_TIMEOUT_MICROS;
     while (this.#host.now() < deadline) {
       const patience = deadline - this.#host.now();
       const reply = yield* this.#leader.ask<TransactReply>(message, DATABASE_TRY_MICROS, patience, isWanted);
-      if (reply?.status !== 'aborted') return reply?.status === 'committed' ? (reply.result as R) : undefined;
+      if (reply?.status !== 'aborted') return reply?.status === 'committed' ? reply : undefined;
       yield* this.#host.sleep(this.#host.randomBelow(PAUSE_MICROS));
     }
     return undefined;

@@ -1,5 +1,5 @@
 import type { Message } from '../../simulation/request.ts';
-import type { NotLeading } from '../parts/leader-session.ts';
+import type { NotLeading, UnderLease } from '../parts/leader-session.ts';
 import type { TransactionResult } from './transactions.ts';
 
 /** Charges a card, or only authorizes a charge, which holds the money until it is captured or voided. */
@@ -82,7 +82,7 @@ export interface PostTransaction extends Message {
  * `limited`: retry later. `unavailable`: the outcome is unknown.
  */
 export type ApiReply =
-  | { readonly status: 'done'; readonly value: unknown }
+  | { readonly status: 'done'; readonly value: unknown; readonly underLease?: UnderLease }
   | { readonly status: 'declined'; readonly why: string }
   | { readonly status: 'mismatch' }
   | { readonly status: 'conflict'; readonly isOwn: boolean }
@@ -96,7 +96,7 @@ export interface Transact extends Message {
   readonly argument: unknown;
 }
 
-export type TransactReply = TransactionResult<unknown> | NotLeading;
+export type TransactReply = (TransactionResult<unknown> & { readonly underLease: UnderLease }) | NotLeading;
 
 /**
  * API server → card network: moves the money. A known token gets the same answer again, until it expires. From then on,

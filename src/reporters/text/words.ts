@@ -1,11 +1,12 @@
 import pc from 'picocolors';
 import type { Exercised, VerdictKind } from '../../checkers/verdict.ts';
 import { countedWords } from '../../text/plain-text.ts';
+import { paint } from './paint.ts';
 
 /** A verdict, coloured if the terminal supports it. */
 export function paintVerdict(verdict: VerdictKind): string {
-  const paint = { holds: pc.green, violated: pc.red, unknown: pc.yellow, vacuous: pc.yellow } as const;
-  return paint[verdict](verdict);
+  const colours = { holds: 'green', violated: 'red', unknown: 'yellow', vacuous: 'yellow' } as const;
+  return pc.isColorSupported ? paint(colours[verdict], verdict) : verdict;
 }
 
 /** Such as `1234 reads, 56 writes`: the counts of a guarantee's exercise, in the checker's order and without zeros. */

@@ -17,6 +17,7 @@ import { randomHistory } from '../linearizability/random-history.ts';
 import { subjects } from '../linearizability/subjects.ts';
 import { withLargeIntegers } from '../linearizability/with-large-integers.ts';
 import { streamBytes } from '../text-stream.ts';
+import { WORKLOAD_FILES } from './workload-files.ts';
 
 /** A file that mutations begin with. */
 export interface SeedFile {
@@ -44,9 +45,9 @@ const WINDOW_OPERATIONS = 24;
 const RUN_OPERATIONS = 30;
 const HISTORY = /\.(?:jsonl?|edn|txt|log|bincode|test\.jepsen)(?:\.gz)?$/;
 
-/** The histories of `test/fixtures` in the current folder, those of another folder, and a run of each system. */
+/** The histories of `test/fixtures` in the current folder, those of another folder, one of each rare workload, and a run of each system. */
 export async function readCorpus(corpora?: string): Promise<Corpus> {
-  const short: SeedFile[] = [];
+  const short: SeedFile[] = [...WORKLOAD_FILES];
   const long: LongFile[] = [];
   for (const folder of ['test/fixtures', ...(corpora === undefined ? [] : [corpora])])
     for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {

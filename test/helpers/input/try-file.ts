@@ -21,6 +21,7 @@ import { withLargeIntegers } from '../linearizability/with-large-integers.ts';
 import { streamBytes } from '../text-stream.ts';
 import { HEAD_BYTES, mutateFile } from './mutate-file.ts';
 import { type Corpus, drawFile, jsonLinesOf, type SeedFile } from './seed-files.ts';
+import { withLargeAmounts } from './with-large-amounts.ts';
 
 /** What came of files: how many could be read, and how many verdicts of each kind there were. */
 export type InputTally = Record<string, number>;
@@ -59,6 +60,9 @@ const WORKLOADS: ReadonlyMap<string, readonly WorkloadName[]> = new Map([
   ['enqueue', ['total-queue']],
   ['generate', ['unique-ids']],
 ]);
+
+/** Workloads that add their integers. A shift would change the sums, so they get a factor instead. */
+const ADDING: readonly WorkloadName[] = ['bank', 'counter', 'pn-counter'];
 
 interface Trial extends SeedFile {
   readonly random: Random;
@@ -123,10 +127,8 @@ async function expectAgreement(trial: Trial): Promise<void> {
   for (const spec of names.length === 0 ? [random.pick(specs)] : specs)
     compareEngines(trial, spec, history, columns, large);
   const workloads = names.flatMap((f) => WORKLOADS.get(f) ?? []);
-  if (workloads.length > 0) {
-    const { judge } = askWorkload(random.pick(workloads), { maxStaleness: '1' }, {});
-    count(tally, `by a workload: ${sayingOf(() => overall(judge(history)))}`);
-  }
+  for (const workload of trial.isThorough || workloads.length === 0 ? new Set(workloads) : [random.pick(workloads)])
+    compareWorkload(trial, workload, history, large);
   if (system !== undefined)
     count(tally, `by a claim: ${sayingOf(() => overall(judgeForeign(history, systemNamed(system).claim)))}`);
 }
@@ -164,6 +166,15 @@ function compareLevels(trial: Trial, history: History, large?: History): void {
     }
 }
 
+function compareWorkload(trial: Trial, workload: WorkloadName, history: History, shifted?: History): void {
+  const { judge } = askWorkload(workload, { maxStaleness: '1' }, {});
+  const said = sayingOf(() => overall(judge(history)));
+  count(trial.tally, `by a workload: ${said}`);
+  const large = ADDING.includes(workload) ? withLargeAmounts(history) : shifted;
+  if (large !== undefined)
+    expectSame(trial, workload, said, `large integers in ${workload}`, () => overall(judge(large)));
+}
+
 function overall(findings: readonly { readonly verdict: Verdict }[]): Pick<Verdict, 'verdict'> {
   return { verdict: overallVerdict(findings.map(({ verdict }) => verdict.verdict)) };
 }
@@ -185,7 +196,13 @@ function sayingOf(call: () => Pick<Verdict, 'verdict'>): string {
 }
 
 /** Out of budget, nobody says anything. */
-function expectSame({ tally }: Trial, question: string, said: string, other: string, ask: () => Verdict): void {
+function expectSame(
+  { tally }: Trial,
+  question: string,
+  said: string,
+  other: string,
+  ask: () => Pick<Verdict, 'verdict'>,
+): void {
   const otherSaid = sayingOf(ask);
   if (said === 'unknown' || otherSaid === 'unknown') count(tally, `left open with ${other}`);
   else if (said !== otherSaid) throw new Error(`${question}: ${said}; with ${other}: ${otherSaid}`);

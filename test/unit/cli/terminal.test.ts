@@ -1,13 +1,17 @@
 import pc from 'picocolors';
 import { expect, test } from 'vitest';
 import { withoutCommands, withoutControls } from '../../../src/cli/terminal.ts';
+import { paint } from '../../../src/reporters/text/paint.ts';
 
 test('characters that would move the cursor, paint or turn text round are written out', () => {
   expect(withoutControls('a\u001b[2Jb\u009b31m\u007f\r\u202ec\n\td')).toBe(
     'a\\u001b[2Jb\\u009b31m\\u007f\\u000d\\u202ec\n\td',
   );
-  const { green } = pc.createColors(true);
-  expect(withoutControls(`${green('holds')} \u001b[32m`)).toBe(`${green('holds')} \\u001b[32m`);
+});
+
+test('only what this process has painted gets a colour', () => {
+  const green = pc.createColors(true).green('holds');
+  expect(withoutControls(`${paint('green', 'holds')}, ${green}`)).toBe(`${green}, \\u001b[32mholds\\u001b[39m`);
 });
 
 test('a document of JSON means the same afterwards', () => {

@@ -2,6 +2,8 @@
 import { expect, test } from 'vitest';
 import { checkTwoPhaseCommit } from '../../../src/checkers/commits/two-phase-commit.ts';
 import { checkConfiguredReplication } from '../../../src/checkers/convergence/configured-replication.ts';
+import { checkLeaseDisjointness } from '../../../src/checkers/leases/lease-disjointness.ts';
+import { History } from '../../../src/history/history.ts';
 import type { MicroOperation } from '../../../src/models/spanner/client.ts';
 import { drawPlan } from '../../../src/search/draw-plan.ts';
 import type { Plan } from '../../../src/search/plan.ts';
@@ -48,4 +50,16 @@ test('in some runs of stripe, nobody is charged in the second half', () => {
   const endsEarly = ({ operations }: Plan): boolean =>
     operations.slice(OPERATIONS / 2, OPERATIONS).every(({ f }) => f !== 'charge');
   expect(new Set(plansOf('stripe').map(endsEarly))).toEqual(new Set([true, false]));
+});
+
+test.each(['spanner', 'stripe', 'inventory'])('answers of %s name a lease that was claimed, and its time', (system) => {
+  const { history } = simulate(plansOf(system)[0]!);
+  expect(checkLeaseDisjointness(history).verdict).not.toBe('violated');
+  // If every lease had ended when the run began, each answer that names one would be too late.
+  const shortened = history.operations.map((operation) =>
+    operation.f === 'lease' ? { ...operation, value: { ...(operation.value as object), until: 0 } } : operation,
+  );
+  expect(checkLeaseDisjointness(new History(shortened))).toMatchObject({
+    anomalies: expect.arrayContaining([expect.objectContaining({ kind: 'answer-without-lease' })]),
+  });
 });

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { LISTED_MISTAKES, mutantOf } from '../../../scripts/listed-mistakes.ts';
+import { LISTED_MISTAKES, mutantOf, titleOf } from '../../../scripts/listed-mistakes.ts';
+import { tallyOf, type Trial } from '../../../scripts/listed-mistakes/table.ts';
 import { applyMutant, plantMutants } from '../../../scripts/plant-mutants.ts';
 import { tryMutant } from '../../../scripts/try-mutant.ts';
+import { systemNamed } from '../../../src/models/registry.ts';
 import type { PlanRequest } from '../../../src/search/plan.ts';
 
 const HEAD = 'class Server { #host; constructor(host) { this.#host = host; } *run(a, b) { ';
@@ -52,10 +54,49 @@ describe('plantMutants', () => {
   });
 });
 
-test.each(LISTED_MISTAKES)('the edit for "$mistake" still fits the source', (listed) => {
-  const mutant = mutantOf(listed);
-  const source = readFileSync(mutant.file, 'utf8');
-  expect(applyMutant(source, mutant)).toBe(source.replace(listed.right, listed.wrong));
+test.each(LISTED_MISTAKES.filter((listed) => 'file' in listed))(
+  'the edit for "$mistake" still fits the source',
+  (listed) => {
+    const mutant = mutantOf(listed);
+    const source = readFileSync(mutant.file, 'utf8');
+    expect(applyMutant(source, mutant)).toBe(source.replace(listed.right, listed.wrong));
+  },
+);
+
+test.each(LISTED_MISTAKES.filter((listed) => 'variant' in listed))('$system has the variant $variant', (listed) => {
+  expect(systemNamed(listed.system).variants.map(({ name }) => name)).toContain(listed.variant);
+});
+
+test('the page has a row for each listed mistake', () => {
+  const page = readFileSync('docs/mutants.md', 'utf8');
+  expect(LISTED_MISTAKES.map(titleOf).filter((title) => !page.includes(`| ${title} `))).toEqual([]);
+});
+
+describe('the tally of listed mistakes', () => {
+  const trials = (count: number, seed?: number, invisible?: string): Trial[] =>
+    Array.from({ length: count }, () => ({
+      listed: { system: 's', mistake: 'm', variant: 'v', ...(invisible === undefined ? {} : { invisible }) },
+      hits: seed === undefined ? [] : [{ seed, guarantee: 'g' }],
+    }));
+
+  test('leaves out what clients can not see, unless it was detected', () => {
+    const all = [
+      ...trials(9, 20),
+      ...trials(1, 1, 'masked'),
+      ...trials(9, 21),
+      ...trials(1),
+      ...trials(3, undefined, 'masked'),
+    ];
+    expect(tallyOf(all, 300)).toEqual({
+      text: expect.stringMatching(/20 of these 23 .* 19 \(95 %\) within 300 seeds, 10 \(50 %\) within 20/),
+      isMet: true,
+    });
+  });
+
+  test('misses its goal with one in ten undetected, or with most detected late', () => {
+    expect(tallyOf([...trials(9, 1), ...trials(1)], 300).isMet).toBe(false);
+    expect(tallyOf([...trials(4, 1), ...trials(5, 21)], 300).isMet).toBe(false);
+  });
 });
 
 describe('tryMutant', () => {

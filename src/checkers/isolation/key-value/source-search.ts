@@ -1,4 +1,5 @@
 import type { StepBudget } from '../../graph/path.ts';
+import { noteSearchSteps } from '../../long-search.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
 import type { LevelDecision } from '../level-placement.ts';
 import type { RegisterReads } from '../register-versions.ts';
@@ -126,6 +127,7 @@ export class SourceSearch {
     const impossible = this.#settle(draft);
     if (impossible !== undefined) return { verdict: 'violated', refutation: { why: 'value', read: impossible } };
     this.#budget.stepsLeft -= STEPS_PER_OPERATION * opKind.length;
+    noteSearchSteps(STEPS_PER_OPERATION * opKind.length);
     if (this.#budget.stepsLeft <= 0) return { verdict: 'unknown', reason: tellOpen(draft) };
     const decision = this.#judge(draft);
     if (decision.verdict === 'unknown') return decision;

@@ -1,5 +1,6 @@
 import { buildGraph, findComponents } from '../../graph/graph.ts';
 import type { StepBudget } from '../../graph/path.ts';
+import { noteSearchSteps } from '../../long-search.ts';
 import { orderMasks } from '../cycle-search.ts';
 import {
   addRealtimeEdges,
@@ -147,8 +148,9 @@ function proveByProbing(choices: Choices, graph: ConstraintGraph, budget: StepBu
     progress = false;
     for (let question = 0; question < choices.count && budget.stepsLeft > atMost; question++) {
       if (forced.has(question)) continue;
-      budget.stepsLeft--;
+      const before = budget.stepsLeft--;
       const [yes, no] = [probe(graph, 2 * question), probe(graph, 2 * question + 1)];
+      noteSearchSteps(before - budget.stepsLeft);
       if (yes === undefined && no === undefined) continue;
       progress = true;
       if (yes !== undefined && no !== undefined) {

@@ -1,4 +1,5 @@
 import type { StepBudget } from '../../graph/path.ts';
+import { noteSearchSteps } from '../../long-search.ts';
 import type { ConstraintGraph, Questions, ReasonedEdge } from './constraint-graph.ts';
 
 const UNASSIGNED = -1;
@@ -78,7 +79,9 @@ export class Solver {
 
   /** Whether a solution exists; undefined if the budget ran out. The graph then contains the answers. */
   solve(): boolean | undefined {
-    for (;;) {
+    for (let noted = this.#budget.stepsLeft; ;) {
+      noteSearchSteps(noted - this.#budget.stepsLeft);
+      noted = this.#budget.stepsLeft;
       if (this.#isRefuted) return false;
       if (this.#budget.stepsLeft <= 0) return undefined;
       const conflict = this.#propagate();

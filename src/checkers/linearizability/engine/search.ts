@@ -1,3 +1,4 @@
+import { noteSearchSteps } from '../../long-search.ts';
 import { ConfigurationStore } from './configuration-store.ts';
 import { type Configurations, Cursor, type Frontier } from './configuration.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
@@ -121,8 +122,10 @@ export class Search {
     const store = this.#store;
     while (this.state === 'searching' && this.steps < end && this.bytes <= bytes) {
       const entry = direction === 'deep' ? store.takeLast() : store.takeFirst();
+      const before = this.steps;
       if (entry === NONE) this.state = 'violation';
       else this.#expand(entry);
+      noteSearchSteps(this.steps - before);
     }
     return this.state;
   }

@@ -1,0 +1,23 @@
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { expect, test } from 'vitest';
+
+const PAGES = ['README.md', 'CONTRIBUTING.md', ...readdirSync('docs').map((name) => `docs/${name}`)].filter((page) =>
+  page.endsWith('.md'),
+);
+
+/** Pages give paths from one of these folders on. */
+const BASES = ['.', 'src', 'src/models'];
+
+/** A quoted path is one of the project if it begins with one of these folders. Others are examples. */
+const FOLDERS = new Set(['src', 'test', 'scripts', 'bench', 'docs', 'vendor', ...readdirSync('src/models')]);
+
+test.each(PAGES)('the files that %s names exist', (page) => {
+  const text = readFileSync(page, 'utf8');
+  const quoted = [...text.matchAll(/`(([\w-]+)\/[\w./-]+)`/g)].filter(([, , folder]) => FOLDERS.has(folder!));
+  const linked = [...text.matchAll(/\]\(([^):#]+)[)#]/g)];
+  expect([
+    ...quoted.map(([, path]) => path!).filter((path) => !BASES.some((base) => existsSync(join(base, path)))),
+    ...linked.map(([, path]) => path!).filter((path) => !existsSync(join(dirname(page), path))),
+  ]).toEqual([]);
+});

@@ -1,0 +1,51 @@
+import { expect, test } from 'vitest';
+import { boundedClock } from '../../../../src/models/parts/true-time.ts';
+import { TabletReplica } from '../../../../src/models/spanner/tablet-replica.ts';
+import type { Handover } from '../../../../src/models/spanner/tablet.ts';
+import { mechanismsOf } from '../../../../src/models/spanner/variants.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
+
+const SECOND = 1_000_000;
+const ORIGIN: Handover = { range: { low: '', high: '' }, versions: [], floor: 0, changes: [] };
+
+// In runs, an election outlasts the error of all clocks, which hides whether the new leader waits. Here a timestamp is
+// further ahead than any election takes.
+test('a new leader serves only after the timestamps in its log have passed', () => {
+  const members = ['n1', 'n2', 'n3'];
+  const replicas = new Map<string, TabletReplica>();
+  const simulation = clusterOf({
+    start(host) {
+      const routes = { groupOf: () => 'g', heirOf: () => undefined, createGroup: () => undefined };
+      const environment = {
+        host,
+        clock: boundedClock(host, 1_000),
+        mechanisms: mechanismsOf(null),
+        members,
+        ...routes,
+      };
+      const replica = new TabletReplica(environment, { group: 'g', origin: ORIGIN, voters: undefined });
+      replicas.set(host.name, replica);
+      replica.log.start();
+    },
+    receive(request, host) {
+      if (request.message.kind !== 'placement') replicas.get(host.name)?.log.receive(request);
+    },
+  });
+  const { kernel } = simulation;
+  simulation.start();
+  kernel.runUntil(3 * SECOND);
+  const first = [...replicas.values()].find(({ serving }) => serving !== undefined)!;
+  const { host } = first.environment;
+  const ahead = host.now() + 7 * SECOND;
+  host.spawn('commit', first.propose({ type: 'commit', id: 't', timestamp: ahead, writes: [] }));
+  kernel.runUntil(4 * SECOND);
+  simulation.losePower(simulation.nodeNamed(host.name));
+  replicas.delete(host.name);
+
+  kernel.runUntil(10 * SECOND - 1);
+  const next = [...replicas.values()].find(({ log }) => log.holdsLease)!;
+  expect(next.tablet.floor).toBe(ahead);
+  expect(next.serving).toBeUndefined();
+  kernel.runUntil(11 * SECOND);
+  expect(next.serving).toBeDefined();
+});
