@@ -8,8 +8,10 @@ import { LISTED_MISTAKES, type ListedMistake, mutantOf, titleOf } from './listed
 import { type Hit, rowOf, TABLE_HEAD, tallyOf, type Trial } from './listed-mistakes/table.ts';
 import { tryMutant } from './try-mutant.ts';
 
-/** So many runs stay well below the time after which a mutant counts as endless. */
-const BATCH = 50;
+const BATCH = 100;
+
+/** CPU time for a batch. A single run takes many seconds if a stuck message is repeated for hours. */
+const MOST_SECONDS = 300;
 
 const PAGE = 'docs/mutants.md';
 const MEASURED = /(?<=<!-- measured -->).*(?=<!-- end of measured -->)/s;
@@ -33,7 +35,7 @@ async function hitsOf(listed: ListedMistake): Promise<readonly Hit[]> {
     const requests = Array.from({ length: Math.min(BATCH, seeds - done) }, (_, at): PlanRequest => {
       return { system, variant, seed: done + at + 1, preset: 'everything', pastContract: null, operations: 200 };
     });
-    const outcomes = await tryMutant(mutant, requests, `listed-${system}`);
+    const outcomes = await tryMutant(mutant, requests, `listed-${system}`, MOST_SECONDS);
     done += outcomes.length;
     const broken = outcomes.at(-1)?.broken ?? null;
     // An error may come of an edit that no longer fits the code around it, so it detects nothing.

@@ -23,10 +23,11 @@ export async function tryMutant(
   mutant: Mutant | undefined,
   requests: readonly PlanRequest[],
   name: string,
+  mostSeconds: number = MOST_SECONDS,
 ): Promise<readonly Outcome[]> {
   const program = `${CACHE}/${name}.mjs`;
   await bundleWith(mutant, program);
-  const limited = `ulimit -t ${MOST_SECONDS}; exec "$0" --max-old-space-size=${MOST_MEGABYTES} "$@"`;
+  const limited = `ulimit -t ${mostSeconds}; exec "$0" --max-old-space-size=${MOST_MEGABYTES} "$@"`;
   const args = ['-c', limited, process.execPath, program, JSON.stringify(requests)];
   const child = spawn('sh', args, { stdio: ['ignore', 'pipe', 'ignore'] });
   let output = '';

@@ -61,6 +61,13 @@ export function parseSteps(given: string): number {
   return parseCount('--steps', given, MOST_STEPS);
 }
 
+const MOST_MEBIBYTES = 1_048_576;
+
+/** Parses `--memory`, and returns bytes. */
+export function parseMemory(given: string): number {
+  return parseCount('--memory', given, MOST_MEBIBYTES) * 2 ** 20;
+}
+
 /** @throws UsageError for anything but an integer from 1 to `most` */
 export function parseCount(flag: string, given: string, most: number): number {
   const count = parseInteger(given);

@@ -24,7 +24,7 @@ import { HistoryError, show } from '../history/history-error.ts';
 import { readHistory, readOperations, type ReadOptions } from '../history/read.ts';
 import { askTimestamps, EXTERNAL_CONSISTENCY } from './ask-timestamps.ts';
 import type { Check, CheckOptions, Finding } from './choose-check.ts';
-import { parseDuration, parseJson, parseName, parseSteps, UsageError } from './arguments.ts';
+import { parseDuration, parseJson, parseMemory, parseName, parseSteps, UsageError } from './arguments.ts';
 import { checkStaleness } from '../checkers/staleness/check-staleness.ts';
 
 export type WorkloadName = (typeof WORKLOADS)[number];
@@ -88,7 +88,7 @@ const ALIASES: Readonly<Record<string, string>> = { wfr: 'writes-follow-reads' }
 export function workloadFlags(workload: WorkloadName | undefined): readonly string[] {
   const flags: Partial<Record<WorkloadName, readonly string[]>> = {
     'list-append': ['--dot', '--assume', '--steps'],
-    'rw-register': ['--dot', '--assume', '--steps', '--initial'],
+    'rw-register': ['--dot', '--assume', '--steps', '--memory', '--initial'],
     'key-value': ['--dot', '--steps', '--initial'],
     bank: ['--initial', '--negative-balances'],
     'long-fork': [],
@@ -315,7 +315,7 @@ function strongerWorkload(known: Workload | undefined, { process, f, value }: Op
 
 function againstLevel(
   workload: Workload,
-  { isolation, assume, steps, initial }: CheckOptions,
+  { isolation, assume, steps, memory, initial }: CheckOptions,
   read: ReadOptions,
 ): Check {
   if (isolation === undefined) throw new UsageError(`--workload ${workload} needs --isolation LEVEL.`);
@@ -323,6 +323,7 @@ function againstLevel(
   if (names.includes(TIMESTAMPS)) {
     if (names.length > 1) throw new UsageError(`--assume ${TIMESTAMPS} settles every order; leave out the others.`);
     if (steps !== undefined) throw new UsageError(`--assume ${TIMESTAMPS} needs no search, so --steps says nothing.`);
+    if (memory !== undefined) throw new UsageError(`--assume ${TIMESTAMPS} needs no search, so --memory says nothing.`);
     return askTimestamps(isolation, workload, read);
   }
   if (isolation === EXTERNAL_CONSISTENCY)
@@ -338,6 +339,7 @@ function againstLevel(
     workload,
     ...(workload === 'rw-register' ? { assume: [...new Set(assumptions)] } : {}),
     ...(steps === undefined ? {} : { stepBudget: parseSteps(steps) }),
+    ...(memory === undefined ? {} : { memoryBytes: parseMemory(memory) }),
     ...(initial === undefined ? {} : { initial: initialValues(initial) }),
   };
   const judge = (history: History): readonly Finding[] => [{ name, verdict: checkIsolation(history, options) }];

@@ -12,7 +12,7 @@ import { show } from '../history/history-error.ts';
 import { FIELDS } from '../history/foreign-records.ts';
 import { readColumns, type ReadOptions } from '../history/read.ts';
 import { checkInParts } from '../search/check-in-parts.ts';
-import { parseCount, parseJson, parseName, parseSteps, UsageError } from './arguments.ts';
+import { parseCount, parseJson, parseMemory, parseName, parseSteps, UsageError } from './arguments.ts';
 
 /** Options of `capcheck check`. */
 export interface CheckOptions {
@@ -58,7 +58,6 @@ export interface Check {
 }
 
 const MOST_WORKERS = 256;
-const MOST_MEBIBYTES = 1_048_576;
 
 /**
  * Chooses the check for the options, and loads only its modules.
@@ -168,7 +167,7 @@ async function againstSpec(given: string, options: CheckOptions, reading: ReadOp
   const threads = workers === undefined ? availableParallelism() : parseCount('--workers', workers, MOST_WORKERS);
   const settings = {
     spec,
-    ...(memory === undefined ? {} : { memoryBytes: parseCount('--memory', memory, MOST_MEBIBYTES) * 2 ** 20 }),
+    ...(memory === undefined ? {} : { memoryBytes: parseMemory(memory) }),
     ...(steps === undefined ? {} : { stepBudget: parseSteps(steps) }),
     ...(only === undefined ? {} : { fs: only }),
     ...(initial === undefined ? {} : { initial: parseJson('--initial', initial) }),
@@ -216,7 +215,7 @@ const HOMES: Readonly<Record<string, string>> = {
     '--spec and --workload set-full, total-queue, unique-ids, counter, pn-counter, causal-reverse and g2',
   '--only': '--spec',
   '--workers': '--spec',
-  '--memory': '--spec',
+  '--memory': '--spec and --workload rw-register',
   '--steps': '--spec and --workload list-append, rw-register and key-value',
   '--engine': '--spec',
   '--visualize': '--spec',
@@ -243,7 +242,5 @@ function refuseStrayFlags(options: CheckOptions, useful: readonly string[]): voi
     ['--dot', options.dot],
   ];
   const [stray] = given.find(([flag, value]) => value !== undefined && !useful.includes(flag)) ?? [];
-  if (stray === '--memory' && options.isolation !== undefined)
-    throw new UsageError('--memory goes with --spec only. With --isolation, fewer --steps take less memory.');
   if (stray !== undefined) throw new UsageError(`${stray} goes with ${HOMES[stray]} only.`);
 }

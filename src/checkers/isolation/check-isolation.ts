@@ -20,6 +20,8 @@ export interface IsolationOptions {
   readonly assume?: readonly Assumption[];
   /** Maximum number of edges that the searches may visit before the verdict is `unknown`. Default: 200 million. */
   readonly stepBudget?: number;
+  /** Memory that a search for the order of writes may take; one that would need more is not begun. Default: any. */
+  readonly memoryBytes?: number;
   /** The initial value of each register. Default: null. */
   readonly initial?: InitialValues;
   /** Skips the search for other levels; the verdict then lists only those that follow. Default: false. */
@@ -66,7 +68,8 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const steps = options.stepBudget ?? DEFAULT_STEP_BUDGET;
   const analysis = analyse(transactions, options, { stepsLeft: steps });
   const placement = new LevelPlacement(analysis, transactions.hasRealTime);
-  const budget = { steps: { stepsLeft: steps }, stepsPerPair: STEPS_PER_PAIR };
+  const { memoryBytes = Infinity } = options;
+  const budget = { steps: { stepsLeft: steps }, stepsPerPair: STEPS_PER_PAIR, memoryBytes };
   const decided = placement.decide(level, budget);
   // Where reads don't identify writes, every level needs a search of its own; together they may take a tenth.
   const most = options.workload === 'key-value' ? 0 : budget.steps.stepsLeft;
@@ -74,6 +77,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const others = {
     steps: { stepsLeft: Math.max(most, Math.floor(steps / share)) },
     stepsPerPair: STEPS_PER_PAIR_OF_OTHERS,
+    memoryBytes,
   };
   const verdict = decided === 'unknown' ? placement.settle(level, others) : decided;
   if (verdict === 'unknown') {

@@ -24,6 +24,8 @@ export interface LevelBudget {
    * Expected cost of each pair of writers, in steps. A search whose pairs exceed the remaining steps is not started.
    */
   readonly stepsPerPair: number;
+  /** A search whose pairs would take more is not started. */
+  readonly memoryBytes: number;
 }
 
 /** Maximum number of writer pairs for a search. */

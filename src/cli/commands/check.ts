@@ -38,7 +38,7 @@ const OPTIONS: readonly OptionEntry[] = [
   },
   {
     flags: '--memory <mib>',
-    help: 'with --spec: mebibytes that all searches together may take (default: 1024); with --isolation, --steps bounds the memory',
+    help: 'with --spec: mebibytes that all searches together may take (default: 1024); with rw-register: that the search for the order of writes may take',
   },
   {
     flags: '--steps <n>',

@@ -105,10 +105,6 @@ describe('a command line that can not be used ends with exit code 254 and one se
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'rw-register', '--assume', 'wfr,liar'],
       'there is no assumption "liar". There are: initial-state, writes-follow-reads, sequential-keys, linearizable-keys, timestamps.',
     ],
-    [
-      ['check', 'h.jsonl', '--isolation', 'serializable', '--memory', '64'],
-      '--memory goes with --spec only. With --isolation, fewer --steps take less memory.',
-    ],
     [['check', 'h.jsonl', '--spec', 'set', '--visualize', 'x.html'], '--visualize goes with --engine porcupine.'],
     [
       ['check', 'a.jsonl', 'b.jsonl', '--spec', 'set', '--engine', 'porcupine', '--visualize', 'x.html'],
@@ -139,7 +135,7 @@ describe('a command line that can not be used ends with exit code 254 and one se
       ],
       ['--only', 'read', '--spec'],
       ['--workers', '2', '--spec'],
-      ['--memory', '5', '--spec'],
+      ['--memory', '5', '--spec and --workload rw-register'],
       ['--steps', '5', '--spec and --workload list-append, rw-register and key-value'],
       ['--engine', 'porcupine', '--spec'],
       ['--visualize', 'x.html', '--spec'],

@@ -1,5 +1,6 @@
 // The lines come from a thread of their own (test/e2e/still-working.test.ts). These tests ask when it is started.
 import { beforeEach, expect, test, vi } from 'vitest';
+import { Random } from '../../../src/workloads/random.ts';
 import { checkContent, linesOf, readBack } from '../../helpers/check-content.ts';
 
 const threads = vi.spyOn(process.getBuiltinModule('node:worker_threads'), 'Worker');
@@ -25,8 +26,17 @@ const STACK =
   concurrent([0, ...upTo(12)].map((item) => `push ${item}`)) +
   concurrent([0, 1, ...upTo(11)].map((item) => `pop ${item}`));
 
-/** Each pair of the blind writes is a question. */
-const BLIND_WRITES = concurrent(upTo(300).map((nth) => `txn [["r",${(nth + 1) % 2},null],["w",${nth % 2},${nth}]]`));
+/** Transactions that ran one after the other, each reading a key and writing another, and are told in any order. */
+function shuffledTransactions(): string {
+  const random = new Random('transactions');
+  const values = new Map<number, number>();
+  const calls = upTo(200).map((nth) => {
+    const [read = 0, written = 0] = random.shuffle(upTo(4));
+    values.set(written, nth);
+    return `txn [["r",${read},${values.get(read) ?? null}],["w",${written},${nth}]]`;
+  });
+  return concurrent(random.shuffle(calls));
+}
 
 test.each([
   ['--spec register', readBack],
@@ -40,8 +50,8 @@ test.each([
 test.each([
   ['--spec stack --steps 150000', STACK],
   ['--spec stack --engine porcupine --steps 500000', STACK],
-  ['--isolation serializable --steps 3000000', BLIND_WRITES],
-  ['--isolation serializable --workload key-value --steps 1000000', BLIND_WRITES],
+  ['--isolation serializable --steps 600000', shuffledTransactions()],
+  ['--isolation serializable --workload key-value --steps 1000000', shuffledTransactions()],
 ])('a long search in a small file starts one: %s', async (flags, content) => {
   expect(content.length).toBeLessThan(65_536);
   await checkContent('h.jsonl', content, ...flags.split(' '));

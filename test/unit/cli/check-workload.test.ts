@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { History } from '../../../src/history/history.ts';
 import { shorthand } from '../../helpers/isolation/shorthand.ts';
+import { checkContent, linesOf } from '../../helpers/check-content.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 import { timeline } from '../../helpers/timeline.ts';
@@ -160,6 +161,21 @@ describe('capcheck check --workload', () => {
       code: 254,
       err: 'capcheck: --assume timestamps needs no search, so --steps says nothing.\n',
     });
+  });
+
+  test('--memory keeps a search for the order of writes from beginning', async () => {
+    // 30 blind writes are 30 × 29 / 2 pairs, and a mebibyte has room for 256 of 4 KiB.
+    const steps = [...Array.from({ length: 30 }, (_, nth) => `["w",0,${nth}]`), '["r",0,7]'];
+    const content = linesOf(
+      ...['invoke', 'ok'].flatMap((type) => steps.map((step, nth) => `${nth} ${type} txn [${step}]`)),
+    );
+    const within = (mebibytes: string) =>
+      checkContent('h.jsonl', content, '--isolation', 'serializable', '--memory', mebibytes);
+    expect(await within('1')).toMatchObject({
+      code: 2,
+      out: expect.stringContaining('435 pairs of writes is not certain, and the memory allows a search over 256'),
+    });
+    expect((await within('2')).code).toBe(0);
   });
 
   test('--dot writes the most telling cycle, and says so where there is none', async () => {

@@ -36,6 +36,9 @@ export type SearchResult =
   /** `reason` is set if something other than the step budget ended the search. */
   | { readonly verdict: 'unknown'; readonly reason?: string };
 
+/** Resident memory for each pair of writers, with learnt clauses and garbage (docs/isolation.md). */
+const BYTES_PER_PAIR = 4_096;
+
 const UNKNOWN: SearchResult = { verdict: 'unknown' };
 
 /**
@@ -47,7 +50,9 @@ export function searchVersions(search: VersionSearch): SearchResult {
   const budget = search.budget.steps;
   const limit = maxPairs(search.budget);
   const pairs = groups.reduce((sum, { writers }) => sum + (writers.length * (writers.length - 1)) / 2, 0);
-  if (pairs > limit) return { verdict: 'unknown', reason: tooManyPairs(pairs, limit) };
+  if (pairs > limit) return { verdict: 'unknown', reason: tooManyPairs(pairs, 'budget', limit) };
+  const fitting = Math.floor(search.budget.memoryBytes / BYTES_PER_PAIR);
+  if (pairs > fitting) return { verdict: 'unknown', reason: tooManyPairs(pairs, 'memory', fitting) };
   const choices = new Choices(groups);
   budget.stepsLeft -= choices.count;
   if (budget.stepsLeft <= 0) return UNKNOWN;
@@ -84,8 +89,8 @@ export function searchVersions(search: VersionSearch): SearchResult {
   }
 }
 
-function tooManyPairs(pairs: number, limit: number): string {
-  return `the order of ${pairs} pairs of writes is not certain, and the budget allows a search over ${limit}`;
+function tooManyPairs(pairs: number, what: 'budget' | 'memory', limit: number): string {
+  return `the order of ${pairs} pairs of writes is not certain, and the ${what} allows a search over ${limit}`;
 }
 
 /** Literals that need no search, because session or real-time order decides them. */
