@@ -56,3 +56,30 @@ test('acknowledged below the minimum: by search as by the definition', () => {
   );
   expect(Math.min(seen.wrong, seen.right)).toBeGreaterThan(20);
 });
+
+test('commits and admissions between statements: by one pass as by comparing all pairs', () => {
+  const small = fc.nat({ max: 2 });
+  const drawn = fc.record({ server: fc.nat({ max: 1 }), epoch: small, size: small, highWatermark: small, end: small });
+  const seen = { wrong: 0, right: 0 };
+  fc.assert(
+    fc.property(fc.array(drawn, { maxLength: 8 }), (all) => {
+      const recording = new Recording();
+      for (const { server, epoch, size, highWatermark, end } of all) {
+        const inSync = ['a', 'b', 'c'].slice(0, size + 1);
+        const offsets = { epochStart: 1, highWatermark, ends: { b: end, c: end } };
+        recording.observe(`s${server}`, 'in-sync-replicas', { partition: 'p', minimum: 2, epoch, inSync, ...offsets });
+      }
+      const expected = all.some((first, at) => {
+        const next = all.slice(at + 1).find(({ server, epoch }) => server === first.server && epoch === first.epoch);
+        if (next === undefined) return false;
+        return (
+          (first.size === 0 && next.highWatermark > first.highWatermark) || (next.size > first.size && next.end === 0)
+        );
+      });
+      seen[expected ? 'wrong' : 'right']++;
+      expect(checkMinimumInSync(recording.history()).verdict === 'violated').toBe(expected);
+    }),
+    { numRuns: 1_000 },
+  );
+  expect(Math.min(seen.wrong, seen.right)).toBeGreaterThan(20);
+});

@@ -7,6 +7,7 @@ import { describeInvocation, indicesOf } from '../describe.ts';
 import { Findings } from '../findings.ts';
 import { fieldsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
+import { findEarlyCommits } from './early-commits.ts';
 import { findIncompleteReplicas } from './incomplete-replicas.ts';
 import { stepsOf } from './steps.ts';
 
@@ -16,6 +17,8 @@ export const MINIMUM_IN_SYNC: Guarantee = {
   anomalies: {
     'acknowledged-below-minimum': 'A send was acknowledged while too few replicas were in sync.',
     'incomplete-replica': 'A replica was counted as in sync although it lacked an acknowledged record.',
+    'committed-below-minimum': 'A leader committed records while too few replicas were in sync.',
+    'early-admission': 'A replica was counted as in sync before it had the records that its leader was elected with.',
   },
   check: checkMinimumInSync,
 };
@@ -56,6 +59,7 @@ export function checkMinimumInSync(history: History): Verdict {
     }));
   }
   const replicas = findIncompleteReplicas(history, findings);
+  findEarlyCommits(history, findings);
   const exercised = { acknowledged, timesBelow, refused, replicas };
   return verdictOf(
     findings.all(),

@@ -31,10 +31,11 @@ interface Progress {
  */
 export class Leadership {
   readonly epoch: number;
+  /** End of the log when the epoch began. */
+  readonly startOffset: number;
   readonly #context: BrokerContext;
   readonly #partition: string;
   readonly #log: PartitionLog;
-  readonly #startOffset: number;
   readonly #startedAt: number;
   readonly #followers = new Map<string, Progress>();
   /**
@@ -48,7 +49,7 @@ export class Leadership {
     this.#context = context;
     this.#partition = partition;
     this.#log = log;
-    this.#startOffset = log.end;
+    this.startOffset = log.end;
     this.#startedAt = context.host.now();
     this.#asked = { version: -1, members: new Set() };
   }
@@ -130,7 +131,7 @@ export class Leadership {
     const isRecent = (micros: number): boolean => host.now() - micros <= config.replicaLagMicros;
     if (this.#state.isr.includes(broker)) return isRecent(progress?.caughtUpAt ?? this.#startedAt);
     if (progress === undefined || !metadata.isUsable(broker) || !isRecent(progress.fetchedAt)) return false;
-    return progress.end >= this.#context.mechanisms.inSyncFrom(highWatermark, this.#startOffset);
+    return progress.end >= this.#context.mechanisms.inSyncFrom(highWatermark, this.startOffset);
   }
 
   #pending(): Iterable<string> {

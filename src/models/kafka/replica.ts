@@ -101,6 +101,8 @@ export class Replica {
       inSync: isr,
       minimum: config.minInsyncReplicas,
       epoch: this.#leadership?.epoch,
+      epochStart: this.#leadership?.startOffset,
+      highWatermark: this.#highWatermark,
       ends: this.#leadership?.ends(),
     });
   }

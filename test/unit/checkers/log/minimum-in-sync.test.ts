@@ -97,3 +97,26 @@ describe('a replica that counts as complete', () => {
     expect(verdictOf(stated(led, 's1', 3, ['s1', 's3'], { s3: 0 }))).not.toMatch('violated');
   });
 });
+
+describe('two statements of a leader', () => {
+  const kindsOf = (first: object, second: object): readonly string[] => {
+    const common = { partition: 'p', minimum: 2, epoch: 1, epochStart: 5, highWatermark: 3, ends: { s2: 5 } };
+    const recording = new Recording()
+      .observe('s1', 'in-sync-replicas', { ...common, inSync: ['s1'], ...first })
+      .observe('s1', 'in-sync-replicas', { ...common, inSync: ['s1', 's2'], ...second });
+    const verdict = checkMinimumInSync(recording.history());
+    return verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : [];
+  };
+
+  test('the high watermark moves only with enough replicas, or under another leader', () => {
+    expect(kindsOf({}, { highWatermark: 4 })).toEqual(['committed-below-minimum']);
+    expect(kindsOf({}, {})).toEqual([]);
+    expect(kindsOf({ inSync: ['s1', 's3'] }, { highWatermark: 4 })).toEqual([]);
+    expect(kindsOf({}, { highWatermark: 4, epoch: 3 })).toEqual([]);
+  });
+
+  test('a replica is admitted only from the start of the epoch on; one that was in sync before may lag', () => {
+    expect(kindsOf({}, { ends: { s2: 4 } })).toEqual(['early-admission']);
+    expect(kindsOf({ inSync: ['s1', 's2', 's3'] }, { ends: { s2: 4 } })).toEqual([]);
+  });
+});
