@@ -8,8 +8,8 @@ const threads = vi.spyOn(process.getBuiltinModule('node:worker_threads'), 'Worke
 beforeEach(() => {
   threads.mockReset().mockImplementation(
     class {
-      on = vi.fn();
-      terminate = vi.fn();
+      on = vi.fn<() => void>();
+      terminate = vi.fn<() => void>();
     } as never,
   );
 });
