@@ -135,7 +135,7 @@ describe('a command line that can not be used ends with exit code 254 and one se
       ],
       ['--only', 'read', '--spec'],
       ['--workers', '2', '--spec'],
-      ['--memory', '5', '--spec'],
+      ['--memory', '5', '--spec and --workload rw-register'],
       ['--steps', '5', '--spec and --workload list-append, rw-register and key-value'],
       ['--engine', 'porcupine', '--spec'],
       ['--visualize', 'x.html', '--spec'],
