@@ -68,6 +68,7 @@ import { DETECTOR_ACCURACY } from '../checkers/membership/detector-accuracy.ts';
 import { DETECTION_TIME, FALSE_DEATH_RATE, FALSE_DEATHS } from '../checkers/membership/detector-quality.ts';
 import { RING_AGREEMENT } from '../checkers/membership/ring-agreement.ts';
 import { NO_PHANTOM_VALUES } from '../checkers/phantoms/no-phantom-values.ts';
+import { SESSION_ANOMALIES } from '../checkers/sessions/check-session-guarantees.ts';
 import { BOUNDED_SIBLINGS } from '../checkers/siblings/bounded-siblings.ts';
 import { REPEATABLE_SNAPSHOTS } from '../checkers/snapshots/repeatable-snapshots.ts';
 import { BOUNDED_STALENESS, RESURRECTED_ENTRIES, STALE_HITS } from '../checkers/staleness/bounded-staleness.ts';
@@ -206,6 +207,7 @@ export const TRADEOFFS: readonly Tradeoff[] = [
   LOST_UPDATES,
   STALE_HITS,
   RESURRECTED_ENTRIES,
+  SESSION_ANOMALIES,
   STALE_TIMELINES,
   RESURRECTED_TWEETS,
   DEGRADED_ANSWERS,

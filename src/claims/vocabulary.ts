@@ -70,6 +70,7 @@ export type PresetName =
   | 'everything'
   | 'leap-second-2012'
   | 'leap-restarts-2012'
+  | 'lost-lease-2010'
   | 'split-brain-2013'
   | 'partition-2016'
   | 'double-dispatch-2010'

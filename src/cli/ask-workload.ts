@@ -11,6 +11,7 @@ import { checkLongFork } from '../checkers/long-fork/check-long-fork.ts';
 import { checkCounterBounds } from '../checkers/counter/check-counter.ts';
 import { checkPredicateG2 } from '../checkers/predicate-g2/check-predicate-g2.ts';
 import type { Operation } from '../history/operation.generated.ts';
+import { ACCESSES, isBesideRegisters } from '../checkers/sessions/accesses.ts';
 import { checkSessionGuarantees, SESSION_GUARANTEES } from '../checkers/sessions/check-session-guarantees.ts';
 import { checkSetFull } from '../checkers/set-full/check-set-full.ts';
 import { checkTotalQueue } from '../checkers/total-queue/check-total-queue.ts';
@@ -147,12 +148,12 @@ const OPERATIONS: Partial<Record<WorkloadName, readonly string[]>> = {
   counter: ['add', 'read'],
   'pn-counter': ['add', 'read'],
   'unique-ids': ['generate'],
-  'bounded-staleness': ['read', 'write'],
-  ...Object.fromEntries(['session-guarantees', ...SESSION_GUARANTEES].map((name) => [name, ['read', 'write']])),
+  'bounded-staleness': ACCESSES,
+  ...Object.fromEntries(['session-guarantees', ...SESSION_GUARANTEES].map((name) => [name, ACCESSES])),
 };
 
 /**
- * Judges a history if it has no operations that the workload does not know, apart from failed ones. If it has no others,
+ * Judges a history if it has no operations that the workload does not know, apart from those without an effect on it. If it has no others,
  * it is vacuous.
  *
  * @throws HistoryError for an unknown operation
@@ -160,7 +161,9 @@ const OPERATIONS: Partial<Record<WorkloadName, readonly string[]>> = {
 function judgeKnown(history: History, workload: WorkloadName, judge: () => readonly Finding[]): readonly Finding[] {
   const known = OPERATIONS[workload];
   const isKnown = ({ invoke }: Invocation): boolean => known === undefined || known.includes(invoke.f);
-  const other = history.invocations.find((invocation) => invocation.outcome !== 'fail' && !isKnown(invocation));
+  const isHarmless = (invocation: Invocation): boolean =>
+    invocation.outcome === 'fail' || (known === ACCESSES && isBesideRegisters(invocation));
+  const other = history.invocations.find((invocation) => !isHarmless(invocation) && !isKnown(invocation));
   if (other === undefined) return judge();
   const { f, index } = other.invoke;
   const advice = `If it is one of those, say so by --rename ${f}=…`;

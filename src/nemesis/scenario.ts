@@ -8,6 +8,7 @@ import { DOUBLE_DISPATCH_2010 } from './scenarios/double-dispatch-2010.ts';
 import { FREE_MEALS_2019 } from './scenarios/free-meals-2019.ts';
 import { LEAP_RESTARTS_2012 } from './scenarios/leap-restarts-2012.ts';
 import { LEAP_SECOND_2012 } from './scenarios/leap-second-2012.ts';
+import { LOST_LEASE_2010 } from './scenarios/lost-lease-2010.ts';
 import { MALFORMED_MAP_2019 } from './scenarios/malformed-map-2019.ts';
 import { NEW_YEARS_EVE_2016 } from './scenarios/new-years-eve-2016.ts';
 import { METADATA_OVERLOAD_2015 } from './scenarios/metadata-overload-2015.ts';
@@ -27,6 +28,7 @@ export const SCENARIOS: readonly KnownScenario[] = [
   SPLIT_BRAIN_2013,
   PARTITION_2016,
   DOUBLE_DISPATCH_2010,
+  LOST_LEASE_2010,
   CHRISTMAS_EVE_2012,
   NEW_YEARS_EVE_2016,
   MALFORMED_MAP_2019,

@@ -12,7 +12,7 @@ const TOPOLOGY = {
 };
 const step = fc.record({
   client: fc.nat({ max: REGIONS.length - 1 }),
-  f: fc.constantFrom('read', 'write', 'cas'),
+  f: fc.constantFrom('read', 'read', 'write', 'put', 'delete', 'cas', 'cas'),
   found: fc.nat({ max: 6 }),
   type: fc.constantFrom('ok', 'ok', 'ok', 'fail', 'info'),
 });
@@ -29,7 +29,7 @@ function historyOf(steps: readonly (typeof step extends fc.Arbitrary<infer Step>
     const process = processes[client] ?? 0;
     const begun = open.get(client);
     if (begun === undefined) {
-      const argument = f === 'read' ? null : f === 'write' ? nth + 1 : [seen, nth + 1];
+      const argument = f === 'read' || f === 'delete' ? null : f === 'cas' ? [seen, nth + 1] : nth + 1;
       open.set(client, [f, argument]);
       lines.push([process, 'invoke', f, ['x', argument]]);
       return;

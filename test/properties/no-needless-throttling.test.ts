@@ -1,9 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkNoNeedlessThrottling } from '../../src/checkers/availability/no-needless-throttling.ts';
-import { History } from '../../src/history/history.ts';
+import { History, type Invocation } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { summaryOf } from '../helpers/anomalies.ts';
+import { expectAgreement } from '../helpers/expect-agreement.ts';
+import { Recording } from '../helpers/recording.ts';
 
 const PER_SECOND = 2;
 
@@ -69,4 +71,74 @@ test('one that has less than it says is found out, by writes that do not overlap
   }));
   expect(summaryOf(checkNoNeedlessThrottling(historyOf(writes, 1, 4)))).toMatch(/^violated throttled-below-capacity/);
   expect(summaryOf(checkNoNeedlessThrottling(historyOf(writes, 4, 4)))).toBe('vacuous');
+});
+
+const CAPACITY = { writesPerSecond: 7, partitionWritesPerSecond: 3, partitionsFrom: ['', 'm'] };
+
+/** Each step begins a write of a client or ends it. Before one of them, a and c are split. */
+const partitioned = fc
+  .tuple(
+    fc.array(
+      fc.tuple(
+        fc.nat(2),
+        fc.constantFrom('a', 'c', 'x'),
+        fc.nat(90),
+        fc.constantFrom(...(['ok', 'ok', 'ok', 'ok', 'fail', 'info'] as const)),
+      ),
+      { minLength: 10, maxLength: 40 },
+    ),
+    fc.nat(30),
+  )
+  .map(([steps, splitAt]) => {
+    const recording = new Recording().observe('s1', 'capacity', CAPACITY);
+    const open = new Map<number, number>();
+    steps.forEach(([client, key, millis, type], nth) => {
+      if (nth === splitAt) recording.observe('s1', 'partition-split', { at: 'c' });
+      const process = open.get(client);
+      recording.wait(millis);
+      if (process === undefined) {
+        open.set(client, nth);
+        recording.invoke(nth, 'write', [key, nth]);
+      } else {
+        open.delete(client);
+        recording.complete(process, type, undefined, type === 'fail' ? { error: 'throttled' } : {});
+      }
+    });
+    return recording.history();
+  });
+
+/** The fewest tokens that a bucket can have at a line: replays the writes that have ended, and subtracts all others that have begun. */
+function tokensAt(line: Operation, writes: readonly Invocation[], perSecond: number): number {
+  const ends = writes
+    .flatMap(({ outcome, completion }) =>
+      outcome !== 'info' && completion && completion.index <= line.index ? completion : [],
+    )
+    .sort((a, b) => a.index - b.index);
+  let [tokens, at] = [perSecond, 0];
+  for (const [time, taken] of [...ends.map((end) => [end.time, 1] as const), [line.time, 0] as const])
+    [tokens, at] = [Math.max(0, Math.min(perSecond, tokens + ((time - at) * perSecond) / 1e9) - taken), time];
+  return tokens - writes.filter(({ invoke }) => invoke.index <= line.index).length + ends.length;
+}
+
+function isThrottledNeedlessly(history: History): boolean {
+  const writes = history.of('write');
+  const splitAt = history.observations('partition-split')[0]?.index ?? Infinity;
+  const keyOf = ({ invoke }: Invocation): unknown => (invoke.value as readonly unknown[])[0];
+  return writes
+    .filter(({ outcome }) => outcome === 'fail')
+    .some((write) => {
+      const isNeighbour = (it: Invocation): boolean =>
+        keyOf(it) === keyOf(write) || (![keyOf(it), keyOf(write)].includes('x') && it.invoke.index < splitAt);
+      const admitted = writes.filter((it) => it.outcome !== 'fail' && isNeighbour(it));
+      // Clocks that refill buckets may be wrong by a hundredth.
+      const hasToken = (charged: readonly Invocation[], perSecond: number): boolean =>
+        history.operations
+          .slice(write.invoke.index, write.completion?.index)
+          .every((line) => tokensAt(line, charged, perSecond) >= 1 + perSecond / 100);
+      return hasToken(writes, CAPACITY.writesPerSecond) && hasToken(admitted, CAPACITY.partitionWritesPerSecond);
+    });
+}
+
+test('throttling is needless exactly where a replay of both buckets has a token at every line of the write', () => {
+  expectAgreement(partitioned, checkNoNeedlessThrottling, isThrottledNeedlessly, 2_000);
 });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { checkCompleteTimelines } from '../../src/checkers/timelines/complete-timelines.ts';
 import { checkNoReappearingTweet } from '../../src/checkers/timelines/no-reappearing-tweet.ts';
 import { checkOrderlyTimelines } from '../../src/checkers/timelines/orderly-timelines.ts';
@@ -114,7 +114,23 @@ test('a timeline is disorderly exactly where two of its tweets are', () => {
 });
 
 test('an own tweet is missing exactly where the definition says so', () => {
-  expectAgreement(alone, checkReadYourTweets, (history) => missesOwnTweet(history, LENGTH), 2_000);
+  expectAgreement(
+    alone,
+    checkReadYourTweets,
+    (history) => missesOwnTweet(history, LENGTH, BOUND_MICROS * NANOS_PER_MICRO),
+    2_000,
+  );
+});
+
+test.each([
+  ['newer than its last one', [4, 3, 1], 'violated'],
+  ['older than its last one', [4, 3, 2], 'holds'],
+])('a full timeline without an own tweet that is %s: %s', (_, shown, verdict) => {
+  const user = { user: 'u1', device: 1 };
+  const recording = start();
+  for (const nth of [1, 2, 3, 4]) recording.wait(10).perform(0, 'tweet', { ...user, text: `t${nth}`, id: `${nth}` });
+  recording.perform(0, 'timeline', user, { ...user, tweets: shown.map((nth) => [`t${nth}`, `${nth}`]) });
+  expect(checkReadYourTweets(recording.history()).verdict).toBe(verdict);
 });
 
 test('a deleted tweet reappears exactly where three timelines show it', () => {

@@ -1,17 +1,19 @@
 import { clientOf, readTopology } from '../cluster/topology.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
 import type { Guarantee } from '../guarantee.ts';
-import { fieldsOf } from '../values.ts';
+import { fieldsOf, pairOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { groupBy } from '../../group-by.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
 
 export const NO_NEEDLESS_THROTTLING: Guarantee = {
   name: 'no-needless-throttling',
   promise:
-    'A write is throttled only while its region takes as many writes as it is paid for, whichever keys they are for.',
+    'A write is throttled only while its region takes as many writes as it is paid for, or its partition as many as a partition can.',
   anomalies: {
-    'throttled-below-capacity': 'A write was throttled although its region had capacity left.',
+    'throttled-below-capacity': 'A write was throttled although its region and its partition had capacity left.',
   },
   check: checkNoNeedlessThrottling,
 };
@@ -21,72 +23,119 @@ const SECOND_NANOS = 1_000_000_000;
 /** Maximum rate error of the clocks that refill token buckets, as a fraction. */
 const CLOCK_ERROR = 0.01;
 
-/** Lower bound on the tokens of one region, and the writes that are in progress there. */
-interface Usage {
-  /** Tokens that remain if every finished attempt took one at its end. */
-  left: number;
-  atNanos: number;
-  /** Attempts in progress: each may have taken a token already or may still take one. */
-  open: number;
-  /** Pending writes, each with the minimum of the lower bound since its invocation. */
-  readonly waiting: Map<Invocation, number>;
+const SHAPE = '{ writesPerSecond, partitionWritesPerSecond?, partitionsFrom? }';
+
+/** What servers state in `capacity`. Without a ceiling, one partition can take all writes of its region. */
+interface Capacity {
+  readonly writesPerSecond: number;
+  readonly partitionWritesPerSecond: number | undefined;
+  /** The lowest key of each partition of a new table. */
+  readonly partitionsFrom: readonly string[];
+}
+
+/** The lowest key of a partition, and the index of the history from which it is one. */
+interface Boundary {
+  readonly key: string;
+  readonly since: number;
 }
 
 /**
- * Checks that no write was throttled while its region had capacity. The capacity of a region is a token bucket that
- * holds one second of writes. The check computes a lower bound on its tokens: finished attempts took a token at their
- * end, pending ones already have theirs. A throttled write is an anomaly if that bound left a token during the whole
- * write. O(operations × concurrency).
+ * Checks that no write was throttled while its region and its partition had capacity. Each is a token bucket that
+ * holds one second of writes. Servers state their rates in `capacity`, and new partitions in `partition-split` { at }. A
+ * throttled write is an anomaly if both buckets certainly had a token during the whole write.
+ * O(operations × concurrency × partitions).
  */
 export function checkNoNeedlessThrottling(history: History): Verdict {
-  const [capacity] = history.observations('capacity');
+  const [stated] = history.observations('capacity');
   const writes = history.of('write', 'put', 'delete', 'cas', 'put-session');
   const throttled = writes.filter(isThrottled).length;
   const exercised = { writes: writes.length, throttled };
-  if (capacity === undefined)
-    return {
-      verdict: 'vacuous',
-      exercised,
-      reason: 'no server states a capacity',
-    };
-  const { writesPerSecond } = fieldsOf(capacity, '{ writesPerSecond }');
-  if (typeof writesPerSecond !== 'number')
-    throw new HistoryError(`${show(capacity.value)} is no capacity; expected { writesPerSecond }`, {
-      operation: capacity.index,
-      field: 'value',
-    });
+  if (stated === undefined) return { verdict: 'vacuous', exercised, reason: 'no server states a capacity' };
+  const { writesPerSecond, partitionWritesPerSecond: ceiling, partitionsFrom } = capacityOf(stated);
   if (throttled === 0) return { verdict: 'vacuous', exercised, reason: 'no write was throttled' };
   const topology = readTopology(history);
-  const usages = new Map<string | undefined, Usage>();
   const anomalies: Anomaly[] = [];
-  for (const [invocation, time, isEnd] of eventsOf(writes)) {
-    const region = topology?.quorums[clientOf(topology, invocation.invoke.process)];
-    const usage = usages.get(region) ?? {
-      left: writesPerSecond,
-      atNanos: 0,
-      open: 0,
-      waiting: new Map(),
-    };
-    usages.set(region, usage);
-    usage.left = Math.min(writesPerSecond, usage.left + ((time - usage.atNanos) * writesPerSecond) / SECOND_NANOS);
-    usage.atNanos = time;
-    const attempts = attemptsOf(invocation);
-    if (!isEnd) {
-      usage.open += attempts;
-      usage.waiting.set(invocation, Infinity);
-      for (const [waiting, least] of usage.waiting)
-        usage.waiting.set(waiting, Math.min(least, usage.left - usage.open));
-      continue;
-    }
-    const least = usage.waiting.get(invocation) ?? 0;
-    if (isThrottled(invocation) && least >= 1 + writesPerSecond * CLOCK_ERROR)
-      anomalies.push(describe(invocation, region, writesPerSecond));
-    usage.waiting.delete(invocation);
-    const ended = attempts - lateAttemptsOf(invocation, attempts);
-    usage.open -= ended;
-    usage.left = Math.max(0, usage.left - ended);
+  for (const [region, own] of groupBy(writes, ({ invoke }) => topology?.quorums[clientOf(topology, invoke.process)])) {
+    const splits = history
+      .observations('partition-split')
+      .filter(({ process }) => topology?.servers.find(({ name }) => name === process)?.quorum === region)
+      .map((split) => ({ key: String(fieldsOf(split, '{ at }')['at']), since: split.index }));
+    const boundaries = [...['', ...partitionsFrom].map((key) => ({ key, since: -1 })), ...splits];
+    const belowCeiling = ceiling === undefined ? undefined : throttledBelowCeiling(own, boundaries, ceiling);
+    for (const write of throttledWithTokens(own, writesPerSecond, attemptsOf))
+      if (belowCeiling?.has(write) !== false) anomalies.push(describe(write, region, writesPerSecond));
   }
   return verdictOf(anomalies, exercised);
+}
+
+function capacityOf(stated: Operation): Capacity {
+  const { writesPerSecond, partitionWritesPerSecond, partitionsFrom = [] } = fieldsOf(stated, SHAPE);
+  const isCeiling = partitionWritesPerSecond === undefined || typeof partitionWritesPerSecond === 'number';
+  if (typeof writesPerSecond === 'number' && isCeiling && Array.isArray(partitionsFrom))
+    return { writesPerSecond, partitionWritesPerSecond, partitionsFrom: partitionsFrom.map(String) };
+  throw new HistoryError(`${show(stated.value)} is no capacity; expected ${SHAPE}`, {
+    operation: stated.index,
+    field: 'value',
+  });
+}
+
+/**
+ * The throttled writes whose partition had a token. Both halves of a split partition are charged with the writes that began
+ * before the split. An attempt that was throttled has taken none of a partition's tokens, though perhaps one of the region's.
+ */
+function throttledBelowCeiling(
+  writes: readonly Invocation[],
+  boundaries: readonly Boundary[],
+  ceiling: number,
+): ReadonlySet<Invocation> {
+  const partitionOf = (key: string, index: number): string =>
+    boundaries.reduce((low, it) => (it.since < index && it.key <= key && it.key > low ? it.key : low), '');
+  const lows = new Set(writes.filter(isThrottled).map((write) => partitionOf(keyOf(write), Infinity)));
+  return new Set(
+    [...lows].flatMap((low) => {
+      const charged = writes.filter(
+        (write) => partitionOf(keyOf(write), write.invoke.index) === partitionOf(low, write.invoke.index),
+      );
+      return throttledWithTokens(charged, ceiling, (write) => attemptsOf(write) - throttledAttemptsOf(write)).filter(
+        (write) => partitionOf(keyOf(write), Infinity) === low,
+      );
+    }),
+  );
+}
+
+/**
+ * The throttled writes during which a bucket certainly had a token. The lower bound on its tokens assumes that finished
+ * attempts took one at their end, and that pending ones already have theirs.
+ */
+function throttledWithTokens(
+  writes: readonly Invocation[],
+  perSecond: number,
+  costOf: (write: Invocation) => number,
+): readonly Invocation[] {
+  const found: Invocation[] = [];
+  /** Pending writes, each with the minimum of the lower bound since its invocation. */
+  const waiting = new Map<Invocation, number>();
+  let [left, open, atNanos] = [perSecond, 0, 0];
+  for (const [write, nanos, isEnd] of eventsOf(writes)) {
+    left = Math.min(perSecond, left + ((nanos - atNanos) * perSecond) / SECOND_NANOS);
+    atNanos = nanos;
+    if (!isEnd) {
+      open += costOf(write);
+      waiting.set(write, Infinity);
+      for (const [other, least] of waiting) waiting.set(other, Math.min(least, left - open));
+      continue;
+    }
+    if (isThrottled(write) && (waiting.get(write) ?? 0) >= 1 + perSecond * CLOCK_ERROR) found.push(write);
+    waiting.delete(write);
+    const ended = costOf(write) - lateAttemptsOf(write);
+    open -= ended;
+    left = Math.max(0, left - ended);
+  }
+  return found;
+}
+
+function keyOf({ invoke }: Invocation): string {
+  return String(invoke.f === 'put-session' ? fieldsOf(invoke, '{ session }')['session'] : pairOf(invoke)[0]);
 }
 
 function isThrottled({ completion }: Invocation): boolean {
@@ -102,10 +151,16 @@ function attemptsOf({ completion }: Invocation): number {
   return typeof attempts === 'number' ? attempts : 1;
 }
 
+/** Number of attempts that were throttled, as far as the client reports it. */
+function throttledAttemptsOf(write: Invocation): number {
+  const throttled = write.completion?.['throttled'];
+  return typeof throttled === 'number' ? throttled : Number(isThrottled(write));
+}
+
 /** Number of attempts that got no answer: their requests may still be in flight. */
-function lateAttemptsOf({ outcome }: Invocation, attempts: number): number {
-  if (outcome === 'info') return attempts;
-  return outcome === 'ok' ? attempts - 1 : 0;
+function lateAttemptsOf(write: Invocation): number {
+  if (write.outcome === 'fail') return 0;
+  return attemptsOf(write) - throttledAttemptsOf(write) - Number(write.outcome === 'ok');
 }
 
 /** Invocations and completions of the writes, in history order. */
@@ -121,7 +176,7 @@ function eventsOf(writes: readonly Invocation[]): readonly (readonly [Invocation
 function describe(invocation: Invocation, region: string | undefined, writesPerSecond: number): Anomaly {
   return {
     kind: 'throttled-below-capacity',
-    message: `${describeInvocation(invocation)} was throttled, although ${region ?? 'the table'} may take ${writesPerSecond} writes a second and had taken fewer all the while.`,
+    message: `${describeInvocation(invocation)} was throttled, although ${region ?? 'the table'} may take ${writesPerSecond} writes a second and had taken fewer all the while, and its partition was below its ceiling.`,
     operations: indicesOf(invocation),
   };
 }

@@ -74,7 +74,7 @@ export function checkNoNeedlessMiss(history: History): Verdict {
   );
 }
 
-/** An acknowledged update must have had two zones of its region in reach. */
+/** An acknowledged update must have had two zones of its region in reach, besides those that it was `refusedBy`. */
 function judgeWrites(history: History, cluster: Cluster, findings: Findings): void {
   const { servers, homes } = cluster.topology;
   for (const update of history.of('put', 'delete').filter(({ outcome }) => outcome === 'ok')) {
@@ -83,9 +83,17 @@ function judgeWrites(history: History, cluster: Cluster, findings: Findings): vo
     const reached = serversInReach(cluster.topology, cluster.statesDuring(update), home).map(
       (server) => servers[server]!,
     );
-    if (new Set(reached.filter((server) => server.region === region).map(({ zone }) => zone)).size > 1) continue;
+    const { refusedBy } = resultOf(update);
+    const refusing = servers.filter(({ name }) => Array.isArray(refusedBy) && refusedBy.includes(name));
+    const zones = new Set(reached.filter((server) => server.region === region).map(({ zone }) => zone));
+    for (const { zone } of refusing) zones.delete(zone);
+    if (zones.size > 1) continue;
+    const why =
+      refusing.length === 0
+        ? 'its client could reach only one zone'
+        : `${refusing.map(({ name }) => name).join(' and ')} had refused it, and no two other zones were in reach`;
     findings.add('single-copy', () => ({
-      message: `${describeInvocation(update)} was acknowledged, although its client could reach only one zone.`,
+      message: `${describeInvocation(update)} was acknowledged, although ${why}.`,
       operations: indicesOf(update),
     }));
   }

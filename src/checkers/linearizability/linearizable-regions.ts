@@ -10,14 +10,18 @@ import type { Operation } from '../../history/operation.generated.ts';
 export const LINEARIZABLE_REGIONS: Guarantee = {
   name: 'linearizable-regions',
   promise:
-    'Within a region, each consistent read, write or conditional write of a key behaves as if it took effect at one instant between its call and its return; a write of another region takes effect at some later time, or never.',
+    'Within a region, each consistent read, write, delete or conditional write of a key behaves as if it took effect at one instant between its call and its return; a write of another region takes effect at some later time, or never.',
   anomalies: LINEARIZABLE_REGISTERS.anomalies,
   check: checkLinearizableRegions,
 };
 
+/** A `put` is a write, and a `delete` is a write of null. */
+const WRITES = ['write', 'put', 'delete'];
+const ACCESSES = ['read', 'cas', ...WRITES];
+
 /**
  * Checks regions that each have a full copy of the data and replicate their writes to each other. There is a register
- * for each key and region. `read`, `write` and `cas` access the register of the client's region, which is the quorum
+ * for each key and region. Reads, writes and `cas` access the register of the client's region, which is the quorum
  * that serves it. A write from another region arrives at most once, at any time after its invocation, so it is modelled
  * as a write of unknown outcome.
  */
@@ -31,9 +35,9 @@ export function checkLinearizableRegions(history: History): Verdict {
   let process = history.invocations.reduce((most, { invoke }) => Math.max(most, Number(invoke.process)), 0);
   const operations = history.operations.flatMap((operation): readonly Operation[] => {
     const invocation = begun.get(operation) ?? completed.get(operation);
-    if (invocation === undefined || !['read', 'write', 'cas'].includes(operation.f)) return [];
+    if (invocation === undefined || !ACCESSES.includes(operation.f)) return [];
     const region = regionOf(operation.process);
-    const local = inRegion(operation, region, pairOf(operation)[1]);
+    const local = inRegion(operation, region, argumentOf(operation));
     if (operation !== invocation.invoke) return [local];
     const copies = mayArrive(invocation) ? regions.filter((other) => other !== region) : [];
     return [
@@ -55,14 +59,22 @@ export function checkLinearizableRegions(history: History): Verdict {
 /** The operation on the register of its key in one region. */
 function inRegion(operation: Operation, region: string | undefined, argument: unknown): Operation {
   const [key] = pairOf(operation);
-  return { ...operation, value: [region === undefined ? key : [region, key], argument] };
+  return {
+    ...operation,
+    f: WRITES.includes(operation.f) ? 'write' : operation.f,
+    value: [region === undefined ? key : [region, key], argument],
+  };
 }
 
 function mayArrive({ invoke, outcome }: Invocation): boolean {
   return invoke.f !== 'read' && outcome !== 'fail';
 }
 
+function argumentOf(operation: Operation): unknown {
+  return operation.f === 'delete' ? null : pairOf(operation)[1];
+}
+
 function valueWritten(operation: Operation): unknown {
-  const [, argument] = pairOf(operation);
+  const argument = argumentOf(operation);
   return operation.f === 'cas' && Array.isArray(argument) ? (argument as readonly unknown[])[1] : argument;
 }

@@ -1,9 +1,12 @@
+import { type Access, acknowledgedAt, readAccesses } from './accesses.ts';
+import { clientOf, readTopology } from '../cluster/topology.ts';
 import { showKey, showValue } from '../describe.ts';
 import { Findings } from '../findings.ts';
+import type { Measure, Tradeoff } from '../guarantee.ts';
+import { resultOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
 import { partitionPoint } from '../../binary-search.ts';
 
@@ -17,15 +20,28 @@ export const SESSION_GUARANTEES = [
 
 export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
 
+/** The cost of letting any copy answer a client. */
+export const SESSION_ANOMALIES: Tradeoff = {
+  name: 'session-anomalies',
+  meaning: 'reads that break one of the four session guarantees, out of all reads; of a cache, out of all hits',
+  measure: (history) => new SessionCheck(history).measure,
+};
+
 /**
- * A version of a register: a value and its writer. A version without a writer is the initial one, and precedes all others.
+ * A version of a register: a value and its writer. A version without a writer is the initial one, or an absent
+ * key that any of several deletes may have left.
  */
 interface Version {
   readonly key: unknown;
   readonly value: unknown;
   readonly writer: Invocation | undefined;
   readonly client: Process | undefined;
+  /** The index by which it had certainly been written; -1 for the initial version. */
+  readonly writtenBy: number;
 }
+
+/** The completion of a read, with the first process of its client. */
+type Read = Pick<Operation, 'index' | 'process'>;
 
 /** The versions of one register that a client has written, or those that it has read. */
 class Accesses {
@@ -74,17 +90,17 @@ const WHY_VACUOUS: Readonly<Record<SessionGuarantee, string>> = {
 };
 
 /**
- * Checks the four session guarantees for registers: `read` and `write` of a value, or of `[key, value]` if there are
+ * Checks the four session guarantees for registers: reads, writes and deletes of a value, or of `[key, value]` if there are
  * several. A client that has seen a write must also see, in every register, what the writer had written (monotonic
  * writes) or read (writes follow reads) before. A version is certainly older than another if its write was acknowledged
- * before the other's began; only such pairs are compared. O(n log n) for a fixed number of processes on each register.
+ * before the other's began; only such pairs are compared. An absent key is older only if all its deletes are.
+ * O(n log n) for a fixed number of processes on each register.
  *
  * @returns a verdict for each guarantee
  * @throws HistoryError if a value is written twice, because reads could not be attributed
  */
 export function checkSessionGuarantees(history: History): Readonly<Record<SessionGuarantee, Verdict>> {
-  const check = new SessionCheck(writersOf(history), firstProcesses(history));
-  for (const operation of inOrderOfReturns(history)) check.add(operation);
+  const check = new SessionCheck(history);
   return {
     'read-your-writes': check.verdictOn('read-your-writes'),
     'monotonic-reads': check.verdictOn('monotonic-reads'),
@@ -94,9 +110,10 @@ export function checkSessionGuarantees(history: History): Readonly<Record<Sessio
 }
 
 class SessionCheck {
-  readonly #writers: ReadonlyMap<string, Invocation>;
   readonly #firstProcesses: ReadonlyMap<Process, Process>;
-  readonly #versions = new Map<string, Version>();
+  /** By their write, or by key and value if they have none. */
+  readonly #versions = new Map<Invocation | string, Version>();
+  readonly #wrongReads = new Set<number>();
   /** By key, then by process. */
   readonly #sessions = new Map<string, Map<Process, Session>>();
   /** By reader, over all registers. */
@@ -105,33 +122,48 @@ class SessionCheck {
   readonly #counts = { reads: 0, writes: 0 };
   readonly #compared = new Map<SessionGuarantee, number>();
 
-  constructor(writers: ReadonlyMap<string, Invocation>, first: ReadonlyMap<Process, Process>) {
-    this.#writers = writers;
-    this.#firstProcesses = first;
+  constructor(history: History) {
+    this.#firstProcesses = firstProcesses(history);
+    for (const access of readAccesses(history)) this.#add(access);
   }
 
-  add({ invoke, completion, outcome }: Invocation): void {
-    if (invoke.f === 'read' && outcome !== 'ok') return;
-    const process = this.#firstProcesses.get(invoke.process)!;
-    const access = { ...(invoke.f === 'read' ? completion! : invoke), process };
-    const [key, value] = accessOf(access);
-    const name = `${canonicalText(key)} ${canonicalText(value)}`;
-    if (invoke.f === 'write')
-      this.#versions.set(name, { key, value, writer: this.#writers.get(name), client: process });
-    const version = entryOf(this.#versions, name, () => ({ key, value, writer: undefined, client: undefined }));
-    const sessions = entryOf(this.#sessions, canonicalText(key), () => new Map<Process, Session>());
+  get measure(): Measure {
+    return { observed: this.#wrongReads.size, of: this.#counts.reads, example: this.#findings.all()[0]?.message };
+  }
+
+  #versionOf({ key, value, register, write: writer, lastDelete }: Access, process: Process): Version {
+    if (writer !== undefined)
+      return entryOf(this.#versions, writer, () => ({
+        key,
+        value,
+        writer,
+        client: process,
+        writtenBy: acknowledgedAt(writer),
+      }));
+    const unwritten = { key, value, writer, client: undefined, writtenBy: -1 };
+    // Two reads of an absent key may have seen different deletes, so each has a version of its own.
+    if (lastDelete !== undefined) return { ...unwritten, writtenBy: acknowledgedAt(lastDelete) };
+    return entryOf(this.#versions, `${register} ${canonicalText(value)}`, () => unwritten);
+  }
+
+  #add(access: Access): void {
+    const { operation, isRead, register } = access;
+    const process = this.#firstProcesses.get(operation.invoke.process)!;
+    const version = this.#versionOf(access, process);
+    const sessions = entryOf(this.#sessions, register, () => new Map<Process, Session>());
     const own = entryOf(sessions, process, (): Session => ({
       written: new Accesses(),
       read: new Accesses(),
       seen: new Map(),
     }));
-    this.#counts[invoke.f === 'read' ? 'reads' : 'writes']++;
-    if (outcome !== 'ok') return;
-    if (invoke.f === 'write') return own.written.add(access.index, version);
+    this.#counts[isRead ? 'reads' : 'writes']++;
+    if (operation.outcome !== 'ok') return;
+    if (!isRead) return own.written.add(operation.invoke.index, version);
+    const read = { index: resultOf(operation).index, process };
     const seen = entryOf(this.#seen, process, (): Seen => new Map());
-    this.#compareWithOwn(access, version, own);
-    this.#compareWithWriters(access, version, sessions, seen);
-    own.read.add(access.index, version);
+    this.#compareWithOwn(read, version, own);
+    this.#compareWithWriters(read, version, sessions, seen);
+    own.read.add(read.index, version);
     for (const latest of [seen, own.seen]) see(latest, version);
   }
 
@@ -141,7 +173,7 @@ class SessionCheck {
     return verdictOf(anomalies, { ...this.#counts, compared }, compared === 0 ? WHY_VACUOUS[guarantee] : undefined);
   }
 
-  #compareWithOwn(read: Operation, version: Version, own: Session): void {
+  #compareWithOwn(read: Read, version: Version, own: Session): void {
     for (const [guarantee, accesses, verb] of [
       ['read-your-writes', own.written, 'written'],
       ['monotonic-reads', own.read, 'read'],
@@ -150,7 +182,7 @@ class SessionCheck {
       if (due?.writer === undefined) continue;
       this.#count(guarantee);
       if (isOlder(version, due))
-        this.#findings.add(guarantee, () =>
+        this.#report(guarantee, read, () =>
           witness(read, version, [due], `it had ${verb} the newer ${showVersion(due)} before`),
         );
     }
@@ -158,12 +190,12 @@ class SessionCheck {
     const { last = version } = own.read;
     const isUnordered = !isOlder(last, version) && !isOlder(version, own.read.newestBefore(read.index) ?? version);
     if (last !== version && isUnordered && own.read.hasBefore(read.index, version))
-      this.#findings.add('monotonic-reads', () =>
+      this.#report('monotonic-reads', read, () =>
         witness(read, version, [last], `it had seen ${showVersion(last)} replace that before`),
       );
   }
 
-  #compareWithWriters(read: Operation, version: Version, sessions: ReadonlyMap<Process, Session>, seen: Seen): void {
+  #compareWithWriters(read: Read, version: Version, sessions: ReadonlyMap<Process, Session>, seen: Seen): void {
     const seenHere = sessions.get(read.process)!.seen;
     for (const [guarantee, verb] of PROPAGATED) {
       for (const [process, { [verb]: accesses }] of sessions) {
@@ -173,16 +205,21 @@ class SessionCheck {
         if (due.writer !== undefined || writeHere !== undefined) this.#count(guarantee);
         if (isOlder(version, due)) {
           const why = `it had read ${showVersion(write)}, which client ${process} wrote after it had ${verb} ${showVersion(due)}`;
-          this.#findings.add(guarantee, () => witness(read, version, [due, write], why));
+          this.#report(guarantee, read, () => witness(read, version, [due, write], why));
           break;
         }
         if (writeHere !== undefined && accesses.hasBefore(writtenAt(writeHere), version)) {
           const why = `it had read ${showVersion(writeHere)}, which client ${process} wrote after it had ${verb} ${showVersion(version)}`;
-          this.#findings.add(guarantee, () => witness(read, version, [writeHere], why));
+          this.#report(guarantee, read, () => witness(read, version, [writeHere], why));
           break;
         }
       }
     }
+  }
+
+  #report(guarantee: SessionGuarantee, read: Read, describe: () => Omit<Anomaly, 'kind'>): void {
+    this.#wrongReads.add(read.index);
+    this.#findings.add(guarantee, describe);
   }
 
   #count(guarantee: SessionGuarantee): void {
@@ -204,9 +241,7 @@ function entryOf<Key, Value>(map: Map<Key, Value>, key: Key, make: () => Value):
 
 /** Whether a version was certainly overwritten by the other: its write completed before the other's began. */
 function isOlder(version: Version, other: Version): boolean {
-  if (version === other || other.writer === undefined) return false;
-  if (version.writer === undefined) return true;
-  return version.writer.outcome === 'ok' && version.writer.completion!.index < other.writer.invoke.index;
+  return version.writtenBy < writtenAt(other);
 }
 
 /** Index of the invocation of a version's write; -1 if it has none. */
@@ -215,7 +250,11 @@ function writtenAt({ writer }: Version): number {
 }
 
 /** The first process of each process's client. A reader gives a new one to a client that goes on after `info`. */
-function firstProcesses({ operations }: History): ReadonlyMap<Process, Process> {
+function firstProcesses(history: History): ReadonlyMap<Process, Process> {
+  const { operations, invocations } = history;
+  const topology = readTopology(history);
+  if (topology !== undefined && topology.clients.length > 0)
+    return new Map(invocations.map(({ invoke: { process } }) => [process, clientOf(topology, process)]));
   const first = new Map<Process, Process>();
   const retired = new Map<unknown, Process>();
   for (const { process, type, client = `client ${process}` } of operations) {
@@ -228,43 +267,8 @@ function firstProcesses({ operations }: History): ReadonlyMap<Process, Process> 
   return first;
 }
 
-/** The write of each value, by key and value. */
-export function writersOf({ invocations }: History): ReadonlyMap<string, Invocation> {
-  const writers = new Map<string, Invocation>();
-  for (const operation of invocations) {
-    if (operation.invoke.f !== 'write' || operation.outcome === 'fail') continue;
-    const [key, value] = accessOf(operation.invoke);
-    const name = `${canonicalText(key)} ${canonicalText(value)}`;
-    if (writers.has(name))
-      throw new HistoryError(`${show(value)} is written twice, so reads can't tell whose it was`, {
-        operation: operation.invoke.index,
-        field: 'value',
-      });
-    writers.set(name, operation);
-  }
-  return writers;
-}
-
-/**
- * Reads and writes in the order in which sessions depend on them: a write counts from its invocation, because the
- * client may continue without an answer; a read from its completion.
- */
-function inOrderOfReturns({ invocations }: History): readonly Invocation[] {
-  const at = ({ invoke, completion }: Invocation): number =>
-    (invoke.f === 'write' ? invoke : (completion ?? invoke)).index;
-  return invocations
-    .filter(({ invoke: { f }, outcome }) => (f === 'write' || f === 'read') && outcome !== 'fail')
-    .toSorted((a, b) => at(a) - at(b));
-}
-
-/** The key and the value; the key is null if there is only one register. */
-export function accessOf({ value, ...operation }: Operation): readonly [key: unknown, value: unknown] {
-  if (operation['key'] !== undefined) return [operation['key'], value];
-  return Array.isArray(value) && value.length === 2 ? (value as [unknown, unknown]) : [null, value];
-}
-
 /** @param writes the version that the read missed, and the write that made it due */
-function witness(read: Operation, version: Version, writes: readonly Version[], why: string): Omit<Anomaly, 'kind'> {
+function witness(read: Read, version: Version, writes: readonly Version[], why: string): Omit<Anomaly, 'kind'> {
   const isUnwritten = version.writer === undefined && version.value !== null;
   return {
     message: `client ${read.process} read ${showVersion(version)} (operation ${read.index})${isUnwritten ? ', which no write had stored' : ''}, although ${why}`,

@@ -1,6 +1,7 @@
 import { isAcknowledgedBefore } from './stale-reads.ts';
 import type { Guarantee, Tradeoff } from '../guarantee.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
+import { accessOf, acknowledgedAt } from '../sessions/accesses.ts';
 import { fieldsOf, pairOf, resultOf, siblingsOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { groupBy } from '../../group-by.ts';
@@ -133,17 +134,17 @@ function keyOf({ invoke }: Invocation): string {
   return canonicalText(pairOf(invoke)[0]);
 }
 
-/** The puts that were certainly replaced, by key and value. */
+/** The writes that were certainly replaced, by key and value. */
 function findReplaced(history: History): ReadonlyMap<string, ReadonlyMap<string, Replaced>> {
-  const updates = groupBy(history.of('put', 'delete'), keyOf);
+  const updates = groupBy(history.of('put', 'write', 'cas', 'delete'), keyOf);
   return new Map([...updates].map(([key, all]) => [key, replacedAmong(all)]));
 }
 
 function replacedAmong(updates: readonly Invocation[]): ReadonlyMap<string, Replaced> {
   const replaced = new Map<string, Replaced>();
   for (const [write, by] of replacersAmong(updates, 1, acknowledgedAt))
-    if (write?.invoke.f === 'put')
-      replaced.set(canonicalText(pairOf(write.invoke)[1]), { write, by, atNanos: resultOf(by).time });
+    if (write !== undefined && write.invoke.f !== 'delete')
+      replaced.set(canonicalText(accessOf(write.invoke)[1]), { write, by, atNanos: resultOf(by).time });
   return replaced;
 }
 
@@ -174,10 +175,6 @@ export function replacersAmong(
     if (earliest.length === times) replacers.set(write, earliest.at(-1)!);
   }
   return replacers;
-}
-
-function acknowledgedAt(update: Invocation): number {
-  return update.outcome === 'ok' ? resultOf(update).index : Infinity;
 }
 
 function describe(read: Invocation, value: unknown, { write, by }: Replaced): Anomaly {

@@ -1,9 +1,8 @@
 import { groupBy } from '../../group-by.ts';
-import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { describeInvocation, indicesOf, showValue } from '../describe.ts';
-import { accessOf, writersOf } from '../sessions/check-session-guarantees.ts';
+import { readAccesses } from '../sessions/accesses.ts';
 import { resultOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { replacersAmong } from './bounded-staleness.ts';
@@ -14,7 +13,7 @@ import { replacersAmong } from './bounded-staleness.ts';
  */
 export type StalenessBound = { readonly micros: number } | { readonly versions: number };
 
-/** A successful read, and the write of its value; undefined for the initial value. */
+/** A successful read, and the write of its value; undefined for the initial value. An absent key is as fresh as its last delete. */
 interface Read {
   readonly read: Invocation;
   readonly key: string;
@@ -23,7 +22,7 @@ interface Read {
 }
 
 /**
- * Checks bounded staleness of registers: `read` and `write` of a value, or of `[key, value]`. A write has taken effect once
+ * Checks bounded staleness of registers: reads, writes and deletes of a value, or of `[key, value]`. A write has taken effect once
  * it is acknowledged or read, and replaces those that had when it began; a value that nobody wrote counts as the initial
  * one. When a read begins, its value may have been replaced for at most so long, or so often. Of overlapping writes either
  * may win, but past a bound in time reads must agree on it. Sound but incomplete. O(n × (log n + versions)).
@@ -70,18 +69,24 @@ function readRegisters(history: History): {
   readonly reads: readonly Read[];
   readonly effects: ReadonlyMap<Invocation, Operation>;
 } {
-  const writers = writersOf(history);
+  const accesses = readAccesses(history);
   const reads: Read[] = [];
   const effects = new Map<Invocation, Operation>();
-  for (const operation of history.of('read', 'write').filter(({ outcome }) => outcome === 'ok')) {
-    const [isRead, result] = [operation.invoke.f === 'read', resultOf(operation)];
-    const [key, value] = accessOf(isRead ? result : operation.invoke);
-    const writer = writers.get(`${canonicalText(key)} ${canonicalText(value)}`);
-    const write = writer !== undefined && writer.invoke.index < result.index ? writer : undefined;
-    if (isRead) reads.push({ read: operation, key: canonicalText(key), value, write });
+  for (const { operation, isRead, register: key, value, write, lastDelete } of accesses) {
+    if (operation.outcome !== 'ok') continue;
+    const result = resultOf(operation);
+    if (isRead) reads.push({ read: operation, key, value, write: write ?? lastDelete });
     if (write !== undefined && result.index < (effects.get(write)?.index ?? Infinity)) effects.set(write, result);
   }
-  return { writes: groupBy([...writers.values()], ({ invoke }) => canonicalText(accessOf(invoke)[0])), reads, effects };
+  const writes = groupBy(
+    accesses.filter(({ isRead }) => !isRead),
+    ({ register }) => register,
+  );
+  return {
+    writes: new Map([...writes].map(([key, all]) => [key, all.map(({ operation }) => operation)])),
+    reads: reads.sort((a, b) => a.read.invoke.index - b.read.invoke.index),
+    effects,
+  };
 }
 
 function describeStale({ read, value, write }: Read, evidence: Invocation, why: string): Anomaly {

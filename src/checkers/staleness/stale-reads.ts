@@ -129,9 +129,11 @@ function lookIntoSiblings(history: History): readonly ComparedRead[] {
 }
 
 function lookIntoRegisters(history: History): readonly ComparedRead[] {
+  // Without writes of registers, deletes are those of siblings.
+  if (history.of('write', 'cas').length === 0) return [];
   const writes = groupBy(
     history
-      .of('write', 'cas')
+      .of('write', 'cas', 'delete')
       .filter(({ outcome }) => outcome !== 'fail')
       .map((operation) => ({ operation, pair: textsOf(operation.invoke) })),
     ({ pair }) => pair[0],

@@ -1,7 +1,8 @@
-import { readDeletions, readTerms, readTweets, timelineOf, type Tweeted } from './timeline-history.ts';
+import { endOf, readDeletions, readTerms, readTweets, timelineOf, type Tweeted } from './timeline-history.ts';
 import { describeInvocation, indicesOf } from '../describe.ts';
 import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
+import { isAcknowledgedBefore } from '../staleness/stale-reads.ts';
 import { fieldsOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import type { History, Invocation } from '../../history/history.ts';
@@ -17,10 +18,11 @@ export const READ_YOUR_TWEETS: Guarantee = {
 
 /**
  * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994), a device being a session: a timeline has
- * every tweet that was acknowledged on its device before, unless somebody began to delete it or there was no room. Linear in what was shown.
+ * every tweet that was acknowledged on its device before, unless somebody began to delete it. A full timeline owes only
+ * those that are certainly newer than its last one. Linear in the tweets and in what was shown.
  */
 export function checkReadYourTweets(history: History): Verdict {
-  const { length } = readTerms(history);
+  const { length, idBoundNanos } = readTerms(history);
   const written = readTweets(history);
   const deletions = readDeletions(history);
   const isKept = ({ text }: Tweeted, until: number): boolean => (deletions.get(text)?.invoke.index ?? Infinity) > until;
@@ -31,19 +33,24 @@ export function checkReadYourTweets(history: History): Verdict {
     if (operation.outcome !== 'ok') continue;
     const session = sessionOf(operation);
     const before = own.get(session) ?? [];
+    own.set(session, before);
     if (operation.invoke.f === 'tweet') {
       const tweet = written.get(String(fieldsOf(operation.invoke, '{ user, device, text }')['text']));
-      if (tweet !== undefined) own.set(session, [...before, tweet]);
+      if (tweet !== undefined) before.push(tweet);
       continue;
     }
     const { user, tweets } = timelineOf(operation);
-    if (tweets.length >= length) continue;
-    const kept = before.filter((tweet) => isKept(tweet, operation.completion?.index ?? Infinity));
-    own.set(session, kept);
+    const since = tweets.length < length ? -Infinity : madeBy(written, tweets.at(-1)) + idBoundNanos;
+    const recent = before.splice(before.findLastIndex((tweet) => tweet.operation.invoke.time <= since) + 1);
     const shown = new Set(tweets.map(([text]) => text));
-    const owed = kept.filter((tweet) => (tweet.operation.completion?.index ?? Infinity) < operation.invoke.index);
-    expected += owed.length;
-    const missing = owed.find(({ text }) => !shown.has(text));
+    let missing: Tweeted | undefined;
+    // Deleted and missing tweets are not put back, so that no later timeline looks at them.
+    for (const tweet of recent.filter((it) => isKept(it, operation.completion?.index ?? Infinity))) {
+      const isOwed = isAcknowledgedBefore(tweet.operation, operation);
+      if (isOwed) expected++;
+      if (isOwed && !shown.has(tweet.text)) missing ??= tweet;
+      else before.push(tweet);
+    }
     if (missing !== undefined)
       findings.add('missing-own-tweet', () => ({
         message: `${describeInvocation(operation)} does not show ${missing.text}, which ${user} had tweeted on the same device.`,
@@ -56,6 +63,15 @@ export function checkReadYourTweets(history: History): Verdict {
     exercised,
     expected === 0 ? 'nobody read on a device after he had tweeted there' : undefined,
   );
+}
+
+/**
+ * The time by which the id of a shown tweet had certainly been made. Ids alone don't tell which tweets are newer: a tweet
+ * that was sent to two servers has two, and its author knows one.
+ */
+function madeBy(written: ReadonlyMap<string, Tweeted>, shown: readonly [string, bigint] | undefined): number {
+  const tweet = shown && written.get(shown[0]);
+  return shown !== undefined && tweet?.id !== undefined && shown[1] <= tweet.id ? endOf(tweet) : Infinity;
 }
 
 function sessionOf({ invoke }: Invocation): string {

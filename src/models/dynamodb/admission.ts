@@ -7,10 +7,12 @@ import type { Host } from '../../simulation/host.ts';
  */
 export class Admission {
   readonly #host: Host;
+  readonly #mark: string;
   readonly #bucket: TokenBucket;
   readonly #decisions = new Map<string, boolean>();
 
-  constructor(host: Host, perSecond: number) {
+  constructor(host: Host, perSecond: number, mark: string) {
+    this.#mark = mark;
     this.#host = host;
     this.#bucket = new TokenBucket(perSecond, perSecond, host.now());
   }
@@ -20,7 +22,7 @@ export class Admission {
     if (isAdmitted === undefined) {
       isAdmitted = this.#bucket.take(this.#host.now()) === 0;
       this.#decisions.set(id, isAdmitted);
-      this.#host.sometimes('dynamodb: a write is throttled', !isAdmitted);
+      this.#host.sometimes(this.#mark, !isAdmitted);
     }
     return isAdmitted;
   }

@@ -22,7 +22,7 @@ export const CLAIM: Claim = {
     'liveness',
     'goodput-recovery',
   ],
-  tradeoffs: ['stale-reads', 'lost-updates', 'resurrected-entries'],
+  tradeoffs: ['stale-reads', 'lost-updates', 'resurrected-entries', 'session-anomalies'],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,

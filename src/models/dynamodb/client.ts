@@ -1,4 +1,4 @@
-import { READ_PATIENCE_MICROS } from './config.ts';
+import { FIRST_BACK_OFF_MICROS, READ_PATIENCE_MICROS } from './config.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { GetItem, ItemReply, PutItem, Query } from './messages.ts';
 import { GROUPS } from './replicator.ts';
@@ -28,7 +28,7 @@ const FEWEST_TURNS = 5;
 const NO_ANSWER = 'no answer, or an internal server error';
 
 /**
- * An application. `read` and `get` are GetItem with and without `ConsistentRead`, `query` is Query of the secondary index, `write` and `put` are PutItem,
+ * An application. `read` and `get` are GetItem with and without `ConsistentRead`, `query` is Query of the secondary index, `write` is PutItem,
  * `delete` is DeleteItem, which writes a tombstone,
  * `cas` is PutItem on the condition that the item has the old value, and `txn` is a transaction on lists. `put-session` and
  * `get-session` use an item with a time to live.
@@ -61,14 +61,13 @@ export class Application implements Client {
       case 'read':
         return this.#read(key);
       case 'write':
-      case 'put':
       case 'delete':
         return this.#write(key, argument);
       case 'cas':
         return this.#replace(key, argument as readonly [old: unknown, value: unknown]);
       default:
         throw new RangeError(
-          `an application can't perform "${f}"; it can get, read, query, write, put, delete, cas, txn, put-session and get-session`,
+          `an application can't perform "${f}"; it can get, read, query, write, delete, cas, txn, put-session and get-session`,
         );
     }
   }
@@ -109,13 +108,19 @@ export class Application implements Client {
     return { type: 'ok', value: { group, groups: GROUPS, items: reply.value } };
   }
 
-  /** An eventually consistent read. Any server of any region can answer it, so it is retried until one does. */
+  /**
+   * An eventually consistent read. Any server of any region can answer it, so the application tries them until one does,
+   * whatever is left of the SDK's quota.
+   */
   *#askAnyone(action: GetItem | Query): Task<Extract<ItemReply, { readonly status: 'done' }> | undefined> {
     const deadline = this.#host.now() + READ_PATIENCE_MICROS;
     // Time in which the client itself stood still must not cost it attempts.
     for (let turn = 0; turn < FEWEST_TURNS || this.#host.now() < deadline; turn++) {
-      const { reply } = yield* this.#sdk.send(action, () => this.#pair(turn), { mostAttempts: 2 });
-      if (reply.status === 'done') return reply;
+      for (const address of yield* this.#pair(turn)) {
+        const reply = yield* this.#sdk.sendOnce(action, address);
+        if (reply.status === 'done') return reply;
+      }
+      yield* this.#host.sleep(1 + this.#host.randomBelow(FIRST_BACK_OFF_MICROS));
     }
     return undefined;
   }
@@ -165,6 +170,7 @@ export class Application implements Client {
     return this.#outcome([key, value], yield* this.#sdk.send(action, this.#resolve, { isRepeatable }));
   }
 
+  /** A put that expects no item is as little repeatable: after a delete, it would succeed again. */
   *#replace(key: string, [old, value]: readonly [old: unknown, value: unknown]): Task<Completion> {
     const action: PutItem = {
       type: 'put',
@@ -172,15 +178,16 @@ export class Application implements Client {
       value,
       condition: { value: old },
     };
-    return this.#outcome([key, [old, value]], yield* this.#sdk.send(action, this.#resolve));
+    const isRepeatable = old !== null || this.#mechanisms.arePutsRepeated;
+    return this.#outcome([key, [old, value]], yield* this.#sdk.send(action, this.#resolve, { isRepeatable }));
   }
 
   /**
    * After an attempt of unknown outcome, a refusal is inconclusive: the condition may have failed because that attempt
    * succeeded.
    */
-  #outcome(value: unknown, { reply: { status }, attempts, isRepeated }: Answer): Completion {
-    const extra = { attempts };
+  #outcome(value: unknown, { reply: { status }, attempts, throttled, isRepeated }: Answer): Completion {
+    const extra = { attempts, ...(throttled > 0 && { throttled }) };
     if (status === 'done') return { type: 'ok', value, extra };
     this.#host.sometimes('dynamodb: a condition fails in a retry', isRepeated && status === 'condition-failed');
     const error = status === 'unknown' ? NO_ANSWER : status === 'throttled' ? 'throttled' : 'condition failed';

@@ -1,6 +1,17 @@
 import type { Mechanisms } from './variants.ts';
 import type { LogOptions } from '../parts/replicated-log/replicated-log.ts';
 
+/**
+ * Writes per second of a region and of one partition, of which each run draws a pair. The workload reaches both
+ * limits, only that of a partition, or none.
+ */
+export const CAPACITIES = [
+  { writesPerSecond: 10, partitionWritesPerSecond: 8 },
+  { writesPerSecond: 10, partitionWritesPerSecond: 8 },
+  { writesPerSecond: 1_000, partitionWritesPerSecond: 3 },
+  { writesPerSecond: 1_000, partitionWritesPerSecond: 500 },
+] as const;
+
 /** Bound on the error of a storage node's clock, for the leases of leaders. */
 export const CLOCK_ERROR_MICROS = 25_000;
 
@@ -10,6 +21,8 @@ export const CLOCK_ERROR_MICROS = 25_000;
  */
 export const LEADER_LEASES_MICROS: readonly number[] = [720_000, 1_560_000, 1_560_000, 1_560_000];
 const IDLE_HEARTBEAT_MICROS = 30_000_000;
+/** Number of commands after which a snapshot replaces a partition's log. */
+const SNAPSHOT_EVERY = 24;
 
 /** A request router's timeout for a request to storage nodes, and for one node that it asks for a value. */
 export const STORAGE_TRY_MICROS = 600_000;
@@ -44,6 +57,8 @@ export const ATTEMPT_MICROS = 800_000;
 export const MOST_ATTEMPTS = 4;
 export const FIRST_BACK_OFF_MICROS = 25_000;
 export const MOST_BACK_OFF_MICROS = 20_000_000;
+/** Retry quotas, of which each run draws one: the SDK's default, and one that a run is long enough to use up. */
+export const RETRY_QUOTAS: readonly number[] = [500, 500, 500, 40];
 /** Time for which a client caches the addresses of an endpoint. */
 export const DNS_CACHE_MICROS = 2_000_000;
 /** Timeout for DNS. */
@@ -98,6 +113,7 @@ export function logOptions(
     electionMicros: Math.ceil(0.5 * leaseMicros),
     ...(isLeaseHeeded ? { resignMicros: 1.5 * leaseMicros } : {}),
     mechanisms: log,
+    snapshotEvery: SNAPSHOT_EVERY,
     idle: { heartbeatMicros: IDLE_HEARTBEAT_MICROS, idleMicros },
   };
 }

@@ -1,6 +1,6 @@
 import { CLAIM } from './claim.ts';
 import { Application } from './client.ts';
-import { LEADER_LEASES_MICROS } from './config.ts';
+import { CAPACITIES, LEADER_LEASES_MICROS, RETRY_QUOTAS } from './config.ts';
 import { ControlPlane, controlPlaneOf } from './control-plane.ts';
 import { Endpoint } from './endpoint.ts';
 import type { Regions } from './partition-replica.ts';
@@ -32,9 +32,10 @@ export const DYNAMODB: System = {
   drawTopology: () => drawTopology(),
   drawSettings: (random) => ({
     clockGapMicros: random.pick([0, 30_000, 2_000_000]),
-    writesPerSecond: random.pick([10, 1_000]),
+    ...random.pick(CAPACITIES),
     splitAfter: random.pick([5, 15, 1_000_000]),
     leaseMicros: random.pick(LEADER_LEASES_MICROS),
+    retryQuota: random.pick(RETRY_QUOTAS),
   }),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   build: buildDynamodb,
@@ -48,7 +49,10 @@ function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
   const { topology, variant, settings } = plan;
   const mechanisms = mechanismsOf(variant);
   const regions = regionsOf(topology);
-  const limits = positiveSettings(['writesPerSecond', 'splitAfter', 'leaseMicros'], settings);
+  const { retryQuota, ...limits } = positiveSettings(
+    ['writesPerSecond', 'partitionWritesPerSecond', 'splitAfter', 'leaseMicros', 'retryQuota'],
+    settings,
+  );
   const names = Object.keys(regions);
   for (const { name, ...place } of topology.servers) {
     simulation.addNode(name, place, 'server', (host) => new DynamodbServer(host, { regions, mechanisms, ...limits }));
@@ -56,7 +60,7 @@ function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
   addControlPlanes(simulation, regions, mechanisms);
   addClients(simulation, plan, PHASES, (host, { home, region }) => {
     const elsewhere = names.filter((name) => name !== region).map((name) => new Endpoint(host, name, home));
-    return new Application(host, new Sdk(host), new Endpoint(host, region, home), elsewhere, mechanisms);
+    return new Application(host, new Sdk(host, retryQuota), new Endpoint(host, region, home), elsewhere, mechanisms);
   });
   for (const { name, region } of [...topology.servers, ...topology.clients])
     simulation.nodeNamed(name).clock.shift(names.indexOf(region) * Number(settings['clockGapMicros'] ?? 0));

@@ -15,7 +15,7 @@ import { ExpiryScan } from './expiry.ts';
 import { FIRST_RANGES, INDEX_PARTITION, isInLedger } from './partition-map.ts';
 import { Replicator } from './replicator.ts';
 import { Splitter } from './splitter.ts';
-import { type Command, type LocalCopy, Table } from './table.ts';
+import { type Command, type LocalCopy, Table, type TableSnapshot } from './table.ts';
 import type { Mechanisms } from './variants.ts';
 import type { NotLeading } from '../parts/leader-session.ts';
 import { type LogOwner, ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
@@ -33,6 +33,8 @@ export interface StorageOptions {
   readonly mechanisms: Mechanisms;
   /** Write capacity of a region, in writes per second. */
   readonly writesPerSecond: number;
+  /** The ceiling of one partition, below the capacity of its region. */
+  readonly partitionWritesPerSecond: number;
   /** Number of requests in an interval after which a partition is split. */
   readonly splitAfter: number;
   /** Duration of a leader's lease. */
@@ -59,7 +61,7 @@ export class PartitionReplica implements LogOwner {
   #deletions = 0;
 
   constructor(host: Host, partition: string, copy: LocalCopy, options: StorageOptions) {
-    const { regions, mechanisms, writesPerSecond, splitAfter } = options;
+    const { regions, mechanisms, writesPerSecond, partitionWritesPerSecond, splitAfter } = options;
     this.#host = host;
     this.#options = options;
     this.#members = regions[host.region] ?? [];
@@ -69,7 +71,8 @@ export class PartitionReplica implements LogOwner {
     const group = `${host.region}/${partition}`;
     const logged = logOptions(group, this.#members, options);
     this.log = new ReplicatedLog(host, boundedClock(host, CLOCK_ERROR_MICROS), logged, this);
-    this.#admission = new Admission(host, mechanisms.partitionLimit(writesPerSecond));
+    const limit = mechanisms.partitionLimit(partitionWritesPerSecond, writesPerSecond);
+    this.#admission = new Admission(host, limit, 'dynamodb: a partition is at its ceiling');
     this.#replicator = new Replicator(host, partition, this.#table, regions, mechanisms);
     const propose = (command: Command): Task<boolean> => this.log.propose(command);
     this.#splitter = new Splitter(
@@ -105,6 +108,14 @@ export class PartitionReplica implements LogOwner {
     for (const key of this.#table.apply(command)) this.#copy.follow(key, this.#table.get(key));
     if (command.type === 'write') this.#replicator.wake();
     if (this.#isServing && (command.type === 'split' || command.type === 'adopt')) this.#publish();
+  }
+
+  takeSnapshot(): TableSnapshot {
+    return this.#table.snapshot;
+  }
+
+  installSnapshot(state: unknown): void {
+    for (const key of this.#table.install(state as TableSnapshot)) this.#copy.follow(key, this.#table.get(key));
   }
 
   elected(): void {

@@ -20,15 +20,15 @@ export interface IndexEntry {
   readonly value: unknown;
 }
 
-/** The index has items with a number only. */
+/** The index has items with a number only. A deletion reaches it, too, and removes the entry. */
 function isIndexed({ item }: MergeItem): boolean {
-  return typeof item.value === 'number';
+  return typeof item.value === 'number' || item.value === null;
 }
 
-/** The entry has the stamp of its item, so that the latest one wins in whatever order they arrive. */
+/** The entry or its tombstone has the stamp of its item, so that the latest one wins in whatever order they arrive. */
 function entryOf({ key, item }: MergeItem): MergeItem {
   const { value, stamp } = item;
-  const entry: IndexEntry = { group: Number(value) % GROUPS, value };
+  const entry: IndexEntry | null = value === null ? null : { group: Number(value) % GROUPS, value };
   return { type: 'merge', key: indexKeyOf(key), item: { value: entry, stamp } };
 }
 

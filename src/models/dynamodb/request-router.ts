@@ -92,8 +92,8 @@ export class RequestRouter {
   #find({ group }: Query): ItemReply {
     const entries = [...this.#copy.items].flatMap(([key, { value }]) => {
       const indexed = indexedKeyOf(key);
-      const entry = value as IndexEntry;
-      return indexed === undefined || entry.group !== group ? [] : [[indexed, entry.value] as const];
+      const entry = value as IndexEntry | null;
+      return indexed === undefined || entry?.group !== group ? [] : [[indexed, entry.value] as const];
     });
     return { status: 'done', value: entries };
   }

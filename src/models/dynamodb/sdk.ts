@@ -12,20 +12,15 @@ import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
 
 /** The retry quota of the SDK's standard mode: a retry costs tokens, and a success refunds its cost. */
-const QUOTA = 500;
 const COSTS = { unknown: 14, throttled: 5 } as const;
 const REFUND = 1;
-
-/** Options for retries. */
-interface Persistence {
-  readonly mostAttempts?: number;
-  readonly isRepeatable?: boolean;
-}
 
 /** The result of a request. */
 export interface Answer {
   readonly reply: ItemReply;
   readonly attempts: number;
+  /** Number of attempts that were throttled. */
+  readonly throttled: number;
   /** Whether an earlier attempt may have had an effect. */
   readonly isRepeated: boolean;
 }
@@ -36,10 +31,13 @@ export class Sdk {
   readonly #connector = new Connector();
   /** Time of the last answer of each endpoint. */
   readonly #heardAt = new Map<string, number>();
-  #tokens = QUOTA;
+  readonly #quota: number;
+  #tokens: number;
 
-  constructor(host: Host) {
+  constructor(host: Host, quota: number) {
     this.#host = host;
+    this.#quota = quota;
+    this.#tokens = quota;
   }
 
   /**
@@ -49,22 +47,24 @@ export class Sdk {
   *send(
     action: Action,
     resolve: () => Task<readonly string[]>,
-    { mostAttempts = MOST_ATTEMPTS, isRepeatable = true }: Persistence = {},
+    { isRepeatable = true }: { readonly isRepeatable?: boolean } = {},
   ): Task<Answer> {
     let isRepeated = false;
     let spent = REFUND;
+    let throttled = 0;
     for (let attempts = 1; ; attempts++) {
       const addresses = yield* resolve();
-      const reply = yield* this.#try(action, addresses[(attempts - 1) % addresses.length]);
-      const answer = { reply, attempts, isRepeated };
+      const reply = yield* this.sendOnce(action, addresses[(attempts - 1) % addresses.length]);
+      if (reply.status === 'throttled') throttled++;
+      const answer = { reply, attempts, throttled, isRepeated };
       if (reply.status !== 'unknown' && reply.status !== 'throttled') {
-        this.#tokens = Math.min(QUOTA, this.#tokens + spent);
+        this.#tokens = Math.min(this.#quota, this.#tokens + spent);
         return answer;
       }
       spent = COSTS[reply.status];
+      if (attempts >= MOST_ATTEMPTS || (reply.status === 'unknown' && !isRepeatable)) return answer;
       this.#host.sometimes('dynamodb: no quota for a retry is left', this.#tokens < spent);
-      if (attempts >= mostAttempts || this.#tokens < spent || (reply.status === 'unknown' && !isRepeatable))
-        return answer;
+      if (this.#tokens < spent) return answer;
       isRepeated ||= reply.status === 'unknown';
       this.#tokens -= spent;
       yield* this.#host.sleep(backOffMicros(this.#host, attempts - 1, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
@@ -75,7 +75,7 @@ export class Sdk {
    * Makes one attempt. `unknown` means that no answer came, or an error that does not reveal the effect (HTTP 500).
    * Tests an idle connection first, because a request on a connection that a restart has broken may have been served.
    */
-  *#try(action: Action, endpoint: string | undefined): Task<ItemReply> {
+  *sendOnce(action: Action, endpoint: string | undefined): Task<ItemReply> {
     if (endpoint === undefined) return { status: 'unknown' };
     const deadline = this.#host.now() + ATTEMPT_MICROS;
     let isOpen = this.#host.now() - (this.#heardAt.get(endpoint) ?? -Infinity) < CONNECTION_IDLE_MICROS;

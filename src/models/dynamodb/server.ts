@@ -3,7 +3,7 @@ import { CLOCK_ERROR_MICROS, DELETED_WITHIN_MICROS, OBJECTIVE } from './config.t
 import { HostAgent } from './host-agent.ts';
 import type { DynamodbMessage } from './messages.ts';
 import { MetadataNode } from './metadata-service.ts';
-import { indexedKeyOf, isInLedger, PARTITIONS } from './partition-map.ts';
+import { FIRST_RANGES, indexedKeyOf, isInLedger, PARTITIONS } from './partition-map.ts';
 import { PartitionReplica, type Regions, type StorageOptions } from './partition-replica.ts';
 import { RequestRouter } from './request-router.ts';
 import { LocalCopy } from './table.ts';
@@ -27,20 +27,20 @@ export class DynamodbServer implements Program {
   readonly #router: RequestRouter;
   readonly #metadata: MetadataNode;
   readonly #agent: HostAgent;
-  readonly #writesPerSecond: number;
+  readonly #capacity: object;
   readonly #admission: Admission;
   #askedAt: number;
 
   constructor(host: Host, settings: Omit<StorageOptions, 'idleMicros'>) {
-    const { regions, mechanisms, writesPerSecond } = settings;
+    const { regions, mechanisms, writesPerSecond, partitionWritesPerSecond } = settings;
     this.#host = host;
     this.#regions = regions;
     this.#askedAt = host.now();
     this.#copy = new LocalCopy(host);
     this.#metadata = new MetadataNode(host);
     this.#agent = new HostAgent(host);
-    this.#writesPerSecond = writesPerSecond;
-    this.#admission = new Admission(host, writesPerSecond);
+    this.#capacity = { writesPerSecond, partitionWritesPerSecond, partitionsFrom: FIRST_RANGES.map(({ low }) => low) };
+    this.#admission = new Admission(host, writesPerSecond, 'dynamodb: a write is throttled');
     const options = { ...settings, idleMicros: () => this.#host.now() - this.#askedAt };
     this.#replicas = new Map(PARTITIONS.map((name) => [name, new PartitionReplica(host, name, this.#copy, options)]));
     this.#logs = new Map([...this.#replicas.values()].map(({ log }) => [log.options.group, log]));
@@ -49,7 +49,7 @@ export class DynamodbServer implements Program {
 
   start(): void {
     if (this.#host.restarts === 0) {
-      this.#host.observe('capacity', { writesPerSecond: this.#writesPerSecond });
+      this.#host.observe('capacity', this.#capacity);
       this.#host.observe('objective', OBJECTIVE);
       const expiry = { clockErrorMicros: CLOCK_ERROR_MICROS, deletedWithinMicros: DELETED_WITHIN_MICROS };
       this.#host.observe('time-to-live', expiry);

@@ -73,8 +73,10 @@ export class Splitter {
     this.#isSpareTaken = reply?.status === 'taken';
     yield* this.#host.sleep(COPY_MICROS);
     if (reply?.status !== 'adopted' || !(yield* propose({ type: 'split', at }))) return;
+    if (table.leaving === undefined) return;
     this.#host.reachable('dynamodb: a partition is split by heat');
-    if (table.leaving !== undefined) yield* this.#handOver(table.leaving, copied);
+    this.#host.observe('partition-split', { at: table.leaving.low });
+    yield* this.#handOver(table.leaving, copied);
   }
 
   /** Sends the items that the new partition still lacks, after which it starts to serve. */

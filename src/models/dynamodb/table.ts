@@ -46,17 +46,24 @@ export type Command =
 /** Computes the time of a write's stamp from the leader's clock and the time of the replaced version. */
 export type StampWrite = (at: number, heldAt: number | undefined) => number;
 
+/** The whole state of a table. It has the stream, since other regions may still lack a part of that. */
+export interface TableSnapshot extends Readonly<Pick<Table, 'sent' | 'range' | 'leaving' | 'origin' | 'outcomes'>> {
+  readonly items: readonly (readonly [string, Item])[];
+  readonly prepared: readonly (readonly [string, PrepareItem])[];
+  readonly stream: readonly MergeItem[];
+}
+
 /** The items of one partition: the state machine of its log, equal on every replica. */
 export class Table {
   readonly #region: string;
   readonly #stampWrite: StampWrite;
-  readonly #items = new Map<string, Item>();
+  #items = new Map<string, Item>();
   /** Outcomes by request. The network may deliver a request twice, so it may be in the log twice. */
-  readonly #outcomes = new Map<string, WriteResult>();
+  #outcomes = new Map<string, WriteResult>();
   /** Items that are reserved for a transaction. */
-  readonly #prepared = new Map<string, PrepareItem>();
+  #prepared = new Map<string, PrepareItem>();
   /** All changes of items in the order of this log, including those from other regions. */
-  readonly stream: MergeItem[] = [];
+  stream: MergeItem[] = [];
   /** Positions up to which other regions have certainly received the stream. */
   sent: Readonly<Record<string, number>> = {};
   /** Undefined for a partition without keys. */
@@ -101,6 +108,22 @@ export class Table {
 
   get outcomes(): readonly (readonly [string, WriteResult])[] {
     return [...this.#outcomes];
+  }
+
+  get snapshot(): TableSnapshot {
+    const { sent, range, leaving, origin, outcomes } = this;
+    const [items, prepared, stream] = [[...this.#items], [...this.#prepared], [...this.stream]];
+    return { sent, range, leaving, origin, outcomes, items, prepared, stream };
+  }
+
+  /** Replaces the state by a snapshot. Returns the keys that may have changed. */
+  install(snapshot: TableSnapshot): readonly string[] {
+    ({ sent: this.sent, range: this.range, leaving: this.leaving, origin: this.origin } = snapshot);
+    this.#items = new Map(snapshot.items);
+    this.#outcomes = new Map(snapshot.outcomes);
+    this.#prepared = new Map(snapshot.prepared);
+    this.stream = [...snapshot.stream];
+    return [...this.#items.keys()];
   }
 
   itemsIn(range: KeyRange): readonly MergeItem[] {
@@ -237,7 +260,7 @@ export class LocalCopy {
     return this.#items;
   }
 
-  /** Adopts an item unless the stored one is newer, because logs are replayed from the beginning. */
+  /** Adopts an item unless the stored one is newer, because logs are replayed from their last snapshot. */
   follow(key: string, item: Item | undefined): void {
     if (item === undefined || !isLater(item.stamp, this.#items.get(key)?.stamp)) return;
     this.#items.set(key, item);

@@ -15,14 +15,14 @@ export interface Mechanisms {
    */
   readonly isLeaseHeeded: boolean;
   readonly stampWrite: StampWrite;
-  /** Whether the SDK repeats a put without a condition whose outcome is unknown. */
+  /** Whether the SDK repeats a put of unknown outcome that could take effect twice. */
   readonly arePutsRepeated: boolean;
   /** Whether an answer proves that the write had no effect. */
   isWithoutEffect(status: ItemReply['status'], isRepeated: boolean): boolean;
   /** The items that a new partition still needs after it received a copy of some. */
   restOfSplit(items: readonly MergeItem[], copied: readonly MergeItem[]): readonly MergeItem[];
-  /** The write capacity of one partition, given that of the whole region. */
-  partitionLimit(writesPerSecond: number): number;
+  /** The write capacity of one partition, given the stated ceiling and the capacity of the whole region. */
+  partitionLimit(ceiling: number, writesPerSecond: number): number;
   /** Whether a server goes on with the partition map that it has if the metadata service is slow. */
   readonly isServingWithoutMetadata: boolean;
   /**
@@ -51,7 +51,7 @@ const CORRECT: Mechanisms = {
   arePutsRepeated: false,
   isWithoutEffect: (status, isRepeated) => status !== 'unknown' && !isRepeated,
   restOfSplit: (items, copied) => items.filter(({ item }) => copied.every((copy) => copy.item !== item)),
-  partitionLimit: (writesPerSecond) => writesPerSecond,
+  partitionLimit: (ceiling) => ceiling,
   isRepeatedFor: () => true,
   isServingWithoutMetadata: true,
   isWorkCheckedAgain: true,
@@ -125,7 +125,7 @@ const VARIANTS: readonly DynamodbVariant[] = [
     guarantee: 'no-needless-throttling',
     preset: 'everything',
     mechanisms: {
-      partitionLimit: (writesPerSecond) => Math.ceil(writesPerSecond / PARTITIONS.length),
+      partitionLimit: (ceiling, writesPerSecond) => Math.min(ceiling, Math.ceil(writesPerSecond / PARTITIONS.length)),
     },
   },
   {

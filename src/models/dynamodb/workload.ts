@@ -51,7 +51,7 @@ function listsOf(region: string): readonly string[] {
 
 /** Redirects an operation to the hot key, if it has a key that others use, too. */
 export function onHotKey(operation: PlannedOperation): PlannedOperation {
-  if (!['read', 'get', 'write', 'cas'].includes(operation.f)) return operation;
+  if (!['read', 'get', 'write', 'delete', 'cas'].includes(operation.f)) return operation;
   return {
     ...operation,
     value: [KEYS[0], (operation.value as readonly unknown[])[1]],
@@ -64,15 +64,6 @@ function drawTransaction(random: Random, region: string, id: number): DrawnOpera
   return ['txn', listsOf(region).map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
 }
 
-/**
- * Puts, deletes or reads an item that has no conditional puts. The SDK repeats those, so after a delete, one that expects no
- * item could succeed twice.
- */
-function drawOffer(random: Random, id: number): DrawnOperation {
-  const f = random.pick(['put', 'delete', 'get', 'get', 'get']);
-  return [f, ['offer', f === 'put' ? `o${id}` : null]];
-}
-
 /** Every client has a session of its own, and renews it before or after it expires. */
 function drawSession(random: Random, client: string, id: number): DrawnOperation {
   const session = `session-${client}`;
@@ -81,7 +72,7 @@ function drawSession(random: Random, client: string, id: number): DrawnOperation
 }
 
 /**
- * Draws reads of all kinds, puts and conditional puts on few keys. At the end, every client reads every key and queries
+ * Draws reads of all kinds, puts, deletes and conditional puts on few keys. At the end, every client reads every key and queries
  * every group. Values are unique.
  */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
@@ -105,9 +96,9 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
     const [f, value] = mix<DrawnOperation>(random, [
       [hasTransactions ? 60 : 0, () => drawTransaction(random, region, id)],
       [hasSessions ? 50 : 0, () => drawSession(random, client, id)],
-      [hasDeletes ? 80 : 0, () => drawOffer(random, id)],
+      [hasDeletes ? 20 : 0, () => ['delete', [key, null]]],
       [25, () => ['read', [key, null]]],
-      [20, () => ['get', [key, null]]],
+      [hasDeletes ? 60 : 20, () => ['get', [key, null]]],
       [5, () => ['query', { group: random.between(0, GROUPS - 1), groups: GROUPS, items: null }]],
       [25, () => ['write', [key, write(key, id)]]],
       [

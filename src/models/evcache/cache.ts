@@ -47,6 +47,7 @@ export class Cache {
 
   /** Stores an entry, unless a newer one is here or may have been. */
   put(entry: Entry): void {
+    if (!this.#mechanisms.hasVersions) return this.#overwrite(entry);
     const held = this.#entries.get(entry.key);
     if (held !== undefined && !isLater(entry.version, held.version)) return;
     this.#entries.delete(entry.key);
@@ -54,6 +55,16 @@ export class Cache {
     if (entry.isLost === true) return this.#forget(entry);
     if (entry.version.at <= this.#coldUntil) return void this.#postponed.push(entry);
     if (entry.version.at <= this.#forgottenUntil) return;
+    this.#insert(entry);
+  }
+
+  /** As in memcached, the last arrival wins, and a delete leaves nothing. */
+  #overwrite(entry: Entry): void {
+    this.#entries.delete(entry.key);
+    if (entry.value !== null) this.#insert(entry);
+  }
+
+  #insert(entry: Entry): void {
     this.#entries.set(entry.key, entry);
     if (this.#entries.size > this.#config.capacity) this.#evict();
   }
@@ -62,7 +73,9 @@ export class Cache {
   warm(copies: readonly Copy[]): void {
     this.#coldUntil = 0;
     this.#forgottenUntil = Math.max(this.#forgottenUntil, ...copies.map(({ forgottenUntil }) => forgottenUntil));
-    for (const { entries } of copies) for (const entry of entries) this.put(entry);
+    // Without versions, only its absence tells that a key has not been written since the restart.
+    for (const entry of copies.flatMap(({ entries }) => entries))
+      if (this.#mechanisms.hasVersions || !this.#entries.has(entry.key)) this.put(entry);
     for (const entry of this.#postponed.splice(0)) this.put(entry);
   }
 

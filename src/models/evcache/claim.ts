@@ -15,7 +15,7 @@ export const CLAIM: Claim = {
     'no-phantom-values',
     'liveness',
   ],
-  tradeoffs: ['stale-hits', 'lost-updates', 'resurrected-entries'],
+  tradeoffs: ['stale-hits', 'lost-updates', 'resurrected-entries', 'session-anomalies'],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,

@@ -84,24 +84,32 @@ export class CacheClient implements Client {
     return isMissing ? { type: 'ok', value: [key, []] } : { type: 'fail', value: [key, null], error: NO_ANSWER };
   }
 
-  /** Writes to all zones. The write policy determines only the number of answers to wait for. */
+  /**
+   * Writes to all zones. The write policy determines only the number of answers to wait for, and refusals are answers. So
+   * the policy does not tell whether the write has succeeded.
+   */
   *#put(key: string, value: number | null): Task<Completion> {
     const entry: Entry = { key, value, version: this.#nextVersion() };
     const owners = this.#region.ownersOf(key, this.#zone);
-    const need = Math.max(JOURNAL_COPIES, owners.length - this.#config.missingAnswers);
+    const need = this.#config.waitsForQuorum
+      ? this.#mechanisms.quorumOf(owners.length)
+      : Math.max(JOURNAL_COPIES, owners.length - this.#config.missingAnswers);
     const message: Put = { kind: 'put', entry };
-    const asked = owners.map((server) => [server, this.#host.ask<true>(server, message)] as const);
+    const asked = owners.map((server) => [server, this.#host.ask<boolean>(server, message)] as const);
     this.#host.send(SHADOW, message);
     this.#host.spawn('confirm', this.#confirm(entry, asked));
-    const answers = yield* this.#host.collect(asked, need, WRITE_MICROS, () => true, message.kind);
-    if (answers.accepted.length >= JOURNAL_COPIES) return { type: 'ok', value: [key, value] };
-    return { type: 'info', value: [key, value], error: 'too few zones answered' };
+    const { accepted: answers } = yield* this.#host.collect(asked, need, WRITE_MICROS, () => true, message.kind);
+    const refusedBy = answers.filter(({ reply }) => !reply).map(({ from }) => from);
+    const successes = answers.length - (this.#mechanisms.areRefusalsSuccesses ? 0 : refusedBy.length);
+    const extra = refusedBy.length > 0 && { extra: { refusedBy } };
+    if (successes >= Math.min(need, JOURNAL_COPIES)) return { type: 'ok', value: [key, value], ...extra };
+    return { type: 'info', value: [key, value], error: 'too few zones answered', ...extra };
   }
 
   /** Tells the servers with an entry which others have it, once all have answered or the timeout has passed. */
-  *#confirm({ key, version }: Entry, asked: readonly (readonly [string, Future<true>])[]): Task<void> {
+  *#confirm({ key, version }: Entry, asked: readonly (readonly [string, Future<boolean>])[]): Task<void> {
     const answers = yield* this.#host.collect(asked, asked.length, WRITE_MICROS, () => true, 'put');
-    const servers = answers.accepted.map(({ from }) => from);
+    const servers = answers.accepted.filter(({ reply }) => reply).map(({ from }) => from);
     const confirm: Confirm = { kind: 'confirm', key, version, servers };
     for (const server of servers) this.#host.send(server, confirm);
   }

@@ -8,12 +8,15 @@ export interface Config {
   readonly capacity: number;
   /** Number of zones whose answer a writer does not wait for. */
   readonly missingAnswers: number;
+  /** Whether a writer waits for a majority of the zones instead. */
+  readonly waitsForQuorum: boolean;
 }
 
 export function readConfig(settings: Settings): Config {
   return {
     ...positiveSettings(['lifeMicros', 'capacity'], settings),
     missingAnswers: Number(settings['missingAnswers']),
+    waitsForQuorum: settings['waitsForQuorum'] === true,
   };
 }
 
@@ -23,6 +26,8 @@ export const CLOCK_ERROR_MICROS = 50_000;
 export const SERVER_MICROS = 200_000;
 export const WRITE_MICROS = 800_000;
 export const READ_PATIENCE_MICROS = 6_000_000;
+/** Time for which a write may wait for the journal's disk before the server refuses further ones. */
+export const STALLED_MICROS = 100_000;
 /** Number of zones that must have a write in a journal before it is acknowledged. */
 export const JOURNAL_COPIES = 2;
 /** Interval at which a server sends missed entries to others. */

@@ -29,6 +29,7 @@ export const EVCACHE: System = {
     lifeMicros: random.pick([1_500_000, 600_000_000, 600_000_000]),
     capacity: random.pick([5, 1_000]),
     missingAnswers: random.pick([0, 1]),
+    waitsForQuorum: random.percent(33),
   }),
   drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
   build(simulation, plan) {

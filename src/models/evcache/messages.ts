@@ -24,7 +24,7 @@ export interface Get extends Message {
   readonly key: string;
 }
 
-/** Client → the key's server in every zone; answered by true once it is in the journal. */
+/** Client → the key's server in every zone; answered by true once it is in the journal, or by false if it is refused. */
 export interface Put extends Message {
   readonly kind: 'put';
   readonly entry: Entry;

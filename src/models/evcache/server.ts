@@ -1,5 +1,5 @@
 import { Cache } from './cache.ts';
-import { type Config, JOURNAL_COPIES, RELAY_MICROS, REPLAY_MICROS, SERVER_MICROS } from './config.ts';
+import { type Config, JOURNAL_COPIES, RELAY_MICROS, REPLAY_MICROS, SERVER_MICROS, STALLED_MICROS } from './config.ts';
 import {
   type CacheMessage,
   type Confirm,
@@ -32,6 +32,8 @@ export class CacheServer implements Program {
   readonly #cache: Cache;
   /** By target: a server of the same region, or another region. */
   readonly #journal: HintStore<Entry>;
+  /** The times of arrival of the writes that wait for the disk, the oldest first. */
+  readonly #queue: number[] = [];
 
   constructor(host: Host, region: RegionPlacement, otherRegions: Placement, config: Config, mechanisms: Mechanisms) {
     this.#host = host;
@@ -79,9 +81,17 @@ export class CacheServer implements Program {
     this.#host.observe('cached', { entries: Object.fromEntries(entries) as object });
   }
 
-  *#put({ entry }: Put): Task<true> {
+  /** Refuses a write while the queue is stalled. */
+  *#put({ entry }: Put): Task<boolean> {
+    const now = this.#host.now();
+    const isStalled = now - (this.#queue[0] ?? now) > STALLED_MICROS;
+    this.#host.sometimes('evcache: a server refuses a write', isStalled);
+    if (isStalled) return false;
+    this.#queue.push(now);
     for (const region of this.#otherRegions.keys()) this.#hold(region, entry);
-    return yield* this.#accept(entry);
+    yield* this.#accept(entry);
+    this.#queue.shift();
+    return true;
   }
 
   /** Stores an entry that is new in this region. */
@@ -142,7 +152,7 @@ export class CacheServer implements Program {
     const message: Get = { kind: 'get', key };
     const found = yield* this.#host.call<Entry | null>(from, message, SERVER_MICROS);
     if (found === undefined) return false;
-    const isGone = found === null || isLater(version, found.version);
+    const isGone = found === null || (this.#mechanisms.hasVersions && isLater(version, found.version));
     this.#host.sometimes('evcache: a changed value is gone before another region reads it', isGone);
     const entry: Entry = isGone ? { key, value: null, version, isLost: true } : found;
     return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host));

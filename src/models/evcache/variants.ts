@@ -5,6 +5,12 @@ import type { Variant } from '../system.ts';
 /** The mechanisms that the claim depends on. Each variant replaces one by a wrong version. */
 export interface Mechanisms {
   readonly doEntriesExpire: boolean;
+  /** Whether the latest version wins and a delete leaves a tombstone. Otherwise the last arrival wins. */
+  readonly hasVersions: boolean;
+  /** Whether a write succeeds with enough answers, even if they are refusals. */
+  readonly areRefusalsSuccesses: boolean;
+  /** The number of answers for which the policy QUORUM waits. */
+  quorumOf(zones: number): number;
   /** Whether a server rejects what is older than the entries that it has evicted. */
   readonly areEvictionsRemembered: boolean;
   /** Whether a server stores entries that others may have missed. */
@@ -25,6 +31,9 @@ export interface Mechanisms {
 
 const CORRECT: Mechanisms = {
   doEntriesExpire: true,
+  hasVersions: true,
+  areRefusalsSuccesses: false,
+  quorumOf: (zones) => (zones >> 1) + 1,
   areEvictionsRemembered: true,
   hasJournal: true,
   fillsOwnZone: false,
@@ -44,6 +53,32 @@ interface EvcacheVariant extends Variant {
 }
 
 const VARIANTS: readonly EvcacheVariant[] = [
+  {
+    name: 'as-shipped',
+    mistake:
+      'EVCache as it is: no versions, no tombstones and no journal, so the last arrival wins; and a write policy that any answers meet.',
+    anomaly: 'zones that differ until the entry expires, and a missed delete that the fall-back read undoes',
+    guarantee: 'coherent-zones',
+    preset: 'split-brain',
+    mechanisms: { hasVersions: false, hasJournal: false, areRefusalsSuccesses: true, quorumOf: () => 1 },
+  },
+  {
+    name: 'refusals-count',
+    mistake: 'A write is acknowledged when enough zones have answered, even if they have refused it.',
+    anomaly: 'an acknowledged write is in one zone, or in none',
+    guarantee: 'no-needless-miss',
+    preset: 'janitor',
+    mechanisms: { areRefusalsSuccesses: true },
+  },
+  {
+    name: 'quorum-of-one',
+    mistake:
+      'The policy QUORUM computes its majority while the list of zones is still empty, and so waits for one, as in EVCache.',
+    anomaly: 'an acknowledged "quorum" write is in one zone only',
+    guarantee: 'no-needless-miss',
+    preset: 'split-brain',
+    mechanisms: { quorumOf: () => 1 },
+  },
   {
     name: 'no-journal',
     mistake: 'A write that did not reach every zone is acknowledged and never repeated, as in EVCache itself.',

@@ -44,6 +44,7 @@ export class Dependency {
   *call<R>(message: Message): Task<R | undefined> {
     const call = ++this.#calls;
     if (!this.#breaker.admits(call, this.#host.now())) {
+      this.#host.reachable('netflix: an open breaker refuses a call');
       this.#state(call, 'refused');
       return undefined;
     }

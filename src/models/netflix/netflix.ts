@@ -5,11 +5,12 @@ import { Gateway } from './gateway.ts';
 import { ProfileServer } from './profile-server.ts';
 import { type Instances, UserReplica } from './users.ts';
 import { mechanismsOf, NETFLIX_VARIANTS } from './variants.ts';
-import { drawOperations, drawTopology, hasOnlyUsers, PHASES } from './workload.ts';
-import type { System, SystemPlan } from '../system.ts';
+import { drawOperations, drawTopology, hasOnlyUsers, hasRushes, PHASES } from './workload.ts';
+import type { Settings, System, SystemPlan } from '../system.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import type { PlannedServer } from '../../simulation/topology.ts';
 import { addClients } from '../../workloads/client-program.ts';
+import type { Random } from '../../workloads/random.ts';
 
 /** Streaming after Netflix's design: playback needs only a gateway, and everything else may fail. */
 export const NETFLIX: System = {
@@ -30,16 +31,22 @@ export const NETFLIX: System = {
     return servers.filter((server) => zones.includes(server.zone) || hasOnlyUsers(server)).map(({ name }) => name);
   },
   drawTopology: () => drawTopology(),
-  drawSettings: (random) => ({
-    workMicros: random.pick([1_000, 130_000]),
-    leastCalls: random.pick([3, 6]),
-    sleepMicros: random.pick([2_000, 2_000, LONGEST_SLEEP_MICROS]),
-    callsAtOnce: random.pick([2, 10, 10]),
-    mostAttempts: random.pick([2, 4]),
-  }),
+  drawSettings,
   drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
   build: buildNetflix,
 };
+
+/** A breaker's races need a sleep that is shorter than a call, but only rushes reach them. Other runs show what it sheds. */
+function drawSettings(random: Random): Settings {
+  const load = { workMicros: random.pick([1_000, 130_000]), callsAtOnce: random.pick([2, 10, 10]) };
+  const sleeps = hasRushes(load) ? [2_000, 2_000, LONGEST_SLEEP_MICROS] : [300_000, LONGEST_SLEEP_MICROS];
+  return {
+    ...load,
+    leastCalls: random.pick([3, 6]),
+    sleepMicros: random.pick(sleeps),
+    mostAttempts: random.pick([2, 4]),
+  };
+}
 
 function buildNetflix(simulation: Simulation, plan: SystemPlan): void {
   const { servers } = plan.topology;

@@ -51,6 +51,11 @@ const TITLES = ['crown', 'dark', 'ozark', 'roma', 'witcher'] as const;
 const RUSH_PAGES = 4;
 const RUSH_MICROS = 20_000;
 
+/** Whether gateways have the capacity for rushes. */
+export function hasRushes({ callsAtOnce, workMicros }: Pick<Config, 'callsAtOnce' | 'workMicros'>): boolean {
+  return callsAtOnce >= DEVICES_PER_GATEWAY && workMicros < RUSH_MICROS;
+}
+
 /** Redirects an operation to the hot profile. */
 export function onHotProfile(operation: PlannedOperation): PlannedOperation {
   const field = operation.f.endsWith('-user') ? 'user' : 'profile';
@@ -69,12 +74,11 @@ export function drawOperations(
   count: number,
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
-  const hasRushes = config.callsAtOnce >= DEVICES_PER_GATEWAY && config.workMicros < RUSH_MICROS;
-  const hasUsers = !hasRushes && random.percent(40);
+  const hasUsers = !hasRushes(config) && random.percent(40);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const { name: client = '', home = '' } = clients[id % clients.length] ?? {};
     const profile = random.pick(PROFILES);
-    if (hasRushes && 10 * id < 7 * count) {
+    if (hasRushes(config) && 10 * id < 7 * count) {
       const turn = Math.floor(id / clients.length);
       return {
         id,

@@ -6,20 +6,25 @@ export interface Config {
   readonly timelineLength: number;
   /** Tweets of an author with so many followers are fetched by readers instead of copied into their timelines. */
   readonly celebrityFollowers: number;
-  /** Time to copy a tweet into one timeline. It is long, because one follower here stands for many. */
+  /** Time to copy a tweet into one timeline, or an author's tweets into one that is rebuilt. It is long, because one follower here stands for many. */
   readonly copyMicros: number;
+  /** Duration of the lease of a worker's number. */
+  readonly leaseMicros: number;
 }
 
 export function readConfig(settings: Settings): Config {
-  return positiveSettings(['timelineLength', 'celebrityFollowers', 'copyMicros'], settings);
+  return positiveSettings(['timelineLength', 'celebrityFollowers', 'copyMicros', 'leaseMicros'], settings);
 }
 
 /** Maximum deviation of ids from the order of time: one second as promised by Snowflake, and one for leap seconds. */
 export const ID_BOUND_MICROS = 2_000_000;
 
+/** The usual lease of a worker's number. It outlasts every partition, or a server that is cut off could not take tweets. */
+export const LEASE_MICROS = 30_000_000;
+
 /** Time to read a timeline. */
 export const READ_MICROS = 3_000;
-/** Limit of the time to copy a batch of tweets, below the timeout of the sender. Above it, a server rebuilds timelines on read. */
+/** Limit of the time to copy a batch of tweets, below the timeout of the sender. Above it, a server leaves the copies to reads. */
 export const COPYING_MICROS = 200_000;
 
 /** The service-level objective, for `goodput-recovery` and `fresh-timelines`. */

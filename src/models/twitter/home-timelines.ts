@@ -15,6 +15,8 @@ export class HomeTimelines {
   readonly #tweets: TweetStore;
   /** Texts by user. */
   readonly #lists = new Map<string, readonly string[]>();
+  /** By user, the authors whose latest tweets the list lacks. */
+  readonly #postponed = new Map<string, Set<string>>();
 
   constructor(config: Config, mechanisms: Mechanisms, graph: SocialGraph, tweets: TweetStore) {
     this.#config = config;
@@ -33,9 +35,10 @@ export class HomeTimelines {
       this.#lists.set(user, this.#cut([...(this.#lists.get(user) ?? []), text]));
   }
 
-  /** Drops the list of a user. The next read rebuilds it. */
-  forget(user: string): void {
-    this.#lists.delete(user);
+  /** Leaves the copies of a tweet to the next read of each follower, which fetches all such tweets of an author at once. */
+  postpone({ author }: Tweet): void {
+    for (const user of this.listedFollowersOf(author))
+      this.#postponed.set(user, (this.#postponed.get(user) ?? new Set<string>()).add(author));
   }
 
   forgetAll(): void {
@@ -46,10 +49,26 @@ export class HomeTimelines {
   renew(user: string): readonly string[] {
     const list = this.#cut(this.#textsOf(this.#graph.authorsFor(user), true));
     this.#lists.set(user, list);
+    this.#postponed.delete(user);
     return list;
   }
 
+  #fetchPostponed(user: string): void {
+    const authors = this.#postponed.get(user);
+    if (authors === undefined) return;
+    const others = this.#tweets.lookUp(this.#lists.get(user) ?? []).filter(({ author }) => !authors.has(author));
+    this.#lists.set(user, this.#cut([...others.map(({ text }) => text), ...this.#textsOf([...authors], true)]));
+    this.#postponed.delete(user);
+  }
+
+  /** Number of authors whose tweets the user's next read must copy: all followed ones if there is no list, else the postponed ones. */
+  authorsToFetch(user: string): number {
+    if (this.#lists.has(user)) return this.#postponed.get(user)?.size ?? 0;
+    return this.#graph.authorsFor(user).filter((author) => author !== user).length;
+  }
+
   read(user: string): Timeline {
+    this.#fetchPostponed(user);
     const authors = this.#lists.has(user) || this.#mechanisms.isRebuildMerged ? this.#graph.authorsFor(user) : [];
     const list = this.#lists.get(user) ?? this.renew(user);
     const isMerged = (author: string): boolean =>

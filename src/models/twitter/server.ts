@@ -59,7 +59,7 @@ export class TwitterServer implements Program {
     // Lists that were begun on the way lack what came after.
     this.#timelines.forgetAll();
     const [lastTweet] = this.#log.entries.filter((change) => change.type === 'tweet').sort(newestFirst);
-    this.#lease = new WorkerLease(host, servers, mechanisms);
+    this.#lease = new WorkerLease(host, servers, config.leaseMicros, mechanisms);
     this.#ids = new IdWorker(host, this.#lease, lastTweet?.id, mechanisms);
   }
 
@@ -122,7 +122,10 @@ export class TwitterServer implements Program {
 
   *#read({ user }: Read): Task<Timeline> {
     yield* this.#processor.work(READ_MICROS);
-    return this.#timelines.read(user);
+    const authors = this.#timelines.authorsToFetch(user);
+    const timeline = this.#timelines.read(user);
+    if (authors > 0) yield* this.#processor.work(authors * this.#config.copyMicros);
+    return timeline;
   }
 
   /** Replies when all timelines are updated. Without a reply, the sender repeats the changes. */
@@ -148,16 +151,16 @@ export class TwitterServer implements Program {
     }
   }
 
-  /** Copies tweets into the timelines of followers, or drops these timelines if that would take too long. The next read rebuilds them. */
+  /** Copies tweets into the timelines of followers, or leaves that to their next reads if it would take too long. */
   *#fanOut(changes: readonly Change[]): Task<void> {
     const tweets = changes.filter((change) => change.type === 'tweet').filter(({ isFannedOut }) => isFannedOut);
     const users = tweets.flatMap(({ author }) => this.#timelines.listedFollowersOf(author));
     if (users.length === 0) return;
     const micros = users.length * this.#config.copyMicros;
     const isTooMuch = this.#copyingMicros + micros > COPYING_MICROS;
-    this.#host.sometimes('twitter: timelines are made anew instead of being copied into', isTooMuch);
+    this.#host.sometimes('twitter: copies are left to the next reads', isTooMuch);
     if (isTooMuch && this.#mechanisms.isFanOutAdaptive) {
-      for (const user of users) this.#timelines.forget(user);
+      for (const tweet of tweets) this.#timelines.postpone(tweet);
       return;
     }
     this.#copyingMicros += micros;

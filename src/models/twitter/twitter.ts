@@ -1,6 +1,6 @@
 import { CLAIM } from './claim.ts';
 import { UserClient } from './client.ts';
-import { readConfig } from './config.ts';
+import { LEASE_MICROS, readConfig } from './config.ts';
 import { TwitterServer } from './server.ts';
 import { mechanismsOf, TWITTER_VARIANTS } from './variants.ts';
 import { drawOperations, drawTopology, PHASES } from './workload.ts';
@@ -20,6 +20,7 @@ export const TWITTER: System = {
     timelineLength: random.pick([12, 800]),
     celebrityFollowers: random.pick([2, 4]),
     copyMicros: random.pick([10_000, 30_000]),
+    leaseMicros: LEASE_MICROS,
   }),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   build(simulation, plan) {

@@ -1,16 +1,12 @@
 import { newestFirst, type Tweet } from './messages.ts';
 import type { Variant } from '../system.ts';
 
-const SECOND_MICROS = 1_000_000;
-
 /** The steps that the claim rests on. Each variant gets one wrong. */
 export interface Mechanisms {
   /** Whether a worker generates no ids while its clock is behind its last id. */
   readonly hasClockGuard: boolean;
   /** Whether the worker's last id survives a restart. */
   readonly isGuardDurable: boolean;
-  /** Length of the lease on a worker number. */
-  readonly leaseMicros: number;
   /** Whether a server stops generating ids when its lease expires. */
   readonly isLeaseWatched: boolean;
   /** Whether a change is synced to disk before it is acknowledged or replicated. */
@@ -37,7 +33,6 @@ export interface Mechanisms {
 const CORRECT: Mechanisms = {
   hasClockGuard: true,
   isGuardDurable: true,
-  leaseMicros: 30 * SECOND_MICROS,
   isLeaseWatched: true,
   isSyncedFirst: true,
   isEachOnce: true,
@@ -78,8 +73,8 @@ const VARIANTS: readonly TwitterVariant[] = [
       'A generator of ids goes on using its worker number after its lease has expired and another one has got the number.',
     anomaly: 'two workers with one number, and two tweets with the same id',
     guarantee: 'time-ordered-ids',
-    preset: 'gameday',
-    mechanisms: { leaseMicros: SECOND_MICROS, isLeaseWatched: false },
+    preset: 'lost-lease-2010',
+    mechanisms: { isLeaseWatched: false },
   },
   {
     name: 'acknowledged-before-synced',

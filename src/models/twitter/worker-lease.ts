@@ -26,11 +26,13 @@ interface Grant extends Lease {
 export class WorkerLease {
   readonly #host: Host;
   readonly #servers: readonly string[];
+  readonly #micros: number;
   readonly #mechanisms: Mechanisms;
   readonly #grants = new Map<number, Grant>();
   #lease: Lease | undefined;
 
-  constructor(host: Host, servers: readonly string[], mechanisms: Mechanisms) {
+  constructor(host: Host, servers: readonly string[], micros: number, mechanisms: Mechanisms) {
+    this.#micros = micros;
     this.#host = host;
     this.#servers = servers;
     this.#mechanisms = mechanisms;
@@ -42,6 +44,7 @@ export class WorkerLease {
   /** The current worker number; undefined without a lease. */
   get number(): number | undefined {
     const isOver = this.#lease !== undefined && this.#lease.until <= this.#host.now();
+    this.#host.sometimes('twitter: the lease of a worker number has expired', isOver);
     return isOver && this.#mechanisms.isLeaseWatched ? undefined : this.#lease?.number;
   }
 
@@ -52,14 +55,14 @@ export class WorkerLease {
     let number = this.number ?? this.#host.randomBelow(choices);
     for (;;) {
       const isTaken = yield* this.#claim(number);
-      if (this.number !== undefined) yield* this.#host.sleep(this.#mechanisms.leaseMicros >> 2);
+      if (this.number !== undefined) yield* this.#host.sleep(this.#micros >> 2);
       else if (isTaken) number = this.#host.randomBelow(++choices);
     }
   }
 
   /** Whether another server may hold the number. */
   *#claim(number: number): Task<boolean> {
-    const until = this.#host.now() + this.#mechanisms.leaseMicros;
+    const until = this.#host.now() + this.#micros;
     const majority = (this.#servers.length >> 1) + 1;
     const message: Claim = { kind: 'claim', number };
     const isGranted = (reply: ClaimReply): boolean => reply.isGranted;
@@ -77,7 +80,7 @@ export class WorkerLease {
     const held = this.#grants.get(number);
     if (held !== undefined && held.holder !== holder && held.until > this.#host.now()) return { isGranted: false };
     const margin = this.#mechanisms.isLeaseWatched ? MARGIN_MICROS : 0;
-    const grant: Grant = { number, holder, until: this.#host.now() + this.#mechanisms.leaseMicros + margin };
+    const grant: Grant = { number, holder, until: this.#host.now() + this.#micros + margin };
     this.#grants.set(number, grant);
     this.#host.append(GRANTED, grant);
     yield* this.#host.sync(GRANTED);

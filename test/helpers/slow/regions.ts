@@ -27,7 +27,7 @@ function stepOf({ invoke, completion, outcome }: Invocation, isOwn: boolean): St
   const [, argument] = invoke.value as Pair;
   const isOwed = isOwn && outcome === 'ok';
   const interval = { call: invoke.index, end: isOwed ? (completion?.index ?? Infinity) : Infinity, isOwed };
-  if (invoke.f === 'write') return { ...interval, apply: () => ({ held: argument }) };
+  if (['write', 'put', 'delete'].includes(invoke.f)) return { ...interval, apply: () => ({ held: argument }) };
   if (invoke.f === 'cas') {
     const [old, next] = argument as readonly [unknown, unknown];
     return { ...interval, apply: (held) => (isOwn && held !== old ? undefined : { held: next }) };

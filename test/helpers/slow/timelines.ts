@@ -81,12 +81,15 @@ const isDeletedBefore = (history: History, text: string, timeline: Invocation): 
   history.of('delete-tweet').some((it) => valueOf(it).text === text && it.invoke.index < lineOf(timeline));
 
 /** Whether the only user misses one of his tweets in a timeline that has room. */
-export function missesOwnTweet(history: History, length: number): boolean {
+export function missesOwnTweet(history: History, length: number, boundNanos: number): boolean {
   return history.of('timeline').some((timeline) =>
     history.of('tweet').some((tweet) => {
       const { text } = valueOf(tweet);
       const isOwed = lineOf(tweet) < timeline.invoke.index && !isDeletedBefore(history, text, timeline);
-      return isOwed && textsOf(timeline).length < length && !textsOf(timeline).includes(text);
+      const last = history.of('tweet').find((it) => valueOf(it).text === textsOf(timeline).at(-1));
+      const hasRoom =
+        textsOf(timeline).length < length || (last !== undefined && endOf(last) + boundNanos < startOf(tweet));
+      return isOwed && hasRoom && !textsOf(timeline).includes(text);
     }),
   );
 }

@@ -36,6 +36,15 @@ describe('a cache', () => {
   });
 });
 
+test('a register that is absent after its delete is not stale, and its old value is', () => {
+  const deleted = new Recording().perform(0, 'write', ['x', 1]).perform(0, 'delete', ['x', null]);
+  deleted
+    .perform(1, 'get', ['x', null], ['x', []])
+    .perform(1, 'get', ['x', null], ['x', [1]])
+    .perform(1, 'read', ['x', null]);
+  expect(measured('stale-reads', deleted)).toBe('1 of 3');
+});
+
 describe('a home page', () => {
   const played = (): Recording => new Recording().perform(0, 'play', { profile: 'ada', title: 'roma' });
   const browse = (recording: Recording, title: string, isDegraded = false, profile = 'ada'): Recording =>

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { drawPlan } from '../../../src/search/draw-plan.ts';
+import { simulate } from '../../../src/search/simulate.ts';
 import { checkContent, linesOf } from '../../helpers/check-content.ts';
 
 /** The writer of 1, 2 and 3 reads 1, three lines after the end of the second write. */
@@ -48,4 +50,28 @@ test.each([
 ])('reads %s exit with %i', async (_, code, lines) => {
   for (const flags of [['--sessions'], ['--max-staleness', '0']])
     expect(await checkContent('h.jsonl', linesOf(...lines), ...flags)).toMatchObject({ code });
+});
+
+test.each([
+  ['dynamodb', null],
+  ['evcache', 'as-shipped'],
+])('histories of %s are judged, and in partitions some are stale', async (system, variant) => {
+  for (const flags of [['--sessions'], ['--max-staleness', '0']]) {
+    const codes = new Set<number>();
+    for (const seed of [1, 2, 3, 4, 5, 6]) {
+      const request = {
+        system,
+        variant,
+        seed,
+        preset: 'split-brain',
+        pastContract: null,
+        operations: 200,
+      } as const;
+      const lines = simulate(drawPlan(request)).history.operations.map((line) => JSON.stringify(line));
+      const { code, err } = await checkContent('run.jsonl', lines.join('\n'), ...flags);
+      expect(err).toBe('');
+      codes.add(code);
+    }
+    expect(codes).toContain(1);
+  }
 });

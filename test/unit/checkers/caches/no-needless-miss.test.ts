@@ -48,3 +48,11 @@ test.each([
   const history = cache().start('crash', 1, { targets }).perform(0, 'put', ['k', 2]).history();
   expect(summaryOf(checkNoNeedlessMiss(history))).toBe(summary);
 });
+
+test.each([
+  [['s2'], 'vacuous'],
+  [['s2', 's3'], 'violated single-copy'],
+])('a write that is acknowledged although %j of three zones refused it: %s', (refusedBy, summary) => {
+  const history = cache().perform(0, 'put', ['k', 2], ['k', 2], { refusedBy }).history();
+  expect(summaryOf(checkNoNeedlessMiss(history))).toBe(summary);
+});

@@ -1,9 +1,11 @@
 import { expect, test } from 'vitest';
 import {
   checkSessionGuarantees,
+  SESSION_ANOMALIES,
   SESSION_GUARANTEES,
 } from '../../../../src/checkers/sessions/check-session-guarantees.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
+import { Recording } from '../../../helpers/recording.ts';
 
 const write = (process: number, value: number | string): string[] => [
   `${process} invoke write ${value}`,
@@ -64,4 +66,30 @@ test.each<readonly [what: string, broken: readonly string[], lines: readonly str
 test('nothing is said where nobody came back', () => {
   const verdicts = checkSessionGuarantees(historyOf(...write(1, 1), ...read(2, '1')));
   expect(SESSION_GUARANTEES.map((name) => verdicts[name].verdict)).toEqual(Array(4).fill('vacuous'));
+});
+
+const written = (): Recording => new Recording().perform(0, 'put', ['x', 1]);
+const get = (recording: Recording, ...values: number[]): Recording =>
+  recording.perform(0, 'get', ['x', null], ['x', values]);
+
+test.each([
+  ['an own put is absent', 1, 1, get(written())],
+  ['another client may have deleted it', 0, 1, get(written().invoke(1, 'delete', ['x', null]))],
+  ['a cache may have dropped it', 0, 0, get(written().observe('s1', 'entry-life', {}))],
+  ['an own delete is undone', 1, 1, get(written().perform(0, 'delete', ['x', null]), 1)],
+  ['an own cas is missed', 1, 1, get(written().perform(0, 'cas', ['x', [1, 2]]), 1)],
+  [
+    'a failed cas is missed',
+    0,
+    1,
+    get(
+      written()
+        .invoke(0, 'cas', ['x', [3, 2]])
+        .complete(0, 'fail'),
+      1,
+    ),
+  ],
+  ['a deleted value comes back', 1, 3, get(get(get(written().perform(1, 'delete', ['x', null]), 1)), 1)],
+])('%s: %d anomalies in %d reads', (_, observed, of, recording) => {
+  expect(SESSION_ANOMALIES.measure(recording.history())).toMatchObject({ observed, of });
 });

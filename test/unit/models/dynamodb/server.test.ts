@@ -23,6 +23,7 @@ test('who no longer waits for admission takes no capacity', () => {
       regions: { eu: ['n2'] },
       mechanisms: mechanismsOf(null),
       writesPerSecond: 1,
+      partitionWritesPerSecond: 1,
       splitAfter: 9,
       leaseMicros: 720_000,
     };

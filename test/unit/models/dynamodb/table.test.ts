@@ -162,3 +162,17 @@ test('a request that was served before a split is not served again after it', ()
   table.apply(write('a', 9, put('x', 1)));
   expect(table.get('x')?.value).toBe(2);
 });
+
+test('a table that installs a snapshot has the items, outcomes, reservations, stream and ranges of the other', () => {
+  const [table, other] = [tableOf(), tableOf(null)];
+  const prepare: PrepareItem = { type: 'prepare', key: 'list', transaction: 't', at: 5, element: 1 };
+  table.apply(write('a', 1, put('b', 1)));
+  table.apply(write('b', 2, prepare));
+  table.apply({ type: 'split', at: 'm' });
+  const { snapshot } = table;
+  table.apply(write('c', 3, put('b', 2)));
+  expect(other.install(snapshot)).toEqual(['b']);
+  expect([other.get('b')?.value, other.outcomeOf('a'), other.outcomeOf('c')]).toEqual([1, 'done', undefined]);
+  expect([other.stateOf('list').prepared, other.stream.length]).toEqual([prepare, 1]);
+  expect([other.range?.high, other.leaving?.low]).toEqual(['m', 'm']);
+});

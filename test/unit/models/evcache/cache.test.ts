@@ -11,7 +11,7 @@ const LIFE_MICROS = 1_000;
 /** Runs a task with a cache of two entries on a node, and returns what it noted. */
 function noted(task: (cache: Cache, host: Host, note: (value: unknown) => void) => Task<void>): readonly unknown[] {
   const notes: unknown[] = [];
-  const config = { lifeMicros: LIFE_MICROS, capacity: 2, missingAnswers: 0 };
+  const config = { lifeMicros: LIFE_MICROS, capacity: 2, missingAnswers: 0, waitsForQuorum: false };
   const simulation = clusterWithTask((host) =>
     task(new Cache(host, config, mechanismsOf(null)), host, (value) => notes.push(value)),
   );

@@ -30,3 +30,22 @@ test('a timeline is whole after a restart, also where its user followed somebody
   const { guarantees } = judge(history, TWITTER.claim);
   expect(guarantees.find(({ name }) => name === 'complete-timelines')?.verdict.verdict).toBe('holds');
 });
+
+test('the read that rebuilds a timeline takes the time of a copy for each followed author, and the next one does not', () => {
+  const copyMicros = 100_000;
+  const authors = ['c3', 'c4', 'c5'];
+  const operations = [...authors, null, null].map((author, id): PlannedOperation => {
+    const [phase, f] = author === null ? (['final', 'timeline'] as const) : (['chaos', 'follow'] as const);
+    return { id, client: 'c2', phase, thinkMicros: 100_000, f, value: { user: 'c2', device: 1, author } };
+  });
+  const plan = drawPlan(REQUEST);
+  const servers = plan.topology.servers.slice(1, 2);
+  const topology = { servers, clients: plan.topology.clients.slice(1, 2) };
+  const crash = { kind: 'crash', id: 1, atMicros: 1_000_000, durationMicros: 50_000, targets: ['s2'] } as const;
+  const settings = { ...plan.settings, copyMicros };
+  const { history } = simulate({ ...plan, topology, settings, operations, faults: [crash] });
+  const copies = history
+    .of('timeline')
+    .map(({ invoke, completion }) => Math.floor((completion!.time - invoke.time) / 1000 / copyMicros));
+  expect(copies).toEqual([authors.length, 0]);
+});

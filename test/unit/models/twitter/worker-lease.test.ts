@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
+import { LEASE_MICROS } from '../../../../src/models/twitter/config.ts';
 import { mechanismsOf } from '../../../../src/models/twitter/variants.ts';
 import { WorkerLease } from '../../../../src/models/twitter/worker-lease.ts';
+import { drawPlan } from '../../../../src/search/draw-plan.ts';
+import { runPlan } from '../../../../src/search/run-plan.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
 // Servers ask for the lowest numbers at the start only, so runs hardly ever show that a number was given away twice.
@@ -12,7 +15,7 @@ test('a server remembers after a restart to whom it gave a number', () => {
   const simulation = clusterOf({
     start(host) {
       if (host.name !== 'n1') return;
-      const lease = new WorkerLease(host, ['n1'], MECHANISMS);
+      const lease = new WorkerLease(host, ['n1'], LEASE_MICROS, MECHANISMS);
       const asking = host.restarts === 0 ? 'n2' : 'n3';
       const granted = host.spawn('grant', lease.grant({ kind: 'claim', number: 0 }, asking));
       granted.onResolved(({ isGranted }) => answers.push(isGranted));
@@ -25,4 +28,14 @@ test('a server remembers after a restart to whom it gave a number', () => {
   simulation.restart(node);
   simulation.kernel.runUntil(200_000);
   expect(answers).toEqual([true, false]);
+});
+
+test('lost-lease-2010: only servers that watch their leases give no id twice', () => {
+  const verdictsOf = (variant: string | null): readonly string[] =>
+    [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => {
+      const request = { system: 'twitter', preset: 'lost-lease-2010', pastContract: null, operations: 200 } as const;
+      return runPlan(drawPlan({ ...request, variant, seed })).result.judgement.verdict;
+    });
+  expect(verdictsOf('unwatched-lease')).toContain('violated');
+  expect(verdictsOf(null)).not.toContain('violated');
 });

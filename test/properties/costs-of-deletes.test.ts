@@ -1,0 +1,108 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { Tradeoff } from '../../src/checkers/guarantee.ts';
+import { RESURRECTED_ENTRIES, STALE_HITS } from '../../src/checkers/staleness/bounded-staleness.ts';
+import { RESURRECTED_TWEETS } from '../../src/checkers/timelines/stale-timelines.ts';
+import { Recording } from '../helpers/recording.ts';
+
+/** An operation on an item, from one step of a story to another. A read finds `value`, or nothing if that is negative. */
+interface Told {
+  readonly does: 'write' | 'delete' | 'read';
+  readonly item: string;
+  readonly value: number;
+  readonly from: number;
+  until: number;
+  isOk: boolean;
+}
+
+/** Each step begins an operation of a client, or ends it. Reads find values that were written to their item. */
+const STORIES = fc
+  .array(
+    fc.tuple(
+      fc.nat(2),
+      fc.constantFrom<Told['does']>('write', 'delete', 'read', 'read'),
+      fc.constantFrom('x', 'y'),
+      fc.nat(5),
+    ),
+    { minLength: 20, maxLength: 50 },
+  )
+  .map((steps) => {
+    const story: Told[] = [];
+    const open = new Map<number, Told>();
+    steps.forEach(([client, does, item, pick], nth) => {
+      const begun = open.get(client);
+      if (open.delete(client)) return void Object.assign(begun!, { until: nth, isOk: pick > 0 });
+      const found = story.filter((it) => it.does === 'write' && it.item === item)[pick >> 1]?.value ?? -1;
+      story.push({ does, item, value: does === 'read' ? found : nth, from: nth, until: Infinity, isOk: false });
+      open.set(client, story.at(-1)!);
+    });
+    return story;
+  });
+
+const isBefore = (a: Told, b: Told): boolean => a.isOk && a.item === b.item && a.until < b.from;
+const isHit = ({ does, isOk, value }: Told): boolean => does === 'read' && isOk && value >= 0;
+const isDeletion = ({ does, isOk }: Told): boolean => does === 'delete' && isOk;
+
+/** Whether a read returns what was written before an update that was acknowledged before the read. */
+function undoes(story: readonly Told[], read: Told, update: Told): boolean {
+  const write = story.find(({ from }) => from === read.value);
+  return isHit(read) && update.does !== 'read' && isBefore(write!, update) && isBefore(update, read);
+}
+
+function expectSameMeasure(
+  tradeoff: Tradeoff,
+  lineOf: (told: Told) => readonly [f: string, value: unknown],
+  count: (story: readonly Told[]) => readonly boolean[],
+): void {
+  let total = 0;
+  fc.assert(
+    fc.property(STORIES, (story) => {
+      const recording = new Recording();
+      for (let step = 0; step < 50; step++)
+        for (const told of story) {
+          if (told.from === step) recording.invoke(step, ...lineOf(told));
+          if (told.until === step) recording.complete(told.from, told.isOk ? 'ok' : 'info');
+        }
+      const cases = count(story);
+      const observed = cases.filter(Boolean).length;
+      total += observed;
+      expect(tradeoff.measure(recording.history())).toMatchObject({ observed, of: cases.length });
+    }),
+    { numRuns: 1_000 },
+  );
+  expect(total).toBeGreaterThan(20);
+}
+
+function cacheLineOf({ does, item, value }: Told): readonly [string, unknown] {
+  if (does === 'read') return ['get', [item, value < 0 ? [] : [value]]];
+  if (does === 'delete') return ['delete', [item, null]];
+  return value % 3 === 0 ? ['cas', [item, [null, value]]] : [value % 3 === 1 ? 'put' : 'write', [item, value]];
+}
+
+test('stale-hits agrees with a comparison of all triples of operations', () => {
+  expectSameMeasure(STALE_HITS, cacheLineOf, (story) =>
+    story.filter(isHit).map((read) => story.some((update) => undoes(story, read, update))),
+  );
+});
+
+test('resurrected-entries agrees with a comparison of all triples of operations', () => {
+  expectSameMeasure(RESURRECTED_ENTRIES, cacheLineOf, (story) =>
+    story.filter(isDeletion).map((deletion) => story.some((read) => undoes(story, read, deletion))),
+  );
+});
+
+test('resurrected-tweets agrees with a comparison of all pairs of operations', () => {
+  expectSameMeasure(
+    RESURRECTED_TWEETS,
+    ({ does, item, value }) =>
+      does === 'read'
+        ? ['timeline', { user: 'al', device: 1, tweets: value < 0 ? [] : [[item, '1']] }]
+        : [does === 'write' ? 'tweet' : 'delete-tweet', { user: 'bo', text: item, id: '1' }],
+    (story) =>
+      [...new Set(story.filter(isDeletion).map(({ item }) => item))].map((item) =>
+        story.some(
+          (it) => isDeletion(it) && it.item === item && story.some((read) => isHit(read) && isBefore(it, read)),
+        ),
+      ),
+  );
+});
