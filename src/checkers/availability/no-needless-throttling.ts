@@ -25,7 +25,7 @@ const CLOCK_ERROR = 0.01;
 
 const SHAPE = '{ writesPerSecond, partitionWritesPerSecond?, partitionsFrom? }';
 
-/** What servers state in `capacity`. Without a ceiling, one partition can take all writes of its region. */
+/** The limits that servers state in `capacity`. Without a ceiling, one partition can take all writes of its region. */
 interface Capacity {
   readonly writesPerSecond: number;
   readonly partitionWritesPerSecond: number | undefined;

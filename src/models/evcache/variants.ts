@@ -1,3 +1,4 @@
+import { JOURNAL_COPIES } from './config.ts';
 import type { Entry } from './messages.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Variant } from '../system.ts';
@@ -33,7 +34,7 @@ const CORRECT: Mechanisms = {
   doEntriesExpire: true,
   hasVersions: true,
   areRefusalsSuccesses: false,
-  quorumOf: (zones) => (zones >> 1) + 1,
+  quorumOf: (zones) => Math.max(JOURNAL_COPIES, (zones >> 1) + 1),
   areEvictionsRemembered: true,
   hasJournal: true,
   fillsOwnZone: false,

@@ -7,11 +7,7 @@ test.each<readonly [workload: string, f: string, operations: readonly string[]]>
   ['set-full', 'remove', ['0 invoke add 1', '0 ok add 1', '0 invoke remove 1', '0 ok remove 1', ...read([])]],
   ['total-queue', 'purge', ['0 invoke enqueue 1', '0 ok enqueue 1', '0 invoke purge', '0 info purge']],
   ['counter', 'reset', ['0 invoke add 1', '0 ok add 1', '0 invoke reset', '0 ok reset', ...read(0)]],
-  [
-    'session-guarantees',
-    'cas',
-    ['0 invoke write 1', '0 ok write 1', '0 invoke cas [1,2]', '0 ok cas [1,2]', ...read(2)],
-  ],
+  ['session-guarantees', 'add', ['0 invoke write 1', '0 ok write 1', '0 invoke add 1', '0 ok add 1', ...read(2)]],
   ['bank', 'deposit', [...read({ a: 5 }), '0 invoke deposit 5', '0 ok deposit 5', ...read({ a: 10 })]],
 ])('%s does not judge past %s, which would change the verdict', async (workload, f, operations) => {
   const { code, err } = await checkContent('h.jsonl', linesOf(...operations), '--workload', workload);

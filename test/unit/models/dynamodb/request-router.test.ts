@@ -17,15 +17,11 @@ test('a read passes by a storage node that does not answer, wherever the router 
   const outcomes: string[] = [];
   let router: RequestRouter | undefined;
   function* work(host: Host): Task<void> {
-    const sdk = new Sdk(host);
-    const resolve = function* (): Task<readonly string[]> {
-      yield* host.sleep(1);
-      return ['router'];
-    };
+    const sdk = new Sdk(host, 0);
     for (let nth = 0; nth < READS; nth++) {
       // A restarted router knows no leader.
       router = undefined;
-      const { reply } = yield* sdk.send({ type: 'get', key: 'cart', isConsistent: true }, resolve, { mostAttempts: 1 });
+      const reply = yield* sdk.sendOnce({ type: 'get', key: 'cart', isConsistent: true }, 'router');
       outcomes.push(reply.status);
     }
   }

@@ -8,7 +8,7 @@ import { HintStore } from '../../../../src/models/parts/hint-store.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 
 const SERVERS = ['n1', 'n2', 'n3'].map((name) => ({ name, rack: name, zone: name, region: 'eu', votes: true }));
-const CONFIG = { lifeMicros: 60_000_000, capacity: 2, missingAnswers: 0 };
+const CONFIG = { lifeMicros: 60_000_000, capacity: 2, missingAnswers: 0, waitsForQuorum: false };
 
 test('a warm-up waits for a silent zone, which alone has the latest write', () => {
   const values: unknown[] = [];
