@@ -24,7 +24,7 @@ const IDLE_HEARTBEAT_MICROS = 30_000_000;
 /** Number of commands after which a snapshot replaces a partition's log. */
 const SNAPSHOT_EVERY = 24;
 
-/** A request router's timeout for a request to storage nodes, and for one node that it asks for a value. */
+/** A request router's timeout for a request to storage nodes, and for one node that it asks for a value or a merge. */
 export const STORAGE_TRY_MICROS = 600_000;
 export const STORAGE_READ_MICROS = 200_000;
 /**

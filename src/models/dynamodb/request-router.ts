@@ -129,12 +129,12 @@ export class RequestRouter {
 
   /**
    * Sends a request to the partition's leader. A write goes to another node only after a refusal, because a node that
-   * does not answer may have served it.
+   * does not answer may have served it. Reads and merges may be served twice, so they pass by a silent node.
    */
   *#askLeader(id: string, action: StorageRequest['action']): Task<ItemReply | Conflict> {
     const deadline = this.#host.now() + STORAGE_TRY_MICROS;
-    const isReading = action.type === 'get' || action.type === 'inspect';
-    const tryMicros = isReading ? STORAGE_READ_MICROS : STORAGE_TRY_MICROS;
+    const isRepeatable = action.type === 'get' || action.type === 'inspect' || action.type === 'merge';
+    const tryMicros = isRepeatable ? STORAGE_READ_MICROS : STORAGE_TRY_MICROS;
     let refusals = 0;
     for (let nth = this.#host.randomBelow(this.#members.length); this.#host.now() < deadline; nth++) {
       const partition = this.#map.find(action.key);

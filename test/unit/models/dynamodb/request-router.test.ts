@@ -13,30 +13,37 @@ import { clusterWithTask } from '../../../helpers/cluster.ts';
 const STORAGE = ['silent', 'leader'];
 const READS = 12;
 
-test('a read passes by a storage node that does not answer, wherever the router begins', () => {
-  const outcomes: string[] = [];
-  let router: RequestRouter | undefined;
-  function* work(host: Host): Task<void> {
-    const sdk = new Sdk(host, 0);
-    for (let nth = 0; nth < READS; nth++) {
-      // A restarted router knows no leader.
-      router = undefined;
-      const reply = yield* sdk.sendOnce({ type: 'get', key: 'cart', isConsistent: true }, 'router');
-      outcomes.push(reply.status);
+test.each(['read', 'merge'])(
+  'a %s passes by a storage node that does not answer, wherever the router begins',
+  (what) => {
+    const outcomes: boolean[] = [];
+    let router: RequestRouter | undefined;
+    function* work(host: Host): Task<void> {
+      const sdk = new Sdk(host, 0);
+      for (let nth = 0; nth < READS; nth++) {
+        // A restarted router knows no leader.
+        router = undefined;
+        const merge = { kind: 'replicate', items: [{ type: 'merge', key: 'cart' }] } as Message;
+        if (what === 'merge') outcomes.push((yield* host.call('router', merge, 1_000_000)) === true);
+        else
+          outcomes.push(
+            (yield* sdk.sendOnce({ type: 'get', key: 'cart', isConsistent: true }, 'router')).status === 'done',
+          );
+      }
     }
-  }
-  const receive = (request: Request, host: Host): void => {
-    if (host.name === 'router') {
-      router ??= new RequestRouter(host, STORAGE, new LocalCopy(host), mechanismsOf(null));
-      return router.receive(request);
-    }
-    const { kind } = request.message as StorageRequest;
-    if (kind === 'storage' && host.name === 'leader') request.reply({ status: 'done', value: 7 });
-    if (kind !== 'storage') request.reply(FIRST_RANGES);
-  };
-  clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(60_000_000);
-  expect(outcomes).toEqual(Array.from({ length: READS }, () => 'done'));
-});
+    const receive = (request: Request, host: Host): void => {
+      if (host.name === 'router') {
+        router ??= new RequestRouter(host, STORAGE, new LocalCopy(host), mechanismsOf(null));
+        return router.receive(request);
+      }
+      const { kind } = request.message as StorageRequest;
+      if (kind === 'storage' && host.name === 'leader') request.reply({ status: 'done', value: 7 });
+      if (kind !== 'storage') request.reply(FIRST_RANGES);
+    };
+    clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(60_000_000);
+    expect(outcomes).toEqual(Array.from({ length: READS }, () => true));
+  },
+);
 
 test.each([null, 'silent'])('a router backs off while nobody leads, with the hint %s', (leader) => {
   let refusals = 0;
