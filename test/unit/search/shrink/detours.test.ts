@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { LEASE_MICROS } from '../../../../src/models/twitter/config.ts';
 import type { Plan } from '../../../../src/search/plan.ts';
 import type { Prober } from '../../../../src/search/shrink/prober.ts';
 import { type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
@@ -8,7 +9,7 @@ const WRITES = Array.from({ length: 20 }, (_, id) => plannedWrite(id, 'c1'));
 const PLAN: Plan = {
   ...smallPlan(WRITES, [crashOf(1, 'n1', 0)]),
   system: 'twitter',
-  settings: { timelineLength: 12, celebrityFollowers: 4, copyMicros: 10_000 },
+  settings: { timelineLength: 12, celebrityFollowers: 4, copyMicros: 10_000, leaseMicros: LEASE_MICROS },
 };
 
 /** Shrinks a plan of a system that fails whenever it gets the needed number of operations. */
