@@ -84,8 +84,8 @@ describe.each(GOLDEN)('the page of %s', (file) => {
     expect(said.filter((sentence) => /\{|\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
   });
 
-  test.runIf(existsSync(explanationPath(`${HISTORIES}${file}`)))('has the explanation that stands beside it', () => {
-    expect(explanation).toBeDefined();
+  test('has an explanation if one stands beside it', () => {
+    expect(explanation !== undefined).toBe(existsSync(explanationPath(`${HISTORIES}${file}`)));
   });
 
   test('says in its first sentences what went wrong, and for whom', () => {
@@ -105,35 +105,33 @@ describe.each(GOLDEN)('the page of %s', (file) => {
     expect(story).toMatch(/class="letter" href="#near-\d+"/);
   });
 
-  test.runIf(shrunk?.end === 'minimal')(
-    'names what the failure needs, as runs without each of it show, and nothing else',
-    () => {
-      const signature = shrunk?.signature ?? { guarantee: '', kind: '' };
-      const shows = (candidate: Plan): boolean =>
-        probe({ plan: candidate, signature, isControlled: false }).evidence !== undefined;
-      const story = between(html, '<section aria-labelledby="story"', '</section>');
-      const headline = textOf(between(html, '<h1 class="sentence">', '</h1>'));
+  test('names what the failure needs, as runs without each of it show, and nothing else', ({ skip }) => {
+    skip(shrunk?.end !== 'minimal', 'the case is not known to be minimal');
+    const signature = shrunk?.signature ?? { guarantee: '', kind: '' };
+    const shows = (candidate: Plan): boolean =>
+      probe({ plan: candidate, signature, isControlled: false }).evidence !== undefined;
+    const story = between(html, '<section aria-labelledby="story"', '</section>');
+    const headline = textOf(between(html, '<h1 class="sentence">', '</h1>'));
 
-      const needed = plan.faults.filter((fault) => !shows(withoutFault(plan, fault)));
-      const told = everyMatch(story, /href="#fault-(\d+)"/g).map(Number);
-      const ids = faultIntervals(run.history).flatMap(({ number, id }) => (told.includes(number) ? [id] : []));
-      expect(new Set(ids)).toEqual(new Set(needed.map(({ id }) => id)));
-      const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary);
-      expect(causesIn(headline)).toEqual(
-        new Set([...needed.map(({ kind }) => nounsOfFault(kind)[0]), ...conditions.map(({ name }) => name)]),
-      );
-      const during = everyMatch(story, /during faults? (\d[\d, and]*)/g).flatMap((list) => list.match(/\d+/g));
-      expect(told).toEqual(expect.arrayContaining(during.map(Number)));
+    const needed = plan.faults.filter((fault) => !shows(withoutFault(plan, fault)));
+    const told = everyMatch(story, /href="#fault-(\d+)"/g).map(Number);
+    const ids = faultIntervals(run.history).flatMap(({ number, id }) => (told.includes(number) ? [id] : []));
+    expect(new Set(ids)).toEqual(new Set(needed.map(({ id }) => id)));
+    const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary);
+    expect(causesIn(headline)).toEqual(
+      new Set([...needed.map(({ kind }) => nounsOfFault(kind)[0]), ...conditions.map(({ name }) => name)]),
+    );
+    const during = everyMatch(story, /during faults? (\d[\d, and]*)/g).flatMap((list) => list.match(/\d+/g));
+    expect(told).toEqual(expect.arrayContaining(during.map(Number)));
 
-      const anomaly = findAnomaly(result.judgement, signature);
-      if (anomaly === undefined) throw new Error('the case fails in another way');
-      const best = { plan, ...evidenceOf(run, anomaly) };
-      const times = textOf(story);
-      const asked = [...run.invokedAt].map(([id, line]) => [
-        id,
-        times.includes(instantText(run.history.operations[line]?.time ?? 0)),
-      ]);
-      expect(asked).toEqual([...run.invokedAt.keys()].map((id) => [id, !shows(withoutOperation(best, id))]));
-    },
-  );
+    const anomaly = findAnomaly(result.judgement, signature);
+    if (anomaly === undefined) throw new Error('the case fails in another way');
+    const best = { plan, ...evidenceOf(run, anomaly) };
+    const times = textOf(story);
+    const asked = [...run.invokedAt].map(([id, line]) => [
+      id,
+      times.includes(instantText(run.history.operations[line]?.time ?? 0)),
+    ]);
+    expect(asked).toEqual([...run.invokedAt.keys()].map((id) => [id, !shows(withoutOperation(best, id))]));
+  });
 });
