@@ -70,7 +70,7 @@ function accessesOf(history: History): readonly Access[] {
   });
 }
 
-/** The writes that can explain a read. An absent key has any number of them. */
+/** The writes that can explain a read. An absent key may have several. */
 function sourcesOf(all: readonly Access[], { key, value, until }: Access): readonly Access[] {
   return all.filter((it) => it.f === 'write' && it.key === key && it.value === value && it.from < until);
 }
