@@ -69,12 +69,10 @@ function waitedUntilServed(later: readonly Invocation[], nanos: number, finalInd
 function returnsOf(client: number, cluster: Cluster): readonly (readonly [index: number, nanos: number])[] {
   const returns: (readonly [number, number])[] = [];
   let wasCutOff = false;
-  let before: readonly [number, number] = [0, 0];
   for (const state of cluster.states) {
     const isCutOff = cluster.isCutOff(client, [state]);
-    if (wasCutOff && !isCutOff) returns.push(before);
+    if (wasCutOff && !isCutOff) returns.push([state.from, state.fromNanos]);
     wasCutOff = isCutOff;
-    before = [state.until, state.untilNanos];
   }
   return returns;
 }

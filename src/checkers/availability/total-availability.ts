@@ -29,8 +29,8 @@ export const AVAILABLE_READS: Guarantee = {
 
 /**
  * Checks that a system that prefers availability answers every request to a live server that the client can reach. Each
- * operation must end `ok`, unless at some moment every server was down, paused or partitioned from its client.
- * Operations that may be refused are judged by `minority-refuses` and `regional-refusal`, and reports that are
+ * operation must end `ok`, unless at some moment every server was down, paused or partitioned from its client, or clogs held
+ * back the messages of all others for most of its time. Operations that may be refused are judged by `minority-refuses` and `regional-refusal`, and reports that are
  * refused for their coordinates by `exact-geometry`.
  */
 export function checkTotalAvailability(history: History): Verdict {
@@ -55,8 +55,8 @@ function checkAvailability(history: History, invocations: readonly Invocation[])
   let whileServersDown = 0;
   const anomalies: Anomaly[] = [];
   for (const invocation of invocations) {
+    if (!cluster.canReachAnyone(invocation)) continue;
     const states = cluster.statesDuring(invocation);
-    if (!cluster.canAlwaysReachAnyone(cluster.clientOf(invocation), states)) continue;
     owed++;
     if (states.some(({ partitions }) => partitions > 0)) duringPartitions++;
     if (states.some(({ live }) => live.includes(0))) whileServersDown++;

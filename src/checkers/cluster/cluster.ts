@@ -1,6 +1,6 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { type FaultState, readFaultStates, statesDuring } from './fault-states.ts';
-import { canReachAnyone, isMinority, serversHeard, serversInReach } from './sides.ts';
+import { isMinority, serversHeard, serversInReach, serversToAsk } from './sides.ts';
 import { clientOf, readTopology, readVoters, type RecordedTopology, type RecordedVoters } from './topology.ts';
 
 /** The connectivity of a cluster over time, as a history records it. */
@@ -66,10 +66,22 @@ export class Cluster {
     return current.every(({ voters }) => 2 * names.filter((name) => voters.includes(name)).length <= voters.length);
   }
 
-  /** Whether a client could reach at least one server in each of these states. */
-  canAlwaysReachAnyone(client: number, states: readonly FaultState[]): boolean {
-    const home = this.topology.homes[client];
-    return home !== undefined && states.every((state) => canReachAnyone(this.topology, state, home));
+  /**
+   * Whether the client of an operation could reach at least one server all the time. Clogs lose nothing, so they count only
+   * if they hold back the messages of all these servers for more than half of the time that the client waited.
+   */
+  canReachAnyone(invocation: Invocation): boolean {
+    const home = this.topology.homes[this.clientOf(invocation)];
+    if (home === undefined) return false;
+    const [begin, end] = [invocation.invoke.time, invocation.completion?.time ?? Infinity];
+    let cloggedNanos = 0;
+    for (const state of this.statesDuring(invocation)) {
+      const servers = serversToAsk(this.topology, state, home);
+      if (servers.length === 0) return false;
+      if (servers.every((server) => state.clogged[server] === 1))
+        cloggedNanos += Math.min(end, state.untilNanos) - Math.max(begin, state.fromNanos);
+    }
+    return cloggedNanos !== Infinity && 2 * cloggedNanos <= end - begin;
   }
 }
 

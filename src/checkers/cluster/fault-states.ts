@@ -9,11 +9,14 @@ export interface FaultState {
   /** Indices in the history of the events that began and ended the state; `until` is `Infinity` for the last state. */
   readonly from: number;
   readonly until: number;
+  readonly fromNanos: number;
   readonly untilNanos: number;
   /** 1 for each server that is neither down nor paused. */
   readonly live: Uint8Array;
   /** 1 for each server that loses at least half of its messages. */
   readonly lossy: Uint8Array;
+  /** 1 for each server whose messages are held back. */
+  readonly clogged: Uint8Array;
   /** 1 at `a * servers + b` if messages from server `a` reach server `b`. */
   readonly links: Uint8Array;
   /** Number of active partitions. */
@@ -30,6 +33,8 @@ const DOWN_KINDS: readonly string[] = [
   'read-error',
 ];
 
+const SEPARATING_KINDS: readonly string[] = ['partition', 'clog', ...DOWN_KINDS];
+
 /** The share of lost messages, in millionths, from which no client can rely on a server. */
 const HEAVY_LOSS = 500_000;
 
@@ -43,17 +48,15 @@ interface ActiveFault {
 export function readFaultStates(history: History, topology: RecordedTopology): readonly FaultState[] {
   const active = new Map<string, ActiveFault>();
   const states: FaultState[] = [];
-  let from = -1;
   const close = (until: number, untilNanos: number): void => {
-    states.push({ from, until, untilNanos, ...stateOf(topology, [...active.values()]) });
-    from = until;
+    const { until: from = -1, untilNanos: fromNanos = -Infinity } = states.at(-1) ?? {};
+    states.push({ from, until, fromNanos, untilNanos, ...stateOf(topology, [...active.values()]) });
   };
   for (const event of history.nemesis()) {
     const fault = faultEventOf(event);
     const { targets = [], deaf = {}, perMillion } = (event.value ?? {}) as Readonly<Record<string, unknown>>;
     const isHeavyLoss = fault?.kind === 'loss' && Number(perMillion) >= HEAVY_LOSS;
-    if (fault === undefined || !(fault.kind === 'partition' || DOWN_KINDS.includes(fault.kind) || isHeavyLoss))
-      continue;
+    if (fault === undefined || !(SEPARATING_KINDS.includes(fault.kind) || isHeavyLoss)) continue;
     close(event.index, event.time);
     if (fault.isStart) active.set(fault.key, { kind: fault.kind, ...readAim(event, targets, deaf) });
     else active.delete(fault.key);
@@ -93,22 +96,24 @@ export function statesDuring(
 function stateOf(
   { servers }: RecordedTopology,
   faults: readonly ActiveFault[],
-): Pick<FaultState, 'live' | 'lossy' | 'links' | 'partitions'> {
+): Pick<FaultState, 'live' | 'lossy' | 'clogged' | 'links' | 'partitions'> {
   const count = servers.length;
   const numbersOf = (names: readonly string[]): readonly number[] =>
     names.map((name) => servers.findIndex((server) => server.name === name)).filter((number) => number >= 0);
   const live = new Uint8Array(count).fill(1);
   const lossy = new Uint8Array(count);
+  const clogged = new Uint8Array(count);
   const links = new Uint8Array(count * count).fill(1);
   for (const { kind, targets, deaf } of faults) {
     for (const server of numbersOf(targets)) {
       if (kind === 'loss') lossy[server] = 1;
+      else if (kind === 'clog') clogged[server] = 1;
       else live[server] = 0;
     }
     for (const [receiver, unheard] of Object.entries(deaf))
       for (const to of numbersOf([receiver])) for (const from of numbersOf(unheard)) links[from * count + to] = 0;
   }
-  return { live, lossy, links, partitions: faults.filter(({ kind }) => kind === 'partition').length };
+  return { live, lossy, clogged, links, partitions: faults.filter(({ kind }) => kind === 'partition').length };
 }
 
 /** An interval with at least one active fault, in nanoseconds. */

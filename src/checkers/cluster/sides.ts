@@ -56,14 +56,15 @@ export function isMinority(
 }
 
 /**
- * Whether a client had a direct two-way connection to a running server that serves clients: a voter, or the home of a
- * client. Other non-voters may serve only servers. A server that loses at least half of its messages doesn't count.
+ * The running servers that serve clients and to which a client had a direct two-way connection. Voters and the homes of
+ * clients serve clients; other servers may serve only servers. One that loses at least half of its messages doesn't count.
  */
-export function canReachAnyone({ servers, homes }: RecordedTopology, state: FaultState, home: string): boolean {
+export function serversToAsk({ servers, homes }: RecordedTopology, state: FaultState, home: string): readonly number[] {
   const count = servers.length;
   const homeNumber = servers.findIndex(({ name }) => name === home);
-  return servers.some(({ name, votes }, server) => {
-    if (!(votes || homes.includes(name)) || state.live[server] !== 1 || state.lossy[server] === 1) return false;
+  return liveServers(count, [state]).filter((server) => {
+    const { name, votes } = servers[server]!;
+    if (!(votes || homes.includes(name)) || state.lossy[server] === 1) return false;
     if (server === homeNumber) return true;
     return state.links[homeNumber * count + server] === 1 && state.links[server * count + homeNumber] === 1;
   });

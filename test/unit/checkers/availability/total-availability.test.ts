@@ -64,6 +64,30 @@ describe('total-availability', () => {
     expect(verdict.exercised).toEqual({ operations: 1, duringPartitions: 1, whileServersDown: 0, excused: 1 });
   });
 
+  test.each([
+    { clogged: ['s1', 's2', 's3'], before: 0, millis: [5600], expected: 'vacuous' },
+    { clogged: ['s1', 's2', 's3'], before: 0, millis: [2000, 2000], expected: 'vacuous' },
+    { clogged: ['s1', 's2', 's3'], before: 0, millis: [2900], expected: 'violated unanswered' },
+    { clogged: ['s1', 's2', 's3'], before: 9000, millis: [2900], expected: 'violated unanswered' },
+    { clogged: ['s1', 's2'], before: 0, millis: [5600], expected: 'violated unanswered' },
+  ])('clogs of $clogged for $millis ms of a wait of 6 s, and $before ms before it: $expected', (row) => {
+    const clog = { targets: row.clogged };
+    const recording = new Recording()
+      .start('clog', 0, clog)
+      .wait(row.before)
+      .invoke(0, 'put', ['x', 1])
+      .stop('clog', 0);
+    for (const millis of row.millis) recording.start('clog', 1, clog).wait(millis).stop('clog', 1);
+    recording.wait(row.millis.reduce((left, millis) => left - millis, 6000)).complete(0, 'info');
+    expect(summaryOf(checkTotalAvailability(recording.history()))).toBe(row.expected);
+  });
+
+  test('an operation that never ends is excused only by a clog that never ends', () => {
+    const recording = new Recording().invoke(0, 'put', ['x', 1]).start('clog', 1, { targets: ['s1', 's2', 's3'] });
+    expect(summaryOf(checkTotalAvailability(recording.wait(5000).history()))).toBe('vacuous');
+    expect(summaryOf(checkTotalAvailability(recording.stop('clog', 1).history()))).toBe('violated unanswered');
+  });
+
   test('a client whose own server is down can reach others, if both directions are open', () => {
     const others = new Recording()
       .start('crash', 1, { targets: ['s1'] })

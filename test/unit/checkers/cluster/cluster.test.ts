@@ -72,11 +72,13 @@ test('one planned fault can crash several servers, each for a time of its own', 
 });
 
 test('a server that loses half of its messages is in no reach', () => {
-  const recording = new Recording(['s1', 's2'])
+  const history = new Recording(['s1', 's2'])
     .start('crash', 1, { targets: ['s2'] })
     .start('loss', 2, { targets: ['s1'], perMillion: 499_999 })
-    .start('loss', 3, { targets: ['s1'], perMillion: 500_000 });
-  const cluster = Cluster.of(recording.history());
-  const reaches = cluster?.states.map((state) => cluster.canAlwaysReachAnyone(0, [state]));
-  expect(reaches).toEqual([true, true, false]);
+    .perform(0, 'put', ['x', 1])
+    .start('loss', 3, { targets: ['s1'], perMillion: 500_000 })
+    .perform(0, 'put', ['x', 2])
+    .history();
+  const reaches = history.invocations.map((invocation) => Cluster.of(history)?.canReachAnyone(invocation));
+  expect(reaches).toEqual([true, false]);
 });
