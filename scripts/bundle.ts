@@ -1,11 +1,12 @@
 // Bundles what is started as a program: the command and its workers. Node loads some files instead of hundreds, which is most of the time
 // that a short command takes. The outputs of the compiler for these entry points are replaced by references to the bundle, so that every path
 // stays valid; the library and the command share their code, for a system that is loaded from a file uses both.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
-import { withSharedShapes } from './shared-shapes.ts';
+import ts from 'typescript';
+import { lower } from './lowering.ts';
 
 const SOURCE = fileURLToPath(new URL('../src/', import.meta.url));
 const DIST = fileURLToPath(new URL('../dist/', import.meta.url));
@@ -21,6 +22,21 @@ const ENTRIES = [
   'search/determinism/job-process',
 ];
 
+/** Folders whose code runs inside a simulation, and so reads no values but its own. */
+const SIMULATED = ['simulation', 'models', 'nemesis', 'workloads'];
+
+const { options, fileNames } = ts.parseJsonConfigFileContent(
+  { extends: '../tsconfig.base.json', include: SIMULATED },
+  ts.sys,
+  SOURCE,
+);
+const simulated = ts.createProgram(fileNames, options);
+
+function lowered(path: string): string {
+  if (fileNames.includes(path)) return lower(simulated.getSourceFile(path)!, simulated.getTypeChecker());
+  return lower(ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest));
+}
+
 /** In a bundle `import.meta.url` is that of the bundle. Files beside a module are found from where the compiler has put it. */
 function withOriginalPlace(path: string, source: string): string {
   const place = `../${relative(SOURCE, path).replace(/\.tsx?$/, '.js')}`;
@@ -32,7 +48,7 @@ const OWN_SOURCES: Plugin = {
   setup({ onLoad }) {
     onLoad({ filter: /\.tsx?$/ }, ({ path }) => {
       if (!path.startsWith(SOURCE)) return undefined;
-      const contents = withSharedShapes(path, withOriginalPlace(path, readFileSync(path, 'utf8')));
+      const contents = withOriginalPlace(path, lowered(path));
       return { contents, loader: path.endsWith('x') ? 'tsx' : 'ts' };
     });
   },
@@ -56,6 +72,19 @@ const REQUIRED_PACKAGES: Plugin = {
   },
 };
 
+for (const entry of ENTRIES) {
+  const bundled = relative(dirname(`${DIST}${entry}.js`), `${DIST}bundle/${entry.replaceAll('/', '-')}.js`);
+  const specifier = JSON.stringify(bundled.startsWith('.') ? bundled : `./${bundled}`);
+  const hasDefault = /export default|as default/.test(readFileSync(`${SOURCE}${entry}.ts`, 'utf8'));
+  const lines = [`export * from ${specifier};`, ...(hasDefault ? [`export { default } from ${specifier};`] : [])];
+  writeFileSync(`${DIST}${entry}.js`, `${entry === 'cli/main' ? '#!/usr/bin/env node\n' : ''}${lines.join('\n')}\n`);
+}
+// The hashes include the entry points that were just written.
+const { hashFolders } = (await import(
+  new URL('../dist/search/code-version.js', import.meta.url).href
+)) as typeof import('../src/search/code-version.ts');
+// The names of chunks change with their content, so those of earlier builds would pile up.
+rmSync(`${DIST}bundle`, { recursive: true, force: true });
 await build({
   entryPoints: Object.fromEntries(ENTRIES.map((entry) => [entry.replaceAll('/', '-'), `${SOURCE}${entry}.ts`])),
   outdir: `${DIST}bundle`,
@@ -67,13 +96,6 @@ await build({
   packages: 'external',
   logLevel: 'warning',
   // Written out, `import.meta` would make esbuild take the modules of `REQUIRED_PACKAGES` for ES modules.
-  define: { moduleUrl: 'import.meta.url' },
+  define: { moduleUrl: 'import.meta.url', HASHES_OF_BUILD: JSON.stringify(JSON.stringify(hashFolders())) },
   plugins: [OWN_SOURCES, REQUIRED_PACKAGES],
 });
-for (const entry of ENTRIES) {
-  const bundled = relative(dirname(`${DIST}${entry}.js`), `${DIST}bundle/${entry.replaceAll('/', '-')}.js`);
-  const specifier = JSON.stringify(bundled.startsWith('.') ? bundled : `./${bundled}`);
-  const hasDefault = /export default|as default/.test(readFileSync(`${SOURCE}${entry}.ts`, 'utf8'));
-  const lines = [`export * from ${specifier};`, ...(hasDefault ? [`export { default } from ${specifier};`] : [])];
-  writeFileSync(`${DIST}${entry}.js`, `${entry === 'cli/main' ? '#!/usr/bin/env node\n' : ''}${lines.join('\n')}\n`);
-}

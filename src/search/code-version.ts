@@ -10,7 +10,17 @@ const DECIDES_VERDICTS: readonly string[] = ['history', 'checkers', 'claims', 's
 const ROOT: URL = new URL('../', import.meta.url);
 const HASH_LENGTH = 16;
 
-const known = new Map<readonly string[], string>();
+/** Hashes of the code in these two groups of folders. */
+interface Hashes {
+  readonly runs: string;
+  readonly verdicts: string;
+}
+
+/** Defined in the bundle, as JSON, which spares each command the reading of some hundred files. */
+declare const HASHES_OF_BUILD: string | undefined;
+
+let hashes = typeof HASHES_OF_BUILD === 'string' ? (JSON.parse(HASHES_OF_BUILD) as Hashes) : undefined;
+let knownCodeVersion: string | undefined;
 
 /**
  * Version of the code that influences runs: the package's version and a SHA-256 hash of the installed simulation,
@@ -19,12 +29,12 @@ const known = new Map<readonly string[], string>();
  */
 export function codeVersion(): string {
   const module = process.env['CAPCHECK_MODULE'];
-  return versionOf(DECIDES_RUNS, module ? readFileSync(module, 'utf8') : '');
+  return (knownCodeVersion ??= versionOf('runs', module ? readFileSync(module, 'utf8') : ''));
 }
 
 /** Version of the code that influences runs and verdicts. Equal requests under equal versions have equal results. */
 export function resultVersion(): string {
-  return versionOf(DECIDES_VERDICTS, codeVersion());
+  return versionOf('verdicts', codeVersion());
 }
 
 /** The version in package.json. */
@@ -33,21 +43,26 @@ export function packageVersion(): string {
   return manifest.version;
 }
 
-function versionOf(folders: readonly string[], basis = ''): string {
-  const version = known.get(folders) ?? `${packageVersion()}+${hashSources(folders, basis)}`;
-  known.set(folders, version);
-  return version;
+function versionOf(group: keyof Hashes, basis: string): string {
+  hashes ??= hashFolders();
+  const hash = createHash('sha256').update(hashes[group]).update(basis).digest('hex');
+  return `${packageVersion()}+${hash.slice(0, HASH_LENGTH)}`;
 }
 
-function hashSources(folders: readonly string[], basis: string): string {
-  const hash = createHash('sha256').update(basis);
+/** Hashes the installed code. */
+export function hashFolders(): Hashes {
+  return { runs: hashSources(DECIDES_RUNS), verdicts: hashSources(DECIDES_VERDICTS) };
+}
+
+function hashSources(folders: readonly string[]): string {
+  const hash = createHash('sha256');
   for (const folder of folders) {
     for (const path of listSources(new URL(`${folder}/`, ROOT), folder)) {
       hash.update(path);
       hash.update(withoutComments(readFileSync(new URL(path, ROOT), 'utf8')));
     }
   }
-  return hash.digest('hex').slice(0, HASH_LENGTH);
+  return hash.digest('hex');
 }
 
 /** Removes comments that have their own lines. */

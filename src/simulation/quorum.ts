@@ -65,7 +65,7 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
     return { from, count: this.#need - this.#accepted.length, timeoutMicros: this.#timeoutMicros };
   }
 
-  protected override resultOf(): QuorumResult<R> {
+  override resultOf(): QuorumResult<R> {
     this.#isOver = true;
     return { isReached: this.#accepted.length >= this.#need, accepted: this.#accepted, rejected: this.#rejected };
   }

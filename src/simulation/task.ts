@@ -33,13 +33,18 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   }
 
   [Symbol.iterator](): Iterator<Wait<unknown>, T, unknown> {
-    this.#tally.unstarted--;
     return this;
+  }
+
+  /** Called by the runner that the wait was yielded to. */
+  begin(runner: TaskRunner): boolean {
+    this.#tally.unstarted--;
+    return this.arm(runner);
   }
 
   next(value: unknown): IteratorResult<Wait<unknown>, T> {
     this.done = this.#isYielded;
-    this.value = this.done ? this.resultOf(value) : this;
+    this.value = this.done ? value : this;
     this.#isYielded = true;
     return this as IteratorResult<Wait<unknown>, T>;
   }
@@ -54,7 +59,7 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   abstract need(): Need;
 
   /** The result of the wait, from the value that the kernel passed. */
-  protected resultOf(value: unknown): T {
+  resultOf(value: unknown): T {
     return value as T;
   }
 }
@@ -108,8 +113,8 @@ export class TaskRunner {
   /** Runs the task until the next wait that blocks, or to its end. */
   resume(value: unknown): void {
     this.waitNumber++;
+    let input = this.waiting?.resultOf(value);
     this.waiting = undefined;
-    let input = value;
     for (;;) {
       const step = this.#task.next(input);
       if (step.done === true) {
@@ -117,11 +122,11 @@ export class TaskRunner {
         return;
       }
       const wait = step.value;
-      if (!wait.arm(this)) {
+      if (!wait.begin(this)) {
         this.waiting = wait;
         return;
       }
-      input = wait.value;
+      input = wait.resultOf(wait.value);
     }
   }
 }

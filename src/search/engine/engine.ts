@@ -35,7 +35,7 @@ export function tuneV8({ hasFewRuns = false }: { readonly hasFewRuns?: boolean }
   setFlagsFromString('--no-parallel-scavenge');
   // Versions after Node 20 have a quicker compiler for such code, and other flags.
   if (!hasFewRuns || !process.versions.v8.startsWith('11.')) return;
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=150');
+  setFlagsFromString('--max-inlined-bytecode-size-cumulative=400');
   setFlagsFromString('--interrupt-budget=200000');
   setFlagsFromString('--no-turbo-inline-array-builtins');
   setFlagsFromString('--no-turbo-loop-peeling');
