@@ -1,7 +1,7 @@
 // A mutation test of the reference implementations: plants mechanical mistakes in src/models, one at a time and in random order,
 // runs the systems that use the file, and lists those that no guarantee noticed. Each call goes on where the last one ended, as
 // long as the code is the same. docs/mutants.md says what to make of the list.
-// Run: npm run mutants -- [--minutes 1] [--seeds 20] [part of a path …]
+// Run: npm run mutants -- [--minutes 1] [--sample N] [--seeds 20] [--workers N] [--unchanged] [part of a path …]
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { relative, resolve } from 'node:path';
@@ -12,9 +12,8 @@ import { SYSTEMS } from '../src/models/registry.ts';
 import type { System } from '../src/models/system.ts';
 import { resultVersion } from '../src/search/code-version.ts';
 import type { PlanRequest } from '../src/search/plan.ts';
-import { Random } from '../src/workloads/random.ts';
-import { type Mutant, plantMutants } from './plant-mutants.ts';
-import { CACHE, tryMutant } from './try-mutant.ts';
+import { type Mutant, plantMutants, sampleOf } from './plant-mutants.ts';
+import { CACHE, MOST_SECONDS, tryMutant } from './try-mutant.ts';
 
 const RESULTS = `${CACHE}/results.jsonl`;
 const OPERATIONS = 200;
@@ -34,28 +33,49 @@ interface Trial extends Mutant {
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { minutes: { type: 'string', default: '1' }, seeds: { type: 'string', default: '20' } },
+  options: {
+    minutes: { type: 'string' },
+    sample: { type: 'string' },
+    seeds: { type: 'string' },
+    workers: { type: 'string' },
+    unchanged: { type: 'boolean', default: false },
+  },
 });
-const until = performance.now() + Number(values.minutes) * 60_000;
-const version = `${resultVersion()} ${values.seeds}`;
+const sampleSize = countOf('sample') ?? Infinity;
+const minutes = countOf('minutes') ?? (sampleSize === Infinity ? 1 : Infinity);
+const seeds = countOf('seeds') ?? 20;
+const mostSeconds = Math.max(MOST_SECONDS, seeds);
+const workers = countOf('workers') ?? availableParallelism();
+const until = performance.now() + minutes * 60_000;
+const version = `${resultVersion()} ${seeds}`;
 const users = findUsers();
 const isWanted = ({ file }: Mutant): boolean =>
   positionals.length === 0 || positionals.some((part) => file.includes(part));
 const mutants = [...users.keys()].flatMap((file) => plantMutants(file, readFileSync(file, 'utf8'))).filter(isWanted);
+if (mutants.length === 0)
+  throw new Error(`No file of a system has ${positionals.join(' or ')} in its path; try kafka or parts`);
+const sample = sampleOf(mutants, sampleSize);
 
 mkdirSync(CACHE, { recursive: true });
-const trials = readTrials().filter(isWanted);
-const done = new Set(trials.map(keyOf));
-const waiting = new Random('mutants').shuffle(mutants).filter((mutant) => !done.has(keyOf(mutant)));
+const earlier = new Map(readTrials().map((trial) => [keyOf(trial), trial]));
+const trials = sample.flatMap((mutant) => earlier.get(keyOf(mutant)) ?? []);
+const waiting = sample.filter((mutant) => !earlier.has(keyOf(mutant)));
 const digests = new Map<System, Promise<readonly string[]>>();
 // Were nothing to run at all, each mutant would seem to be noticed.
 await digestsOf(EVCACHE, 'unchanged');
-await Promise.all(Array.from({ length: availableParallelism() }, (_, worker) => work(String(worker))));
+await Promise.all(Array.from({ length: workers }, (_, worker) => work(String(worker))));
 tell();
+
+function countOf(option: 'minutes' | 'sample' | 'seeds' | 'workers'): number | undefined {
+  const given = values[option];
+  if (given === undefined) return undefined;
+  if (!/^[1-9]\d*$/.test(given)) throw new Error(`--${option} is "${given}"; give a whole number from 1`);
+  return Number(given);
+}
 
 async function work(name: string): Promise<void> {
   while (performance.now() < until) {
-    const mutant = waiting.pop();
+    const mutant = waiting.shift();
     if (mutant === undefined) return;
     const trial = await tryOut(mutant, name);
     trials.push(trial);
@@ -68,7 +88,7 @@ async function tryOut(mutant: Mutant, name: string): Promise<Trial> {
   let runs = 0;
   let changed = 0;
   for (const system of users.get(mutant.file) ?? []) {
-    const outcomes = await tryMutant(mutant, requestsOf(system), name);
+    const outcomes = await tryMutant(mutant, requestsOf(system), name, mostSeconds);
     const broken = outcomes.at(-1)?.broken ?? null;
     runs += outcomes.length;
     if (broken !== null) return { ...mutant, version, broken, runs, changed: 1 };
@@ -82,7 +102,7 @@ async function tryOut(mutant: Mutant, name: string): Promise<Trial> {
 function digestsOf(system: System, name: string): Promise<readonly string[]> {
   const known = digests.get(system);
   if (known !== undefined) return known;
-  const running = tryMutant(undefined, requestsOf(system), name).then((outcomes) => {
+  const running = tryMutant(undefined, requestsOf(system), name, mostSeconds).then((outcomes) => {
     const broken = outcomes.at(-1)?.broken ?? null;
     if (broken !== null) throw new Error(`${system.name} breaks ${broken} without a mistake, seed ${outcomes.length}`);
     return outcomes.map(({ digest }) => digest);
@@ -94,7 +114,7 @@ function digestsOf(system: System, name: string): Promise<readonly string[]> {
 /** Every other seed under everything, the rest under the presets that show the system's known mistakes. */
 function requestsOf({ name: system, variants }: System): readonly PlanRequest[] {
   const presets = [...new Set(variants.map(({ preset }) => preset))].filter((preset) => preset !== 'everything');
-  return Array.from({ length: Number(values.seeds) }, (_, at) => {
+  return Array.from({ length: seeds }, (_, at) => {
     const preset = at % 2 === 0 ? 'everything' : (presets[(at >> 1) % presets.length] ?? 'everything');
     return { system, variant: null, seed: at + 1, preset, pastContract: null, operations: OPERATIONS };
   });
@@ -141,13 +161,14 @@ function keyOf({ file, start, end, text }: Mutant): string {
 }
 
 function tell(): void {
-  const survivors = trials
-    .filter(({ broken, changed }) => broken === null && changed > 0)
+  const unnoticed = trials
+    .filter(({ broken }) => broken === null)
     .sort((a, b) => (a.file === b.file ? a.start - b.start : a.file < b.file ? -1 : 1));
-  const idle = trials.filter(({ broken, changed }) => broken === null && changed === 0).length;
+  const survivors = unnoticed.filter(({ changed }) => changed > 0);
+  const idle = unnoticed.length - survivors.length;
   const failed = trials.filter(({ broken }) => broken?.startsWith('error') === true).length;
   const noticed = trials.length - survivors.length - idle - failed;
-  for (const { file, line, mistake, runs, changed } of survivors)
+  for (const { file, line, mistake, runs, changed } of values.unchanged ? unnoticed : survivors)
     console.log(`${file}:${line}  ${mistake}  (${changed} of ${runs} runs differ)`);
   console.log(
     `${trials.length} of ${mutants.length} mutants tried: ${noticed} break a guarantee, ${failed} end a run with an error, ` +

@@ -1,4 +1,6 @@
+import { relative, sep } from 'node:path';
 import ts from 'typescript';
+import { Random } from '../src/workloads/random.ts';
 
 /** One mechanical mistake: a stretch of a source file, and what takes its place. Lines from 1, positions from 0. */
 export interface Mutant {
@@ -99,6 +101,22 @@ export function plantMutants(name: string, source: string): Mutant[] {
 /** The source with the mistake in it. */
 export function applyMutant(source: string, { start, end, text }: Mutant): string {
   return source.slice(0, start) + text + source.slice(end);
+}
+
+/** At most so many mutants of each folder, in random order. Folders take turns, so that a short call reaches small ones, too. */
+export function sampleOf(all: readonly Mutant[], most: number): readonly Mutant[] {
+  return [...new Set(all.map(folderOf))]
+    .flatMap((folder) => {
+      const shuffled = new Random(`mutants of ${folder}`).shuffle(all.filter((mutant) => folderOf(mutant) === folder));
+      return shuffled.slice(0, most).map((mutant, turn) => ({ mutant, turn }));
+    })
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ mutant }) => mutant);
+}
+
+/** The name of the system, or `parts`. */
+function folderOf({ file }: Mutant): string {
+  return relative('src/models', file).split(sep)[0] ?? '';
 }
 
 function isLogical(kind: ts.SyntaxKind): boolean {

@@ -1,13 +1,13 @@
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
 import { build } from 'esbuild';
 import type { PlanRequest } from '../src/search/plan.ts';
 import type { Outcome } from './judge-mutant.ts';
 import { applyMutant, type Mutant } from './plant-mutants.ts';
 
 /** CPU time and heap after which some dozens of runs, which take 50 ms each, count as endless. */
-const MOST_SECONDS = 20;
+export const MOST_SECONDS = 20;
 const MOST_MEGABYTES = 1_024;
 
 /** Programs are written here, where they find the packages that they need. */
@@ -42,7 +42,6 @@ export async function tryMutant(
 }
 
 async function bundleWith(mutant: Mutant | undefined, program: string): Promise<void> {
-  const path = mutant === undefined ? undefined : resolve(mutant.file);
   await build({
     entryPoints: ['scripts/judge-mutant.ts'],
     outfile: program,
@@ -55,8 +54,10 @@ async function bundleWith(mutant: Mutant | undefined, program: string): Promise<
       {
         name: 'mutant',
         setup({ onLoad }) {
-          onLoad({ filter: /[/\\]src[/\\]models[/\\]/ }, (loaded) => {
-            if (mutant === undefined || loaded.path !== path) return undefined;
+          if (mutant === undefined) return;
+          // Each file that passes the filter costs a round trip to esbuild's process.
+          onLoad({ filter: new RegExp(`${basename(mutant.file)}$`) }, (loaded) => {
+            if (loaded.path !== resolve(mutant.file)) return undefined;
             return { contents: applyMutant(readFileSync(loaded.path, 'utf8'), mutant), loader: 'ts' };
           });
         },

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { LISTED_MISTAKES, mutantOf, titleOf } from '../../../scripts/listed-mistakes.ts';
 import { tallyOf, type Trial } from '../../../scripts/listed-mistakes/table.ts';
-import { applyMutant, plantMutants } from '../../../scripts/plant-mutants.ts';
+import { applyMutant, type Mutant, plantMutants, sampleOf } from '../../../scripts/plant-mutants.ts';
 import { tryMutant } from '../../../scripts/try-mutant.ts';
 import { systemNamed } from '../../../src/models/registry.ts';
 import type { PlanRequest } from '../../../src/search/plan.ts';
@@ -51,6 +51,22 @@ describe('plantMutants', () => {
 
   test('leaves alone what is there for observers only', () => {
     expect(mistakesIn("this.#host.observe('read', a > b);")).toEqual([]);
+  });
+});
+
+describe('sampleOf', () => {
+  const [large, small] = ['src/models/parts/log/acceptor.ts', 'src/models/geo/server.ts'];
+  const mutantsOf = (file: string, count: number): Mutant[] => plantMutants(file, `{ ${'act();'.repeat(count)} }`);
+
+  test('lets a small folder take turns with a large one', () => {
+    const sample = sampleOf([...mutantsOf(large, 50), ...mutantsOf(small, 1)], 3);
+    expect(sample.map(({ file }) => file)).toEqual([large, small, large, large]);
+  });
+
+  test('draws the same of a folder whatever the others have, and a larger sample begins with the smaller one', () => {
+    const own = mutantsOf(small, 20);
+    const among = sampleOf([...mutantsOf(large, 50), ...own], 10).filter(({ file }) => file === small);
+    expect(among.slice(0, 5)).toEqual(sampleOf(own, 5));
   });
 });
 
