@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkConfiguredReplication } from '../../../../src/checkers/convergence/configured-replication.ts';
+import { DEFAULT_CONFIG } from '../../../../src/models/dynamo/config.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import {
@@ -67,6 +68,18 @@ describe('a coordinator that can reach nobody', () => {
   test('refuses when quorums are strict', () => {
     const run = play({ variant: 'strict-quorum', operations, faults });
     expect(completionsOf(run, 'add')[0]?.type).not.toBe('ok');
+  });
+});
+
+describe('a coordinator that still suspects everybody after a partition', () => {
+  test('asks them before it acknowledges a write, and so has W copies', () => {
+    // The partition ends at 6.5 s; gossip, every 400 ms, has not yet told the coordinator.
+    const operations = [chaos(6.5 * SECOND + 1_000, 'add', { cart: keyOwnedBy(HOME, true), item: 'i1' })];
+    const run = play({ operations, faults: [isolate(HOME)] });
+    expect(run.coverage['a hint stayed with its coordinator']).toBeGreaterThan(0);
+    expect(completionsOf(run, 'add')).toMatchObject([
+      { type: 'ok', durableOn: { length: DEFAULT_CONFIG.writeQuorum } },
+    ]);
   });
 });
 

@@ -78,6 +78,21 @@ test('a region that is cut off books trips inside it, and refuses others until t
   ]);
 });
 
+test('a server books a trip that ends in its own region without asking another', () => {
+  const simulation = start(['c1', 5 * SECOND, 'travel', { trip: 't1', from: 'east', to: 'west' }]);
+  const servers = [...WEST, ...EAST];
+  for (const from of servers) for (const to of servers) if (from !== to) simulation.kernel.network.beginCut(from, to);
+  simulation.kernel.runUntil(9 * SECOND);
+  expect(completions(simulation)).toMatchObject([{ type: 'ok' }]);
+});
+
+test('a booking that no server answers has an unknown outcome', () => {
+  const simulation = start(['c1', SECOND, 'ride', { trip: 't1', from: 'west', to: 'west' }]);
+  for (const server of [...WEST, ...EAST]) simulation.kernel.network.beginCut(server, 'c1');
+  simulation.kernel.runUntil(10 * SECOND);
+  expect(completions(simulation)).toMatchObject([{ type: 'info' }]);
+});
+
 test('an app goes on with its old map when the newest one is malformed, and takes the next', () => {
   const ride = (trip: string): Step => ['c1', 20_000, 'ride', { trip, from: 'west', to: 'west' }];
   const publish = (version: number, streets: unknown): Step => ['c1', 20_000, 'publish-map', { version, streets }];

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
-import { replicate } from '../../../../src/models/kafka/leadership.ts';
+import { produce, replicate } from '../../../../src/models/kafka/leadership.ts';
+import type { Produce } from '../../../../src/models/kafka/messages.ts';
 import { KafkaBroker, PARTITION } from '../../../helpers/models/kafka-broker.ts';
 
 const LAG_MICROS = 600_000;
@@ -100,4 +101,20 @@ test('a follower that restarted has to fetch everything again before records are
   expect(broker.replica.highWatermark).toBe(0);
   broker.fetched('n2');
   expect(broker.replica.highWatermark).toBe(1);
+});
+
+test('a batch is acknowledged only when its last record is committed', () => {
+  const broker = new KafkaBroker('n1');
+  const records = [0, 1].map((sequence) => ({ producer: { id: 7, epoch: 0, sequence }, value: sequence }));
+  const connection = { incarnation: 0, number: 1 };
+  const batch: Produce = { kind: 'produce', connection, partition: PARTITION, records, isTransactional: false };
+  const answer = broker.context.host.spawn('produce', produce(broker.context, broker.replica, batch));
+  const answerAt = (offset: number): unknown => {
+    broker.wait(1_000);
+    for (const follower of ['n2', 'n3']) broker.fetched(follower, offset);
+    broker.wait(1_000);
+    return answer.value;
+  };
+  expect(answerAt(1)).toBeUndefined();
+  expect(answerAt(2)).toMatchObject({ status: 'ok', offsets: [0, 1] });
 });

@@ -156,3 +156,24 @@ test('a worker that is fenced while the partition is its own takes it back, and 
   ]);
   expect(readFrom).toEqual([0, 5]);
 });
+
+test('a worker that was fenced does not go on from its old position while it can’t load the committed one', () => {
+  const readFrom: number[] = [];
+  const broker = fencingBroker(readFrom);
+  let offsetsAsked = 0;
+  const receive = (request: Request): void => {
+    if (request.message.kind === 'committed-offset' && ++offsetsAsked === 2)
+      request.reply({ status: 'refused', why: 'a transaction is still open', mayRetry: false });
+    else broker(request);
+  };
+  function* work(host: Host): Task<void> {
+    const config = readConfig(drawConfig(new Random('worker')));
+    const sessionOf = (): Session => new Session(host, config, [BROKER], BROKER);
+    const worker = new Worker(host, config, CORRECT, sessionOf(), sessionOf());
+    for (const id of [4, 8]) yield* worker.process(operation(id));
+  }
+  clusterWithTask(work, receive, { names: ['n1', BROKER] }).kernel.runUntil(10_000_000);
+
+  // The other worker has billed the orders before offset 5.
+  expect(readFrom).toEqual([0, 5]);
+});

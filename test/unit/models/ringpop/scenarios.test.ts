@@ -145,3 +145,17 @@ test('a node that has left, and to which all others are dead, serves alone', () 
   expect(members).toEqual([]);
   expect(new Set(Object.values(owners ?? {}))).toEqual(new Set(['n5']));
 });
+
+test('a driver who reports to one node is seen through every node, since all forward to the owner of his cell', () => {
+  const { clients } = drawTopology(new Random('ringpop scenarios'));
+  expect(new Set(clients.map(({ home }) => home)).size).toBeGreaterThan(1);
+  const place = { phase: 'chaos', value: { driver: 'd1', cell: 'harbour' } } as const;
+  const operations = clients.map(({ name: client }, id): PlannedOperation => {
+    const [f, thinkMicros] = id === 0 ? ['locate', 5 * SECOND] : ['nearby', 5.2 * SECOND];
+    return { ...place, id, client, f, thinkMicros };
+  });
+  const simulation = start(operations);
+  simulation.kernel.runUntil(6 * SECOND);
+  const answers = simulation.recorder.operations.filter(({ type, f }) => type === 'ok' && f === 'nearby');
+  expect(answers).toMatchObject(clients.slice(1).map(() => ({ value: { drivers: ['d1'] } })));
+});

@@ -2,15 +2,14 @@ import { expect, test } from 'vitest';
 import { boundedClock } from '../../../../src/models/parts/true-time.ts';
 import { TabletReplica } from '../../../../src/models/spanner/tablet-replica.ts';
 import type { Handover } from '../../../../src/models/spanner/tablet.ts';
-import { mechanismsOf } from '../../../../src/models/spanner/variants.ts';
+import { type Mechanisms, mechanismsOf } from '../../../../src/models/spanner/variants.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
 const SECOND = 1_000_000;
 const ORIGIN: Handover = { range: { low: '', high: '' }, versions: [], floor: 0, changes: [] };
 
-// In runs, an election outlasts the error of all clocks, which hides whether the new leader waits. Here a timestamp is
-// further ahead than any election takes.
-test('a new leader serves only after the timestamps in its log have passed', () => {
+/** Three replicas of one group after three seconds, and the one that serves. */
+function elect(mechanisms: Mechanisms) {
   const members = ['n1', 'n2', 'n3'];
   const replicas = new Map<string, TabletReplica>();
   const simulation = clusterOf({
@@ -19,7 +18,7 @@ test('a new leader serves only after the timestamps in its log have passed', () 
       const environment = {
         host,
         clock: boundedClock(host, 1_000),
-        mechanisms: mechanismsOf(null),
+        mechanisms,
         members,
         ...routes,
       };
@@ -35,6 +34,13 @@ test('a new leader serves only after the timestamps in its log have passed', () 
   simulation.start();
   kernel.runUntil(3 * SECOND);
   const first = [...replicas.values()].find(({ serving }) => serving !== undefined)!;
+  return { simulation, kernel, replicas, first };
+}
+
+// In runs, an election outlasts the error of all clocks, which hides whether the new leader waits. Here a timestamp is
+// further ahead than any election takes.
+test('a new leader serves only after the timestamps in its log have passed', () => {
+  const { simulation, kernel, replicas, first } = elect(mechanismsOf(null));
   const { host } = first.environment;
   const ahead = host.now() + 7 * SECOND;
   host.spawn('commit', first.propose({ type: 'commit', id: 't', timestamp: ahead, writes: [] }));
@@ -48,4 +54,33 @@ test('a new leader serves only after the timestamps in its log have passed', () 
   expect(next.serving).toBeUndefined();
   kernel.runUntil(11 * SECOND);
   expect(next.serving).toBeDefined();
+});
+
+// In runs, the reader's own commit wait hides whether it had to wait for the lock.
+test('a transaction holds its locks until its commit wait is over', () => {
+  const waitMicros = 100_000;
+  const { kernel, first } = elect({
+    ...mechanismsOf(null),
+    *commitWait(host) {
+      yield* host.sleep(waitMicros);
+    },
+  });
+  const { host } = first.environment;
+  const manager = first.serving!;
+  const [writer, reader] = [
+    { id: 'writer', priority: 1 },
+    { id: 'reader', priority: 2 },
+  ];
+  const writes = [{ key: 'x', kind: 'set', value: 7 }] as const;
+  host.spawn(
+    'commit',
+    manager.coordinator.commit({ kind: 'commit', group: 'g', transaction: writer, reads: [], writes }),
+  );
+  kernel.runUntil(3 * SECOND + waitMicros / 2);
+  expect(first.tablet.latest('x')).toBe(7);
+  const read = host.spawn('read', manager.read({ kind: 'read', key: 'x', transaction: reader }));
+  kernel.runUntil(3 * SECOND + waitMicros);
+  expect(read.value).toBeUndefined();
+  kernel.runUntil(3 * SECOND + 2 * waitMicros);
+  expect(read.value).toMatchObject({ status: 'ok', value: 7 });
 });

@@ -112,6 +112,16 @@ test('a snapshot keeps rows that others change, add and delete', () => {
   expect(reader.value).toEqual({ status: 'committed', result: [1, undefined, [1, 2]] });
 });
 
+test('a transaction that reads a whole table sees each of its own changes at once', () => {
+  const seen = new Database().perform(function* (tx) {
+    yield* tx.put('t', 'a', 1);
+    const afterOne = yield* tx.rows('t');
+    yield* tx.put('t', 'b', 2);
+    return [afterOne, yield* tx.rows('t')];
+  });
+  expect(seen).toEqual([[1], [1, 2]]);
+});
+
 const CLIENTS = 5;
 const TRANSACTIONS_EACH = 12;
 const LISTS = 3;

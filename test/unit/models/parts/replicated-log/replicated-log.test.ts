@@ -99,6 +99,18 @@ describe('a replicated log', () => {
     expect(cluster.leaders().includes(leader)).toBe(resignMicros === undefined);
   });
 
+  test('a leader counts the time until it resigns from the last answer, not from its election', () => {
+    const cluster = new LogCluster({ resignMicros: 2 * SECOND });
+    cluster.runUntil(5 * SECOND);
+    const [leader = ''] = cluster.holders();
+    for (const other of cluster.names) if (other !== leader) cluster.simulation.kernel.network.beginCut(other, leader);
+    // A heartbeat waits 300 ms for answers, so some have failed after one second.
+    cluster.runUntil(6 * SECOND);
+    expect(cluster.leaders()).toContain(leader);
+    cluster.runUntil(8 * SECOND);
+    expect(cluster.leaders()).not.toContain(leader);
+  });
+
   test('a server that comes back rejoins without a campaign against the leader', () => {
     const { cluster, leader, others } = ledCluster();
     const [back = ''] = others;

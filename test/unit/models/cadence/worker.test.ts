@@ -1,0 +1,36 @@
+import { expect, test } from 'vitest';
+import type { TaskOffer } from '../../../../src/models/cadence/messages.ts';
+import { CORRECT } from '../../../../src/models/cadence/variants.ts';
+import { Worker } from '../../../../src/models/cadence/worker.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
+
+const CHARGE: TaskOffer = {
+  ...{ kind: 'activity', workflow: 'trip', run: 1, number: 1, attempt: 1 },
+  ...{ activity: 'charge', input: null, details: null },
+};
+
+test.each([
+  [true, 'paid'],
+  [false, 'no funds'],
+])('after an answer that it does not know, a worker asks the ledger: %s there means "%s"', (isInLedger, result) => {
+  const offers = [CHARGE];
+  const completions: Message[] = [];
+  const start = (host: Host): void => {
+    if (host.name === 'worker') new Worker(host, ['history'], 'provider', CORRECT).start();
+  };
+  const receive = (request: Request): void => {
+    const { message } = request;
+    if (message.kind === 'poll-task' && offers.length > 0) request.reply(offers.pop());
+    if (message.kind === 'charge') request.reply('charge was closed');
+    if (message.kind === 'look-up-charge') request.reply(isInLedger);
+    if (message.kind !== 'complete-activity') return;
+    completions.push(message);
+    request.reply({ status: 'done' });
+  };
+  const simulation = clusterOf({ start, receive }, { names: ['worker', 'history', 'provider'] });
+  simulation.start();
+  simulation.kernel.runUntil(1_000_000);
+  expect(completions).toMatchObject([{ workflow: 'trip', result }]);
+});

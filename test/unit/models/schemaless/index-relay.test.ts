@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { ClusterLog } from '../../../../src/models/schemaless/cluster-log.ts';
+import { indexRowOf } from '../../../../src/models/schemaless/index-entry.ts';
+import { IndexRelay } from '../../../../src/models/schemaless/index-relay.ts';
+import { Layout, ShardMap } from '../../../../src/models/schemaless/layout.ts';
+import type { PutCell } from '../../../../src/models/schemaless/messages.ts';
+import { Replication } from '../../../../src/models/schemaless/replication.ts';
+import { Router } from '../../../../src/models/schemaless/router.ts';
+import { mechanismsOf } from '../../../../src/models/schemaless/variants.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import type { Request } from '../../../../src/simulation/request.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
+
+const LAYOUT = new Layout([['n2']], 1);
+const CELL = { row: 'trip', column: 'base', ref: 1, body: ['ann'], request: 'c1/0' };
+
+test('a cell is indexed only once it is durable, so that no entry points to a cell that a power loss took', () => {
+  const indexed: string[] = [];
+  const start = (host: Host): void => {
+    if (host.name !== 'n1') return;
+    const log = new ClusterLog(host, LAYOUT, 'n1');
+    log.replication = new Replication(host, log, []);
+    log.append({ type: 'cell', shard: 0, cell: CELL });
+    host.spawn('sync', log.settle());
+    const router = new Router(host, new ShardMap(host, LAYOUT));
+    host.spawn('relay', new IndexRelay(host, router, log, mechanismsOf(null)).run());
+  };
+  const receive = (request: Request): void => {
+    indexed.push((request.message as PutCell).cell.row);
+    request.reply({ status: 'stored' });
+  };
+  const simulation = clusterOf({ start, receive });
+  const { disk } = simulation.nodeNamed('n1');
+  disk.beginStall();
+  simulation.start();
+  simulation.kernel.runUntil(1_000_000);
+  expect(indexed).toEqual([]);
+  disk.endStall();
+  simulation.kernel.runUntil(2_000_000);
+  expect(indexed).toEqual([indexRowOf('ann')]);
+});
