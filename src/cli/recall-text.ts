@@ -34,7 +34,7 @@ export function formatRecallPage(document: RecallDocument): string {
     'violated. The shrunk case is what [shrink](shrink.md) leaves of the first failing seed of each range, at the median.',
     '',
     `The systems are ${[...new Set(document.variants.map(({ system }) => system))].join(', ')}; the code is version \`${document.codeVersion}\`.`,
-    'Other code may draw other plans of the same seeds. Mistakes that nobody planned are on a [page of their own](mutants.md).',
+    'Other code may draw other plans of the same seeds. Mistakes that nobody planned are under [Mutants](#mutants).',
     '',
     ...markdownTable([HEADINGS, ...variantRows(document)]),
     '',
@@ -45,6 +45,12 @@ export function formatRecallPage(document: RecallDocument): string {
     '## In all',
     '',
     ...summaryOf(document).map((line) => `- ${line}`),
+    '',
+    '## Mutants',
+    '',
+    'Variants are mistakes that somebody planned. `npm run mutants` plants mechanical ones in the systems, such as a dropped condition or a skipped sync, and',
+    'lists those that no guarantee notices. [Surviving mutants](mutants.md#surviving-mutants) judges each survivor of a sample over all systems: equivalent,',
+    'only slower, masked by another mechanism, or caught by a unit test. It also names the [gaps that remain open](mutants.md#gaps-that-remain-open).',
     '',
   ].join('\n');
 }
