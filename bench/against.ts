@@ -15,7 +15,7 @@ import { millisByPart, PART_NAMES } from './profile.ts';
 
 const SECTIONS: Readonly<Record<string, (systems: readonly string[]) => Promise<void>>> = {
   seeds: (systems) => compareRuns(systems, seeds, 200),
-  long: (systems) => compareRuns(systems, Math.ceil(seeds / 100), 5_000),
+  long: (systems) => compareRuns(systems, Math.ceil(seeds / 30), 5_000),
   recall: compareRecall,
   start: compareStarts,
   workers: compareWorkers,
@@ -128,13 +128,16 @@ async function compareRuns(systems: readonly string[], count: number, operations
   console.log(`geometric means: ${cpu}× less CPU time, ${memory}× less memory, ${work}× fewer operations`);
 }
 
-/** CPU seconds to the first detection of each variant. */
+/** CPU seconds to the first detection of each variant: the mean over the ranges of seeds, since one range is mostly luck. */
 function detections({ stdout }: Usage): ReadonlyMap<string, number> {
   const { variants } = JSON.parse(stdout) as {
-    variants: { system: string; variant: string; detections: [{ cpuMicros: number }] }[];
+    variants: { system: string; variant: string; detections: { cpuMicros: number }[] }[];
   };
   return new Map(
-    variants.map(({ system, variant, detections: [first] }) => [`${system}/${variant}`, first.cpuMicros / 1e6]),
+    variants.map(({ system, variant, detections: all }) => [
+      `${system}/${variant}`,
+      sum(all.map(({ cpuMicros }) => cpuMicros)) / all.length / 1e6,
+    ]),
   );
 }
 
@@ -143,7 +146,7 @@ async function compareRecall(systems: readonly string[]): Promise<void> {
   const pairs = await useBoth([
     'recall',
     ...systems,
-    ...'--ranges 1 --clean 1 --no-shrink --workers 1 --json'.split(' '),
+    ...'--ranges 5 --clean 1 --no-shrink --workers 1 --json'.split(' '),
   ]);
   const [before, now] = pairs[0]!.map(detections);
   const common = [...before!.keys()].filter((name) => now!.has(name));

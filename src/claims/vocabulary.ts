@@ -66,6 +66,7 @@ export type PresetName =
   | 'swizzle'
   | 'flapping'
   | 'power-flicker'
+  | 'loose-cables'
   | 'retry-storm'
   | 'foul-network'
   | 'core-heal'

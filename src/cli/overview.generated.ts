@@ -16,7 +16,8 @@ export const OVERVIEW = `Systems (when the network splits, CP refuses; AP answer
   twitter     AP  home timelines: copied to followers, or merged when read
 Chaos (--faults): none, chaos-monkey, latency-monkey, chaos-gorilla, chaos-kong,
   doctor, janitor, conformity, gameday, leap-second, split-brain, swizzle,
-  flapping, power-flicker, retry-storm, foul-network, core-heal, everything
+  flapping, power-flicker, loose-cables, retry-storm, foul-network, core-heal,
+  everything
 Incidents (--scenario): leap-second-2012, leap-restarts-2012, split-brain-2013,
   partition-2016, double-dispatch-2010, lost-lease-2010, christmas-eve-2012,
   new-years-eve-2016, malformed-map-2019, free-meals-2019, world-cup-2014,

@@ -66,9 +66,11 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
   const faults: Fault[] = [];
   const most = isDiskDamage(kind) ? field.contract.disksLost : isOnce === true ? 1 : Infinity;
   const isRecurring = random.stream('recurring').percent(preset.recurringPercent ?? 0);
-  let atMicros = random.between(200_000, preset.gapMicros);
+  const overlapping = preset.overlapping?.[kind];
+  const rhythm = overlapping ?? preset;
+  let atMicros = random.between(200_000, rhythm.gapMicros);
   while (atMicros < field.healMicros && faults.length < most) {
-    const durationMicros = lastsMicros ?? drawDuration(random, preset);
+    const durationMicros = lastsMicros ?? drawDuration(random, rhythm);
     const interval = { id: firstId + faults.length, atMicros, durationMicros };
     const [first] = faults;
     const fault =
@@ -76,13 +78,13 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
     if (fault.kind === 'partition' && fault.shape === 'swizzle')
       faults.push(...drawSwizzle(random, fault, field.topology));
     else faults.push(fault);
-    atMicros += durationMicros + random.between(100_000, 2 * preset.gapMicros);
+    atMicros += (overlapping === undefined ? durationMicros : 0) + random.between(100_000, 2 * rhythm.gapMicros);
   }
   return faults;
 }
 
 /** Draws a short, medium or long duration, since timeouts at each scale have their own bugs. */
-function drawDuration(random: Random, { durationMicros }: Preset): number {
+function drawDuration(random: Random, { durationMicros }: Pick<Preset, 'durationMicros'>): number {
   if (durationMicros !== undefined) return random.between(...durationMicros);
   return random.pick([
     random.between(50_000, 300_000),

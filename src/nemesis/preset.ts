@@ -21,6 +21,8 @@ export interface Preset {
   readonly gapMicros: number;
   /** Least and most duration of a fault; by default, faults are short, medium or long. */
   readonly durationMicros?: readonly [least: number, most: number];
+  /** Kinds with a rhythm of their own: each fault begins a gap after the start of the one before, so they overlap. */
+  readonly overlapping?: Partial<Record<FaultKind, Pick<Preset, 'gapMicros' | 'durationMicros'>>>;
   /** Whether only a core of the cluster heals, and faults on the other servers become permanent. */
   readonly healsCoreOnly?: true;
   /** Share of the runs in which all faults of a kind hit the same servers. Some promises hold only if the others are spared. */
@@ -195,6 +197,18 @@ export const PRESETS: readonly Preset[] = [
     isSwarm: false,
     gapMicros: 1_200_000,
     durationMicros: [20_000, 150_000],
+  },
+  {
+    name: 'loose-cables',
+    description: 'single links fail, several at a time, and single servers lose their power for a moment',
+    kinds: ['partition', 'power-loss'],
+    rareKinds: [],
+    scopes: ['node'],
+    shapes: ['link'],
+    isSwarm: false,
+    gapMicros: 600_000,
+    durationMicros: [5_000, 100_000],
+    overlapping: { partition: { gapMicros: 200_000, durationMicros: [600_000, 1_500_000] } },
   },
   {
     name: 'retry-storm',

@@ -137,7 +137,8 @@ export interface Step {
     | 'zone'
     | 'region'
     | 'swizzle'
-    | 'replicas';
+    | 'replicas'
+    | 'link';
   /**
    * Interval between repetitions.
    */

@@ -82,7 +82,7 @@ export class FutureWait<T> extends Wait<T | undefined> {
     this.#description = description;
   }
 
-  arm(runner: TaskRunner): boolean {
+  protected arm(runner: TaskRunner): boolean {
     if (this.#future.isDone) {
       this.value = this.#future.value;
       return true;
@@ -112,7 +112,7 @@ export class SleepWait extends Wait<void> {
     this.#micros = micros;
   }
 
-  arm(runner: TaskRunner): boolean {
+  protected arm(runner: TaskRunner): boolean {
     this.#kernel.scheduleTimeout(runner, runner.waitNumber, this.#micros);
     return false;
   }

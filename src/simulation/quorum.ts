@@ -47,7 +47,7 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
     this.#what = what;
   }
 
-  arm(runner: TaskRunner): boolean {
+  protected arm(runner: TaskRunner): boolean {
     for (const [from, answer] of this.#asked) answer.onResolved((reply, isLast) => this.#count(from, reply, isLast));
     if (this.#isDecided()) return true;
     this.#runner = runner;

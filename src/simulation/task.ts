@@ -18,7 +18,8 @@ export interface Need {
 
 /**
  * Something that blocks a task. A task gets the result with `yield*`. A wait is its own iterator, and its own
- * result of each step, which saves two objects: it yields itself once, then returns the value from the kernel.
+ * result of each step, which saves two objects: it yields itself once, then returns the answer of the runner. The
+ * bundle relies on that (scripts/lowering.ts).
  */
 export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   done = false;
@@ -33,13 +34,8 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   }
 
   [Symbol.iterator](): Iterator<Wait<unknown>, T, unknown> {
+    this.#isYielded = false;
     return this;
-  }
-
-  /** Called by the runner that the wait was yielded to. */
-  begin(runner: TaskRunner): boolean {
-    this.#tally.unstarted--;
-    return this.arm(runner);
   }
 
   next(value: unknown): IteratorResult<Wait<unknown>, T> {
@@ -49,8 +45,14 @@ export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
     return this as IteratorResult<Wait<unknown>, T>;
   }
 
+  /** Like `arm`, for the runner that the wait was yielded to. */
+  begin(runner: TaskRunner): boolean {
+    this.#tally.unstarted--;
+    return this.arm(runner);
+  }
+
   /** Makes the runner resume later, or returns true if `value` is available already. */
-  abstract arm(runner: TaskRunner): boolean;
+  protected abstract arm(runner: TaskRunner): boolean;
 
   /** Description of the wait, for the report of blocked tasks. */
   abstract describe(): string;

@@ -86,7 +86,7 @@ const VARIANTS: readonly DynamoVariant[] = [
       'After a read that timed out, a client writes without saying which version it has seen, and the write replaces them all.',
     anomaly: 'lost addition',
     guarantee: 'no-lost-addition',
-    preset: 'everything',
+    preset: 'chaos-monkey',
     mechanisms: {
       readForWrite: readOnceOrNothing,
       contextOfPut: (context, known) => context ?? known(),

@@ -62,7 +62,7 @@ const VARIANTS: readonly InventoryVariant[] = [
     mistake: 'A reservation that is about to expire can be confirmed, and its units are returned all the same.',
     anomaly: 'two ends: units are sold and returned',
     guarantee: 'reservation-life-cycle',
-    preset: 'everything',
+    preset: 'latency-monkey',
     mechanisms: { isConfirmTimed: false, isExpiryRechecked: false },
   },
   {

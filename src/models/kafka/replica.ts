@@ -227,6 +227,6 @@ class Follower {
     if (reply.status === 'out-of-range') return replica.beginAnew(reply.start);
     for (const record of reply.records) replica.append(record);
     replica.learnHighWatermark(reply.highWatermark);
-    replica.removeBefore(Math.min(reply.start, replica.lastStableOffset));
+    if (reply.start > replica.log.start.offset) replica.removeBefore(Math.min(reply.start, replica.lastStableOffset));
   }
 }

@@ -139,7 +139,7 @@ const VARIANTS: readonly KafkaVariant[] = [
     mistake: 'A leader appends every batch that it gets, also one that is sent again.',
     anomaly: 'duplicate',
     guarantee: 'no-duplicate-record',
-    preset: 'everything',
+    preset: 'conformity',
     mechanisms: { heedStamp: () => ({ is: 'next' }) },
   },
   {

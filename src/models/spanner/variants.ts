@@ -108,7 +108,7 @@ const VARIANTS: readonly SpannerVariant[] = [
       'A restarted replica counts majorities among the servers that its group began with, although replicas have moved since.',
     anomaly: 'overlapping leases: two majorities without a common server each elect a leader',
     guarantee: 'lease-disjointness',
-    preset: 'gameday',
+    preset: 'loose-cables',
     mechanisms: { log: { ...CORRECT_LOG, isConfigurationRecovered: false } },
   },
   {
@@ -156,7 +156,7 @@ const VARIANTS: readonly SpannerVariant[] = [
     mistake: 'A new leader begins before the lease of the old one has ended.',
     anomaly: 'overlapping leases',
     guarantee: 'lease-disjointness',
-    preset: 'split-brain',
+    preset: 'swizzle',
     mechanisms: { log: { ...CORRECT_LOG, isVoteOver: () => true } },
   },
   {

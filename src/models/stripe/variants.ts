@@ -97,7 +97,7 @@ const VARIANTS: readonly StripeVariant[] = [
       'Each attempt asks the card network with a new token, instead of one that was saved before the first attempt.',
     anomaly: 'double charge: an attempt after a crash or a timeout captures again',
     guarantee: 'exactly-once-charge',
-    preset: 'retry-storm',
+    preset: 'flapping',
     mechanisms: { hasRecoveryPoints: false },
   },
   {

@@ -20,6 +20,7 @@ export const PARTITION_SHAPES = [
   'region',
   'swizzle',
   'replicas',
+  'link',
 ] as const;
 export type PartitionShape = (typeof PARTITION_SHAPES)[number];
 
@@ -30,7 +31,8 @@ export type Grudge = Readonly<Record<string, readonly string[]>>;
  * Some servers receive nothing from some others; clients are cut off together with their home server. `deaf` is the
  * grudge. It is empty for `primaries`, which are found and isolated when the fault begins. For `swizzle` it has one
  * link of one server, and at the start the first primary takes the place of this server. `replicas` cuts off one server of a
- * quorum from the others, a primary if there is one; everybody else reaches both sides.
+ * quorum from the others, a primary if there is one; everybody else reaches both sides. `link` cuts one
+ * link between two voters, in one direction or both.
  */
 export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; deaf: 'grudge' }> = {
   kind: 'partition',
@@ -105,6 +107,11 @@ export function drawGrudge(random: Random, shape: PartitionShape, topology: Topo
       const members = random.shuffle(topology.servers.filter((server) => server.votes && server.quorum === quorum));
       const [victim, ...others] = members.map(({ name }) => name);
       return victim === undefined ? {} : separate([[victim], others]);
+    }
+    case 'link': {
+      const [one, other] = names.filter((name) => topology.servers.some((it) => it.name === name && it.votes));
+      if (one === undefined || other === undefined) return {};
+      return random.percent(50) ? { [one]: [other] } : separate([[one], [other]]);
     }
     case 'bridge': {
       const [bridge, ...others] = names;

@@ -1,13 +1,16 @@
 import { readFileSync } from 'node:fs';
+import { guaranteesOf } from '../../claims/guarantees.ts';
 import type { PresetName } from '../../claims/vocabulary.ts';
 import { systemNamed, variantNamed } from '../../models/registry.ts';
+import { UnknownNameError } from '../../unknown-name-error.ts';
 import { drawPlan } from '../draw-plan.ts';
 import type { Plan } from '../plan.ts';
 import { runPlan } from '../run-plan.ts';
 import { startProber } from '../shrink/prober.ts';
 import { shrinkPlan } from '../shrink/shrink-plan.ts';
 import { shrunkFrom, type ShrunkFrom } from '../shrink/shrunk-from.ts';
-import { type Signature, signatureOf } from '../shrink/signature.ts';
+import type { Signature } from '../shrink/signature.ts';
+import { simulate } from '../simulate.ts';
 
 /** A task for one thread. */
 export type RecallTask = { readonly detect: DetectTask } | { readonly clean: CleanTask };
@@ -52,21 +55,29 @@ export interface DetectionShrunk extends ShrunkFrom {
   readonly cpuMicros: number;
 }
 
-/** Runs one seed after the other until the variant violates the expected guarantee. */
+/** Runs one seed after the other until the variant violates the expected guarantee. The others judge only that run. */
 async function detect(task: DetectTask): Promise<Detection> {
   const { firstSeed, seeds, guarantee, operations, shrinkBudget, ...request } = task;
   const system = systemNamed(task.system);
   variantNamed(system, task.variant);
+  const guarantees = guaranteesOf(system.claim);
+  const expected = guarantees.find(({ name }) => name === guarantee);
+  if (expected === undefined)
+    throw new UnknownNameError(
+      `guarantee of ${system.name}`,
+      guarantee,
+      guarantees.map(({ name }) => name),
+    );
+  const others = guarantees.filter((other) => other !== expected);
   const begun = threadCpuMicros();
   for (let nth = 0; nth < seeds; nth++) {
     const plan = drawPlan({ ...request, seed: firstSeed + nth, pastContract: null, operations });
-    const { judgement } = runPlan(plan, { isSearch: true }).result;
-    const signature = signatureOf(judgement, system, task.variant, guarantee);
-    if (signature === undefined) continue;
+    const { history } = simulate(plan, { isSearch: true });
+    const verdict = expected.check(history);
+    if (verdict.verdict !== 'violated') continue;
+    const signature = { guarantee, kind: verdict.anomalies[0].kind };
+    const alsoBroken = others.filter(({ check }) => check(history).verdict === 'violated').map(({ name }) => name);
     const cpuMicros = threadCpuMicros() - begun;
-    const alsoBroken = judgement.guarantees
-      .filter(({ name, verdict }) => name !== guarantee && verdict.verdict === 'violated')
-      .map(({ name }) => name);
     const shrunk = shrinkBudget === 0 ? null : await shrinkFound(plan, signature, shrinkBudget);
     return { seed: plan.seed, seedsRun: nth + 1, cpuMicros, signature, alsoBroken, shrunk };
   }

@@ -47,6 +47,22 @@ describe('presets', () => {
     expect(faults.filter(({ durationMicros }) => durationMicros < least || durationMicros > most)).toEqual([]);
   });
 
+  test('loose-cables cuts single links between voters, several at a time, beside short power losses', () => {
+    const request = { system: 'spanner', variant: null, pastContract: null, operations: 0, seed: 1 } as const;
+    const { faults, topology } = drawPlan({ ...request, preset: 'loose-cables' });
+    const voters = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
+    const cuts = faults.filter((fault) => fault.kind === 'partition');
+    const ends = cuts.map(({ deaf }) => [...new Set(Object.entries(deaf).flat(2))]);
+    expect(ends.filter((names) => names.length !== 2 || !names.every((name) => voters.includes(name)))).toEqual([]);
+    expect(new Set(cuts.map(({ deaf }) => Object.keys(deaf).length))).toEqual(new Set([1, 2]));
+    // Cuts are at most 0.4 s apart, and last at least 0.6 s.
+    const isAlone = cuts.slice(1).map((cut, nth) => cut.atMicros > cuts[nth]!.atMicros + cuts[nth]!.durationMicros);
+    expect(new Set(isAlone)).toEqual(new Set([false]));
+    const outages = faults.filter(({ kind }) => kind === 'power-loss').map(({ durationMicros }) => durationMicros);
+    expect(outages.length).toBeGreaterThanOrEqual(7);
+    expect(Math.max(...outages)).toBeLessThanOrEqual(100_000);
+  });
+
   test('have names of their own', () => {
     expect(new Set(PRESETS.map(({ name }) => name)).size).toBe(PRESETS.length);
     expect(presetNamed('chaos-kong').description).toBe('a whole region goes down');
@@ -56,7 +72,7 @@ describe('presets', () => {
     expect(() => presetNamed('chaos-king')).toThrow(
       'there is no preset "chaos-king". Did you mean "chaos-kong"? There are: none, chaos-monkey, latency-monkey, ' +
         'chaos-gorilla, chaos-kong, doctor, janitor, conformity, gameday, leap-second, split-brain, swizzle, ' +
-        'flapping, power-flicker, retry-storm, foul-network, core-heal, everything.',
+        'flapping, power-flicker, loose-cables, retry-storm, foul-network, core-heal, everything.',
     );
   });
 });

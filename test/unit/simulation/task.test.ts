@@ -119,12 +119,14 @@ describe('a forgotten yield*', () => {
     expect(() => simulation.kernel.runUntil(100)).toThrow('1 wait(s) made without yield*, outside of all events');
   });
 
-  test('a yield without the star is one too', () => {
+  test('is none if only the star is missing: the task waits, and gets the result', () => {
+    const seen: unknown[] = [];
     const simulation = clusterWithTask(function* (host) {
-      yield* host.sleep(1);
-      yield host.sleep(10);
+      const start = host.now();
+      seen.push(yield host.collect([['n1', host.future()]], 1, 10, () => true, 'nothing'), host.now() - start);
     });
-    expect(() => simulation.kernel.runUntil(100)).toThrow('1 wait(s) made without yield*');
+    simulation.kernel.runUntil(100);
+    expect(seen).toEqual([{ isReached: false, accepted: [], rejected: [] }, 10]);
   });
 
   test('a wait is good for one time', () => {
