@@ -146,7 +146,7 @@ async function compareRecall(systems: readonly string[]): Promise<void> {
   const pairs = await useBoth([
     'recall',
     ...systems,
-    ...'--ranges 5 --clean 1 --no-shrink --workers 1 --json'.split(' '),
+    ...'--ranges 3 --clean 1 --no-shrink --workers 1 --json'.split(' '),
   ]);
   const [before, now] = pairs[0]!.map(detections);
   const common = [...before!.keys()].filter((name) => now!.has(name));

@@ -98,7 +98,7 @@ const VARIANTS: readonly DynamodbVariant[] = [
     mistake: 'The SDK repeats a put without a condition when no answer came, as it does by default.',
     anomaly: 'a value that was overwritten comes back',
     guarantee: 'linearizable-regions',
-    preset: 'doctor',
+    preset: 'foul-network',
     mechanisms: { arePutsRepeated: true },
   },
   {

@@ -99,7 +99,7 @@ const VARIANTS: readonly SpannerVariant[] = [
       'A replica becomes leader although it lacks commands that the others have already truncated, and treats them as if there had been none.',
     anomaly: 'lost-commit',
     guarantee: 'no-lost-commit',
-    preset: 'chaos-monkey',
+    preset: 'loose-cables',
     mechanisms: { log: { ...CORRECT_LOG, isBehind: () => false } },
   },
   {
