@@ -1,8 +1,8 @@
 // Bundles what is started as a program: the command and its workers. Node loads some files instead of hundreds, which is most of the time
 // that a short command takes. The outputs of the compiler for these entry points are replaced by references to the bundle, so that every path
 // stays valid; the library and the command share their code, for a system that is loaded from a file uses both.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, relative } from 'node:path';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import ts from 'typescript';
@@ -33,7 +33,8 @@ const { options, fileNames } = ts.parseJsonConfigFileContent(
 const simulated = ts.createProgram(fileNames, options);
 
 function lowered(path: string): string {
-  if (fileNames.includes(path)) return lower(simulated.getSourceFile(path)!, simulated.getTypeChecker());
+  if (fileNames.some((name) => resolve(name) === path))
+    return lower(simulated.getSourceFile(path)!, simulated.getTypeChecker());
   return lower(ts.createSourceFile(path, readFileSync(path, 'utf8'), ts.ScriptTarget.Latest));
 }
 
@@ -83,13 +84,12 @@ for (const entry of ENTRIES) {
 const { hashFolders } = (await import(
   new URL('../dist/search/code-version.js', import.meta.url).href
 )) as typeof import('../src/search/code-version.ts');
-// The names of chunks change with their content, so those of earlier builds would pile up.
-rmSync(`${DIST}bundle`, { recursive: true, force: true });
-await build({
+const { metafile } = await build({
   entryPoints: Object.fromEntries(ENTRIES.map((entry) => [entry.replaceAll('/', '-'), `${SOURCE}${entry}.ts`])),
   outdir: `${DIST}bundle`,
   bundle: true,
   splitting: true,
+  metafile: true,
   format: 'esm',
   platform: 'node',
   target: 'node20',
@@ -99,3 +99,6 @@ await build({
   define: { moduleUrl: 'import.meta.url', HASHES_OF_BUILD: JSON.stringify(JSON.stringify(hashFolders())) },
   plugins: [OWN_SOURCES, REQUIRED_PACKAGES],
 });
+// The names of chunks change with their content, so those of earlier builds would pile up.
+const written = new Set(Object.keys(metafile.outputs).map((path) => basename(path)));
+for (const name of readdirSync(`${DIST}bundle`)) if (!written.has(name)) rmSync(`${DIST}bundle/${name}`);

@@ -211,7 +211,7 @@ test('a canary that is not reported: exit 255', async () => {
   const few = ['dynamo', '--faults', 'none', '--seeds', '1..2', '--ops', '20'];
   const { code, err } = await runBuiltCli(['campaign', ...few, '--canary', 'hasty-lease'], { cwd });
   expect(err).toContain(
-    'the canary spanner/hasty-lease under split-brain was not reported in 2 runs, so other failures',
+    'the canary spanner/hasty-lease under swizzle was not reported in 2 runs, so other failures',
   );
   expect(code).toBe(255);
 });
