@@ -49,7 +49,8 @@ function check([steps, warm]: Story): Verdict {
   let value = 0;
   steps.forEach(({ what, node, down, unheard, isDelayed }, at) => {
     const deaf = Object.fromEntries(SERVERS.map((server) => [server, unheard.filter((other) => other !== server)]));
-    recording.start('crash', at, { targets: down }).start('partition', at, { deaf });
+    if (down.length > 0) recording.start('crash', at, { targets: down });
+    if (unheard.length > 0) recording.start('partition', at, { deaf });
     if (isDelayed) recording.start('delay', at, { targets: SERVERS });
     if (what === 'delete') recording.perform(at, 'delete', ['k', null]);
     else if (what.endsWith('put'))
@@ -57,7 +58,9 @@ function check([steps, warm]: Story): Verdict {
     else if (what === 'miss') recording.perform(at, 'get', ['k', null], ['k', []]);
     else recording.perform(at, 'get', ['k', null], ['k', [what === 'hit' ? value : value - 1]], { node });
     if (isDelayed) recording.stop('delay', at);
-    recording.stop('crash', at).stop('partition', at).wait(1_000);
+    if (down.length > 0) recording.stop('crash', at);
+    if (unheard.length > 0) recording.stop('partition', at);
+    recording.wait(1_000);
   });
   recording.heal().final();
   for (const server of SERVERS)
@@ -75,19 +78,27 @@ function inReach({ down, unheard }: Step): readonly string[] {
   return SERVERS.filter((server) => !down.includes(server) && !unheard.includes(server));
 }
 
-test('needless-miss: a server in reach has served the current entry, and has run since', () => {
+/** Whether a server in reach has served the entry, and has run since. */
+function wasServed(since: readonly Step[], read: Step): boolean {
+  return since.some(
+    ({ what, node }, nth) =>
+      what === 'hit' && inReach(read).includes(node) && since.slice(nth).every(({ down }) => !down.includes(node)),
+  );
+}
+
+/** Whether the put was acknowledged without a fault, and two servers in reach have run since. */
+function wasStored(since: readonly Step[], read: Step): boolean {
+  const [put] = since;
+  if (put?.what !== 'put' || put.isDelayed || inReach(put).length < SERVERS.length) return false;
+  return inReach(read).filter((server) => since.every(({ down }) => !down.includes(server))).length >= 2;
+}
+
+test('needless-miss: a server in reach has the current entry', () => {
   expectSameAnomaly('needless-miss', stories, check, ([steps]) =>
-    steps.some(
-      (read, at) =>
-        read.what === 'miss' &&
-        !read.isDelayed &&
-        sinceCurrentPut(steps.slice(0, at)).some(
-          ({ what, node }, nth, since) =>
-            what === 'hit' &&
-            inReach(read).includes(node) &&
-            since.slice(nth).every(({ down }) => !down.includes(node)),
-        ),
-    ),
+    steps.some((read, at) => {
+      const since = sinceCurrentPut(steps.slice(0, at));
+      return read.what === 'miss' && !read.isDelayed && (wasServed(since, read) || wasStored(since, read));
+    }),
   );
 });
 

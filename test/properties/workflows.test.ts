@@ -121,10 +121,11 @@ const labours: fc.Arbitrary<History> = fc
       maxLength: 8,
     }),
     isOver: fc.constantFrom(false, false, false, true),
+    workflowType: fc.constantFrom('trip', 'pass', 'inbox'),
     seconds: fc.tuple(fc.nat({ max: 90 }), fc.integer({ min: 30, max: 200 })),
   })
-  .map(({ steps, isOver, seconds: [untilRecovery, untilRead] }) => {
-    const events: Event[] = [{ type: 'workflow-started', at: 0 }];
+  .map(({ steps, isOver, workflowType, seconds: [untilRecovery, untilRead] }) => {
+    const events: Event[] = [{ type: 'workflow-started', workflowType, at: 0 }];
     let run = { from: 0, scheduled: 0, completed: 0 };
     for (const [nth, step] of [...steps, ...(isOver ? ['end'] : [])].entries()) {
       const at = (nth * MINUTE_MICROS) / 3;
@@ -135,7 +136,7 @@ const labours: fc.Arbitrary<History> = fc
       else if (step === 'end') decide({ type: 'complete-workflow' });
       else if (step === 'again') {
         run = { from: decide({ type: 'continue-as-new' }), scheduled: 0, completed: 0 };
-        events.push({ type: 'workflow-started', at });
+        events.push({ type: 'workflow-started', workflowType, at });
       } else if (step === 'complete' && run.completed < run.scheduled)
         events.push({ type: 'activity-completed', number: run.completed++, at });
       else decide();

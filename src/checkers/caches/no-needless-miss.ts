@@ -5,6 +5,7 @@ import type { History, Invocation } from '../../history/history.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { readCore } from '../cluster/core.ts';
 import { readFaultIntervals, statesDuring } from '../cluster/fault-states.ts';
+import { isUndisturbed } from '../cluster/first-disruption.ts';
 import { describeInvocation, indicesOf, showKey } from '../describe.ts';
 import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
@@ -28,6 +29,8 @@ export const NO_NEEDLESS_MISS: Guarantee = {
 
 /** Margin for the clocks of writers, which order the updates of a key and end the life of an entry. */
 const CLOCK_NANOS = 100_000_000;
+/** Time for which a fault may still have effects: messages are queued, and a restarted server distrusts entries. */
+const AFTERMATH_NANOS = 1_000_000_000;
 /** Faults that `Cluster` accounts for, or that delay no answer. Under any other, a server may answer too late. */
 const PLAIN_FAULTS = [
   'partition',
@@ -99,9 +102,14 @@ function judgeWrites(history: History, cluster: Cluster, findings: Findings): vo
   }
 }
 
-/** A read must hit if a server in its reach has served the current entry before. Returns the number of such reads. */
+/**
+ * A read must hit if a server in its reach has the current entry: one that has served it before, or one of the two that
+ * have acknowledged it, unless a fault made them drop it. Returns the number of such reads.
+ */
 function judgeReads(history: History, cluster: Cluster, currentPut: CurrentPut, findings: Findings): number {
   const disturbed = readFaultIntervals(history, PLAIN_FAULTS);
+  const isCalm = isUndisturbed(history, AFTERMATH_NANOS);
+  const isPlain = isUndisturbed(history, AFTERMATH_NANOS, PLAIN_FAULTS);
   /** For each put, the last read that each server has answered with it. */
   const hits = new Map<Invocation, Map<unknown, Invocation>>();
   let due = 0;
@@ -111,29 +119,51 @@ function judgeReads(history: History, cluster: Cluster, currentPut: CurrentPut, 
     const put = currentPut(String(key), result.time);
     if (put === undefined) continue;
     const byServer = hits.get(put) ?? new Map<unknown, Invocation>();
-    const hit = [...byServer.values()].find((earlier) => couldServeAgain(cluster, earlier, read));
+    const hit = [...byServer.values()].find((earlier) => couldServe(cluster, resultOf(earlier)['node'], earlier, read));
     if (sameValue(value, pairOf(put.invoke)[1])) hits.set(put, byServer.set(result['node'], read));
-    if (hit === undefined || disturbed.some(({ from, until }) => from <= result.time && until >= read.invoke.time))
-      continue;
+    if (disturbed.some(({ from, until }) => from <= result.time && until >= read.invoke.time)) continue;
+    if (hit === undefined && !(isCalm(put) && isPlain(read) && hasCopyInReach(cluster, put, read))) continue;
     due++;
     if (result['node'] !== undefined) continue;
-    findings.add('needless-miss', () => ({
-      message: `${describeInvocation(read)} found nothing, although ${String(resultOf(hit)['node'])} was in its reach and had served the entry to ${describeInvocation(hit)}.`,
-      operations: indicesOf(put, hit, read),
-    }));
+    findings.add('needless-miss', () =>
+      hit === undefined
+        ? {
+            message: `${describeInvocation(read)} found nothing, although ${describeInvocation(put)} was acknowledged in its region, and at most one zone had failed since or was out of reach.`,
+            operations: indicesOf(put, read),
+          }
+        : {
+            message: `${describeInvocation(read)} found nothing, although ${String(resultOf(hit)['node'])} was in its reach and had served the entry to ${describeInvocation(hit)}.`,
+            operations: indicesOf(put, hit, read),
+          },
+    );
   }
   return due;
 }
 
-/** Whether the server of an earlier hit has run since, is in the reader's region, and was linked to it throughout. */
-function couldServeAgain(cluster: Cluster, hit: Invocation, read: Invocation): boolean {
+/**
+ * Whether a put was acknowledged in the reader's region before the read, and all zones there but one could answer with
+ * it. Two zones have an acknowledged entry, so one of these does.
+ */
+function hasCopyInReach(cluster: Cluster, put: Invocation, read: Invocation): boolean {
   const { servers, homes } = cluster.topology;
-  const server = servers.findIndex(({ name }) => name === resultOf(hit)['node']);
+  const [writer, reader] = [put, read].map((each) =>
+    servers.find(({ name }) => name === homes[cluster.clientOf(each)]),
+  );
+  if (put.outcome !== 'ok' || resultOf(put).index > read.invoke.index) return false;
+  if (reader === undefined || reader.region !== writer?.region) return false;
+  const lost = servers.filter(({ name, region }) => region === reader.region && !couldServe(cluster, name, put, read));
+  return new Set(lost.map(({ zone }) => zone)).size <= 1;
+}
+
+/** Whether a server has run since an earlier operation, is in the reader's region, and was linked to it throughout. */
+function couldServe(cluster: Cluster, node: unknown, earlier: Invocation, read: Invocation): boolean {
+  const { servers, homes } = cluster.topology;
+  const server = servers.findIndex(({ name }) => name === node);
   const home = servers.findIndex(({ name }) => name === homes[cluster.clientOf(read)]);
   return (
-    resultOf(hit).index < read.invoke.index &&
+    resultOf(earlier).index < read.invoke.index &&
     servers[server]?.region === servers[home]?.region &&
-    statesDuring(cluster.states, hit.invoke, read.completion).every(({ live }) => live[server] === 1) &&
+    statesDuring(cluster.states, earlier.invoke, read.completion).every(({ live }) => live[server] === 1) &&
     cluster
       .statesDuring(read)
       .every(({ links }) => links[home * servers.length + server] === 1 && links[server * servers.length + home] === 1)

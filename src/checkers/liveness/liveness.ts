@@ -5,6 +5,7 @@ import { describeInvocation, describeOutcome, indicesOf } from '../describe.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { checkCoreLiveness } from './core-liveness.ts';
 import { readCore } from '../cluster/core.ts';
+import { findRefusedResharding } from './refused-resharding.ts';
 import { explainWait, readWaitGraphs, type WaitGraph } from './wait-graph.ts';
 
 export const LIVENESS: Guarantee = {
@@ -14,6 +15,7 @@ export const LIVENESS: Guarantee = {
   anomalies: {
     stuck: 'A request never got an answer, not even an error.',
     'not-recovered': 'All faults were long over, and requests still failed.',
+    'refused-resharding': 'Every split and merge was refused, also possible ones before any fault.',
   },
   check: checkLiveness,
 };
@@ -30,7 +32,11 @@ export function checkLiveness(history: History): Verdict {
   const stuck = history.invocations.filter(({ completion }) => completion === undefined);
   const failed = final.filter(({ completion, outcome }) => completion !== undefined && outcome !== 'ok');
   const exercised = { operations: history.invocations.length, finalOperations: final.length };
-  const anomalies = [...stuck.map((invocation) => describeStuck(invocation, graphs)), ...failed.map(describeFailure)];
+  const anomalies = [
+    ...stuck.map((invocation) => describeStuck(invocation, graphs)),
+    ...failed.map(describeFailure),
+    ...findRefusedResharding(history),
+  ];
   return verdictOf(
     anomalies,
     exercised,

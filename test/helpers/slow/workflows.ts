@@ -6,6 +6,7 @@ interface Event {
   readonly number?: number;
   readonly request?: string;
   readonly seen?: number;
+  readonly workflowType?: string;
   readonly commands?: readonly { readonly type: string; readonly number?: number; readonly micros?: number }[];
 }
 
@@ -98,7 +99,18 @@ export function isUnpunctual(history: History): boolean {
   );
 }
 
-/** Whether the last reading has an old activity or event that nothing after it answers: searches the rest for each. */
+/** Whether the last run is that of a trip or a pass, and has as many ends of activities and timers as it asked for. */
+function hasNothingToWaitFor(events: readonly Event[]): boolean {
+  const run = events.slice(startOf(events, events.length - 1));
+  const ends = run.filter(({ type }) => type === 'activity-completed' || type === 'timer-fired');
+  const asked = run.flatMap(({ commands = [] }) => commands);
+  return ['trip', 'pass'].includes(run[0]?.workflowType ?? '') && ends.length === asked.length;
+}
+
+/**
+ * Whether the last reading has an old activity or event that nothing after it answers, or an old last event that leaves
+ * nothing to wait for: searches the rest for each.
+ */
 export function isStuck(history: History): boolean {
   const last = history.of('read-history').at(-1) as Invocation;
   const events = eventsOf(last);
@@ -109,6 +121,7 @@ export function isStuck(history: History): boolean {
     const rest = events.slice(position);
     const isOver = rest.some((later) => asksFor(later, 'complete-workflow', 'continue-as-new'));
     if (isOver || recovered >= longAgo || event.at + begun >= longAgo) return false;
+    if (rest.length === 1 && hasNothingToWaitFor(events)) return true;
     if (event.type !== 'decision-completed')
       return rest.every(({ seen = 0 }) => startOf(events, position) + seen <= position);
     return (event.commands ?? []).some(

@@ -112,6 +112,25 @@ test('an activity ends, and the code hears of it', () => {
   expect(summaryOf(checkWorkflowProgress(inCore.history()))).toBe('vacuous');
 });
 
+test('an open trip has an activity or a timer to wait for', () => {
+  const trip = { ...STARTED, workflowType: 'trip' };
+  const search = { type: 'schedule-activity', number: 0, activity: 'find-driver' };
+  const found = [decided(1, search), { type: 'activity-completed', number: 0, at: 20 }];
+  const waiting = [trip, ...found, decided(3, { ...TIMER, number: 1 })];
+  const progress = (...events: object[]): string => summaryOf(checkWorkflowProgress(endedLater(...events)));
+  const stalled = checkWorkflowProgress(endedLater(trip, ...found, decided(3)));
+  expect(summaryOf(stalled)).toBe('violated stalled-workflow');
+  expect(messageOf(stalled)).toContain('no activity or timer left to wait for');
+  expect(progress(...waiting, { ...fired(60), number: 1 }, decided(5))).toBe('violated stalled-workflow');
+  expect(progress(...waiting, signaled('a'), decided(5))).toBe('holds');
+  expect(progress(trip, ...found, decided(3, END))).toBe('holds');
+  expect(progress(trip, ...found)).toBe('violated stuck-decision');
+  // The timer of an earlier run wakes nobody.
+  expect(progress(...waiting, decided(4, AGAIN), trip, ...found, decided(3))).toBe('violated stalled-workflow');
+  // Other code may wait for a signal without a time limit.
+  expect(progress({ ...STARTED, workflowType: 'inbox' }, ...found, decided(3))).toBe('holds');
+});
+
 test('a trip is paid once, and the provider knows of it', () => {
   const paid = { type: 'activity-completed', number: 0, result: 'paid', at: 5 };
   const pay = (recording: Recording, entry: number): Recording =>
