@@ -1,5 +1,14 @@
 import type { Config } from './config.ts';
-import { type Get, type GetReply, type Put, type PutReply, type Refusal, type Reserve, TOMBSTONE } from './messages.ts';
+import {
+  type Get,
+  type GetReply,
+  type Ping,
+  type Put,
+  type PutReply,
+  type Refusal,
+  type Reserve,
+  TOMBSTONE,
+} from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import { onHotKey } from './workload.ts';
 import { addDot, type Dot, type DotSet, NO_DOTS } from '../parts/dotted-versions.ts';
@@ -97,6 +106,9 @@ function union(carts: readonly unknown[]): readonly string[] {
   return [...new Set((carts as readonly (readonly string[])[]).flat())].sort();
 }
 
+/** Number of tries at the end of a request that go to a coordinator that has just answered a ping. */
+const LAST_TRIES = 2;
+
 /** A client's connection to the cluster. Retries alternate between the local coordinator and the others. */
 export class Session {
   readonly #host: Host;
@@ -134,7 +146,9 @@ export class Session {
     const { tryTimeoutMicros } = this.#config;
     let refusal: Refusal = { refused: 'no coordinator answered' };
     for (let turn = 0; turn * tryTimeoutMicros < timeoutMicros; turn++) {
-      const nth = this.#nthAsked(first, turn);
+      const isLate = turn > 0 && (turn + LAST_TRIES) * tryTimeoutMicros >= timeoutMicros;
+      const nth = isLate ? yield* this.#findLive() : this.#nthAsked(first, turn);
+      if (nth === undefined) continue;
       const coordinator = this.#coordinators[nth] ?? this.#host.name;
       this.#preferred = nth;
       const reply = yield* this.#host.call<R | Refusal>(coordinator, message, tryTimeoutMicros);
@@ -145,6 +159,19 @@ export class Session {
       if (turn + 1 >= this.#coordinators.length) break;
     }
     return refusal;
+  }
+
+  /** Index of the first coordinator that answers a ping. Tries in turn can miss them all, if servers fail and return in turn. */
+  *#findLive(): Task<number | undefined> {
+    const ping: Ping = { kind: 'ping' };
+    const { accepted } = yield* this.#host.quorum(
+      this.#coordinators,
+      ping,
+      1,
+      this.#config.tryTimeoutMicros,
+      () => true,
+    );
+    return accepted[0] && this.#coordinators.indexOf(accepted[0].from);
   }
 
   /**

@@ -30,6 +30,11 @@ export interface Reserve extends Message {
   readonly key: string;
 }
 
+/** Client → coordinator; answered by true. */
+export interface Ping extends Message {
+  readonly kind: 'ping';
+}
+
 /** The value of a version that deletes those in its context. */
 export const TOMBSTONE = null;
 
@@ -122,6 +127,7 @@ export interface RingChangeOrder extends Message {
 export type DynamoMessage =
   | Get
   | Reserve
+  | Ping
   | Put
   | Fetch
   | Store

@@ -56,6 +56,8 @@ export class DynamoServer implements Program {
     switch (message.kind) {
       case 'get':
         return this.#answerWhenDone(request, this.#reads.get(message));
+      case 'ping':
+        return request.reply(true);
       case 'reserve':
         return request.reply(this.#writes.nextDot(message.key));
       case 'put':

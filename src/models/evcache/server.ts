@@ -136,14 +136,18 @@ export class CacheServer implements Program {
     }
   }
 
-  /** Tells another region which keys have changed. */
+  /**
+   * Tells another region which keys have changed. Like a write, a change is safe there only in two journals: one server may
+   * fail before it has passed it on.
+   */
   *#relayTo(name: string, region: RegionPlacement, turn: number): Task<void> {
     for (const [key, entry] of [...this.#journal.heldFor(name)]) {
       const owners = region.ownersOf(key);
       const message: Relay = { kind: 'relay', key, version: entry.version };
-      const isDone = yield* this.#host.call<boolean>(owners[turn % owners.length] ?? '', message, RELAY_MICROS);
-      if (isDone !== true) return;
-      this.#journal.release(name, key, entry);
+      const asked = owners.filter((_, nth) => (nth + turn) % owners.length < JOURNAL_COPIES);
+      const votes = yield* this.#host.quorum<boolean>(asked, message, asked.length, RELAY_MICROS, (isDone) => isDone);
+      if (votes.isReached) this.#journal.release(name, key, entry);
+      else if (votes.accepted.length === 0) return;
     }
   }
 

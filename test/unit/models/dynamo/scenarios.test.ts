@@ -213,3 +213,24 @@ describe('settings', () => {
     expect(() => play({ settings: { gossipMicros: true }, operations: [] })).toThrow(/setting "gossipMicros"/);
   });
 });
+
+test.each(SERVERS)(
+  'a client finds the only running server, %s, although that returns just before its last try',
+  (last) => {
+    const crash = (id: number, targets: readonly string[], from: number, until: number): Fault => {
+      return { kind: 'crash', id, atMicros: from * SECOND, durationMicros: (until - from) * SECOND, targets };
+    };
+    // The client asks from second 1 to second 7.
+    const faults = [
+      crash(
+        1,
+        SERVERS.filter((name) => name !== last),
+        0.5,
+        9,
+      ),
+      crash(2, [last], 0.5, 6.25),
+    ];
+    const run = play({ operations: [chaos(SECOND, 'cart', { cart: 'cart-a', items: null })], faults });
+    expect(completionsOf(run, 'cart')).toMatchObject([{ type: 'ok' }]);
+  },
+);

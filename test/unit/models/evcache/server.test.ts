@@ -47,3 +47,31 @@ test.each([
   simulation.kernel.runUntil(3 * REPLAY_MICROS);
   expect(replayed).toEqual(values);
 });
+
+test('a server announces a change to another region until two servers there have it', () => {
+  const placeOf = (name: string, region: string) => ({ name, rack: name, zone: name, region, votes: true });
+  const [own, others] = [new RegionPlacement([placeOf('n1', 'us')]), new Map([['eu', REGION]])];
+  const told: string[] = [];
+  let silent = 'n3';
+  let server: CacheServer | undefined;
+  const start = (host: Host): void => {
+    const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
+    if (host.name === 'n2') host.send('n1', put);
+    if (host.name !== 'n1') return;
+    server = new CacheServer(host, own, others, CONFIG, mechanismsOf(null));
+    server.start();
+  };
+  const receive = (request: Request, { name }: Host): void => {
+    if (name === 'n1') return server?.receive(request);
+    if (name === silent) return;
+    told.push(name);
+    request.reply(true);
+  };
+  const simulation = clusterOf({ start, receive });
+  simulation.start();
+  simulation.kernel.runUntil(10 * REPLAY_MICROS);
+  expect(new Set(told)).toEqual(new Set(['n2']));
+  silent = '';
+  simulation.kernel.runUntil(30 * REPLAY_MICROS);
+  expect(told.filter((name) => name === 'n3')).toHaveLength(1);
+});
