@@ -82,6 +82,8 @@ export interface LeaderSearch {
   /** First delay between two servers without a hint. */
   readonly pauseMicros: number;
   readonly deadline: number;
+  /** Called for each server that did not answer. */
+  readonly onSilence?: (server: string) => void;
 }
 
 /**
@@ -91,13 +93,14 @@ export interface LeaderSearch {
 export function* askLeader<R extends { readonly status: string }>(
   host: Host,
   message: Message,
-  { first, servers, tryMicros, pauseMicros, deadline }: LeaderSearch,
+  { first, servers, tryMicros, pauseMicros, deadline, onSilence }: LeaderSearch,
 ): Task<{ readonly leader: string; readonly reply: Exclude<R, NotLeading> } | undefined> {
   let server = first;
   for (let nth = 0; host.now() < deadline; nth++) {
     const reply = yield* host.call<R | NotLeading>(server, message, Math.min(tryMicros, deadline - host.now()));
     if (reply !== undefined && reply.status !== 'not-leading')
       return { leader: server, reply: reply as Exclude<R, NotLeading> };
+    if (reply === undefined) onSilence?.(server);
     const hint = reply === undefined ? null : (reply as NotLeading).leader;
     server = hint !== null && hint !== server ? hint : nextAfter(server, servers);
     const pause = pauseMicros * pausesAfter(nth, server === hint);

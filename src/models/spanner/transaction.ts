@@ -116,9 +116,15 @@ export class Session {
       tryMicros: CALL_TIMEOUT_MICROS,
       pauseMicros: PAUSE_MICROS,
       deadline,
+      onSilence: (server) => this.#forget(server),
     });
     if (answer !== undefined) this.#leaders.set(about, answer.leader);
     return answer?.reply;
+  }
+
+  /** Otherwise a transaction would wait for a dead leader once for each of its keys, and could run out of time. */
+  #forget(silent: string): void {
+    for (const [about, leader] of this.#leaders) if (leader === silent) this.#leaders.delete(about);
   }
 
   /** Looks up the group that owns a key. */
