@@ -14,11 +14,10 @@ export const OVERVIEW = `Systems (when the network splits, CP refuses; AP answer
   evcache     AP  a cache in every zone that always answers, even if out of date
   netflix     AP  streaming that degrades instead of failing; views count once
   twitter     AP  home timelines: copied to followers, or merged when read
-Chaos (--faults): none, chaos-monkey, latency-monkey, chaos-gorilla, chaos-kong,
-  doctor, janitor, conformity, gameday, leap-second, split-brain, swizzle,
-  flapping, power-flicker, loose-cables, retry-storm, foul-network, core-heal,
-  everything
-Incidents (--scenario): leap-second-2012, leap-restarts-2012, split-brain-2013,
+--faults: none, chaos-monkey, latency-monkey, chaos-gorilla, chaos-kong, doctor,
+  janitor, conformity, gameday, leap-second, split-brain, swizzle, flapping,
+  power-flicker, loose-cables, retry-storm, foul-network, core-heal, everything
+--scenario: leap-second-2012, leap-restarts-2012, split-brain-2013,
   partition-2016, double-dispatch-2010, lost-lease-2010, christmas-eve-2012,
   new-years-eve-2016, malformed-map-2019, free-meals-2019, world-cup-2014,
   metadata-overload-2015, dns-race-2025

@@ -205,13 +205,13 @@ describe('what a campaign refuses, and how it says so', () => {
   });
 });
 
-// It takes a lease to change hands at a bad moment, which these two seeds with few operations never have.
+// It takes a power loss in the middle of an election, which these two seeds with few operations never have.
 test('a canary that is not reported: exit 255', async () => {
   const cwd = temporaryFolder();
   const few = ['dynamo', '--faults', 'none', '--seeds', '1..2', '--ops', '20'];
-  const { code, err } = await runBuiltCli(['campaign', ...few, '--canary', 'hasty-lease'], { cwd });
+  const { code, err } = await runBuiltCli(['campaign', ...few, '--canary', 'unsynced-promise'], { cwd });
   expect(err).toContain(
-    'the canary spanner/hasty-lease under swizzle was not reported in 2 runs, so other failures',
+    'the canary spanner/unsynced-promise under swizzle was not reported in 2 runs, so other failures',
   );
   expect(code).toBe(255);
 });

@@ -51,8 +51,8 @@ export function formatOverview(systems: readonly System[]): string {
   return [
     'Systems (when the network splits, CP refuses; AP answers, and agrees later)',
     ...formatTable(rows, '  ', SCREEN_COLUMNS),
-    ...names('Chaos (--faults)', PRESETS),
-    ...names('Incidents (--scenario)', SCENARIOS),
+    ...names('--faults', PRESETS),
+    ...names('--scenario', SCENARIOS),
     'Details of any of these: capcheck list NAME',
     '',
   ].join('\n');

@@ -87,7 +87,8 @@ export class Leadership {
   highWatermark(present: number): number {
     const { metadata, host, mechanisms } = this.#context;
     let least = this.#log.end;
-    if (least <= present || !this.hasEnoughInsyncReplicas()) return present;
+    if (least <= present) return present;
+    if (!this.hasEnoughInsyncReplicas()) return present;
     const members = [...this.#state.isr, ...(mechanisms.isAdmissionAwaited ? this.#pending() : [])];
     for (const member of members) {
       if (member === host.name) continue;

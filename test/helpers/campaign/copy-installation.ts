@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { temporaryFolder } from '../temporary-folder.ts';
@@ -17,6 +17,14 @@ export function copyInstallation(options: { readonly change?: true; readonly wit
   for (const name of readdirSync(join(ROOT, 'node_modules')))
     if (options.without?.includes(name) !== true)
       symlinkSync(join(ROOT, 'node_modules', name), join(folder, 'node_modules', name));
-  if (options.change === true) appendFileSync(join(folder, 'dist/simulation/kernel.js'), '// changed\n');
+  if (options.change === true) changeCodeHash(join(folder, 'dist/bundle'));
   return join(folder, 'dist/cli/main.js');
+}
+
+/** Does to a bundle what a build of other models would: the hash of its code changes. */
+function changeCodeHash(bundle: string): void {
+  for (const name of readdirSync(bundle)) {
+    const path = join(bundle, name);
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/"runs":"[0-9a-f]{64}"/, '"runs":"other"'));
+  }
 }
