@@ -6,6 +6,7 @@ import { basename, dirname, relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, type Plugin } from 'esbuild';
 import ts from 'typescript';
+import type * as CodeVersion from '../src/search/code-version.ts';
 import { lower } from './lowering.ts';
 
 const SOURCE = fileURLToPath(new URL('../src/', import.meta.url));
@@ -83,7 +84,7 @@ for (const entry of ENTRIES) {
 // The hashes include the entry points that were just written.
 const { hashFolders } = (await import(
   new URL('../dist/search/code-version.js', import.meta.url).href
-)) as typeof import('../src/search/code-version.ts');
+)) as typeof CodeVersion;
 const { metafile } = await build({
   entryPoints: Object.fromEntries(ENTRIES.map((entry) => [entry.replaceAll('/', '-'), `${SOURCE}${entry}.ts`])),
   outdir: `${DIST}bundle`,
