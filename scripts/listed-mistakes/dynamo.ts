@@ -40,14 +40,14 @@ export const DYNAMO: readonly Mistake[] = [
   {
     mistake: 'a former owner drops a key without handing it over',
     file: 'dynamo/hand-off.ts',
-    right: 'yield* this.#isTaken(owner, [entry])',
-    wrong: 'true',
+    right: 'if (yield* this.#isTaken(owner, [entry]))',
+    wrong: '',
   },
   {
     mistake: 'a former owner hands a key to one owner only',
     file: 'dynamo/hand-off.ts',
-    right: 'yield* this.#isTaken(owner, [entry])',
-    wrong: 'takers.size > 0 || (yield* this.#isTaken(owner, [entry]))',
+    right: 'if (yield* this.#isTaken(owner, [entry]))',
+    wrong: 'if (takers.size > 0 || (yield* this.#isTaken(owner, [entry])))',
   },
   {
     mistake: 'a delivered hint is deleted with what was added meanwhile',

@@ -5,6 +5,9 @@ import { type Membership, MEMBERS } from './membership.ts';
 import type { Entry, Handoff } from './messages.ts';
 import type { Replica } from './replica.ts';
 
+/** What can't be delivered is copied to the owners that are in reach once in so many rounds. */
+const ROUNDS_BETWEEN_COPIES = 8;
+
 /**
  * Delivers hints, and keys that this server no longer owns, to their owners. They are deleted here only once they are
  * durable there.
@@ -23,12 +26,13 @@ export class HandOff {
   }
 
   *run(): Task<void> {
-    for (;;) {
+    for (let round = 1; ; round++) {
       yield* this.#host.sleep(this.#config.handoffMicros);
       this.#replica.collectTombstones();
       for (const target of this.#replica.hints.targets())
         if (this.#membership.isReachable(target)) yield* this.#deliverHints(target);
       if (this.#membership.status !== 'joining') yield* this.#handOverForeignKeys();
+      if (round % ROUNDS_BETWEEN_COPIES === 0) yield* this.#copyUndelivered();
       if (this.#membership.status === 'leaving' && this.#replica.store.keys().length === 0) yield* this.#depart();
     }
   }
@@ -43,7 +47,7 @@ export class HandOff {
 
   *#handOverForeignKeys(): Task<void> {
     const { store } = this.#replica;
-    for (const entry of store.entries(store.keys().filter((key) => !this.#membership.owns(key)))) {
+    for (const entry of store.entries(this.#foreignKeys())) {
       const owners = this.#membership.owners(entry.key);
       if (!owners.every((owner) => this.#membership.isReachable(owner))) continue;
       const takers = new Set<string>();
@@ -54,6 +58,24 @@ export class HandOff {
       this.#host.reachable('a key went to its new owners');
       this.#replica.releaseKey(entry.key, heirs);
     }
+  }
+
+  /**
+   * A hint or a foreign key may be the only copy in reach, and only reads that ask this server see it. They would differ
+   * from other reads for as long as one owner is away.
+   */
+  *#copyUndelivered(): Task<void> {
+    const { hints } = this.#replica;
+    const hinted = hints.targets().flatMap((target) => [...hints.heldFor(target).keys()]);
+    for (const key of new Set([...hinted, ...this.#foreignKeys()])) {
+      const entry: Entry = { key, siblings: this.#replica.lookUp(key) };
+      for (const owner of this.#membership.owners(key))
+        if (this.#membership.isReachable(owner)) yield* this.#isTaken(owner, [entry]);
+    }
+  }
+
+  #foreignKeys(): readonly string[] {
+    return this.#replica.store.keys().filter((key) => !this.#membership.owns(key));
   }
 
   *#depart(): Task<void> {

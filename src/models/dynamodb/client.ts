@@ -25,6 +25,7 @@ type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unkn
 
 /** Enough to ask every server of both regions. */
 const FEWEST_TURNS = 5;
+const CANCELLED = 'transaction cancelled';
 const NO_ANSWER = 'no answer, or an internal server error';
 
 /**
@@ -86,12 +87,13 @@ export class Application implements Client {
       const isCancelled = reply.status === 'cancelled';
       this.#host.sometimes('dynamodb: a transaction is cancelled', isCancelled);
       return isCancelled
-        ? { type: 'fail', value: steps, error: 'transaction cancelled' }
+        ? { type: 'fail', value: steps, error: CANCELLED }
         : { type: 'info', value: steps, error: NO_ANSWER };
     }
     const keys = steps.map(([, key]) => key);
     const { reply } = yield* this.#sdk.send({ type: 'transact-get', keys }, this.#resolve);
-    if (reply.status !== 'done') return { type: 'fail', value: steps, error: NO_ANSWER };
+    if (reply.status !== 'done')
+      return { type: 'fail', value: steps, error: reply.status === 'cancelled' ? CANCELLED : NO_ANSWER };
     const lists = reply.value as readonly unknown[];
     return { type: 'ok', value: keys.map((key, nth) => ['r', key, lists[nth] ?? []]) };
   }

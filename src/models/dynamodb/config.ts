@@ -57,6 +57,8 @@ export const ATTEMPT_MICROS = 800_000;
 export const MOST_ATTEMPTS = 4;
 export const FIRST_BACK_OFF_MICROS = 25_000;
 export const MOST_BACK_OFF_MICROS = 20_000_000;
+/** Timeout of an attempt at a transaction. Its router asks storage nodes several times in a row. */
+export const TRANSACTION_ATTEMPT_MICROS = 1_600_000;
 /** Retry quotas, of which each run draws one: the SDK's default, and one that a run is long enough to use up. */
 export const RETRY_QUOTAS: readonly number[] = [500, 500, 500, 40];
 /** Time for which a client caches the addresses of an endpoint. */

@@ -51,6 +51,8 @@ export class RequestRouter {
   /** Partitions for which the metadata service did not answer in time. */
   readonly #outdated = new Set<string>();
   #requests = 0;
+  /** Counts polls of the metadata service from a random start. Random choices could hit a dead node again and again. */
+  #polls: number | undefined = undefined;
 
   constructor(host: Host, members: readonly string[], copy: LocalCopy, mechanisms: Mechanisms) {
     this.#host = host;
@@ -184,11 +186,12 @@ export class RequestRouter {
     }
   }
 
-  /** Polls a node of the metadata service on another machine. Returns whether it answered in time; a late answer still counts. */
+  /** Polls the metadata service on the other machines in turn. Returns whether it answered in time; a late answer still counts. */
   *#refreshMap(): Task<boolean> {
     const message: Locate = { kind: 'locate' };
     const others = this.#members.filter((name) => name !== this.#host.name);
-    const server = others[this.#host.randomBelow(others.length)] ?? '';
+    this.#polls ??= this.#host.randomBelow(others.length);
+    const server = others[this.#polls++ % others.length] ?? '';
     const answer = this.#host.ask<readonly KeyRange[]>(server, message);
     answer.onResolved((ranges) => void this.#map.learn(ranges));
     return (yield* this.#host.wait(answer, LOCATE_MICROS, `${server} to answer locate`)) !== undefined;

@@ -4,6 +4,7 @@ import {
   FIRST_BACK_OFF_MICROS,
   MOST_ATTEMPTS,
   MOST_BACK_OFF_MICROS,
+  TRANSACTION_ATTEMPT_MICROS,
 } from './config.ts';
 import type { Action, ItemReply, ItemRequest, RouterReply } from './messages.ts';
 import { backOffMicros } from '../parts/back-off.ts';
@@ -77,7 +78,8 @@ export class Sdk {
    */
   *sendOnce(action: Action, endpoint: string | undefined): Task<ItemReply> {
     if (endpoint === undefined) return { status: 'unknown' };
-    const deadline = this.#host.now() + ATTEMPT_MICROS;
+    const isTransaction = action.type === 'transact-write' || action.type === 'transact-get';
+    const deadline = this.#host.now() + (isTransaction ? TRANSACTION_ATTEMPT_MICROS : ATTEMPT_MICROS);
     let isOpen = this.#host.now() - (this.#heardAt.get(endpoint) ?? -Infinity) < CONNECTION_IDLE_MICROS;
     while (this.#host.now() < deadline) {
       const asked = isOpen ? action : ({ type: 'connect' } as const);

@@ -44,18 +44,24 @@ export class TransactionCoordinator {
     return { status: 'cancelled' };
   }
 
-  /** Reads items until none has changed between two readings. */
+  /** Reads items until none has changed between two readings. It is cancelled if running transactions keep changing them. */
   *read({ keys }: TransactGetItems): Task<ItemReply> {
     const deadline = this.#host.now() + STORAGE_TRY_MICROS;
+    let isContended = false;
     while (this.#host.now() < deadline) {
       const first = yield* this.#inspect(keys);
       const second = yield* this.#inspect(keys);
       if (first !== undefined && second !== undefined && this.#mechanisms.isSnapshot(first, second))
         return { status: 'done', value: first.map(({ value }) => value) };
+      isContended = first !== undefined && second?.every(({ prepared }) => !this.#isStalled(prepared)) === true;
       this.#host.reachable('dynamodb: a transaction changes what another one reads');
       yield* this.#host.sleep(ROUTER_PAUSE_MICROS);
     }
-    return { status: 'unknown' };
+    return { status: isContended ? 'cancelled' : 'unknown' };
+  }
+
+  #isStalled(prepared: ItemState['prepared']): boolean {
+    return prepared !== null && this.#host.now() - prepared.at >= TAKE_OVER_MICROS;
   }
 
   /** Reads the state of items, and finishes transactions that their coordinators have left. */
@@ -63,7 +69,7 @@ export class TransactionCoordinator {
     const replies = yield* this.#askAll(keys.map((key) => ({ type: 'inspect', key }) as const));
     const states = replies.flatMap((reply) => (reply.status === 'done' ? [reply.value as ItemState] : []));
     for (const { prepared } of states) {
-      if (prepared === null || this.#host.now() - prepared.at < TAKE_OVER_MICROS) continue;
+      if (prepared === null || !this.#isStalled(prepared)) continue;
       const { key, transaction } = prepared;
       const isCommitted = yield* this.#decide(transaction, false);
       this.#host.reachable('dynamodb: a coordinator finishes the transaction of another one');

@@ -42,6 +42,8 @@ export interface Confirm extends Message {
 export interface Replay extends Message {
   readonly kind: 'replay';
   readonly entry: Entry;
+  /** If only the sender's journal has it: the servers and regions that miss it, too. The receiver then holds it for them. */
+  readonly missedBy?: readonly string[];
 }
 
 /** Server → server of another region: a key that has changed, without the value. Answered by whether it is up to date. */
@@ -49,6 +51,8 @@ export interface Relay extends Message {
   readonly kind: 'relay';
   readonly key: string;
   readonly version: Version;
+  /** Whether the sender's other zones may all miss it. The receiver then announces it to them in its turn. */
+  readonly isOnlyCopy: boolean;
 }
 
 /** Restarted server → servers of other zones; answered by `Copy`. */

@@ -3,6 +3,7 @@ import { type Config, JOURNAL_COPIES, RELAY_MICROS, REPLAY_MICROS, SERVER_MICROS
 import {
   type CacheMessage,
   type Confirm,
+  type Copy,
   type Entry,
   type Get,
   isLater,
@@ -66,13 +67,12 @@ export class CacheServer implements Program {
       case 'confirm':
         return this.#confirm(message);
       case 'replay':
-        this.#cache.put(message.entry);
-        return request.reply(true);
+        return this.#takeReplayed(message, request);
       case 'relay':
         this.#host.spawn('fetch', this.#fetch(message, request.from)).onResolved((isDone) => request.reply(isDone));
         return;
       case 'copy':
-        return request.reply(this.#cache.copy);
+        return request.reply(this.#copy());
     }
   }
 
@@ -97,10 +97,38 @@ export class CacheServer implements Program {
   /** Stores an entry that is new in this region. */
   *#accept(entry: Entry): Task<true> {
     this.#cache.put(entry);
-    if (!this.#mechanisms.hasJournal) return true;
-    for (const server of this.#region.ownersOf(entry.key)) if (server !== this.#host.name) this.#hold(server, entry);
+    return !this.#mechanisms.hasJournal || (yield* this.#holdDurably(this.#peersFor(entry), entry));
+  }
+
+  /** Leaves out entries that are only here. Their replay brings them into a second journal, and a copy would not. */
+  #copy(): Copy {
+    const { entries, forgottenUntil } = this.#cache.copy;
+    return { entries: entries.filter((entry) => !this.#isOnlyHere(entry)), forgottenUntil };
+  }
+
+  #takeReplayed({ entry, missedBy }: Replay, request: Request): void {
+    this.#cache.put(entry);
+    if (missedBy === undefined) return request.reply(true);
+    this.#host.spawn('second journal', request.replyWith(this.#holdDurably(missedBy, entry)));
+  }
+
+  *#holdDurably(targets: readonly string[], entry: Entry): Task<true> {
+    for (const target of targets) this.#hold(target, entry);
     yield* this.#host.sync(HINTS);
     return true;
+  }
+
+  /**
+   * Whether no other zone of the region is known to have an entry. If this server passes it to some and then fails for
+   * good, they have to pass it to the rest.
+   */
+  #isOnlyHere(entry: Entry): boolean {
+    const peers = this.#peersFor(entry);
+    return peers.length > 0 && peers.every((peer) => this.#journal.heldFor(peer).has(entry.key));
+  }
+
+  #peersFor({ key }: Entry): readonly string[] {
+    return this.#region.ownersOf(key).filter((server) => server !== this.#host.name);
   }
 
   #hold(target: string, entry: Entry): void {
@@ -129,7 +157,10 @@ export class CacheServer implements Program {
 
   *#replayTo(server: string): Task<void> {
     for (const [key, entry] of [...this.#journal.heldFor(server)]) {
-      const message: Replay = { kind: 'replay', entry };
+      const missedBy = this.#journal
+        .targets()
+        .filter((other) => other !== server && this.#journal.heldFor(other).has(key));
+      const message: Replay = { kind: 'replay', entry, ...(this.#isOnlyHere(entry) && { missedBy }) };
       if ((yield* this.#host.call<true>(server, message, SERVER_MICROS)) !== true) return;
       this.#host.reachable('evcache: a server gets what it has missed');
       this.#journal.release(server, key, entry);
@@ -143,7 +174,7 @@ export class CacheServer implements Program {
   *#relayTo(name: string, region: RegionPlacement, turn: number): Task<void> {
     for (const [key, entry] of [...this.#journal.heldFor(name)]) {
       const owners = region.ownersOf(key);
-      const message: Relay = { kind: 'relay', key, version: entry.version };
+      const message: Relay = { kind: 'relay', key, version: entry.version, isOnlyCopy: this.#isOnlyHere(entry) };
       const asked = owners.filter((_, nth) => (nth + turn) % owners.length < JOURNAL_COPIES);
       const votes = yield* this.#host.quorum<boolean>(asked, message, asked.length, RELAY_MICROS, (isDone) => isDone);
       if (votes.isReached) this.#journal.release(name, key, entry);
@@ -152,13 +183,14 @@ export class CacheServer implements Program {
   }
 
   /** Reads a changed value from the region that announced it. Returns false if there is no answer. */
-  *#fetch({ key, version }: Relay, from: string): Task<boolean> {
+  *#fetch({ key, version, isOnlyCopy }: Relay, from: string): Task<boolean> {
     const message: Get = { kind: 'get', key };
     const found = yield* this.#host.call<Entry | null>(from, message, SERVER_MICROS);
     if (found === undefined) return false;
     const isGone = found === null || (this.#mechanisms.hasVersions && isLater(version, found.version));
     this.#host.sometimes('evcache: a changed value is gone before another region reads it', isGone);
     const entry: Entry = isGone ? { key, value: null, version, isLost: true } : found;
+    if (isOnlyCopy) for (const region of this.#otherRegions.keys()) this.#hold(region, entry);
     return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host));
   }
 }

@@ -116,6 +116,8 @@ export class Worker {
   *#position(partition: string, holding: Holding, deadline: number): Task<number | undefined> {
     const { producer, position } = holding;
     if (producer.isReady && position !== undefined) return position;
+    // A worker that hears nothing from the group may have been replaced, and would fence its successor again and again.
+    if (!producer.isReady && !this.#member.isInSession) return undefined;
     if ((yield* producer.begin(deadline)) !== undefined) return undefined;
     const answer = yield* this.#session.ask<CommittedOffsetReply>(
       'offsets',
@@ -153,6 +155,7 @@ export class GroupMember {
   #generation = -1;
   #partitions: readonly string[] = [];
   #hasBegun = false;
+  #confirmedAt = -Infinity;
   readonly #given: Condition;
 
   /** @param revoked called for each partition that the worker no longer owns */
@@ -170,6 +173,11 @@ export class GroupMember {
 
   get partitions(): readonly string[] {
     return this.#partitions;
+  }
+
+  /** Whether the group's coordinator has confirmed its assignment within the session timeout. */
+  get isInSession(): boolean {
+    return this.#host.now() - this.#confirmedAt < this.#config.memberSessionMicros;
   }
 
   /** Waits for assigned partitions. The first call joins the group. */
@@ -195,7 +203,9 @@ export class GroupMember {
         generation: this.#generation,
       };
       const answer = yield* this.#session.ask<GroupHeartbeatReply>('group', deadline, () => message);
-      if (answer.status === 'ok' && answer.mustJoin) yield* this.#join();
+      if (answer.status !== 'ok') continue;
+      if (answer.mustJoin) yield* this.#join();
+      else this.#confirmedAt = this.#host.now();
     }
   }
 
@@ -214,6 +224,7 @@ export class GroupMember {
     };
     const answer = yield* this.#session.ask<JoinGroupReply>('group', deadline, () => message);
     if (answer.status !== 'ok') return;
+    this.#confirmedAt = this.#host.now();
     this.#generation = answer.generation;
     if (answer.wasLeftBehind) this.#keep([]);
     const hadToGiveUp = this.#keep(answer.partitions);

@@ -183,9 +183,16 @@ export class FencedLease {
     this.#owner.elected(token, kept);
   }
 
-  /** Called if a majority has granted another lease. Waits until the first of these votes is free. */
+  /**
+   * Called without the support of a majority. Waits until the first vote for another lease is free. If nobody has refused,
+   * the others are out of reach; a server that has long had neither a holder nor a request then asks ever more rarely.
+   */
   #awaitVotes(boundMicros: readonly number[]): void {
-    if (boundMicros.length > 0) this.#blockedUntil = this.#host.now() + Math.min(...boundMicros);
+    const now = this.#host.now();
+    const aloneMicros = Math.min(now - this.voter.bindsUntil, this.#owner.idleMicros());
+    if (boundMicros.length > 0) this.#blockedUntil = now + Math.min(...boundMicros);
+    else if (aloneMicros > LONG_IDLE_MICROS)
+      this.#blockedUntil = now + Math.min(this.#options.idleLengthMicros, Math.floor(aloneMicros / 4));
   }
 
   /** Called after a split vote. Waits a random time, because the candidates would collide again. */

@@ -19,6 +19,11 @@ export function boundedClock(host: Host, errorMicros: number): IntervalClock {
   return { now: () => ({ earliest: host.now() - errorMicros, latest: host.now() + errorMicros }) };
 }
 
+/** Waits until a time has certainly passed. */
+export function* waitUntilAfter(host: Host, clock: IntervalClock, time: number): Task<void> {
+  while (clock.now().earliest <= time) yield* host.sleep(time + 1 - clock.now().earliest);
+}
+
 const MILLION = 1_000_000;
 const POLL_TIMEOUT_MICROS = 50_000;
 

@@ -14,6 +14,7 @@ import {
   type Reconfiguration,
 } from './messages.ts';
 import type { ReplicatedLog } from './replicated-log.ts';
+import { waitUntilAfter } from '../true-time.ts';
 import type { Future } from '../../../simulation/future.ts';
 import type { Task } from '../../../simulation/task.ts';
 
@@ -92,7 +93,7 @@ export class Leadership {
     const { latest } = clock.now();
     this.releaseLease();
     this.#isEnding = true;
-    while (clock.now().earliest <= latest) yield* host.sleep(latest + 1 - clock.now().earliest);
+    yield* waitUntilAfter(host, clock, latest);
     return yield* this.#append({ nextVoters, ballot: this.ballot } satisfies Reconfiguration);
   }
 
@@ -157,7 +158,7 @@ export class Leadership {
 
   #heed(rejected: readonly { readonly reply: AcceptReply }[]): void {
     for (const { reply } of rejected)
-      if (!reply.isOk && reply.promised > this.ballot && this.isCurrent) this.#log.stepDown();
+      if (!reply.isOk && reply.promised > this.ballot && this.isCurrent) this.#log.yieldTo(reply.promised);
   }
 
   *#beat(): Task<void> {
@@ -266,10 +267,11 @@ export function* hasSupport({ host, options, configuration, majority }: Replicat
  * truncated entries that are missing here, because a leader must know every chosen entry. This replica's own promise is
  * durable before the ballot is sent to others, so that no later incarnation uses the same ballot.
  */
-export function* campaign(log: ReplicatedLog): Task<Leadership | undefined> {
+export function* campaign(log: ReplicatedLog, highestSeen: Ballot): Task<Leadership | undefined> {
   const { host, clock, majority, acceptor, configuration } = log;
   const { group, members, electionMicros, leaseMicros } = log.options;
-  const ballot = ballotAbove(Math.max(acceptor.promised, configuration.ballot), members.indexOf(host.name));
+  const highest = Math.max(acceptor.promised, configuration.ballot, highestSeen);
+  const ballot = ballotAbove(highest, members.indexOf(host.name));
   const leaseUntil = clock.now().earliest + leaseMicros;
   const prepare: Prepare = { kind: 'prepare', group, ballot, fromSlot: log.chosenUpTo };
   const own = yield* host.call<PrepareReply>(host.name, prepare, electionMicros);

@@ -20,7 +20,7 @@ import {
   type Reconfiguration,
   type Reconfigured,
 } from './messages.ts';
-import type { IntervalClock } from '../true-time.ts';
+import { type IntervalClock, waitUntilAfter } from '../true-time.ts';
 import { Condition } from '../../../simulation/condition.ts';
 import type { Host } from '../../../simulation/host.ts';
 import type { Request } from '../../../simulation/request.ts';
@@ -95,6 +95,8 @@ export class ReplicatedLog {
   readonly #votes: LeaseVotes;
   #leadership: Leadership | undefined = undefined;
   #leaderHint: string | undefined = undefined;
+  /** The ballot that last deposed this replica. Its next one must be higher, or the same voter refuses it again. */
+  #highestSeen: Ballot = NO_BALLOT;
   #heardAt: number;
   #isFetching = false;
   #isCampaigning = false;
@@ -238,6 +240,22 @@ export class ReplicatedLog {
     this.#chosen = [];
   }
 
+  /**
+   * Steps down because a voter has promised a higher ballot. While the lease holds, nobody can have won with that ballot:
+   * it is left from a lost campaign, and the group would have no leader until the next election timeout.
+   */
+  yieldTo(ballot: Ballot): void {
+    const isUnrivalled = this.holdsLease;
+    this.#highestSeen = ballot;
+    this.stepDown();
+    if (isUnrivalled) this.host.spawn(`campaign in ${this.options.group}`, this.#campaignAgain());
+  }
+
+  *#campaignAgain(): Task<void> {
+    yield* waitUntilAfter(this.host, this.clock, this.clock.now().latest);
+    yield* this.#campaign();
+  }
+
   /** Ends this replica's leadership after it saw a higher ballot. */
   stepDown(): void {
     if (this.#leadership === undefined) return;
@@ -366,7 +384,7 @@ export class ReplicatedLog {
   *#campaign(): Task<void> {
     if (!this.isVoter || this.#isCampaigning || this.#leadership !== undefined) return;
     this.#isCampaigning = true;
-    const leadership = yield* campaign(this);
+    const leadership = yield* campaign(this, this.#highestSeen);
     this.#isCampaigning = false;
     if (leadership === undefined) return;
     this.host.sometimes('log: leader elected after another', this.#leaderHint !== undefined);

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { STORAGE_TRY_MICROS } from '../../../../src/models/dynamodb/config.ts';
 import type { StorageRequest } from '../../../../src/models/dynamodb/messages.ts';
 import { FIRST_RANGES } from '../../../../src/models/dynamodb/partition-map.ts';
 import { RequestRouter } from '../../../../src/models/dynamodb/request-router.ts';
@@ -8,7 +9,7 @@ import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
-import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { clusterOf, clusterWithTask } from '../../../helpers/cluster.ts';
 
 const STORAGE = ['silent', 'leader'];
 const READS = 12;
@@ -60,4 +61,38 @@ test.each([null, 'silent'])('a router backs off while nobody leads, with the hin
   clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(2_000_000);
   // Pauses of 0, 30, 60 and five times 120 ms are the first to exceed its 600 ms.
   expect(refusals).toBe(8);
+});
+
+test('the SDK waits for a transaction whose three rounds each take a storage node half of the time that it has', () => {
+  let status: string | undefined;
+  function* work(host: Host): Task<void> {
+    const action = { type: 'transact-write', token: 't', appends: [['cart', 1]] } as const;
+    ({ status } = yield* new Sdk(host, 0).sendOnce(action, 'router'));
+  }
+  function* store(host: Host): Task<object> {
+    yield* host.sleep(STORAGE_TRY_MICROS / 2);
+    return { status: 'done', value: null };
+  }
+  let router: RequestRouter | undefined;
+  const receive = (request: Request, host: Host): void => {
+    if (host.name === 'router')
+      return (router ??= new RequestRouter(host, STORAGE, new LocalCopy(host), mechanismsOf(null))).receive(request);
+    if (request.message.kind === 'storage') host.spawn('store', request.replyWith(store(host)));
+    else request.reply(FIRST_RANGES);
+  };
+  clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(5_000_000);
+  expect(status).toBe('done');
+});
+
+test('a router never polls a silent node of the metadata service twice in a row', () => {
+  const polled: string[] = [];
+  const start = (host: Host): void => {
+    if (host.name === 'n1') new RequestRouter(host, STORAGE, new LocalCopy(host), mechanismsOf(null)).start();
+  };
+  const receive = (_: Request, { name }: Host): void => void polled.push(name);
+  const simulation = clusterOf({ start, receive }, { names: ['n1', ...STORAGE] });
+  simulation.start();
+  simulation.kernel.runUntil(60_000_000);
+  expect(polled.length).toBeGreaterThan(20);
+  expect(polled.filter((name, nth) => name === polled[nth - 1])).toEqual([]);
 });

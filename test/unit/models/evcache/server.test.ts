@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { REPLAY_MICROS } from '../../../../src/models/evcache/config.ts';
-import type { Confirm, Put, Replay } from '../../../../src/models/evcache/messages.ts';
+import type { Confirm, Copy, Entry, Get, Put, Replay } from '../../../../src/models/evcache/messages.ts';
 import { RegionPlacement } from '../../../../src/models/evcache/placement.ts';
 import { CacheServer } from '../../../../src/models/evcache/server.ts';
 import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
-import { clusterOf } from '../../../helpers/cluster.ts';
+import { clusterOf, clusterWithTask } from '../../../helpers/cluster.ts';
 
 const SERVERS = ['n2', 'n3'];
 const REGION = new RegionPlacement(
@@ -74,4 +74,61 @@ test('a server announces a change to another region until two servers there have
   silent = '';
   simulation.kernel.runUntil(30 * REPLAY_MICROS);
   expect(told.filter((name) => name === 'n3')).toHaveLength(1);
+});
+
+test.each([
+  ['another zone', 'n3'],
+  ['another region', 'far'],
+])('a write that only one journal has reaches all, although its server reaches just %s', (_, reached) => {
+  const placeOf = (name: string) => ({
+    name,
+    rack: name,
+    zone: name,
+    region: name === 'far' ? 'us' : 'eu',
+    votes: true,
+  });
+  const eu = new RegionPlacement(['n2', 'n3', 'n4'].map(placeOf));
+  const us = new RegionPlacement([placeOf('far')]);
+  const survivors = ['n3', 'n4', 'far'];
+  const servers = new Map<string, CacheServer>();
+  const values: unknown[] = [];
+  function* write(host: Host): Task<void> {
+    const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
+    host.send('n2', put);
+    yield* host.sleep(20 * REPLAY_MICROS);
+    const get: Get = { kind: 'get', key: 'k' };
+    for (const name of survivors) values.push((yield* host.call<Entry | null>(name, get, REPLAY_MICROS))?.value);
+  }
+  const start = (host: Host): void => {
+    if (host.name === 'n1') return void host.spawn('write', write(host));
+    const [own, others] = host.name === 'far' ? [us, new Map([['eu', eu]])] : [eu, new Map([['us', us]])];
+    servers.set(host.name, new CacheServer(host, own, others, CONFIG, mechanismsOf(null)));
+    servers.get(host.name)?.start();
+  };
+  const receive = (request: Request, { name }: Host): void => servers.get(name)?.receive(request);
+  const simulation = clusterOf({ start, receive }, { names: ['n1', 'n2', ...survivors] });
+  for (const name of survivors) if (name !== reached) simulation.kernel.network.beginCut('n2', name);
+  simulation.start();
+  simulation.kernel.runUntil(30 * REPLAY_MICROS);
+  expect(values).toEqual([1, 1, 1]);
+});
+
+test('a restarted server is given a write only once a second journal is known to have it', () => {
+  const copied: (number | undefined)[] = [];
+  let server: CacheServer | undefined;
+  function* write(host: Host): Task<void> {
+    const version = { at: host.now(), writer: host.name };
+    yield* host.call('n2', { kind: 'put', entry: { key: 'k', value: 1, version } } as Put, REPLAY_MICROS);
+    for (const servers of [['n2'], SERVERS]) {
+      host.send('n2', { kind: 'confirm', key: 'k', version, servers } as Confirm);
+      yield* host.sleep(REPLAY_MICROS);
+      copied.push((yield* host.call<Copy>('n2', { kind: 'copy' }, REPLAY_MICROS))?.entries.length);
+    }
+  }
+  const receive = (request: Request, host: Host): void => {
+    if (host.name === 'n2')
+      (server ??= new CacheServer(host, REGION, new Map(), CONFIG, mechanismsOf(null))).receive(request);
+  };
+  clusterWithTask(write, receive).kernel.runUntil(5 * REPLAY_MICROS);
+  expect(copied).toEqual([0, 1]);
 });

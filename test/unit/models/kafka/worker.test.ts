@@ -177,3 +177,30 @@ test('a worker that was fenced does not go on from its old position while it can
   // The other worker has billed the orders before offset 5.
   expect(readFrom).toEqual([0, 5]);
 });
+
+test('a worker that is no longer answered stops claiming its transactional id, which would fence its successor', () => {
+  const config = readConfig(drawConfig(new Random('worker')));
+  const broker = fencingBroker([]);
+  let hasJoined = false;
+  let claims = 0;
+  const receive = (request: Request): void => {
+    if (request.message.kind === 'init-transactions') claims++;
+    if (!hasJoined) broker(request);
+    hasJoined ||= request.message.kind === 'join-group';
+  };
+  const claimsAfter: number[] = [];
+  function* work(host: Host): Task<void> {
+    const sessionOf = (): Session => new Session(host, config, [BROKER], BROKER);
+    const worker = new Worker(host, config, CORRECT, sessionOf(), sessionOf());
+    for (const id of [4, 8]) {
+      yield* worker.process(operation(id));
+      yield* host.sleep(config.memberSessionMicros);
+      claimsAfter.push(claims);
+    }
+  }
+  clusterWithTask(work, receive, { names: ['n1', BROKER] }).kernel.runUntil(60_000_000);
+
+  const [inSession] = claimsAfter;
+  expect(inSession).toBeGreaterThan(0);
+  expect(claimsAfter).toEqual([inSession, inSession]);
+});

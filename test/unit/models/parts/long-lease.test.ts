@@ -38,3 +38,30 @@ test('a holder that steps down from a lease of hours does not leave its group wi
   expect(leases.get(holder)!.isHeld(token)).toBe(false);
   expect(holders.filter(([name, its]) => leases.get(name)!.isHeld(its))).toHaveLength(1);
 });
+
+test('an idle server that is cut off asks for votes ever more rarely, but goes on asking', () => {
+  const options = { group: 'g', members: NAMES, lengthMicros: SECOND, idleLengthMicros: HOUR, marginMicros: 10_000 };
+  let lease: FencedLease | undefined;
+  let inquiries = 0;
+  const start = (host: Host): void => {
+    if (host.name !== 'n1') return;
+    lease = new FencedLease(host, options, {
+      elected: () => undefined,
+      deposed: () => undefined,
+      idleMicros: () => HOUR,
+    });
+    lease.start();
+  };
+  const receive = (request: Request, { name }: Host): void => {
+    if (name === 'n1') lease?.receive(request);
+    if (name === 'n2') inquiries++;
+  };
+  const simulation = clusterOf({ start, receive }, { names: NAMES });
+  simulation.start();
+  simulation.kernel.runUntil(HOUR);
+  // At the usual rate, there would be two a second.
+  expect(inquiries).toBeLessThan(100);
+  const before = inquiries;
+  simulation.kernel.runUntil(HOUR + HOUR / 4 + SECOND);
+  expect(inquiries).toBeGreaterThan(before);
+});

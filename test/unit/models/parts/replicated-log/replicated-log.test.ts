@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { ballotAbove } from '../../../../../src/models/parts/replicated-log/messages.ts';
 import { LogCluster } from '../../../../helpers/models/log-cluster.ts';
 
 const SECOND = 1_000_000;
@@ -54,6 +55,19 @@ describe('a replicated log', () => {
     const isAmongVoters = (): boolean =>
       cluster.holders().some((name) => cluster.logOf(name).leadership?.ballot === acceptor.promised);
     expect(cluster.runUntilTrue(isAmongVoters, 2 * SECOND)).toBe(true);
+  });
+
+  test('a ballot that is left from a lost campaign costs one election, and no election timeout', () => {
+    const { cluster, leader, others } = ledCluster();
+    const [loser = ''] = others;
+    const { ballot } = cluster.logOf(leader).leadership!;
+    // The voter has campaigned twice, so that one step of the leader's ballot does not pass it.
+    const promised = ballotAbove(ballotAbove(ballot, 2), 2);
+    cluster.logOf(loser).acceptor.promised = promised;
+    expect(cluster.runUntilTrue(() => cluster.leaders().length === 0)).toBe(true);
+    // The election timeout is 350 ms.
+    expect(cluster.runUntilTrue(() => cluster.holders().length === 1, 100_000)).toBe(true);
+    expect(cluster.logOf(leader).leadership?.ballot).toBeGreaterThan(promised);
   });
 
   test('a new leader finishes what a dead one had only begun', () => {

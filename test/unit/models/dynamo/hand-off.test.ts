@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { DEFAULT_CONFIG } from '../../../../src/models/dynamo/config.ts';
+import { HandOff } from '../../../../src/models/dynamo/hand-off.ts';
+import type { Membership } from '../../../../src/models/dynamo/membership.ts';
+import type { Handoff } from '../../../../src/models/dynamo/messages.ts';
+import { Replica } from '../../../../src/models/dynamo/replica.ts';
+import { mechanismsOf } from '../../../../src/models/dynamo/variants.ts';
+import { NO_DOTS } from '../../../../src/models/parts/dotted-versions.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import type { Request } from '../../../../src/simulation/request.ts';
+import type { Task } from '../../../../src/simulation/task.ts';
+import { clusterWithTask } from '../../../helpers/cluster.ts';
+
+const OWNERS = ['away', 'n2', 'n3'];
+
+test.each([
+  ['a hint', 'away'],
+  ['a foreign key', null],
+])('%s that waits for an owner is copied to the others, and kept', (_, hintFor) => {
+  const membership: Partial<Membership> = {
+    status: 'member',
+    owners: () => OWNERS,
+    owns: () => false,
+    isReachable: (name) => name !== 'away',
+  };
+  let replica: Replica | undefined;
+  function* standIn(host: Host): Task<void> {
+    replica = new Replica(host, mechanismsOf(null));
+    const siblings = [{ dot: { actor: 'a', count: 1 }, context: NO_DOTS, value: 7, writtenMicros: host.now() }];
+    yield* replica.keep({ kind: 'store', key: 'k', siblings, hintFor });
+    yield* new HandOff(host, DEFAULT_CONFIG, membership as Membership, replica).run();
+  }
+  const values = new Map<string, unknown>();
+  const receive = (request: Request, { name }: Host): void => {
+    values.set(name, (request.message as Handoff).entries[0]?.siblings[0]?.value);
+    request.reply(true);
+  };
+  const { kernel } = clusterWithTask(standIn, receive, { names: ['n1', ...OWNERS] });
+  kernel.runUntil(2_000_000);
+  expect(values.size).toBe(0);
+  kernel.runUntil(5_000_000);
+  expect(Object.fromEntries(values)).toEqual({ n2: 7, n3: 7 });
+  expect(replica?.lookUp('k')).toHaveLength(1);
+});

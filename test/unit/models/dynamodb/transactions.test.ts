@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { TAKE_OVER_MICROS } from '../../../../src/models/dynamodb/config.ts';
+import type { StorageReply, StorageRequest } from '../../../../src/models/dynamodb/messages.ts';
+import { TransactionCoordinator } from '../../../../src/models/dynamodb/transactions.ts';
+import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import type { Task } from '../../../../src/simulation/task.ts';
+import { clusterWithTask } from '../../../helpers/cluster.ts';
+
+// A cancellation counts as an answer, so it must not hide an item that stays prepared.
+test.each([
+  ['running transactions', 'cancelled', 0],
+  ['a transaction that nobody can finish', 'unknown', TAKE_OVER_MICROS],
+])('a read of an item that is always prepared by %s ends as %s', (_, expected, ageMicros) => {
+  let status: string | undefined;
+  function* read(host: Host): Task<void> {
+    function* askLeader({ type, key }: StorageRequest['action']): Task<StorageReply> {
+      yield* host.sleep(10_000);
+      const prepared = { key, transaction: 't', at: host.now() - ageMicros };
+      return type === 'inspect' ? { status: 'done', value: { value: [], at: 0, prepared } } : { status: 'unknown' };
+    }
+    const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
+    ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill'] }));
+  }
+  clusterWithTask(read).kernel.runUntil(5_000_000);
+  expect(status).toBe(expected);
+});
