@@ -5,10 +5,11 @@ import { Findings } from '../findings.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { readCore } from '../cluster/core.ts';
 import { readFinalPolls } from './final-polls.ts';
-import { readPartitions } from './log-history.ts';
-import type { ReportedOffset } from './partition-history.ts';
+import { readLogOperations, readPartitions } from './log-history.ts';
+import type { ReportedOffset, Sent } from './partition-history.ts';
 import { Retention } from './retention.ts';
 import { endOf, readReportedLogs } from './reported-logs.ts';
+import { stepsOf } from './steps.ts';
 
 export const NO_LOST_RECORD: Guarantee = {
   name: 'no-lost-record',
@@ -33,6 +34,7 @@ export function checkNoLostRecord(history: History): Verdict {
   const findings = new Findings();
   const finalReads = readFinalPolls(history);
   const retention = Retention.of(history);
+  const polledInDoubt = readPolledInDoubt(history);
   let acknowledged = 0;
   let judged = 0;
   let removed = 0;
@@ -41,7 +43,8 @@ export function checkNoLostRecord(history: History): Verdict {
     const floor = retention.floorOf(name);
     const readAt = finalReads.get(name) ?? -1;
     for (const { value, sends, firstPoll } of records)
-      for (const { offset, operation } of sends) {
+      for (const sent of sends) {
+        const { offset, operation } = sent;
         if (operation.outcome !== 'ok' || offset === undefined) continue;
         acknowledged++;
         if (offset < floor && firstPoll === undefined) {
@@ -51,7 +54,7 @@ export function checkNoLostRecord(history: History): Verdict {
         const isBehind = furthest !== undefined && offset <= furthest.offset;
         const wasReadToEnd = readAt > (operation.completion?.index ?? Infinity);
         if (isBehind || wasReadToEnd) judged++;
-        if (firstPoll !== undefined) continue;
+        if (firstPoll !== undefined || (!wasReadToEnd && polledInDoubt.has(sent))) continue;
         if (isBehind || wasReadToEnd) missing++;
         const record = { partition: name, offset, value, operation };
         if (isBehind) findings.add('lost-write', () => describeLost(record, furthest));
@@ -65,6 +68,21 @@ export function checkNoLostRecord(history: History): Verdict {
     exercised,
     judged === 0 ? 'no acknowledged record was before one that somebody polled' : undefined,
   );
+}
+
+/**
+ * The sends whose records operations of unknown outcome polled. If such a transaction was committed, its consumer rightly goes
+ * on behind them, and only a reading of the whole partition returns them again.
+ */
+function readPolledInDoubt(history: History): ReadonlySet<Sent> {
+  const partitions = history.view(readPartitions);
+  const polled = new Set<Sent>();
+  for (const { operation } of history.view(readLogOperations))
+    for (const { partition, records } of operation.outcome === 'info' ? stepsOf(operation).polls : [])
+      for (const [offset, value] of records)
+        for (const sent of partitions.get(partition)?.recordOf(value)?.sends ?? [])
+          if (sent.offset === offset) polled.add(sent);
+  return polled;
 }
 
 /**

@@ -39,6 +39,19 @@ describe('no-lost-record', () => {
     expect(summaryOf(checkNoLostRecord(poll(recording.final(), 1, []).history()))).toBe('violated unseen');
   });
 
+  test.each([
+    ['info', [0, 7], false, 'holds'],
+    ['info', [0, 7], true, 'violated lost-write'],
+    ['info', [0, 9], false, 'violated lost-write'],
+    ['info', [5, 7], false, 'violated lost-write'],
+    ['fail', [0, 7], false, 'violated lost-write'],
+  ] as const)('a consumer goes on after an %s that polled %j; read to the end: %s', (type, record, isRead, summary) => {
+    const recording = send(send(new Recording(), 0, [[0, 7]]), 0, [[1, 8]]);
+    recording.invoke(2, 'process', [['poll']]).complete(2, type, [['poll', { p: [record] }]]);
+    const history = poll(isRead ? recording.final() : recording, 1, [[1, 8]]).history();
+    expect(summaryOf(checkNoLostRecord(history))).toBe(summary);
+  });
+
   test('a record of unknown outcome may be lost', () => {
     const recording = new Recording().invoke(0, 'send', [['send', 'p', 7]]).complete(0, 'info');
     expect(summaryOf(checkNoLostRecord(poll(recording.final(), 1, []).history()))).toBe('vacuous');
