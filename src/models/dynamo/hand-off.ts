@@ -5,7 +5,7 @@ import { type Membership, MEMBERS } from './membership.ts';
 import type { Entry, Handoff } from './messages.ts';
 import type { Replica } from './replica.ts';
 
-/** What can't be delivered is copied to the owners that are in reach once in so many rounds. */
+/** Undeliverable entries are copied to the owners that are in reach once in so many rounds. */
 const ROUNDS_BETWEEN_COPIES = 8;
 
 /**

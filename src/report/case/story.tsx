@@ -100,11 +100,13 @@ function violationEnd({ citations }: CaseView): number {
  */
 function otherSteps(view: CaseView, citedCount: number): readonly StoryEntry[] {
   const { history, citations, failure } = view;
-  const end = violationEnd(view);
-  const others = history.invocations.filter(({ invoke }) => citations.of(invoke) === undefined && invoke.time < end);
   const tried = failure?.explanation?.operations;
+  const isMinimal = failure?.shrunk?.end === 'minimal';
+  // A later operation can't cause the violation, but it may be needed to show it: a read that reveals the order of writes.
+  const end = isMinimal || Array.isArray(tried) ? Infinity : violationEnd(view);
+  const others = history.invocations.filter(({ invoke }) => citations.of(invoke) === undefined && invoke.time < end);
   const needed = new Set(tried?.flatMap(({ line, isNecessary }) => (isNecessary ? [line] : [])));
-  const isSmall = history.invocations.length <= FEW_OPERATIONS || failure?.shrunk?.end === 'minimal';
+  const isSmall = history.invocations.length <= FEW_OPERATIONS || isMinimal;
   const names = namedIn(view);
   const named = others.filter(({ invoke }) => names.has(invoke.index));
   const related = isSmall ? others : named.length > 0 ? named : citedCount > 1 ? [] : lastRelated(view, others);
