@@ -53,7 +53,7 @@ export class TransactionCoordinator {
       const second = yield* this.#inspect(keys);
       if (first !== undefined && second !== undefined && this.#mechanisms.isSnapshot(first, second))
         return { status: 'done', value: first.map(({ value }) => value) };
-      isContended = first !== undefined && second?.every(({ prepared }) => !this.#isStalled(prepared)) === true;
+      isContended = [first, second].every((states) => states?.every(({ prepared }) => !this.#isStalled(prepared)));
       this.#host.reachable('dynamodb: a transaction changes what another one reads');
       yield* this.#host.sleep(ROUTER_PAUSE_MICROS);
     }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { TAKE_OVER_MICROS } from '../../../../src/models/dynamodb/config.ts';
+import { STORAGE_TRY_MICROS, TAKE_OVER_MICROS } from '../../../../src/models/dynamodb/config.ts';
 import type { StorageReply, StorageRequest } from '../../../../src/models/dynamodb/messages.ts';
 import { TransactionCoordinator } from '../../../../src/models/dynamodb/transactions.ts';
 import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
@@ -24,4 +24,22 @@ test.each([
   }
   clusterWithTask(read).kernel.runUntil(5_000_000);
   expect(status).toBe(expected);
+});
+
+test('a read that spent its time on finishing a stalled transaction is not cancelled, so that the SDK repeats it', () => {
+  let status: string | undefined;
+  function* read(host: Host): Task<void> {
+    let isFinished = false;
+    function* askLeader({ type, key }: StorageRequest['action']): Task<StorageReply> {
+      const prepared = isFinished ? null : { key, transaction: 't', at: host.now() - TAKE_OVER_MICROS };
+      if (type === 'inspect') return { status: 'done', value: { value: [], at: 0, prepared } };
+      yield* host.sleep(STORAGE_TRY_MICROS);
+      isFinished = true;
+      return { status: 'unknown' };
+    }
+    const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
+    ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill'] }));
+  }
+  clusterWithTask(read).kernel.runUntil(5_000_000);
+  expect(status).toBe('unknown');
 });
