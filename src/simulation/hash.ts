@@ -20,8 +20,18 @@ export function hashData(data: unknown): number {
   if (typeof data === 'string') return hashText(data);
   if (typeof data === 'number' && Number.isSafeInteger(data)) return mix(data | 0, (data / 2 ** 32) | 0);
   if (typeof data !== 'object' || data === null) return hashText(String(data)) ^ 1;
-  let h = Array.isArray(data) ? 0x2545f491 : 0x4f6cdd1d;
-  if (Array.isArray(data)) for (let i = 0; i < data.length; i++) h = mix(h, hashData(data[i]));
-  else for (const key in data) h = mix(h ^ hashText(key), hashData((data as Readonly<Record<string, unknown>>)[key]));
+  return Array.isArray(data) ? hashList(data) : hashFields(data as Readonly<Record<string, unknown>>);
+}
+
+function hashList(list: readonly unknown[]): number {
+  let h = 0x2545f491;
+  for (let i = 0; i < list.length; i++) h = mix(h, hashData(list[i]));
+  return h;
+}
+
+function hashFields(fields: Readonly<Record<string, unknown>>): number {
+  let h = 0x4f6cdd1d;
+  // With `for … in`, Node 26 compiled this and discarded the code again a hundred times a second.
+  for (const key of Object.keys(fields)) h = mix(h ^ hashText(key), hashData(fields[key]));
   return h;
 }
