@@ -5,7 +5,7 @@ import { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { readFinalPolls } from './final-polls.ts';
-import { readLogOperations, readPartitions } from './log-history.ts';
+import { readLogOperations, readPartitions, readPolledInDoubt } from './log-history.ts';
 import type { PartitionHistory, ReportedOffset } from './partition-history.ts';
 import { Retention } from './retention.ts';
 
@@ -37,6 +37,7 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
   const findings = new Findings();
   const partitions = history.view(readPartitions);
   const results = readResults(partitions, findings);
+  const polledInDoubt = history.view(readPolledInDoubt);
   const finalPolls = readFinalPolls(history);
   const retention = Retention.of(history);
   const targets = [...partitions].filter(([, partition]) => hasResults(partition)).map(([name]) => name);
@@ -47,17 +48,19 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
     const partition = partitions.get(name);
     if (partition === undefined) continue;
     const floor = retention.floorOf(name, last.operation.completion?.index);
-    for (const { value, identity, firstPoll } of partition.records) {
-      if (firstPoll === undefined || firstPoll.offset > last.offset) continue;
+    for (const { value, identity, sends, firstPoll } of partition.records) {
+      // A poll of unknown outcome counts: if it was committed there is a result, and if not, nobody may go on behind it.
+      const poll = firstPoll ?? sends.map((sent) => polledInDoubt.get(sent)).find((found) => found !== undefined);
+      if (poll === undefined || poll.offset > last.offset) continue;
       sources++;
       if (!wasRead || results.has(identity)) continue;
-      if (firstPoll.offset < floor) {
+      if (poll.offset < floor) {
         removed++;
         continue;
       }
       findings.add('unprocessed', () => ({
-        message: `${showValue(value)} at offset ${firstPoll.offset} of ${name} has no result, although ${describeInvocation(last.operation)} went on to offset ${last.offset}.`,
-        operations: indicesOf(firstPoll.operation, last.operation),
+        message: `${showValue(value)} at offset ${poll.offset} of ${name} has no result, although ${describeInvocation(last.operation)} went on to offset ${last.offset}.`,
+        operations: indicesOf(poll.operation, last.operation),
       }));
     }
   }

@@ -1,5 +1,5 @@
 import type { History, Invocation } from '../../history/history.ts';
-import { PartitionHistory } from './partition-history.ts';
+import { PartitionHistory, type ReportedOffset, type Sent } from './partition-history.ts';
 import { type LogSteps, stepsOf } from './steps.ts';
 
 /** Operations on partitions: sends, polls, and transactions of both, some of them aborted on purpose. */
@@ -31,6 +31,23 @@ export function readPartitions(history: History): ReadonlyMap<string, PartitionH
     for (const run of polls) partitionOf(run.partition).addPolled(run, operation);
   }
   return partitions;
+}
+
+/**
+ * The acknowledged sends whose records operations of unknown outcome polled, each with one such poll. If that was committed, its
+ * consumer rightly goes on behind them, and only a reading of the whole partition returns them again. An `abort` never commits.
+ */
+export function readPolledInDoubt(history: History): ReadonlyMap<Sent, ReportedOffset> {
+  const partitions = history.view(readPartitions);
+  const polled = new Map<Sent, ReportedOffset>();
+  for (const { operation } of history.view(readLogOperations)) {
+    if (operation.outcome !== 'info' || operation.invoke.f === 'abort') continue;
+    for (const { partition, records } of stepsOf(operation).polls)
+      for (const [offset, value] of records)
+        for (const sent of partitions.get(partition)?.recordOf(value)?.sends ?? [])
+          if (sent.offset === offset && sent.operation.outcome === 'ok') polled.set(sent, { offset, operation });
+  }
+  return polled;
 }
 
 /** The known offsets of a partition, sorted, and the rank of each. Offsets have gaps, ranks have none. */

@@ -5,11 +5,10 @@ import { Findings } from '../findings.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import { readCore } from '../cluster/core.ts';
 import { readFinalPolls } from './final-polls.ts';
-import { readLogOperations, readPartitions } from './log-history.ts';
-import type { ReportedOffset, Sent } from './partition-history.ts';
+import { readPartitions, readPolledInDoubt } from './log-history.ts';
+import type { ReportedOffset } from './partition-history.ts';
 import { Retention } from './retention.ts';
 import { endOf, readReportedLogs } from './reported-logs.ts';
-import { stepsOf } from './steps.ts';
 
 export const NO_LOST_RECORD: Guarantee = {
   name: 'no-lost-record',
@@ -34,7 +33,7 @@ export function checkNoLostRecord(history: History): Verdict {
   const findings = new Findings();
   const finalReads = readFinalPolls(history);
   const retention = Retention.of(history);
-  const polledInDoubt = readPolledInDoubt(history);
+  const polledInDoubt = history.view(readPolledInDoubt);
   let acknowledged = 0;
   let judged = 0;
   let removed = 0;
@@ -68,21 +67,6 @@ export function checkNoLostRecord(history: History): Verdict {
     exercised,
     judged === 0 ? 'no acknowledged record was before one that somebody polled' : undefined,
   );
-}
-
-/**
- * The sends whose records operations of unknown outcome polled. If such a transaction was committed, its consumer rightly goes
- * on behind them, and only a reading of the whole partition returns them again.
- */
-function readPolledInDoubt(history: History): ReadonlySet<Sent> {
-  const partitions = history.view(readPartitions);
-  const polled = new Set<Sent>();
-  for (const { operation } of history.view(readLogOperations))
-    for (const { partition, records } of operation.outcome === 'info' ? stepsOf(operation).polls : [])
-      for (const [offset, value] of records)
-        for (const sent of partitions.get(partition)?.recordOf(value)?.sends ?? [])
-          if (sent.offset === offset) polled.add(sent);
-  return polled;
 }
 
 /**

@@ -52,6 +52,12 @@ describe('no-lost-record', () => {
     expect(summaryOf(checkNoLostRecord(history))).toBe(summary);
   });
 
+  test('an abort commits no position, whatever its outcome', () => {
+    const recording = send(send(new Recording(), 0, [[0, 7]]), 0, [[1, 8]]);
+    recording.invoke(2, 'abort', [['poll']]).complete(2, 'info', [['poll', { p: [[0, 7]] }]]);
+    expect(summaryOf(checkNoLostRecord(poll(recording, 1, [[1, 8]]).history()))).toBe('violated lost-write');
+  });
+
   test('a record of unknown outcome may be lost', () => {
     const recording = new Recording().invoke(0, 'send', [['send', 'p', 7]]).complete(0, 'info');
     expect(summaryOf(checkNoLostRecord(poll(recording.final(), 1, []).history()))).toBe('vacuous');

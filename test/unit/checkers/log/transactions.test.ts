@@ -86,6 +86,17 @@ describe('exactly-once-processing', () => {
     expect(summaryOf(verdict(orders, [[0, bill(8, 'a')]]))).toBe('violated unprocessed');
   });
 
+  test('a record that a transaction of unknown outcome polled needs a result once another one goes on behind it', () => {
+    const judged = (...billed: readonly number[]): string => {
+      const recording = new Recording().perform(0, 'send', [['send', 'orders', 7]], [['send', 'orders', [0, 7]]]);
+      recording.invoke(2, 'process', [['poll']]).complete(2, 'info', [['poll', { orders: [[0, 7]] }]]);
+      recording.perform(3, 'process', [['poll']], [['poll', { orders: [[1, 8]] }]]);
+      const bills = billed.map((order, offset) => [offset, bill(order, 'a')] as const);
+      return summaryOf(checkExactlyOnceProcessing(poll(recording.final(), { bills }).history()));
+    };
+    expect([judged(7, 8), judged(8)]).toEqual(['holds', 'violated unprocessed']);
+  });
+
   test('a record that retention may have removed before it was passed over need not be processed', () => {
     const passedOver = (start: number): unknown => {
       const recording = poll(new Recording(), { orders: [[0, 7]] });
