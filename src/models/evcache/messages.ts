@@ -16,6 +16,8 @@ export interface Entry {
   readonly version: Version;
   /** Whether nobody knows the value any more. Such an entry only removes older ones. */
   readonly isLost?: true;
+  /** In a journal: held for the region that the entry came from. If that were asked to announce it too, it would never end. */
+  readonly isEcho?: true;
 }
 
 /** Client → server; answered by the entry, or null for a miss. */

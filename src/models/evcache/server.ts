@@ -174,7 +174,8 @@ export class CacheServer implements Program {
   *#relayTo(name: string, region: RegionPlacement, turn: number): Task<void> {
     for (const [key, entry] of [...this.#journal.heldFor(name)]) {
       const owners = region.ownersOf(key);
-      const message: Relay = { kind: 'relay', key, version: entry.version, isOnlyCopy: this.#isOnlyHere(entry) };
+      const isOnlyCopy = entry.isEcho !== true && this.#isOnlyHere(entry);
+      const message: Relay = { kind: 'relay', key, version: entry.version, isOnlyCopy };
       const asked = owners.filter((_, nth) => (nth + turn) % owners.length < JOURNAL_COPIES);
       const votes = yield* this.#host.quorum<boolean>(asked, message, asked.length, RELAY_MICROS, (isDone) => isDone);
       if (votes.isReached) this.#journal.release(name, key, entry);
@@ -190,7 +191,7 @@ export class CacheServer implements Program {
     const isGone = found === null || (this.#mechanisms.hasVersions && isLater(version, found.version));
     this.#host.sometimes('evcache: a changed value is gone before another region reads it', isGone);
     const entry: Entry = isGone ? { key, value: null, version, isLost: true } : found;
-    if (isOnlyCopy) for (const region of this.#otherRegions.keys()) this.#hold(region, entry);
+    if (isOnlyCopy) for (const region of this.#otherRegions.keys()) this.#hold(region, { ...entry, isEcho: true });
     return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host));
   }
 }

@@ -94,14 +94,16 @@ export class FencedLease {
   #version = 0;
   /** No campaign can succeed before this time. */
   #blockedUntil = 0;
-  /** Notified when this server steps down early from a long lease. */
-  readonly #steppedDown: Condition;
+  /** Whether this server puts off its next campaign only because it has long been alone and idle. */
+  #isDormant = false;
+  /** Notified when this server steps down early from a long lease, or gets a request while it is dormant. */
+  readonly #woken: Condition;
 
   constructor(host: Host, options: FencedLeaseOptions, owner: LeaseOwner) {
     this.#host = host;
     this.#options = options;
     this.#owner = owner;
-    this.#steppedDown = new Condition(host, 'the end of its lease');
+    this.#woken = new Condition(host, 'the end of its lease');
     this.voter = new LeaseVoter(host, options.lengthMicros, options.marginMicros);
   }
 
@@ -114,8 +116,15 @@ export class FencedLease {
     return this.#token === token && this.voter.promised === token && this.#host.now() < this.#until;
   }
 
-  /** The holder, as far as this server knows. */
-  get holderHint(): string | null {
+  /**
+   * For a request that this server can't serve: returns the holder, as far as it knows. The request also wakes a dormant
+   * server, since the others may be within reach again, and dormant as well.
+   */
+  redirect(): string | null {
+    if (this.#isDormant && this.#owner.idleMicros() <= LONG_IDLE_MICROS) {
+      this.#blockedUntil = 0;
+      this.#woken.notify();
+    }
     return this.#token === undefined ? (this.voter.holder ?? null) : this.#host.name;
   }
 
@@ -153,7 +162,8 @@ export class FencedLease {
       const patience = pollMicros + this.#host.randomBelow(pollMicros);
       const boundUntil = Math.max(this.voter.bindsUntil, this.#blockedUntil);
       const micros = Math.min(retryMicros, Math.max(patience, boundUntil - this.#host.now()));
-      if (yield* this.#steppedDown.wait(micros)) retryMicros = pollMicros;
+      if (yield* this.#woken.wait(micros)) retryMicros = pollMicros;
+      this.#isDormant = false;
       if (this.#token === undefined && this.voter.isFreeFor(this.#host.name)) yield* this.#campaign();
     }
   }
@@ -190,8 +200,9 @@ export class FencedLease {
   #awaitVotes(boundMicros: readonly number[]): void {
     const now = this.#host.now();
     const aloneMicros = Math.min(now - this.voter.bindsUntil, this.#owner.idleMicros());
+    this.#isDormant = boundMicros.length === 0 && aloneMicros > LONG_IDLE_MICROS;
     if (boundMicros.length > 0) this.#blockedUntil = now + Math.min(...boundMicros);
-    else if (aloneMicros > LONG_IDLE_MICROS)
+    else if (this.#isDormant)
       this.#blockedUntil = now + Math.min(this.#options.idleLengthMicros, Math.floor(aloneMicros / 4));
   }
 
@@ -242,7 +253,7 @@ export class FencedLease {
     this.#host.observe('lease', { ...this.#claim(this.#until), released: true });
     this.#token = undefined;
     this.#owner.deposed();
-    if (this.voter.bindsUntil - this.#host.now() > 2 * this.#options.lengthMicros) this.#steppedDown.notify();
+    if (this.voter.bindsUntil - this.#host.now() > 2 * this.#options.lengthMicros) this.#woken.notify();
   }
 
   #claim(from: number): object {

@@ -88,7 +88,7 @@ export class ProcedureStore<M extends Message, R> implements Program, Replicated
   }
 
   *#serve(message: M): Task<R | Unknown | NotLeading> {
-    if (!this.#store.isServing) return { status: 'not-leading', leader: this.#store.log.lease.holderHint };
+    if (!this.#store.isServing) return { status: 'not-leading', leader: this.#store.log.lease.redirect() };
     let reply: R | undefined;
     const isCommitted = yield* this.#store.change(message.kind, (rows) => {
       reply = this.#options.run(rows, message);

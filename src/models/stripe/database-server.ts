@@ -99,7 +99,7 @@ export class DatabaseServer implements Program, ReplicatedRowStoreOwner {
   *#transact({ procedure, argument }: Transact): Task<TransactReply> {
     const transactions = this.#transactions;
     const { serving, options, lease } = this.#store.log;
-    if (transactions === undefined || serving === undefined) return { status: 'not-leading', leader: lease.holderHint };
+    if (transactions === undefined || serving === undefined) return { status: 'not-leading', leader: lease.redirect() };
     const now = this.#host.now();
     const underLease = { group: options.group, ballot: serving.token, at: now - CLOCK_MARGIN_MICROS };
     const result = yield* transactions.run(procedure, levelOf(procedure, this.#mechanisms), (tx) =>

@@ -185,7 +185,7 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
   }
 
   get #notLeading(): { readonly status: 'not-leading'; readonly leader: string | null } {
-    return { status: 'not-leading', leader: this.#store.log.lease.holderHint };
+    return { status: 'not-leading', leader: this.#store.log.lease.redirect() };
   }
 
   #inboxOf(user: string): Inbox {

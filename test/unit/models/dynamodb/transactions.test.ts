@@ -43,3 +43,18 @@ test('a read that spent its time on finishing a stalled transaction is not cance
   clusterWithTask(read).kernel.runUntil(5_000_000);
   expect(status).toBe('unknown');
 });
+
+test('a read that meets a transaction whose coordinator has just failed is not cancelled either', () => {
+  let status: string | undefined;
+  function* read(host: Host): Task<void> {
+    const prepared = { key: 'bill', transaction: 't', at: host.now() };
+    function* askLeader(): Task<StorageReply> {
+      yield* host.sleep(10_000);
+      return { status: 'done', value: { value: [], at: 0, prepared } };
+    }
+    const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
+    ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill'] }));
+  }
+  clusterWithTask(read).kernel.runUntil(5_000_000);
+  expect(status).toBe('unknown');
+});

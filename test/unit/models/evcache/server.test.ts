@@ -132,3 +132,27 @@ test('a restarted server is given a write only once a second journal is known to
   clusterWithTask(write, receive).kernel.runUntil(5 * REPLAY_MICROS);
   expect(copied).toEqual([0, 1]);
 });
+
+test('two regions stop announcing a write that only one journal had', () => {
+  const placeOf = (name: string) => ({ name, rack: name, zone: name, region: name.slice(0, 2), votes: true });
+  const regionOf = (name: string) => new RegionPlacement([`${name}1`, `${name}2`].map(placeOf));
+  const servers = new Map<string, CacheServer>();
+  let relays = 0;
+  const start = (host: Host): void => {
+    const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
+    if (host.name === 'n1') return host.send('eu1', put);
+    const [own, other] = host.name.startsWith('eu') ? ['eu', 'us'] : ['us', 'eu'];
+    const others = new Map([[other, regionOf(other)]]);
+    servers.set(host.name, new CacheServer(host, regionOf(own), others, CONFIG, mechanismsOf(null)));
+    servers.get(host.name)?.start();
+  };
+  const receive = (request: Request, { name }: Host): void => {
+    if (request.message.kind === 'relay') relays++;
+    servers.get(name)?.receive(request);
+  };
+  const simulation = clusterOf({ start, receive }, { names: ['n1', 'eu1', 'eu2', 'us1', 'us2'] });
+  simulation.start();
+  simulation.kernel.runUntil(60 * REPLAY_MICROS);
+  // The write to both servers of the other region, and from each of them back to two.
+  expect(relays).toBe(2 + 2 * 2);
+});

@@ -65,3 +65,28 @@ test('an idle server that is cut off asks for votes ever more rarely, but goes o
   simulation.kernel.runUntil(HOUR + HOUR / 4 + SECOND);
   expect(inquiries).toBeGreaterThan(before);
 });
+
+test('after a long partition, the first request makes a group of idle servers elect a holder', () => {
+  const options = { group: 'g', members: NAMES, lengthMicros: SECOND, idleLengthMicros: HOUR, marginMicros: 10_000 };
+  const leases = new Map<string, FencedLease>();
+  const holders: string[] = [];
+  let asked: string | undefined = undefined;
+  const start = (host: Host): void => {
+    const elected = (): void => void holders.push(host.name);
+    const idleMicros = (): number => (host.name === asked ? 0 : HOUR);
+    leases.set(host.name, new FencedLease(host, options, { elected, deposed: () => undefined, idleMicros }));
+    leases.get(host.name)!.start();
+  };
+  const receive = (request: Request, { name }: Host): void => leases.get(name)!.receive(request);
+  const simulation = clusterOf({ start, receive }, { names: NAMES });
+  const { kernel } = simulation;
+  const links = NAMES.flatMap((from) => NAMES.map((to) => [from, to] as const)).filter(([from, to]) => from !== to);
+  for (const link of links) kernel.network.beginCut(...link);
+  simulation.start();
+  kernel.runUntil(HOUR);
+  for (const link of links) kernel.network.endCut(...link);
+  asked = 'n2';
+  expect(leases.get(asked)!.redirect()).toBeNull();
+  kernel.runUntil(HOUR + SECOND);
+  expect(holders).toEqual(['n2']);
+});
