@@ -41,10 +41,14 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
   const finalPolls = readFinalPolls(history);
   const retention = Retention.of(history);
   const targets = [...partitions].filter(([, partition]) => hasResults(partition)).map(([name]) => name);
-  const wasRead = targets.length > 0 && targets.every((name) => finalPolls.has(name));
+  const readAt = targets.reduce((at, name) => Math.min(at, finalPolls.get(name) ?? -1), Infinity);
+  const wasRead = targets.length > 0 && readAt >= 0;
+  // A transaction of unknown outcome may have written a result after the last reading, unless others had gone on behind it by then.
+  const hasUnknown = history.of('process').some(({ outcome }) => outcome === 'info');
+  const settled = readProgress(history, hasUnknown ? readAt : Infinity);
   let sources = 0;
   let removed = 0;
-  for (const [name, last] of readProgress(history)) {
+  for (const [name, last] of readProgress(history, Infinity)) {
     const partition = partitions.get(name);
     if (partition === undefined) continue;
     const floor = retention.floorOf(name, last.operation.completion?.index);
@@ -53,7 +57,7 @@ export function checkExactlyOnceProcessing(history: History): Verdict {
       const poll = firstPoll ?? sends.map((sent) => polledInDoubt.get(sent)).find((found) => found !== undefined);
       if (poll === undefined || poll.offset > last.offset) continue;
       sources++;
-      if (!wasRead || results.has(identity)) continue;
+      if (!wasRead || results.has(identity) || poll.offset > (settled.get(name)?.offset ?? -1)) continue;
       if (poll.offset < floor) {
         removed++;
         continue;
@@ -109,11 +113,11 @@ function sourceOf(value: unknown): { readonly of: unknown } | undefined {
   return { of: identityOf(value.of) };
 }
 
-/** The last successfully processed record of each partition. */
-function readProgress(history: History): ReadonlyMap<string, ReportedOffset> {
+/** The last successfully processed record of each partition, before an index of the history. */
+function readProgress(history: History, before: number): ReadonlyMap<string, ReportedOffset> {
   const last = new Map<string, ReportedOffset>();
   for (const { operation, polls } of history.view(readLogOperations)) {
-    if (operation.invoke.f !== 'process') continue;
+    if (operation.invoke.f !== 'process' || (operation.completion?.index ?? Infinity) > before) continue;
     for (const { partition, records } of polls)
       for (const [offset] of records)
         if (offset > (last.get(partition)?.offset ?? -1)) last.set(partition, { offset, operation });

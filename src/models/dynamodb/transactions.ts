@@ -48,19 +48,19 @@ export class TransactionCoordinator {
   *read({ keys }: TransactGetItems): Task<ItemReply> {
     const deadline = this.#host.now() + STORAGE_TRY_MICROS;
     let isContended = false;
-    // A transaction whose coordinator has just failed is not yet stalled. It differs from running ones in that nothing changes.
-    const seen = new Set<string>();
+    let earliest: readonly ItemState[] | undefined = undefined;
     while (this.#host.now() < deadline) {
       const first = yield* this.#inspect(keys);
       const second = yield* this.#inspect(keys);
       if (first !== undefined && second !== undefined && this.#mechanisms.isSnapshot(first, second))
         return { status: 'done', value: first.map(({ value }) => value) };
-      for (const states of [first, second]) if (states !== undefined) seen.add(JSON.stringify(states));
-      isContended = [first, second].every((states) => states?.every(({ prepared }) => !this.#isStalled(prepared)));
+      earliest ??= first;
+      const isMoving = [first, second].every((states) => states?.every(({ prepared }) => !this.#isStalled(prepared)));
+      isContended = isMoving && !isHeldThroughout(earliest ?? [], second ?? []);
       this.#host.reachable('dynamodb: a transaction changes what another one reads');
       yield* this.#host.sleep(ROUTER_PAUSE_MICROS);
     }
-    return { status: isContended && seen.size > 1 ? 'cancelled' : 'unknown' };
+    return { status: isContended ? 'cancelled' : 'unknown' };
   }
 
   #isStalled(prepared: ItemState['prepared']): boolean {
@@ -103,4 +103,11 @@ export class TransactionCoordinator {
       replies.push((yield* this.#host.wait(answer, Infinity, 'an item')) ?? { status: 'unknown' });
     return replies;
   }
+}
+
+/** Whether one transaction has an item prepared in both readings. Its coordinator may have failed too recently for it to count as stalled. */
+function isHeldThroughout(earlier: readonly ItemState[], later: readonly ItemState[]): boolean {
+  return later.some(
+    ({ prepared }, nth) => prepared !== null && prepared.transaction === earlier[nth]?.prepared?.transaction,
+  );
 }

@@ -94,7 +94,7 @@ export class FencedLease {
   #version = 0;
   /** No campaign can succeed before this time. */
   #blockedUntil = 0;
-  /** Whether this server puts off its next campaign only because it has long been alone and idle. */
+  /** Whether this server puts off its next campaign only because nobody has asked it for anything. */
   #isDormant = false;
   /** Notified when this server steps down early from a long lease, or gets a request while it is dormant. */
   readonly #woken: Condition;
@@ -118,7 +118,7 @@ export class FencedLease {
 
   /**
    * For a request that this server can't serve: returns the holder, as far as it knows. The request also wakes a dormant
-   * server, since the others may be within reach again, and dormant as well.
+   * server: the others may be within reach again, but dormant as well, or bound to this one.
    */
   redirect(): string | null {
     if (this.#isDormant && this.#owner.idleMicros() <= LONG_IDLE_MICROS) {
@@ -162,6 +162,8 @@ export class FencedLease {
       const patience = pollMicros + this.#host.randomBelow(pollMicros);
       const boundUntil = Math.max(this.voter.bindsUntil, this.#blockedUntil);
       const micros = Math.min(retryMicros, Math.max(patience, boundUntil - this.#host.now()));
+      const hasOwnVote = this.#token === undefined && this.voter.holder === this.#host.name;
+      if (hasOwnVote && micros > 2 * this.#options.lengthMicros) this.#isDormant = true;
       if (yield* this.#woken.wait(micros)) retryMicros = pollMicros;
       this.#isDormant = false;
       if (this.#token === undefined && this.voter.isFreeFor(this.#host.name)) yield* this.#campaign();

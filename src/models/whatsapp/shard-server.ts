@@ -132,7 +132,11 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
   }
 
   #attach({ user, session, connection }: Attach, server: string): AttachReply {
-    if (!this.#store.isServing) return this.#notLeading;
+    if (!this.#store.isServing) {
+      // A session needs a primary as much as a sender does, though it is no reason to keep the lease of one short.
+      this.#askedAt = this.#host.now();
+      return this.#notLeading;
+    }
     const isAttached = this.#registry.attach(user, { server, session, connection });
     return { status: isAttached ? 'attached' : 'replaced' };
   }

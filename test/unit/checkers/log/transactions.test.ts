@@ -97,6 +97,23 @@ describe('exactly-once-processing', () => {
     expect([judged(7, 8), judged(8)]).toEqual(['holds', 'violated unprocessed']);
   });
 
+  test('a reading of the results says nothing of a transaction of unknown outcome that came after it', () => {
+    const recording = poll(new Recording().final(), { orders: [[0, 7]], bills: [] });
+    recording.invoke(2, 'process', [['poll']]).complete(2, 'info');
+    recording.perform(
+      3,
+      'process',
+      [['poll']],
+      [
+        ['poll', { orders: [[1, 8]] }],
+        ['send', 'bills', [1, bill(8, 'a')]],
+      ],
+    );
+    expect(summaryOf(checkExactlyOnceProcessing(recording.history()))).toBe('holds');
+    poll(recording, { bills: [[1, bill(8, 'a')]] });
+    expect(summaryOf(checkExactlyOnceProcessing(recording.history()))).toBe('violated unprocessed');
+  });
+
   test('a record that retention may have removed before it was passed over need not be processed', () => {
     const passedOver = (start: number): unknown => {
       const recording = poll(new Recording(), { orders: [[0, 7]] });

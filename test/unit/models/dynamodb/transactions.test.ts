@@ -16,7 +16,7 @@ test.each([
   function* read(host: Host): Task<void> {
     function* askLeader({ type, key }: StorageRequest['action']): Task<StorageReply> {
       yield* host.sleep(10_000);
-      const prepared = { key, transaction: 't', at: host.now() - ageMicros };
+      const prepared = { key, transaction: ageMicros === 0 ? `t${host.now()}` : 't', at: host.now() - ageMicros };
       return type === 'inspect' ? { status: 'done', value: { value: [], at: 0, prepared } } : { status: 'unknown' };
     }
     const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
@@ -47,13 +47,15 @@ test('a read that spent its time on finishing a stalled transaction is not cance
 test('a read that meets a transaction whose coordinator has just failed is not cancelled either', () => {
   let status: string | undefined;
   function* read(host: Host): Task<void> {
-    const prepared = { key: 'bill', transaction: 't', at: host.now() };
-    function* askLeader(): Task<StorageReply> {
+    const at = host.now();
+    function* askLeader({ key }: StorageRequest['action']): Task<StorageReply> {
       yield* host.sleep(10_000);
+      // Its last request, for the second item, arrives after the first reading.
+      const prepared = key === 'bill' || host.now() > at + 15_000 ? { key, transaction: 't', at } : null;
       return { status: 'done', value: { value: [], at: 0, prepared } };
     }
     const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
-    ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill'] }));
+    ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill', 'cart'] }));
   }
   clusterWithTask(read).kernel.runUntil(5_000_000);
   expect(status).toBe('unknown');

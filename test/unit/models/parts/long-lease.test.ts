@@ -90,3 +90,39 @@ test('after a long partition, the first request makes a group of idle servers el
   kernel.runUntil(HOUR + SECOND);
   expect(holders).toEqual(['n2']);
 });
+
+test('a request wakes a server that stepped down long ago, to which all votes are still bound', () => {
+  const options = {
+    group: 'g',
+    members: NAMES,
+    lengthMicros: SECOND,
+    idleLengthMicros: 2 * HOUR,
+    marginMicros: 10_000,
+  };
+  const leases = new Map<string, FencedLease>();
+  const holders: string[] = [];
+  let idleMicros = HOUR;
+  const start = (host: Host): void => {
+    const elected = (): void => void holders.push(host.name);
+    leases.set(
+      host.name,
+      new FencedLease(host, options, { elected, deposed: () => undefined, idleMicros: () => idleMicros }),
+    );
+    leases.get(host.name)!.start();
+  };
+  const receive = (request: Request, { name }: Host): void => leases.get(name)!.receive(request);
+  const simulation = clusterOf({ start, receive }, { names: NAMES });
+  const { kernel } = simulation;
+  simulation.start();
+  kernel.runUntil(10 * SECOND);
+  // The holder's renewals arrive, but no answer does. It steps down after two hours.
+  const holder = holders[0]!;
+  const others = NAMES.filter((name) => name !== holder);
+  for (const other of others) kernel.network.beginCut(other, holder);
+  kernel.runUntil(2 * HOUR + 600 * SECOND);
+  for (const other of others) kernel.network.endCut(other, holder);
+  idleMicros = 0;
+  leases.get(holder)!.redirect();
+  kernel.runUntil(2 * HOUR + 601 * SECOND);
+  expect(holders).toEqual([holder, holder]);
+});
