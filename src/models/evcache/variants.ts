@@ -123,9 +123,9 @@ const VARIANTS: readonly EvcacheVariant[] = [
   {
     name: 'relays-as-new',
     mistake: 'A region stores what it reads from another one as if it were written at that moment, as EVCache does.',
-    anomaly: 'lost update: an old value from another region replaces a newer one',
-    guarantee: 'coherent-zones',
-    preset: 'everything',
+    anomaly: 'stale read: a replaced value from another region is served for longer than an entry may live',
+    guarantee: 'bounded-staleness',
+    preset: 'split-brain',
     mechanisms: { stampRelayed: asNew },
   },
   {
