@@ -101,6 +101,8 @@ export class LeaseVotes {
   readonly #mechanisms: LogMechanisms;
   #leader: string | undefined = undefined;
   #until: number;
+  /** End of the votes before those for `#leader`. A former leader's message can arrive while its successor counts on them. */
+  #othersUntil = 0;
 
   /** Lease votes are volatile, so a restarted replica waits until all its possible votes have expired. */
   constructor(clock: IntervalClock, leaseMicros: number, mechanisms: LogMechanisms, isRestart: boolean) {
@@ -112,12 +114,13 @@ export class LeaseVotes {
 
   /** Votes for a leader, for the duration of a lease from now. */
   give(leader: string): void {
+    if (leader !== this.#leader) this.#othersUntil = this.#until;
     this.#leader = leader;
     this.#until = Math.max(this.#until, this.#clock.now().latest + this.#leaseMicros);
   }
 
   /** Whether no vote for another candidate is still valid. */
   isFreeFor(candidate: string): boolean {
-    return this.#leader === candidate || this.#mechanisms.isVoteOver(this.#until, this.#clock.now());
+    return this.#mechanisms.isVoteOver(this.#leader === candidate ? this.#othersUntil : this.#until, this.#clock.now());
   }
 }

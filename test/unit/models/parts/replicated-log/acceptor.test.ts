@@ -134,3 +134,18 @@ test('a restarted server, which does not know its votes, votes for nobody until 
   now += 501;
   expect(restarted.isFreeFor('s2')).toBe(true);
 });
+
+test.each([
+  ['remembers', false],
+  ['has forgotten in a restart', true],
+])('a message of a former leader does not free a vote that a replica %s', (_, isRestart) => {
+  let now = 1_000;
+  const votes = new LeaseVotes({ now: () => ({ earliest: now, latest: now }) }, 500, CORRECT_LOG, isRestart);
+  if (!isRestart) votes.give('successor');
+  now = 1_100;
+  votes.give('former');
+  now = 1_500;
+  expect(votes.isFreeFor('former')).toBe(false);
+  now = 1_501;
+  expect([votes.isFreeFor('former'), votes.isFreeFor('successor')]).toEqual([true, false]);
+});
