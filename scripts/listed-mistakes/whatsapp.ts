@@ -24,8 +24,8 @@ export const WHATSAPP: readonly Mistake[] = [
   {
     mistake: 'a push notification is sent only once',
     file: 'whatsapp/delivery.ts',
-    right: ' || this.#isNeeded(user)',
-    wrong: '',
+    right: 'while (this.#isNeeded(user))',
+    wrong: 'while (false)',
   },
   {
     mistake: 'a device remembers only four ids',

@@ -49,6 +49,8 @@ export class Disk {
   #logs = new Map<string, Log>();
   /** Number of power losses and wipes. A sync that was running during one never completes. */
   #generation = 0;
+  /** The generation in which the periodic write-back runs. */
+  #writingBackIn = -1;
   #stalls = 0;
   /** Completions of syncs that wait for the end of a stall. */
   #stalled: (() => void)[] = [];
@@ -109,6 +111,22 @@ export class Disk {
     };
     this.#kernel.scheduleAction(latency, label, finish);
     return done;
+  }
+
+  /**
+   * Syncs all logs periodically, as the operating system does: also while the process is paused or dead. Ends with a power
+   * loss or a wipe. Does nothing if it runs already.
+   */
+  beginWriteBack(everyMicros: number): void {
+    const generation = this.#generation;
+    if (this.#writingBackIn === generation) return;
+    this.#writingBackIn = generation;
+    const writeBack = (): void => {
+      if (generation !== this.#generation) return;
+      this.sync();
+      this.#kernel.scheduleAction(everyMicros, mix(this.#kernel.nextLabel(), this.#label), writeBack);
+    };
+    writeBack();
   }
 
   /** Stalls the disk: no sync completes. Each `beginStall` needs its own `endStall`. */

@@ -108,6 +108,11 @@ export class Host {
     return this.wait(this.#node.disk.sync(...logs), Infinity, 'the disk to sync');
   }
 
+  /** Has the operating system sync all logs at this interval until the power is lost, whatever becomes of the process. */
+  beginWriteBack(everyMicros: number): void {
+    this.#node.disk.beginWriteBack(everyMicros);
+  }
+
   future<T>(): Future<T> {
     return new Future<T>(this.#simulation.kernel);
   }

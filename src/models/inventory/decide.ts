@@ -22,10 +22,10 @@ export type Decision =
   | { readonly do: 'gather' };
 
 /**
- * Knowledge about the units of an item. `gathered`: all free units were moved from the item's other counters.
+ * Knowledge about the units of an item. `sold-out`: the store had too few in all its counters, after the order came.
  * `believed`: assume that there are enough, regardless of the counter.
  */
-export type Supply = 'unknown' | 'gathered' | 'believed';
+export type Supply = 'unknown' | 'sold-out' | 'believed';
 
 /** Parameters of the decisions. */
 export interface Rules {

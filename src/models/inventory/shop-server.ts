@@ -13,6 +13,8 @@ const WHY = 'the store or the locks did not answer';
 const UNSURE: ShopReply = { status: 'retry', why: WHY };
 /** The reply if no change was requested from the store. */
 const UNAVAILABLE: ShopReply = { status: 'unavailable', why: WHY };
+/** How often a shop gathers units for one order while the store says that there are enough. */
+const GATHERINGS = 3;
 
 /** A shop: accepts orders, holds locks on stripes, and changes them in the store. It has no durable state. */
 export class ShopServer implements Program {
@@ -57,15 +59,35 @@ export class ShopServer implements Program {
     const isBelieved = !this.#rules.mechanisms.isCheckedUnderLock && (yield* this.#looksFree(order));
     const reply = yield* this.#attempt(order, isBelieved ? 'believed' : 'unknown');
     if (reply !== undefined || order.kind !== 'reserve') return reply ?? UNSURE;
-    if (!(yield* gather(this.#host, this.#stripes, this.#rules.catalog, order))) return UNAVAILABLE;
-    return (yield* this.#attempt(order, 'gathered')) ?? UNSURE;
+    return yield* this.#gatherAndReserve(order);
+  }
+
+  /**
+   * Only the store can tell that an item is sold out: other orders take gathered units away, and this shop's copy of a
+   * counter is stale if it has lost that lock.
+   */
+  *#gatherAndReserve(order: Reserve): Task<ShopReply> {
+    for (let nth = 0; nth < GATHERINGS; nth++) {
+      if (!(yield* gather(this.#host, this.#stripes, this.#rules.catalog, order))) break;
+      const reply = yield* this.#attempt(order, 'unknown');
+      if (reply !== undefined) return reply;
+      const available = yield* this.#available(order.item);
+      if (available === undefined) break;
+      if (available < order.units) return (yield* this.#attempt(order, 'sold-out')) ?? UNSURE;
+    }
+    return UNAVAILABLE;
   }
 
   /** Whether there were enough units in an earlier read, without the lock. */
   *#looksFree(order: Order): Task<boolean> {
     if (order.kind !== 'reserve') return false;
-    const reply = yield* this.#stripes.askStore({ kind: 'read-item', item: order.item });
-    return reply?.status === 'reading' && reply.reading.available >= order.units;
+    return ((yield* this.#available(order.item)) ?? 0) >= order.units;
+  }
+
+  /** The free units in all counters of an item; undefined if the store does not answer. */
+  *#available(item: string): Task<number | undefined> {
+    const reply = yield* this.#stripes.askStore({ kind: 'read-item', item });
+    return reply?.status === 'reading' ? reply.reading.available : undefined;
   }
 
   /** Executes an order under the lock of its stripe. Undefined if units must be gathered first. */

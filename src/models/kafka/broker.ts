@@ -56,7 +56,7 @@ export class Broker implements Program {
   start(): void {
     this.#controller.start();
     this.#host.spawn('broker heartbeats', this.#beat());
-    this.#host.spawn('write-back of the page cache', this.#writeBack());
+    this.#host.beginWriteBack(this.#config.writeBackMicros);
     this.#host.spawn('in-sync replicas', this.#maintainIsr());
     if (this.#config.retainedRecords !== Infinity) this.#host.spawn('retention', this.#retain());
     this.#host.spawn('transactions', this.#transactions.watch());
@@ -164,13 +164,6 @@ export class Broker implements Program {
       };
       if (controller !== undefined) this.#host.send(controller, heartbeat);
       yield* this.#host.sleep(this.#config.brokerHeartbeatMicros);
-    }
-  }
-
-  *#writeBack(): Task<void> {
-    for (;;) {
-      yield* this.#host.sync();
-      yield* this.#host.sleep(this.#config.writeBackMicros);
     }
   }
 

@@ -35,6 +35,8 @@ export class GroupCoordinator {
   #servedUnder: Leadership | undefined = undefined;
   #generation = 0;
   #shares: ReadonlyMap<string, readonly string[]> = new Map();
+  /** Whether a partition waits for the next generation. Its owner may not know that, if a late copy of a join has named it. */
+  #isWithholding = false;
   /** End of the barrier; undefined if there is none. */
   #barrierUntil: number | undefined = undefined;
 
@@ -71,7 +73,7 @@ export class GroupCoordinator {
     if (known !== undefined) known.seenAt = this.#context.host.now();
     if (this.#dropSilent() && this.#barrierUntil === undefined) this.#beginRebalance();
     const isCurrent = known !== undefined && generation === this.#numberOf(leadership);
-    return { status: 'ok', mustJoin: !isCurrent || this.#barrierUntil !== undefined };
+    return { status: 'ok', mustJoin: !isCurrent || this.#isWithholding || this.#barrierUntil !== undefined };
   }
 
   /** The current leadership. A new one starts without members. */
@@ -100,8 +102,8 @@ export class GroupCoordinator {
     const owned = new Map([...this.#members].map(([name, member]) => [name, member.owned]));
     const wanted = assignPartitions(ORDERS, owned);
     this.#shares = config.isCooperative ? withoutOwnedByOthers(wanted, owned) : wanted;
-    const given = [...this.#shares.values()].flat().length;
-    host.sometimes('kafka: a partition is withheld until its worker gave it up', given < ORDERS.length);
+    this.#isWithholding = [...this.#shares.values()].flat().length < ORDERS.length;
+    host.sometimes('kafka: a partition is withheld until its worker gave it up', this.#isWithholding);
     this.#barrierUntil = undefined;
     this.#generation++;
     this.#changed.notify();

@@ -1,4 +1,5 @@
 import type { Host } from '../../simulation/host.ts';
+import type { Task } from '../../simulation/task.ts';
 
 /** Producer id, its epoch (which fences earlier holders) and the sequence number in that epoch. */
 export interface ProducerStamp {
@@ -56,10 +57,14 @@ export interface EpochEnd {
 export class PartitionLog {
   readonly #host: Host;
   readonly #file: string;
+  /** Truncations so far, and those that are durable. An earlier process may have left one. */
+  #truncations: number;
+  #syncedTruncations = 0;
 
   constructor(host: Host, partition: string) {
     this.#host = host;
     this.#file = `log/${partition}`;
+    this.#truncations = host.restarts > 0 ? 1 : 0;
   }
 
   /** The start of the log. */
@@ -101,8 +106,20 @@ export class PartitionLog {
   /** Removes the records from an offset on, or all records if the offset is before the start. */
   truncate(end: number): void {
     const { start } = this;
-    if (end < start.offset) this.beginAnew({ ...ORIGIN, offset: end });
-    else this.#host.replace(this.#file, this.#entries.slice(0, end - shiftOf(this.#entries)));
+    if (end < start.offset) return this.beginAnew({ ...ORIGIN, offset: end });
+    this.#truncations++;
+    this.#host.replace(this.#file, this.#entries.slice(0, end - shiftOf(this.#entries)));
+  }
+
+  /** Whether a power loss could bring back records that were removed. */
+  get hasUnsyncedTruncation(): boolean {
+    return this.#syncedTruncations < this.#truncations;
+  }
+
+  *sync(): Task<void> {
+    const truncations = this.#truncations;
+    yield* this.#host.sync(this.#file);
+    this.#syncedTruncations = Math.max(this.#syncedTruncations, truncations);
   }
 
   /** Removes the records before an offset. */
@@ -112,6 +129,7 @@ export class PartitionLog {
 
   /** Removes all records. The next one gets the offset of `start`. A log from offset 0 on needs no `LogStart`. */
   beginAnew(start: LogStart): void {
+    this.#truncations++;
     this.#host.replace(this.#file, start.offset === 0 ? [] : [start]);
   }
 

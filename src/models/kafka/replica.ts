@@ -198,7 +198,13 @@ class Follower {
 
   *run(): Task<void> {
     const { host, config } = this.#context;
+    const { log } = this.#replica;
     while (this.#isCurrent()) {
+      // A fetch acknowledges records. A diverged tail that came back in their place could win an election by its later epoch.
+      if (log.hasUnsyncedTruncation) {
+        yield* log.sync();
+        continue;
+      }
       const reply = yield* host.call<ReplicaFetchReply>(this.#leader, this.#question(), config.fetchTimeoutMicros);
       if (!this.#isCurrent()) return;
       if (reply === undefined || reply.status === 'fenced') yield* host.sleep(PAUSE_MICROS);

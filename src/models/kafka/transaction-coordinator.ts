@@ -97,8 +97,8 @@ export class TransactionCoordinator {
     if (!(yield* this.#state.load())) return this.#redirect();
     const state = this.#states.get(id);
     if (state?.epoch === epoch + 1 && state.status !== 'open' && state.wasCommitted === isCommit) {
-      const isDecided = state.status === 'empty' || (yield* this.#write(state));
-      return isDecided ? { status: 'ok' } : UNSURE;
+      // Even an empty state is written again: a deposed coordinator may have reached this epoch by claims that nobody else knows.
+      return (yield* this.#write(state)) ? { status: 'ok' } : UNSURE;
     }
     if (state?.epoch !== epoch || state.status !== 'open') return FENCED;
     return (yield* this.#end(state, isCommit)) ? { status: 'ok' } : UNSURE;

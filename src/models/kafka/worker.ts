@@ -155,6 +155,8 @@ export class GroupMember {
   #generation = -1;
   #partitions: readonly string[] = [];
   #hasBegun = false;
+  /** Whether its last join failed or made it revoke partitions. The coordinator may know of neither, and ask for no other. */
+  #owesJoin = false;
   #confirmedAt = -Infinity;
   readonly #given: Condition;
 
@@ -204,7 +206,7 @@ export class GroupMember {
       };
       const answer = yield* this.#session.ask<GroupHeartbeatReply>('group', deadline, () => message);
       if (answer.status !== 'ok') continue;
-      if (answer.mustJoin) yield* this.#join();
+      if (answer.mustJoin || this.#owesJoin) yield* this.#join();
       else this.#confirmedAt = this.#host.now();
     }
   }
@@ -214,6 +216,7 @@ export class GroupMember {
    * revoke some.
    */
   *#join(): Task<void> {
+    this.#owesJoin = true;
     if (!this.#config.isCooperative) this.#keep([]);
     const deadline = this.#host.now() + this.#config.memberSessionMicros;
     const message: JoinGroup = {
@@ -227,10 +230,10 @@ export class GroupMember {
     this.#confirmedAt = this.#host.now();
     this.#generation = answer.generation;
     if (answer.wasLeftBehind) this.#keep([]);
-    const hadToGiveUp = this.#keep(answer.partitions);
+    this.#owesJoin = this.#keep(answer.partitions);
     this.#partitions = answer.partitions;
     this.#given.notify();
-    if (hadToGiveUp) yield* this.#join();
+    if (this.#owesJoin) yield* this.#join();
   }
 
   /** Revokes all other partitions. Returns whether there were any. */

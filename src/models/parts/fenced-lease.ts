@@ -292,6 +292,8 @@ class LeaseVoter {
   /** The highest promised token. Messages with a lower one are refused. */
   promised = 0;
   holder: string | undefined = undefined;
+  /** The highest token whose promise is known to survive a loss of power. */
+  #synced = 0;
   #kept: StoredValue | undefined = undefined;
   #bindsUntil: number;
   readonly #host: Host;
@@ -338,11 +340,13 @@ class LeaseVoter {
     return { isOk: true, kept: this.#kept };
   }
 
-  /** Durably rejects all lower tokens. */
+  /** Durably rejects all lower tokens. Also waits for the disk if another request has only just made the same promise. */
   *promise(token: number): Task<void> {
+    if (token <= this.#synced) return;
     this.promised = Math.max(this.promised, token);
     this.#host.append(FILE, { type: 'lease-promise', token } satisfies VoterRecord);
     yield* this.#host.sync(FILE);
+    this.#synced = Math.max(this.#synced, token);
   }
 
   /** Renews the lease. A voter that missed the grant joins the majority now. */
@@ -351,7 +355,7 @@ class LeaseVoter {
     if (token !== this.promised && !isLate) return { isOk: false, promised: this.promised };
     this.holder = candidate;
     this.#bind(lengthMicros);
-    if (isLate) yield* this.promise(token);
+    yield* this.promise(token);
     if (lengthMicros > this.#lengthMicros) {
       this.#host.append(FILE, { type: 'lease-bound', until: this.#bindsUntil } satisfies VoterRecord);
       yield* this.#host.sync(FILE);

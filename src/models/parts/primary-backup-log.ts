@@ -147,7 +147,7 @@ export class PrimaryBackupLog implements LeaseOwner {
   *#write({ token, from, previousToken, records }: Replicate): Task<ReplicateReply> {
     const { voter } = this.lease;
     if (token < voter.promised) return this.#refuse();
-    if (token > voter.promised) yield* voter.promise(token);
+    yield* voter.promise(token);
     if (token < voter.promised) return this.#refuse();
     if (from > this.wal.length || this.wal.tokenBefore(from) !== previousToken) return this.#refuse();
     this.wal.write(from, records);
@@ -162,7 +162,7 @@ export class PrimaryBackupLog implements LeaseOwner {
   *#giveTail({ token, ends }: FetchTail): Task<FetchTailReply> {
     const { voter } = this.lease;
     if (token < voter.promised) return { isOk: false };
-    if (token > voter.promised) yield* voter.promise(token);
+    yield* voter.promise(token);
     const from = sharedLength(this.wal.ends(), ends);
     return { isOk: true, from, records: this.wal.records.slice(from) };
   }
@@ -193,6 +193,8 @@ class Primary {
   /** Lengths of the durable logs here and at the standby. */
   #synced = 0;
   #replicated = 0;
+  /** Where the next records for the standby begin. What it has before them may not be on its disk yet. */
+  #sendFrom = 0;
   #isSyncing = false;
   /** Whether the voters have stored the current standby. Until then, its acknowledgements do not count. */
   #isPaired = false;
@@ -258,15 +260,12 @@ class Primary {
   /** Brings a server up to date, then stores it as the standby at the voters. */
   *#pairWith(standby: string): Task<boolean> {
     this.#replicated = 0;
+    this.#sendFrom = this.#log.wal.length;
     let misses = 0;
-    let position = this.#log.wal.length;
     while (this.#isCurrent && misses < PATIENCE) {
-      const isOk = yield* this.#send(standby, position);
+      const isOk = yield* this.#send(standby);
       if (!isOk) misses++;
-      if (!isOk || this.#replicated < this.#log.wal.length) {
-        position = Math.min(this.#replicated, this.#log.wal.length);
-        continue;
-      }
+      if (!isOk || this.#replicated < this.#log.wal.length) continue;
       const pair: Pair = { leader: this.#log.host.name, standby };
       if (!(yield* this.#log.lease.store(this.token, pair)) || !this.#isCurrent) return false;
       this.#isPaired = true;
@@ -286,29 +285,34 @@ class Primary {
     const hasNews = (): boolean => this.#replicated < this.#log.wal.length || !this.#isCurrent;
     while (this.#isCurrent && misses < PATIENCE) {
       if (!hasNews()) yield* this.#log.progress.waitFor(hasNews, Infinity);
-      else if (yield* this.#send(standby, this.#replicated)) misses = 0;
+      else if (yield* this.#send(standby)) misses = 0;
       else misses++;
     }
   }
 
-  /** Sends the records from a position on. Returns true once the standby has them on disk. */
-  *#send(standby: string, position: number): Task<boolean> {
+  /** Sends the records that the standby may lack. Returns true once it has them on disk. */
+  *#send(standby: string): Task<boolean> {
     const { host, wal, options } = this.#log;
     const message: Replicate = {
       kind: 'replicate',
       token: this.token,
-      from: position,
-      previousToken: wal.tokenBefore(position),
-      records: wal.records.slice(position),
+      from: this.#sendFrom,
+      previousToken: wal.tokenBefore(this.#sendFrom),
+      records: wal.records.slice(this.#sendFrom),
     };
     const reply = yield* host.call<ReplicateReply>(standby, message, options.replyMicros);
-    if (reply === undefined) return false;
+    if (reply === undefined) {
+      this.#sendFrom = this.#replicated;
+      return false;
+    }
     if (!reply.isOk) {
-      this.#replicated = sharedLength(wal.ends(), reply.ends);
+      this.#sendFrom = sharedLength(wal.ends(), reply.ends);
+      this.#replicated = Math.min(this.#replicated, this.#sendFrom);
       if (reply.promised > this.token) yield* host.sleep(PAUSE_MICROS);
       return false;
     }
     this.#replicated = Math.max(this.#replicated, reply.length);
+    this.#sendFrom = this.#replicated;
     this.#countCommitted();
     return true;
   }
@@ -333,8 +337,9 @@ class Primary {
     this.#log.progress.notify();
   }
 
+  /** False as soon as this server has promised a later token: as a standby, it has a log that this term must not touch. */
   get #isCurrent(): boolean {
-    return this.#log.isCurrent(this);
+    return this.#log.isCurrent(this) && this.#log.lease.voter.promised <= this.token;
   }
 }
 

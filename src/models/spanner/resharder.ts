@@ -35,7 +35,7 @@ export class Resharder {
     const { tablet } = replica;
     if (tablet.hasSplitInto(into)) return { status: 'ok' };
     if (!tablet.canSplitAt(at)) return { status: 'refused', why: `no keys on both sides of ${at}` };
-    if (!(yield* this.#drain((key) => key >= at))) return { status: 'refused', why: 'keys stay in use' };
+    if (!(yield* this.#drain((key) => key >= at))) return this.#undrained();
     const voters = replica.log.options.firstVoters && replica.voters;
     const isChosen = yield* replica.propose({ type: 'split', at, into, floor: this.#floor(), voters });
     this.#isMoving = undefined;
@@ -50,7 +50,7 @@ export class Resharder {
     const { tablet } = replica;
     if (at === '' || tablet.range.low !== at) return { status: 'refused', why: `no tablet begins at ${at}` };
     if (!tablet.isFrozen) {
-      if (!(yield* this.#drain(() => true))) return { status: 'refused', why: 'keys stay in use' };
+      if (!(yield* this.#drain(() => true))) return this.#undrained();
       const isChosen = yield* replica.propose({ type: 'freeze', floor: this.#floor() });
       this.#isMoving = undefined;
       if (!isChosen) return { status: 'not-leading', leader: null };
@@ -87,6 +87,13 @@ export class Resharder {
     }
     if (this.#isMoving === isAffected) this.#isMoving = undefined;
     return false;
+  }
+
+  /** Without a lease it can't refuse: a successor may still choose what an earlier copy of the request has proposed. */
+  #undrained(): DoneReply {
+    return this.#manager.isServing
+      ? { status: 'refused', why: 'keys stay in use' }
+      : { status: 'not-leading', leader: null };
   }
 
   /**

@@ -59,7 +59,13 @@ export const SPANNER: System = {
 /** The initial tablet of a new cluster: bank accounts have their opening balance, all other keys are empty. */
 function openTablet(range: KeyRange): Handover {
   const accounts = ACCOUNTS.filter((account) => contains(range, account));
-  return { range, versions: accounts.map((key) => [key, [{ timestamp: 0, value: 100 }]]), floor: 0, changes: [] };
+  return {
+    range,
+    versions: accounts.map((key) => [key, [{ timestamp: 0, value: 100 }]]),
+    floor: 0,
+    changes: [],
+    outcomes: [],
+  };
 }
 
 /**

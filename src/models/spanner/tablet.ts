@@ -27,6 +27,8 @@ export interface Handover {
   readonly floor: number;
   /** Splits and merges that affected these keys. */
   readonly changes: readonly string[];
+  /** Transactions that have ended. A late copy of a prepare must not write a second time, wherever the keys are by then. */
+  readonly outcomes: readonly (readonly [id: string, outcome: Outcome])[];
 }
 
 /** The servers that have the replicas of a group; undefined in a cluster in which all servers have all groups. */
@@ -65,7 +67,6 @@ export interface TabletState {
   readonly isFrozen: boolean;
   readonly handover: Handover;
   readonly prepared: readonly PrepareCommand[];
-  readonly outcomes: readonly (readonly [id: string, outcome: Outcome])[];
   /** Groups that were split from this one, with their initial states. */
   readonly offspring: readonly Offspring[];
 }
@@ -81,7 +82,7 @@ export class Tablet {
   range: KeyRange;
   readonly store: VersionStore = new VersionStore();
   readonly prepared: Map<string, PrepareCommand> = new Map();
-  readonly outcomes: Map<string, Outcome> = new Map();
+  readonly outcomes: Map<string, Outcome>;
   /** Whether the group below has taken over the keys or is about to. This group no longer serves any. */
   isFrozen = false;
   /** The highest timestamp in the log, or in the logs of earlier owners of the keys. */
@@ -93,6 +94,7 @@ export class Tablet {
   constructor(origin: Handover, mechanisms: Pick<Mechanisms, 'isSplitRecognized'>) {
     this.range = origin.range;
     this.floor = origin.floor;
+    this.outcomes = new Map(origin.outcomes);
     this.#changes = new Set(origin.changes);
     this.#mechanisms = mechanisms;
     this.store.absorb(origin.versions);
@@ -180,19 +182,18 @@ export class Tablet {
       isFrozen: this.isFrozen,
       handover: this.handover(),
       prepared: [...this.prepared.values()],
-      outcomes: [...this.outcomes],
       offspring: this.#offspring,
     };
   }
 
   /** The state without values and transactions: enough to tell which group has which keys. */
   outline(): TabletState {
-    const handover = { range: this.range, versions: [], floor: this.floor, changes: [...this.#changes] };
-    return { isFrozen: this.isFrozen, handover, prepared: [], outcomes: [], offspring: this.#offspring };
+    const handover = { range: this.range, versions: [], floor: this.floor, changes: [...this.#changes], outcomes: [] };
+    return { isFrozen: this.isFrozen, handover, prepared: [], offspring: this.#offspring };
   }
 
   /** Replaces the state by a later one of the same group. */
-  install({ isFrozen, handover, prepared, outcomes, offspring }: TabletState): void {
+  install({ isFrozen, handover, prepared, offspring }: TabletState): void {
     this.isFrozen = isFrozen;
     this.range = handover.range;
     this.floor = handover.floor;
@@ -201,7 +202,7 @@ export class Tablet {
     for (const change of handover.changes) this.#changes.add(change);
     this.prepared.clear();
     for (const command of prepared) this.prepared.set(command.transaction.id, command);
-    for (const [id, outcome] of outcomes) this.outcomes.set(id, outcome);
+    for (const [id, outcome] of handover.outcomes) this.outcomes.set(id, outcome);
     this.#offspring = offspring;
   }
 
@@ -212,6 +213,7 @@ export class Tablet {
       versions: this.store.extract(() => true),
       floor: this.floor,
       changes: [...this.#changes],
+      outcomes: [...this.outcomes],
     };
   }
 
@@ -250,7 +252,7 @@ export class Tablet {
     this.#changes.add(splitInto(into));
     const range = { low: at, high: this.range.high };
     const versions = this.store.extract(isUpper);
-    const handover = { range, versions, floor: Math.max(floor, this.floor), changes: [...this.#changes] };
+    const handover = { ...this.handover(), range, versions, floor: Math.max(floor, this.floor) };
     this.store.drop(isUpper);
     this.range = { low: this.range.low, high: at };
     this.#offspring = [...this.#offspring, { group: into, origin: handover, voters }];
@@ -261,11 +263,13 @@ export class Tablet {
    * Takes over the keys of the group above, once. Rejects any other group's keys, because this group may have been
    * split or frozen meanwhile.
    */
-  #absorb(from: string, { range, versions, floor, changes }: Handover): undefined {
+  #absorb(from: string, { range, versions, floor, changes, outcomes }: Handover): undefined {
     if (this.hasAbsorbed(from) || !this.isBelow(range.low)) return;
     for (const change of [...changes, mergeOf(from)]) this.#changes.add(change);
     this.range = { low: this.range.low, high: range.high };
     this.store.absorb(versions);
+    // A transaction that is still prepared here ends with a command of its own.
+    for (const [id, outcome] of outcomes) if (!this.prepared.has(id)) this.outcomes.set(id, outcome);
     this.#raiseFloor(floor);
   }
 

@@ -76,16 +76,17 @@ export class ApiServer implements Program {
 
   /** The completer: completes payments of failed attempts, and voids authorizations that have expired. */
   *#finishStalled(): Task<void> {
-    for (;;) {
-      yield* this.#asked.wait(this.#pollMicros);
+    for (let hasReconciled = false; ;) {
+      // Reconciliation issues new tokens, which would expire during a long interval.
+      yield* this.#asked.wait(hasReconciled ? STALLED_POLL_MICROS : this.#pollMicros);
       const sweep = yield* this.#database.transact<Sweep>('sweep-keys', null);
       this.#host.sometimes('stripe: keys forgotten after their retention', (sweep?.forgotten ?? 0) > 0);
       for (const { key, order, request } of sweep?.stalled ?? []) {
         this.#host.reachable('stripe: stalled payment finished by the completer');
-        yield* this.#flow.run(key, order, request);
+        yield* this.#flow.run(key, order, request, true);
       }
       const unknown = sweep?.unknown ?? [];
-      if (unknown.length > 0) yield* this.#flow.reconcile(unknown);
+      hasReconciled = unknown.length > 0 && (yield* this.#flow.reconcile(unknown));
       for (const order of sweep?.expired ?? []) {
         this.#host.reachable('stripe: authorization expired');
         yield* this.#flow.run(order.key, order, order.key);

@@ -30,6 +30,8 @@ export interface ClaimArgument {
   /** Name of the new attempt. */
   readonly attempt: string;
   readonly isForced: boolean;
+  /** Whether it only continues a payment. Another attempt may have finished that since, and its key may be forgotten. */
+  readonly isCompleting: boolean;
 }
 
 export type Claim =
@@ -57,9 +59,9 @@ export const OUTBOX = 'outbox';
 
 /** Atomic phase 1: claims the key for this attempt, unless it is answered, refused or locked. */
 export function* claimKey(tx: Transaction, argument: ClaimArgument, now: number, mechanisms: Mechanisms): Task<Claim> {
-  const { key, attempt, isForced } = argument;
+  const { key, attempt, isForced, isCompleting } = argument;
   const found = isForced ? { status: 'absent' as const } : yield* lookUpKey(tx, argument, now, mechanisms);
-  if (found.status === 'absent') return yield* openKey(tx, argument, now, mechanisms);
+  if (found.status === 'absent' && !isCompleting) return yield* openKey(tx, argument, now, mechanisms);
   if (found.status !== 'claimed') return found;
   const row: KeyRow = { ...found.row, attempt, lockedUntil: now + KEY_LEASE_MICROS };
   yield* tx.put(KEYS, key, row);
@@ -94,7 +96,7 @@ export function* lookUpKey(
   { retentionMicros, isFingerprintChecked, hasKeyLease }: Mechanisms,
 ): Task<Claim> {
   const row = yield* tx.get<KeyRow>(KEYS, key);
-  if (row === undefined || now - row.createdAt >= retentionMicros) return { status: 'absent' };
+  if (row === undefined || isForgotten(row, now, retentionMicros)) return { status: 'absent' };
   if (isFingerprintChecked && canonicalText(row.order) !== canonicalText(order)) return { status: 'mismatch' };
   if (row.answer !== null) return { status: 'answered', answer: row.answer };
   const isFree = row.attempt === attempt || (hasKeyLease && now >= row.lockedUntil);
@@ -211,7 +213,7 @@ export function* sweepKeys(tx: Transaction, now: number, mechanisms: Mechanisms)
   const stalled: KeyRow[] = [];
   let forgotten = 0;
   for (const row of yield* tx.rows<KeyRow>(KEYS)) {
-    if (row.answer !== null && now - row.createdAt >= mechanisms.retentionMicros) {
+    if (isForgotten(row, now, mechanisms.retentionMicros)) {
       yield* tx.put(KEYS, row.key, null);
       forgotten++;
     } else if (row.answer === null && mechanisms.hasKeyLease && now >= row.lockedUntil) stalled.push(row);
@@ -224,6 +226,11 @@ export function* sweepKeys(tx: Transaction, now: number, mechanisms: Mechanisms)
     expired: yield* expiredAuthorizations(tx, now),
     forgotten,
   };
+}
+
+/** Whether a key is past its retention. An unfinished one never is: the completer would begin its payment anew. */
+function isForgotten({ answer, createdAt }: KeyRow, now: number, retentionMicros: number): boolean {
+  return answer !== null && now - createdAt >= retentionMicros;
 }
 
 /** The row of an attempt, locked; undefined if another attempt has taken over the key. */

@@ -50,9 +50,10 @@ export class PaymentFlow {
     this.#mechanisms = mechanisms;
   }
 
-  *run(key: string, order: PaymentOrder, request: string): Task<ApiReply> {
+  /** @param isCompleting whether to continue only a payment that has begun */
+  *run(key: string, order: PaymentOrder, request: string, isCompleting = false): Task<ApiReply> {
     const attempt = `${this.#host.name}.${this.#host.restarts}.${++this.#attempts}`;
-    const claim = yield* this.#claim({ key, order, request, attempt, isForced: false });
+    const claim = yield* this.#claim({ key, order, request, attempt, isForced: false, isCompleting });
     if (claim === undefined) return { status: 'unavailable' };
     this.#host.sometimes('stripe: key answered from its row', claim.status === 'answered');
     this.#host.sometimes('stripe: key busy with another request', claim.status === 'busy' && !claim.isOwn);
@@ -67,15 +68,16 @@ export class PaymentFlow {
 
   /**
    * Finds out what became of payments whose tokens have expired: the card network's statement has those that it
-   * executed.
+   * executed. Returns whether any of them can go on now.
    */
-  *reconcile(payments: readonly KeyRow[]): Task<void> {
+  *reconcile(payments: readonly KeyRow[]): Task<boolean> {
     const since = Math.min(...payments.map(({ issuedAt }) => issuedAt)) - CLOCK_MARGIN_MICROS;
     const statement = yield* this.#readStatement(since);
-    if (statement === undefined) return;
+    if (statement === undefined) return false;
     const result = yield* this.#database.transact<Reconciliation>('reconcile', statement);
     this.#host.sometimes('stripe: unknown payment found in the statement', (result?.found ?? 0) > 0);
     this.#host.sometimes('stripe: unknown payment missing in the statement', (result?.missing ?? 0) > 0);
+    return result !== undefined && result.found + result.missing > 0;
   }
 
   *#readStatement(since: number): Task<Statement | undefined> {

@@ -173,12 +173,19 @@ export class SessionRegistry {
   }
 }
 
+/** The notifications to one user. */
+interface Series {
+  /** How many more follow each other at short intervals. */
+  frequent: number;
+  readonly restarted: Condition;
+}
+
 /** Notifies offline users while messages are queued for them: frequently at first, then rarely. */
 export class Notifier {
   readonly #host: Host;
   readonly #gateway: string | undefined;
   readonly #isNeeded: (user: string) => boolean;
-  readonly #busy = new Set<string>();
+  readonly #series = new Map<string, Series>();
 
   /** @param isNeeded whether items are queued for a user who is not connected */
   constructor(host: Host, gateway: string | undefined, isNeeded: (user: string) => boolean) {
@@ -187,11 +194,17 @@ export class Notifier {
     this.#isNeeded = isNeeded;
   }
 
-  /** Starts to notify a user, unless that is in progress. */
+  /** Starts to notify a user. If that is in progress, notifications become frequent again. */
   notify(user: string): void {
-    if (this.#gateway === undefined || this.#busy.has(user)) return;
-    this.#busy.add(user);
-    this.#host.spawn(`notify ${user}`, this.#run(user, this.#gateway));
+    if (this.#gateway === undefined) return;
+    const known = this.#series.get(user);
+    if (known !== undefined) {
+      known.frequent = NOTIFY_OFTEN;
+      return known.restarted.notify();
+    }
+    const series = { frequent: NOTIFY_OFTEN, restarted: new Condition(this.#host, 'a reason to notify again') };
+    this.#series.set(user, series);
+    this.#host.spawn(`notify ${user}`, this.#run(user, this.#gateway, series));
   }
 
   /** Sends a single notification. Returns once the gateway has it, or after the timeout. */
@@ -200,13 +213,14 @@ export class Notifier {
     if (this.#gateway !== undefined) yield* this.#host.call<boolean>(this.#gateway, message, WAKE_TRY_MICROS);
   }
 
-  *#run(user: string, gateway: string): Task<void> {
+  *#run(user: string, gateway: string, series: Series): Task<void> {
     const message: Notify = { kind: 'notify', user };
-    for (let nth = 0; nth === 0 || this.#isNeeded(user); nth++) {
+    do {
       this.#host.sometimes('whatsapp: user notified', true);
       this.#host.send(gateway, message);
-      yield* this.#host.sleep(nth < NOTIFY_OFTEN ? NOTIFY_EVERY_MICROS : NOTIFY_RARELY_MICROS);
-    }
-    this.#busy.delete(user);
+      if (series.frequent-- > 0) yield* this.#host.sleep(NOTIFY_EVERY_MICROS);
+      else yield* series.restarted.wait(NOTIFY_RARELY_MICROS);
+    } while (this.#isNeeded(user));
+    this.#series.delete(user);
   }
 }

@@ -155,7 +155,8 @@ export class Link {
 
   /** Pings the session until it is gone. */
   *#keep(link: OpenLink): Task<void> {
-    const nextMicros = this.#isIdle ? IDLE_EVERY_MICROS : PING_EVERY_MICROS;
+    const wasIdle = this.#isIdle;
+    const nextMicros = wasIdle ? IDLE_EVERY_MICROS : PING_EVERY_MICROS;
     const message: Ping = { kind: 'ping', session: link.session, nextMicros };
     const isAlive = yield* this.#host.call<boolean>(link.server, message, PING_TRY_MICROS);
     if (isAlive !== true) {
@@ -163,7 +164,8 @@ export class Link {
       this.#sayBye(link);
       return this.lost(link);
     }
-    if (this.#open === link) yield* this.#changed.wait(nextMicros);
+    const isUsedSince = wasIdle && !this.#isIdle;
+    if (this.#open === link && !isUsedSince) yield* this.#changed.wait(nextMicros);
   }
 
   #hangUp(): void {

@@ -21,6 +21,7 @@ import type {
   SubmitReply,
 } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
+import { Condition } from '../../simulation/condition.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
 
@@ -42,6 +43,8 @@ export class Session implements Actor {
   readonly #self: Child;
   readonly #shard: LeaderSession;
   readonly #mechanisms: Mechanisms;
+  /** Notified when an idle device is in use again. The shard may have dropped its registration meanwhile. */
+  readonly #woken: Condition;
   #nextPingMicros = PING_EVERY_MICROS;
   #heardAt: number;
   #isSilent = false;
@@ -54,6 +57,7 @@ export class Session implements Actor {
     this.connection = connection;
     this.#shard = shard;
     this.#mechanisms = mechanisms;
+    this.#woken = new Condition(host, 'its device to be used');
     this.#heardAt = host.now();
   }
 
@@ -72,6 +76,7 @@ export class Session implements Actor {
   /** Called for a ping; `nextMicros` is the time until the next one. */
   pinged(nextMicros: number): void {
     this.#heardAt = this.#host.now();
+    if (nextMicros < this.#nextPingMicros) this.#woken.notify();
     this.#nextPingMicros = nextMicros;
   }
 
@@ -120,7 +125,7 @@ export class Session implements Actor {
       const reply = yield* this.#shard.ask<AttachReply>(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
       if (reply?.status === 'replaced') return this.close();
       if (reply === undefined) continue;
-      yield* this.#host.sleep(Math.max(ATTACH_EVERY_MICROS, this.#nextPingMicros));
+      yield* this.#woken.wait(Math.max(ATTACH_EVERY_MICROS, this.#nextPingMicros));
       const silence = this.#host.now() - this.#heardAt;
       this.#isSilent = silence > this.#nextPingMicros + PING_GRACE_MICROS;
       this.#host.sometimes('whatsapp: session of a silent device closed', this.#isSilent);

@@ -176,8 +176,9 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
     if (this.#isAwaited(user)) this.#notifier.notify(user);
   }
 
+  /** Does not ask for a valid lease: one that has lapsed can be renewed, and then nothing would start the notifier again. */
   #isAwaited(user: string): boolean {
-    if (!this.#store.isServing || this.#registry.attachmentOf(user) !== undefined) return false;
+    if (!this.isPrimary() || this.#registry.attachmentOf(user) !== undefined) return false;
     return this.#mailboxes.waitingFor(this.#store.rows, user).length > 0;
   }
 

@@ -4,6 +4,7 @@ import type { LogRecord } from '../../../src/models/kafka/partition-log.ts';
 import { type BrokerContext, Replica } from '../../../src/models/kafka/replica.ts';
 import { CORRECT } from '../../../src/models/kafka/variants.ts';
 import type { Host } from '../../../src/simulation/host.ts';
+import type { Request } from '../../../src/simulation/request.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { clusterOf } from '../cluster.ts';
@@ -17,6 +18,8 @@ export class KafkaBroker {
   readonly context: BrokerContext;
   /** What it asked the controller for, in order. */
   readonly proposed: MetadataCommand[] = [];
+  /** What the other brokers do with its requests. */
+  onRequest: (request: Request) => void = () => undefined;
   readonly #simulation: Simulation;
   readonly #metadata: Metadata;
   #slot = 0;
@@ -24,7 +27,8 @@ export class KafkaBroker {
   /** The first broker leads the partition, and all three are in sync. */
   constructor(name: string, settings: Partial<Config> = {}) {
     const hosts = new Map<string, Host>();
-    this.#simulation = clusterOf({ start: (host) => void hosts.set(host.name, host) }, { names: BROKERS });
+    const start = (host: Host): void => void hosts.set(host.name, host);
+    this.#simulation = clusterOf({ start, receive: (request) => this.onRequest(request) }, { names: BROKERS });
     this.#simulation.start();
     const host = hosts.get(name);
     if (host === undefined) throw new Error(`no node is called ${name}`);

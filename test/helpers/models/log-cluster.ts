@@ -1,5 +1,5 @@
 import type { IntervalClock } from '../../../src/models/parts/true-time.ts';
-import { CORRECT_LOG, type LogMechanisms } from '../../../src/models/parts/replicated-log/messages.ts';
+import { CORRECT_LOG, type LogMechanisms, type LogMessage } from '../../../src/models/parts/replicated-log/messages.ts';
 import { type LogOwner, ReplicatedLog } from '../../../src/models/parts/replicated-log/replicated-log.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../../src/nemesis/nemesis.ts';
@@ -17,6 +17,8 @@ interface LogClusterOptions {
   readonly faults?: readonly Fault[];
   /** How long a leader waits between two commands. */
   readonly thinkMicros?: number;
+  /** Whether leaders propose only what the test tells them to. */
+  readonly isScripted?: boolean;
   /** After how long without an answer a leader resigns. */
   readonly resignMicros?: number;
   /** After how many commands a snapshot takes their place. */
@@ -40,6 +42,11 @@ export class LogCluster {
   readonly applied: Map<number, Set<string>> = new Map();
   /** Commands that their leader knows to be chosen. */
   readonly acknowledged: Set<string> = new Set();
+  /** Commands that a server applied although it had been told that their timestamps were closed. */
+  readonly belowClosed: Set<string> = new Set();
+  /** Decides which requests never arrive. */
+  isLost: (from: string, to: string, message: LogMessage) => boolean = () => false;
+  readonly #timestamps = new Map<unknown, number>();
   readonly #logs = new Map<string, ReplicatedLog>();
   readonly #options: LogClusterOptions;
   #proposals = 0;
@@ -68,6 +75,12 @@ export class LogCluster {
     for (const end = kernel.nowMicros + withinMicros; kernel.nowMicros < end; kernel.runUntil(kernel.nowMicros + 1_000))
       if (condition()) return true;
     return condition();
+  }
+
+  /** Lets a server propose a command, with the present timestamp. */
+  propose(name: string, command: string): void {
+    const log = this.logOf(name);
+    log.host.spawn('propose', this.#proposeOne(log, command));
   }
 
   /** Servers whose lease runs at this moment of true time. */
@@ -122,11 +135,15 @@ export class LogCluster {
       now: () => ({ earliest: host.now() - UNCERTAINTY_MICROS, latest: host.now() + UNCERTAINTY_MICROS }),
     };
     let state: readonly (readonly [slot: number, command: unknown])[] = [];
+    let closed = -Infinity;
     const owner: LogOwner = {
       apply: (slot, command) => {
         state = [...state, [slot, command]];
         this.#note(slot, command);
+        if ((this.#timestamps.get(command) ?? Infinity) <= closed) this.belowClosed.add(String(command));
       },
+      closeTimestamp: () => clock.now().earliest,
+      timestampClosed: (timestamp) => void (closed = Math.max(closed, timestamp)),
       takeSnapshot: () => state,
       installSnapshot: (installed) => {
         state = installed as typeof state;
@@ -149,7 +166,10 @@ export class LogCluster {
     };
     const log = new ReplicatedLog(host, clock, options, owner);
     this.#logs.set(host.name, log);
-    return { start: () => log.start(), receive: (request: Request) => log.receive(request) };
+    const receive = (request: Request): void => {
+      if (!this.isLost(request.from, host.name, request.message as LogMessage)) log.receive(request);
+    };
+    return { start: () => log.start(), receive };
   }
 
   #note(slot: number, command: unknown): void {
@@ -158,7 +178,8 @@ export class LogCluster {
   }
 
   *#propose(host: Host): Task<void> {
-    const { thinkMicros = 20_000 } = this.#options;
+    const { thinkMicros = 20_000, isScripted = false } = this.#options;
+    if (isScripted) return;
     const log = this.logOf(host.name);
     const { leadership } = log;
     while (log.leadership === leadership) {
@@ -167,8 +188,13 @@ export class LogCluster {
         const first = host.randomBelow(this.names.length);
         host.spawn('move', leadership.reconfigure([...this.names, ...this.names].slice(first, first + 3)));
       }
-      if (yield* log.propose(command)) this.acknowledged.add(command);
+      yield* this.#proposeOne(log, command);
       yield* host.sleep(thinkMicros);
     }
+  }
+
+  *#proposeOne(log: ReplicatedLog, command: string): Task<void> {
+    this.#timestamps.set(command, log.clock.now().latest);
+    if (yield* log.propose(command)) this.acknowledged.add(command);
   }
 }

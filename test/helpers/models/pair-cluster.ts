@@ -50,6 +50,13 @@ export class PairCluster {
     return this.names.filter((name) => this.#isUp(name) && this.#logs.get(name)?.serving !== undefined);
   }
 
+  /** The log of the present incarnation of a server. */
+  logOf(name: string): PrimaryBackupLog {
+    const log = this.#logs.get(name);
+    if (log === undefined) throw new Error(`${name} never ran`);
+    return log;
+  }
+
   /** Cuts or mends a server off from all others. */
   setReach(name: string, state: 'cut' | 'mended'): void {
     const { network } = this.simulation.kernel;

@@ -227,3 +227,19 @@ describe('Disk.replace', () => {
     expect([...left].sort()).toEqual(['[1,2]', '[10]']);
   });
 });
+
+test('a write-back makes records durable without a process, until the power is lost', () => {
+  const kept = outcomes((disk, kernel) => {
+    disk.beginWriteBack(1_000_000);
+    disk.append('l', 1);
+    kernel.runUntil(1_000_000 + SYNC_ENDS_MICROS);
+  });
+  expect(kept).toEqual(new Set(['[1]']));
+  const afterPowerLoss = outcomes((disk, kernel) => {
+    disk.beginWriteBack(1_000_000);
+    disk.losePower(0);
+    disk.append('l', 1);
+    kernel.runUntil(3_000_000);
+  });
+  expect(afterPowerLoss).toContain('[]');
+});

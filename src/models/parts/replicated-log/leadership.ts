@@ -65,6 +65,14 @@ export class Leadership {
     return this.#log.leadership === this;
   }
 
+  /**
+   * Whether its barrier is chosen. Until then, a later leader can still choose older commands: with timestamps that this one
+   * would close, or a reconfiguration that gives its next slots to other voters.
+   */
+  get #hasTakenOver(): boolean {
+    return this.#log.barrier === this.ballot;
+  }
+
   /** Whether the lease has certainly not expired, by true time. */
   holdsLease(): boolean {
     return this.isCurrent && !this.#isEnding && this.#log.clock.now().latest < this.#leaseUntil;
@@ -83,7 +91,7 @@ export class Leadership {
    * unknown.
    */
   *propose(command: unknown): Task<boolean> {
-    return !this.#isEnding && (yield* this.#append(command));
+    return this.#hasTakenOver && !this.#isEnding && (yield* this.#append(command));
   }
 
   /** Hands the group to other voters, once the released lease is over by every clock. Returns as `propose` does. */
@@ -117,7 +125,7 @@ export class Leadership {
       return this.#log.host.spawn(`take over slot ${first + nth}`, this.#append(command));
     });
     for (const result of pending) yield* this.#log.host.wait(result, Infinity, 'the log to be taken over');
-    const isDone = yield* this.propose({ barrier: this.ballot } satisfies Barrier);
+    const isDone = !this.#isEnding && (yield* this.#append({ barrier: this.ballot } satisfies Barrier));
     if (isDone && this.isCurrent) this.#log.owner.elected();
   }
 
@@ -191,7 +199,7 @@ export class Leadership {
       group: options.group,
       ballot: this.ballot,
       chosenUpTo: this.#log.chosenUpTo,
-      closedTimestamp: (this.holdsLease() ? owner.closeTimestamp?.() : undefined) ?? null,
+      closedTimestamp: (this.#hasTakenOver && this.holdsLease() ? owner.closeTimestamp?.() : undefined) ?? null,
       closedBeforeSlot: this.#nextSlot,
       idleMicros,
     };
@@ -237,7 +245,10 @@ function isOk(reply: AcceptReply | PrepareReply): boolean {
   return reply.isOk;
 }
 
-/** The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. */
+/**
+ * The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. So may those after
+ * the last entry that no barrier rules out: this leader may have missed a reconfiguration that a rival still gets chosen.
+ */
 function inheritedCommands(
   { chosenUpTo, options, barrier }: ReplicatedLog,
   reported: readonly AcceptedEntry[],
@@ -245,13 +256,15 @@ function inheritedCommands(
   const end = reported.reduce((most, { slot }) => Math.max(most, slot + 1), chosenUpTo);
   const commands: unknown[] = [];
   let least = barrier;
+  let count = 0;
   for (let slot = chosenUpTo; slot < end && !isReconfiguration(commands.at(-1)); slot++) {
     const entries = reported.filter((entry) => entry.slot === slot && entry.ballot >= least);
     const command = options.mechanisms.commandToPropose(entries);
     if (isBarrier(command)) least = Math.max(least, command.barrier);
     commands.push(command);
+    if (entries.length > 0) count = commands.length;
   }
-  return commands;
+  return commands.slice(0, count);
 }
 
 /** The pre-vote: whether a majority would follow a new leader. */
@@ -270,7 +283,7 @@ export function* hasSupport({ host, options, configuration, majority }: Replicat
 export function* campaign(log: ReplicatedLog, highestSeen: Ballot): Task<Leadership | undefined> {
   const { host, clock, majority, acceptor, configuration } = log;
   const { group, members, electionMicros, leaseMicros } = log.options;
-  const highest = Math.max(acceptor.promised, configuration.ballot, highestSeen);
+  const highest = Math.max(acceptor.promised, configuration.ballot, log.barrier, highestSeen);
   const ballot = ballotAbove(highest, members.indexOf(host.name));
   const leaseUntil = clock.now().earliest + leaseMicros;
   const prepare: Prepare = { kind: 'prepare', group, ballot, fromSlot: log.chosenUpTo };

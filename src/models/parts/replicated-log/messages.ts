@@ -63,7 +63,7 @@ export interface Heartbeat extends Message {
   readonly group: string;
   readonly ballot: Ballot;
   readonly chosenUpTo: number;
-  /** Closed timestamp: valid for a follower that has applied all slots below `closedBeforeSlot`. Null without a lease. */
+  /** Closed timestamp: valid for a follower that has applied all slots below `closedBeforeSlot`. Null if none is closed. */
   readonly closedTimestamp: number | null;
   readonly closedBeforeSlot: number;
   /** Set by an idle leader: extra time until its next heartbeat. */
@@ -94,7 +94,7 @@ export interface LogSnapshot {
   readonly state: unknown;
   /** Absent while the group has its first voters. */
   readonly configuration?: Configuration | undefined;
-  /** Ballot of the last `Barrier` that these voters have chosen. */
+  /** Ballot of the last chosen `Barrier`. */
   readonly barrier?: Ballot | undefined;
 }
 

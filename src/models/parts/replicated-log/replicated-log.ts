@@ -85,7 +85,7 @@ export class ReplicatedLog {
   readonly progress: Condition;
   /** Notified when there is new work. Wakes an idle leader. */
   readonly wanted: Condition;
-  /** Ballot of the last `Barrier` that the present voters have chosen. */
+  /** Ballot of the last chosen `Barrier`. It outlasts a reconfiguration, as do the entries that it rules out. */
   barrier: Ballot = NO_BALLOT;
   /** Chosen commands from slot `#truncatedBelow` on, without gaps. */
   #chosen: unknown[] = [];
@@ -201,7 +201,6 @@ export class ReplicatedLog {
    */
   #reconfigure({ nextVoters, ballot }: Reconfiguration): void {
     this.#configuration = { voters: nextVoters, ballot, fromSlot: this.chosenUpTo };
-    this.barrier = NO_BALLOT;
     this.#truncate();
     if (this.#leadership === undefined) return;
     this.host.reachable('log: voters changed');
@@ -325,18 +324,21 @@ export class ReplicatedLog {
     this.#applyClosed();
   }
 
-  /** Fetches chosen entries that are missing here, as commands or as a snapshot, and applies them. */
+  /**
+   * Fetches chosen entries that are missing here, as commands or as a snapshot, and applies them. A leader ignores them: its
+   * followers take what it calls chosen to be what it proposed, but a successor may have chosen something else.
+   */
   *catchUpFrom(replica: string, ballot: Ballot): Task<void> {
     this.#isFetching = true;
     const fromSlot = this.chosenUpTo;
     const message: Fetch = { kind: 'fetch', group: this.options.group, fromSlot };
     const reply = yield* this.host.call<FetchReply>(replica, message, 2 * this.options.heartbeatMicros);
     this.#isFetching = false;
-    if (reply === undefined) return;
+    if (reply === undefined || this.#leadership !== undefined) return;
     this.host.reachable('log: replica caught up by fetching');
     this.host.recordMax('log: commands fetched at once', reply.commands.length);
     const { snapshot } = reply;
-    if (snapshot !== null && snapshot.slot > this.chosenUpTo && this.#leadership === undefined) {
+    if (snapshot !== null && snapshot.slot > this.chosenUpTo) {
       this.host.reachable('log: snapshot installed from another replica');
       this.acceptor.truncate(snapshot);
       this.#install(snapshot);

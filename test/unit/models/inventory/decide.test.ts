@@ -46,7 +46,7 @@ describe('a reservation', () => {
 
   test('that finds too few looks at other counters first, then is refused for good', () => {
     expect(told(decide(stripe(1), reserve, rules, 'unknown'))).toBe('gather');
-    expect(told(decide(stripe(1), reserve, rules, 'gathered'))).toEqual(['sold out', [], [['refused', null]]]);
+    expect(told(decide(stripe(1), reserve, rules, 'sold-out'))).toEqual(['sold out', [], [['refused', null]]]);
   });
 
   test.each<[ReservationStatus, string]>([

@@ -44,3 +44,29 @@ test('a member keeps what it has through a rebalance in which it took part', () 
 test('a member whose generation ended without it gives up even what it is given again', () => {
   expect(givenUp(true)[0]).toBe(PARTITION);
 });
+
+test.each([
+  { isCooperative: true, lostJoin: 3, expected: [[], [PARTITION], [], []] },
+  { isCooperative: false, lostJoin: 2, expected: [[], [], []] },
+])(
+  'a member that has given up a partition repeats a lost join unasked (cooperative: $isCooperative)',
+  ({ isCooperative, lostJoin, expected }) => {
+    const owned: (readonly string[])[] = [];
+    const receive = (request: Request): void => {
+      const message = request.message as KafkaMessage;
+      if (message.kind !== 'join-group') return request.reply({ status: 'ok', mustJoin: owned.length === 1 });
+      const generation = owned.push(message.owned);
+      const partitions = generation === 1 ? [PARTITION] : [];
+      if (generation !== lostJoin) request.reply({ status: 'ok', generation, partitions, wasLeftBehind: false });
+    };
+    function* work(host: Host): Task<void> {
+      const drawn = readConfig({ ...drawConfig(new Random('member')), isCooperative });
+      // A join has one try.
+      const config = { ...drawn, tryTimeoutMicros: drawn.memberSessionMicros };
+      const session = new Session(host, config, [BROKER], BROKER);
+      yield* new GroupMember(host, config, session, () => undefined).awaitPartitions(Infinity);
+    }
+    clusterWithTask(work, receive, { names: ['n1', BROKER] }).kernel.runUntil(10_000_000);
+    expect(owned).toEqual(expected);
+  },
+);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkLeaseDisjointness } from '../../../../src/checkers/leases/lease-disjointness.ts';
 import { History } from '../../../../src/history/history.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import { drawLogFaults } from '../../../helpers/models/draw-log-faults.ts';
 import { PairCluster } from '../../../helpers/models/pair-cluster.ts';
 
@@ -56,6 +57,73 @@ test('alone, a server acknowledges nothing and soon serves nothing', () => {
   cluster.runUntil(4 * SECOND);
   expect(cluster.acknowledged.size - before).toBeLessThan(2);
   expect(cluster.serving()).toEqual([]);
+});
+
+/** A cluster in which a primary serves, with its standby and the third server. */
+function paired(): { cluster: PairCluster; primary: string; standby: string; third: string } {
+  const cluster = new PairCluster();
+  cluster.runUntil(2 * SECOND);
+  const [primary = ''] = cluster.serving();
+  const [standby = '', third = ''] = cluster.names
+    .filter((name) => name !== primary)
+    .toSorted((a, b) => cluster.logOf(b).wal.length - cluster.logOf(a).wal.length);
+  return { cluster, primary, standby, third };
+}
+
+/** Above the token of any primary in these tests. */
+const LATER_TOKEN = 6_400;
+
+test('a record that a standby has not synced is not committed when the standby refuses and names it', () => {
+  const { cluster, primary, standby } = paired();
+  const log = cluster.logOf(standby);
+  const { disk } = cluster.simulation.nodeNamed(primary);
+  cluster.simulation.nodeNamed(standby).disk.beginStall();
+  disk.beginStall();
+  cluster.runUntil(2 * SECOND + 30_000);
+  const line = log.wal.records.at(-1)?.change;
+  expect(cluster.acknowledged).not.toContain(line);
+  log.host.spawn('promise', log.lease.voter.promise(LATER_TOKEN));
+  // The primary's first request times out after 100 ms, and the second one is refused.
+  cluster.runUntil(2 * SECOND + 135_000);
+  disk.endStall();
+  cluster.runUntil(2 * SECOND + 140_000);
+  expect(cluster.acknowledged).not.toContain(line);
+});
+
+test.each([
+  { kind: 'lease-renewal', token: LATER_TOKEN, lengthMicros: 1 },
+  { kind: 'fetch-tail', token: LATER_TOKEN, ends: [] },
+  { kind: 'replicate', token: LATER_TOKEN, from: 0, previousToken: 0, records: [] },
+])('whoever has answered $kind still refuses lower tokens after a loss of power', (message) => {
+  const { cluster, standby, third } = paired();
+  const node = cluster.simulation.nodeNamed(standby);
+  const log = cluster.logOf(standby);
+  node.disk.slowMicros = SECOND;
+  log.host.spawn('promise', log.lease.voter.promise(LATER_TOKEN));
+  node.disk.slowMicros = 0;
+  const answer = cluster.logOf(third).host.ask(standby, message);
+  cluster.runUntil(2 * SECOND + 50_000);
+  expect(answer.value).toMatchObject({ isOk: true });
+  cluster.simulation.crash(node);
+  node.disk.loseUnsynced();
+  cluster.simulation.restart(node);
+  expect(cluster.logOf(standby).lease.voter.promised).toBe(LATER_TOKEN);
+});
+
+test('a log that arrives for a former primary does not replace what it has got as a standby since', () => {
+  const { cluster, primary, standby, third } = paired();
+  const log = cluster.logOf(third);
+  log.elected(LATER_TOKEN, { token: 1, version: 1, value: { leader: primary, standby } });
+  const record = { type: 'line', token: LATER_TOKEN + 1, change: 'of the successor' };
+  log.host.send(third, {
+    kind: 'replicate',
+    token: record.token,
+    from: 0,
+    previousToken: 0,
+    records: [record],
+  } as Message);
+  cluster.runUntil(2 * SECOND + 50_000);
+  expect(log.wal.records).toEqual([record]);
 });
 
 /** Lines lost and terms served over seeds, under a swarm of faults. */

@@ -6,7 +6,7 @@ import { type Mechanisms, mechanismsOf } from '../../../../src/models/spanner/va
 import { clusterOf } from '../../../helpers/cluster.ts';
 
 const SECOND = 1_000_000;
-const ORIGIN: Handover = { range: { low: '', high: '' }, versions: [], floor: 0, changes: [] };
+const ORIGIN: Handover = { range: { low: '', high: '' }, versions: [], floor: 0, changes: [], outcomes: [] };
 
 /** Three replicas of one group after three seconds, and the one that serves. */
 function elect(mechanisms: Mechanisms) {

@@ -8,7 +8,7 @@ import {
   type Write,
 } from '../../../../src/models/spanner/tablet.ts';
 
-const WHOLE: Handover = { range: { low: '', high: 'm' }, versions: [], floor: 0, changes: [] };
+const WHOLE: Handover = { range: { low: '', high: 'm' }, versions: [], floor: 0, changes: [], outcomes: [] };
 const MECHANISMS = { isSplitRecognized: true };
 
 function append(key: string, value: number): Write {
@@ -198,7 +198,7 @@ describe('a tablet', () => {
   });
 
   test('frozen, it neither splits nor absorbs: its keys are on their way', () => {
-    const handover: Handover = { range: { low: 'm', high: 'z' }, versions: [], floor: 0, changes: [] };
+    const handover: Handover = { range: { low: 'm', high: 'z' }, versions: [], floor: 0, changes: [], outcomes: [] };
     const tablet = tabletAfter({ type: 'freeze', floor: 10 });
     expect(tablet.apply({ type: 'split', at: 'e', into: 'g3', floor: 20 })).toBeUndefined();
     tablet.apply({ type: 'absorb', from: 'g9', handover });
@@ -211,7 +211,7 @@ describe('a tablet', () => {
   });
 
   test('absorbs no keys that are not right above its own', () => {
-    const handover: Handover = { range: { low: 'x', high: 'z' }, versions: [], floor: 0, changes: [] };
+    const handover: Handover = { range: { low: 'x', high: 'z' }, versions: [], floor: 0, changes: [], outcomes: [] };
     const tablet = tabletAfter({ type: 'absorb', from: 'g9', handover });
     expect(tablet.range).toEqual(WHOLE.range);
     expect(tablet.hasAbsorbed('g9')).toBe(false);
@@ -219,6 +219,28 @@ describe('a tablet', () => {
 });
 
 test('a tablet that takes over keys gives their later writes later timestamps', () => {
-  const handover: Handover = { range: { low: 'm', high: '' }, versions: [], floor: 99, changes: [] };
+  const handover: Handover = { range: { low: 'm', high: '' }, versions: [], floor: 99, changes: [], outcomes: [] };
   expect(tabletAfter({ type: 'absorb', from: 'g2', handover }).floor).toBe(99);
+});
+
+describe('a late copy of the prepare of a committed transaction', () => {
+  const late = prepare('t1', 10, [append('h', 1)]);
+  const decide: Command = { type: 'decide', id: 't1', timestamp: 11 };
+  const splitOff = (lower: Tablet): Tablet =>
+    new Tablet(lower.apply({ type: 'split', at: 'e', into: 'g3', floor: 5 }) ?? WHOLE, MECHANISMS);
+
+  test('writes nothing in a group that has got the key by a split', () => {
+    const upper = splitOff(tabletAfter(late, decide));
+    for (const again of [late, decide]) upper.apply(again);
+    expect(upper.latest('h')).toEqual([1]);
+  });
+
+  test('writes nothing in a group that has got the key by a merge', () => {
+    const lower = tabletAfter();
+    const upper = splitOff(lower);
+    for (const first of [late, decide]) upper.apply(first);
+    lower.apply({ type: 'absorb', from: 'g3', handover: upper.handover() });
+    for (const again of [late, decide]) lower.apply(again);
+    expect(lower.latest('h')).toEqual([1]);
+  });
 });

@@ -3,6 +3,7 @@ import {
   AUTHORIZATION_MICROS,
   CLOCK_MARGIN_MICROS,
   KEY_LEASE_MICROS,
+  RETENTION_MICROS,
   TOKEN_MICROS,
 } from '../../../../src/models/stripe/config.ts';
 import {
@@ -26,7 +27,14 @@ const MECHANISMS = mechanismsOf(null);
 const ORDER = { type: 'charge', key: 'order-1', merchant: 'm', card: 'c', amount: 100 } as const;
 
 function claim(database: Database, attempt: string, now: number, order: PaymentOrder = ORDER): Claim {
-  const argument = { key: order.key, order, request: `request of ${attempt}`, attempt, isForced: false };
+  const argument = {
+    key: order.key,
+    order,
+    request: `request of ${attempt}`,
+    attempt,
+    isForced: false,
+    isCompleting: attempt === 'completer',
+  };
   return database.perform((tx) => claimKey(tx, argument, now, MECHANISMS));
 }
 
@@ -60,6 +68,16 @@ test('an attempt that lost its key to another one changes nothing any more', () 
 function sweep(database: Database, now: number): Sweep {
   return database.perform((tx) => sweepKeys(tx, now, MECHANISMS));
 }
+
+test('a key is forgotten after its retention only if its payment is finished', () => {
+  const database = new Database();
+  claim(database, 'first', 0);
+  record(database, ORDER.key, 'first', true);
+  expect(claim(database, 'second', RETENTION_MICROS)).toMatchObject({ row: { id: 'ch_first', point: 'accepted' } });
+  finish(database, ORDER.key, 'second');
+  expect(claim(database, 'completer', RETENTION_MICROS)).toEqual({ status: 'absent' });
+  expect(claim(database, 'third', RETENTION_MICROS)).toMatchObject({ row: { id: 'ch_third', point: 'started' } });
+});
 
 describe('a payment whose outcome is unknown', () => {
   const reconcile = (database: Database, until: number, ...tokens: string[]): Reconciliation =>

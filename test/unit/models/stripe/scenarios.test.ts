@@ -77,6 +77,20 @@ describe('a crash after the card network captured and before the key is complete
   });
 });
 
+test('a charge that the card network missed during a long outage is finished without another request', () => {
+  const simulation = start(null, ['c1', 2 * SECOND, 'charge', ORDER]);
+  const [network, client] = [simulation.nodeNamed('card-network'), simulation.nodeNamed('c1')];
+  const apis = simulation.nodes.filter(({ name }) => name.startsWith('api-'));
+  simulation.crash(network);
+  simulation.kernel.runUntil(3 * SECOND);
+  // One completer is left, so that no other one sweeps by chance while the new token is valid.
+  for (const node of [client, ...apis.slice(1)]) simulation.crash(node);
+  simulation.kernel.runUntil(60 * SECOND);
+  simulation.restart(network);
+  simulation.kernel.runUntil(2 * HOUR);
+  expect(linesOf(simulation, 'network-entry')).toHaveLength(1);
+});
+
 describe('an authorization whose answer is lost, while the card network goes down', () => {
   function timeOut(variant: string | null): Simulation {
     const again: Step = ['c3', 9 * SECOND, 'authorize', ORDER];

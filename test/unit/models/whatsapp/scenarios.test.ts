@@ -3,6 +3,7 @@ import { judge } from '../../../../src/claims/judge.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import type { SystemPlan } from '../../../../src/models/system.ts';
+import { Directory } from '../../../../src/models/whatsapp/directory.ts';
 import { makeTopology } from '../../../../src/models/whatsapp/workload.ts';
 import { WHATSAPP } from '../../../../src/models/whatsapp/whatsapp.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
@@ -10,15 +11,18 @@ import type { PlannedOperation } from '../../../../src/workloads/planned-operati
 
 const SECOND = 1_000_000;
 
-type Step = readonly [client: string, thinkMicros: number, f: string, value: unknown];
+type Step = readonly [client: string, thinkMicros: number, f: string, value: unknown, phase?: 'chaos' | 'final'];
+
+/** When operations of the final phase begin to think. */
+const FINAL = 24 * SECOND;
 
 const write = (client: string, thinkMicros: number, to: string, ...bodies: readonly string[]): Step => {
   return [client, thinkMicros, 'send', { from: client, to, bodies }];
 };
 
 function start(variant: string | null, ...steps: readonly Step[]): Simulation {
-  const operations = steps.map(([client, thinkMicros, f, value], id): PlannedOperation => {
-    return { id, client, phase: 'chaos', thinkMicros, f, value };
+  const operations = steps.map(([client, thinkMicros, f, value, phase = 'chaos'], id): PlannedOperation => {
+    return { id, client, phase, thinkMicros, f, value };
   });
   const settings = { sessionsAtOnce: 50, connectionsPerSecond: 1_000 };
   const plan: SystemPlan = { variant, topology: makeTopology(), settings, operations };
@@ -113,6 +117,47 @@ describe('a device that is away', () => {
 test('a sleeping app is woken by a notification', () => {
   const simulation = start(null, ['c3', 2 * SECOND, 'sleep', { user: 'c3' }], write('c1', 3 * SECOND, 'c3', 'a'));
   simulation.kernel.runUntil(5 * SECOND);
+  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
+});
+
+test('a lost notification is repeated after the primary’s lease has lapsed and was renewed', () => {
+  const simulation = start(null, ['c3', 2 * SECOND, 'sleep', { user: 'c3' }], write('c1', 3 * SECOND, 'c3', 'a'));
+  const stores = makeTopology().servers.filter(({ votes }) => votes);
+  const gateway = simulation.nodeNamed(new Directory(makeTopology()).pushGateway ?? '');
+  simulation.crash(gateway);
+  simulation.kernel.runUntil(4.5 * SECOND);
+  simulation.restart(gateway);
+  const terms = (): Set<unknown> => new Set(linesOf(simulation, 'lease').map(({ process }) => process));
+  const before = terms();
+  for (const { name } of stores) simulation.beginPause(simulation.nodeNamed(name));
+  simulation.kernel.runUntil(7 * SECOND);
+  for (const { name } of stores) simulation.endPause(simulation.nodeNamed(name));
+  simulation.kernel.runUntil(11 * SECOND);
+  expect(terms()).toEqual(before);
+  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
+});
+
+test('a user who was away for long is notified at once of a later message', () => {
+  const simulation = start(
+    null,
+    ['c3', SECOND, 'offline', { user: 'c3', micros: 30 * SECOND }],
+    ['c3', 20 * SECOND, 'sleep', { user: 'c3' }, 'final'],
+    write('c1', 2 * SECOND, 'c3', 'a'),
+    ['c1', 30 * SECOND, 'send', { from: 'c1', to: 'c3', bodies: ['b'] }, 'final'],
+  );
+  simulation.kernel.runUntil(FINAL + 35 * SECOND);
+  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a', 'b']);
+});
+
+test('an idle session that its shard has given up registers again when a notification wakes its device', () => {
+  const simulation = start(null, ['c1', 40 * SECOND, 'send', { from: 'c1', to: 'c3', bodies: ['a'] }, 'final']);
+  const { network } = simulation.kernel;
+  const links = simulation.nodes.map(({ name }) => [name, 'c3'] as const);
+  simulation.kernel.runUntil(FINAL + 39 * SECOND);
+  for (const link of links) network.beginCut(...link);
+  simulation.kernel.runUntil(FINAL + 42 * SECOND);
+  for (const link of links) network.endCut(...link);
+  simulation.kernel.runUntil(FINAL + 50 * SECOND);
   expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
 });
 
