@@ -18,7 +18,12 @@ test.each([0, 50, 100, 150, 200, 250])(
   (ms) => {
     const simulation = new Simulation(1);
     const { kernel } = simulation;
-    const options = { members, masters, groups: [{ group: 'g1', origin }], mechanisms: mechanismsOf(null) };
+    const options = {
+      members,
+      masters,
+      groups: [{ group: 'g1', origin, voters: undefined }],
+      mechanisms: mechanismsOf(null),
+    };
     for (const name of members) simulation.addNode(name, PLACE, 'server', (host) => new Spanserver(host, options));
     for (const name of masters) simulation.addNode(name, PLACE, 'server', (host) => new TimeMaster(host));
     let admin: Host | undefined;
