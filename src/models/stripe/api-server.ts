@@ -81,9 +81,9 @@ export class ApiServer implements Program {
       yield* this.#asked.wait(hasReconciled ? STALLED_POLL_MICROS : this.#pollMicros);
       const sweep = yield* this.#database.transact<Sweep>('sweep-keys', null);
       this.#host.sometimes('stripe: keys forgotten after their retention', (sweep?.forgotten ?? 0) > 0);
-      for (const { key, order, request } of sweep?.stalled ?? []) {
+      for (const row of sweep?.stalled ?? []) {
         this.#host.reachable('stripe: stalled payment finished by the completer');
-        yield* this.#flow.run(key, order, request, true);
+        yield* this.#flow.complete(row);
       }
       const unknown = sweep?.unknown ?? [];
       hasReconciled = unknown.length > 0 && (yield* this.#flow.reconcile(unknown));

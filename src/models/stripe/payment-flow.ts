@@ -50,8 +50,17 @@ export class PaymentFlow {
     this.#mechanisms = mechanisms;
   }
 
-  /** @param isCompleting whether to continue only a payment that has begun */
-  *run(key: string, order: PaymentOrder, request: string, isCompleting = false): Task<ApiReply> {
+  /** Begins the payment of a key, or continues it. */
+  run(key: string, order: PaymentOrder, request: string): Task<ApiReply> {
+    return this.#attempt({ key, order, request, isCompleting: false });
+  }
+
+  /** Continues a stalled payment. Does nothing if its key has been finished and forgotten since. */
+  complete({ key, order, request }: KeyRow): Task<ApiReply> {
+    return this.#attempt({ key, order, request, isCompleting: true });
+  }
+
+  *#attempt({ key, order, request, isCompleting }: Omit<ClaimArgument, 'attempt' | 'isForced'>): Task<ApiReply> {
     const attempt = `${this.#host.name}.${this.#host.restarts}.${++this.#attempts}`;
     const claim = yield* this.#claim({ key, order, request, attempt, isForced: false, isCompleting });
     if (claim === undefined) return { status: 'unavailable' };

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { campaign } from '../../../../../src/models/parts/replicated-log/leadership.ts';
 import type { LogMessage } from '../../../../../src/models/parts/replicated-log/messages.ts';
 import { LogCluster } from '../../../../helpers/models/log-cluster.ts';
 
@@ -95,4 +96,24 @@ test('a new leader proposes nothing for its owner before its barrier is chosen',
   cluster.propose('s2', 'early');
   runFor(cluster, 10_000);
   expect(cluster.logOf('s2').acceptor.acceptedAt(2)).toBeUndefined();
+});
+
+test('a replica that has learnt a barrier without promising its ballot campaigns above it', () => {
+  const cluster = ledByS1(3);
+  // s2 misses the election of s3, and then fetches what was chosen. Its own next ballot would be lower.
+  cluster.losePower('s1');
+  cluster.restart('s1');
+  cluster.isLost = only('s3', 's1');
+  reach(cluster, () => cluster.logOf('s3').chosenUpTo === 2);
+  const [{ barrier }, late] = [cluster.logOf('s3'), cluster.logOf('s2')];
+  cluster.isLost = (_from, _to, { kind }) => kind !== 'fetch';
+  late.host.spawn('fetch', late.catchUpFrom('s3', 0));
+  reach(cluster, () => late.barrier === barrier);
+  const { promised } = late.acceptor;
+  expect(promised).toBeLessThan(barrier);
+  cluster.isLost = (from, to) => from !== to;
+  runFor(cluster, SECOND);
+  late.host.spawn('campaign', campaign(late, 0));
+  reach(cluster, () => late.acceptor.promised > promised);
+  expect(late.acceptor.promised).toBeGreaterThan(barrier);
 });
