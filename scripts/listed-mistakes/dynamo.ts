@@ -34,20 +34,20 @@ export const DYNAMO: readonly Mistake[] = [
   {
     mistake: 'an emptied server returns with its first role',
     file: 'dynamo/membership.ts',
-    right: 'this.#restate(own.status, own.changes)',
-    wrong: 'this.#restate(this.status, own.changes + 1)',
+    right: 'this.#restate(own)',
+    wrong: 'this.#restate({ ...own, status: this.status, changes: own.changes + 1 })',
   },
   {
     mistake: 'a former owner drops a key without handing it over',
     file: 'dynamo/hand-off.ts',
-    right: 'if (yield* this.#isTaken(owner, [entry]))',
+    right: 'if ((yield* this.#send(owner, [entry])) === true)',
     wrong: '',
   },
   {
     mistake: 'a former owner hands a key to one owner only',
     file: 'dynamo/hand-off.ts',
-    right: 'if (yield* this.#isTaken(owner, [entry]))',
-    wrong: 'if (takers.size > 0 || (yield* this.#isTaken(owner, [entry])))',
+    right: 'if ((yield* this.#send(owner, [entry])) === true)',
+    wrong: 'if (takers.size > 0 || (yield* this.#send(owner, [entry])) === true)',
   },
   {
     mistake: 'a delivered hint is deleted with what was added meanwhile',

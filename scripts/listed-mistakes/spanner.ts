@@ -69,10 +69,9 @@ export const SPANNER: readonly Mistake[] = [
     wrong: '',
   },
   {
-    mistake: 'a commit is applied twice',
+    mistake: 'a commit is applied although its transaction has ended',
     file: 'spanner/tablet.ts',
     right: 'if (this.outcomes.has(command.id)) return undefined;',
     wrong: '',
-    invisible: 'Nobody proposes one twice.',
   },
 ];

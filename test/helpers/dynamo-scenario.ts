@@ -15,18 +15,19 @@ export const TOPOLOGY: Topology = DYNAMO.drawTopology(new Random('scenario'));
 
 /** What is special about a run; the rest is a fault-free run of the correct system that does nothing. */
 export interface Scenario {
+  readonly seed?: number;
   readonly variant?: string;
   readonly settings?: Settings;
   readonly operations: readonly Omit<PlannedOperation, 'id'>[];
   readonly faults?: readonly Fault[];
 }
 
-export function play({ variant, settings, operations, faults = [] }: Scenario): Run {
+export function play({ seed = 1, variant, settings, operations, faults = [] }: Scenario): Run {
   const plan: Plan = {
     format: 'capcheck-plan/1',
     system: 'dynamo',
     variant: variant ?? null,
-    seed: 1,
+    seed,
     preset: 'none',
     pastContract: null,
     topology: TOPOLOGY,

@@ -52,7 +52,7 @@ export class AntiEntropy {
   }
 
   #isWorthAsking(peer: string): boolean {
-    return this.#membership.isMember(peer) && this.#membership.isReachable(peer);
+    return this.#membership.ownsKeys(peer) && this.#membership.isReachable(peer);
   }
 
   *#compareWith(peer: string): Task<void> {

@@ -112,7 +112,8 @@ export class WriteCoordinator {
     if (!this.#mechanisms.isSloppy) return undefined;
     const hint: Store = { ...copy, hintFor: owner };
     for (;;) {
-      const standIn = standIns.shift() ?? host.name;
+      // The coordinator may count as a stand-in for others. A hint for itself would come back, and leave one copy of two.
+      const standIn = (owner === host.name ? undefined : standIns.shift()) ?? host.name;
       if (!(yield* this.#isKept(standIn, hint))) continue;
       host.reachable(standIn === host.name ? 'a hint stayed with its coordinator' : 'a stand-in took a hint');
       return standIn;

@@ -37,26 +37,35 @@ export class HandOff {
     }
   }
 
+  /** Makes another server's entries durable here. Returns whether this server owned them all when they came. */
+  *take({ entries }: Handoff): Task<boolean> {
+    const isOwner = entries.every(({ key }) => this.#membership.owns(key));
+    yield* this.#replica.receive(entries);
+    return isOwner;
+  }
+
   *#deliverHints(target: string): Task<void> {
     const { hints } = this.#replica;
     const entries = [...hints.heldFor(target)].map(([key, siblings]): Entry => ({ key, siblings }));
-    if (!(yield* this.#isTaken(target, entries))) return;
+    if ((yield* this.#send(target, entries)) === undefined) return;
     this.#host.reachable('hints were delivered');
     for (const { key, siblings } of entries) this.#replica.releaseHint(target, key, siblings);
   }
 
+  /** Stops when the ring changes: keys may have other owners then, or be this server's own again. */
   *#handOverForeignKeys(): Task<void> {
     const { store } = this.#replica;
+    const { revision } = this.#membership;
     for (const entry of store.entries(this.#foreignKeys())) {
       const owners = this.#membership.owners(entry.key);
       if (!owners.every((owner) => this.#membership.isReachable(owner))) continue;
       const takers = new Set<string>();
-      for (const owner of owners) if (yield* this.#isTaken(owner, [entry])) takers.add(owner);
-      // The ring and the versions may have changed meanwhile.
-      const heirs = this.#membership.owners(entry.key);
-      if (!heirs.every((owner) => takers.has(owner)) || store.get(entry.key) !== entry.siblings) continue;
+      // Servers whose rings differ could hand a key to each other and all delete it, so only an owner counts.
+      for (const owner of owners) if ((yield* this.#send(owner, [entry])) === true) takers.add(owner);
+      if (this.#membership.revision !== revision) return;
+      if (takers.size < owners.length || store.get(entry.key) !== entry.siblings) continue;
       this.#host.reachable('a key went to its new owners');
-      this.#replica.releaseKey(entry.key, heirs);
+      this.#replica.releaseKey(entry.key, owners);
     }
   }
 
@@ -70,7 +79,7 @@ export class HandOff {
     for (const key of new Set([...hinted, ...this.#foreignKeys()])) {
       const entry: Entry = { key, siblings: this.#replica.lookUp(key) };
       for (const owner of this.#membership.owners(key))
-        if (this.#membership.isReachable(owner)) yield* this.#isTaken(owner, [entry]);
+        if (this.#membership.isReachable(owner)) yield* this.#send(owner, [entry]);
     }
   }
 
@@ -84,10 +93,11 @@ export class HandOff {
     this.#host.reachable('a server left the ring');
   }
 
-  *#isTaken(owner: string, entries: readonly Entry[]): Task<boolean> {
+  /** Returns the answer of `take`; undefined if there is none in time. */
+  *#send(owner: string, entries: readonly Entry[]): Task<boolean | undefined> {
     const handoff: Handoff = { kind: 'handoff', entries };
-    const isTaken = yield* this.#host.call<true>(owner, handoff, this.#config.replicaTimeoutMicros);
-    if (isTaken === undefined) this.#membership.detector.missed(owner);
-    return isTaken === true;
+    const isOwner = yield* this.#host.call<boolean>(owner, handoff, this.#config.replicaTimeoutMicros);
+    if (isOwner === undefined) this.#membership.detector.missed(owner);
+    return isOwner;
   }
 }

@@ -1,7 +1,7 @@
 import type { Config } from './config.ts';
 import type { Gossip, Status } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { FailureDetector, type Member, MemberTable } from '../parts/gossip.ts';
+import { FailureDetector, hasLaterStatus, type Member, MemberTable } from '../parts/gossip.ts';
 import { HashRing, type RingMember } from '../parts/hash-ring.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Task } from '../../simulation/task.ts';
@@ -36,20 +36,27 @@ export class Membership {
     this.#seeds = seeds;
     this.detector = new FailureDetector(config.patienceRounds);
     this.#table = new MemberTable(
-      seeds.map(({ name, status }) => ({ name, changes: 0, generation: 0, heartbeat: 0, status })),
+      seeds.map(({ name, status }) => ({ name, order: 0, changes: 0, generation: 0, heartbeat: 0, status })),
     );
     const remembered = host.read<Member<Status>>(MEMBERS);
     this.#isAmnesic = remembered.length === 0 && host.restarts > 0;
     this.#table.merge(remembered);
-    if (!this.#isAmnesic) this.#restate(this.status, this.#changes);
+    if (!this.#isAmnesic) this.#restate(this.#own);
   }
 
   get status(): Status {
-    return this.#table.get(this.#host.name)?.status ?? 'outside';
+    return this.#own.status;
   }
 
-  get #changes(): number {
-    return this.#table.get(this.#host.name)?.changes ?? 0;
+  /** The number of the last order that this server is known to have got; 0 before the first. */
+  get order(): number {
+    return this.#own.order;
+  }
+
+  get #own(): Member<Status> {
+    const own = this.#table.get(this.#host.name);
+    if (own === undefined) throw new Error(`${this.#host.name} is not among the seeds`);
+    return own;
   }
 
   /**
@@ -75,9 +82,14 @@ export class Membership {
     return this.#table.get(name)?.status === 'member';
   }
 
+  /** Whether a server owns keys: a member, or one that does until the ring has N members again. */
+  ownsKeys(name: string): boolean {
+    return this.#ownersAmong((other) => this.isMember(other)).some((seed) => seed.name === name);
+  }
+
   /** Whether a later change of the member's status is known. */
-  isOutdated({ name, changes }: Member<Status>): boolean {
-    return (this.#table.get(name)?.changes ?? 0) > changes;
+  isOutdated(member: Member<Status>): boolean {
+    return hasLaterStatus(this.#table.get(member.name) ?? member, member);
   }
 
   isReachable(name: string): boolean {
@@ -88,7 +100,7 @@ export class Membership {
   preferenceList(key: string): readonly string[] {
     const known = this.#preferences.get(key);
     if (known !== undefined) return known;
-    this.#ring ??= this.#ringOf(this.#seeds.filter(({ name }) => this.isMember(name)));
+    this.#ring ??= this.#ringOf((name) => this.isMember(name));
     const list = this.#ring.preferenceList(key, this.#config.replicas);
     this.#preferences.set(key, list);
     return list;
@@ -104,7 +116,7 @@ export class Membership {
 
   /** The keys that a joining server will own. */
   futureKeysOf(joining: string, keys: readonly string[]): readonly string[] {
-    const ring = this.#ringOf(this.#seeds.filter(({ name }) => name === joining || this.isMember(name)));
+    const ring = this.#ringOf((name) => name === joining || this.isMember(name));
     const { replicas } = this.#config;
     return keys.filter((key) => ring.preferenceList(key, replicas).slice(0, replicas).includes(joining));
   }
@@ -112,21 +124,21 @@ export class Membership {
   /** Starts a gossip round: increments this server's heartbeat and advances the failure detector. */
   beat(): void {
     this.detector.tick();
-    const own = this.#table.get(this.#host.name);
-    if (own !== undefined && !this.#isAmnesic) this.#table.merge([{ ...own, heartbeat: own.heartbeat + 1 }]);
+    const own = this.#own;
+    if (!this.#isAmnesic) this.#table.merge([{ ...own, heartbeat: own.heartbeat + 1 }]);
   }
 
   /** Merges another server's entries. After a disk fault, others may know a later status of this server than itself. */
   hear(members: readonly Member<Status>[]): void {
     const own = members.find(({ name }) => name === this.#host.name);
-    if (own !== undefined && (this.#isAmnesic || own.changes > this.#changes)) {
+    if (own !== undefined && (this.#isAmnesic || hasLaterStatus(own, this.#own))) {
       this.#host.reachable('an emptied server learned from others what it was');
       this.#isAmnesic = false;
-      this.#restate(own.status, own.changes);
+      this.#restate(own);
     }
     for (const { member, before } of this.#table.merge(members)) {
       this.detector.heardOf(member.name);
-      if (before?.status !== member.status) this.#remember(member);
+      if (before?.status !== member.status || hasLaterStatus(member, before)) this.#remember(member);
     }
   }
 
@@ -134,16 +146,16 @@ export class Membership {
    * Changes this server's status. After a disk loss, this replaces the unknown former status. Durable after the next
    * sync.
    */
-  become(status: Status): void {
+  become(status: Status, order: number = this.order): void {
     this.#isAmnesic = false;
-    this.#restate(status, this.#changes + 1);
+    this.#restate({ status, order, changes: this.#own.changes + 1 });
   }
 
-  #restate(status: Status, changes: number): void {
+  #restate({ status, order, changes }: Pick<Member<Status>, 'status' | 'order' | 'changes'>): void {
     const { name, restarts: generation } = this.#host;
-    const own = this.#table.get(name);
-    const heartbeat = own?.generation === generation ? own.heartbeat + 1 : 1;
-    const restated = { name, changes, generation, heartbeat, status };
+    const own = this.#own;
+    const heartbeat = own.generation === generation ? own.heartbeat + 1 : 1;
+    const restated = { name, order, changes, generation, heartbeat, status };
     this.#table.merge([restated]);
     this.#remember(restated);
   }
@@ -155,8 +167,16 @@ export class Membership {
     this.#preferences.clear();
   }
 
-  #ringOf(members: readonly RingMember[]): HashRing {
-    return new HashRing(members, this.#config.virtualNodes, this.#mechanisms.ringHash(this.#host));
+  #ringOf(isIn: (name: string) => boolean): HashRing {
+    return new HashRing(this.#ownersAmong(isIn), this.#config.virtualNodes, this.#mechanisms.ringHash(this.#host));
+  }
+
+  /** Servers that leave at the same time each count on the others. If fewer than N remain, some keep owning keys. */
+  #ownersAmong(isIn: (name: string) => boolean): readonly Seed[] {
+    const members = this.#seeds.filter(({ name }) => isIn(name));
+    const missing = Math.max(0, this.#config.replicas - members.length);
+    const kept = this.#seeds.filter(({ name }) => !isIn(name)).slice(0, missing);
+    return [...members, ...kept];
   }
 }
 

@@ -81,7 +81,10 @@ export interface Repair extends Message, Entry {
   readonly kind: 'repair';
 }
 
-/** Holder of hints, or of keys that it no longer owns → their owner; answered by true once they are durable. */
+/**
+ * Holder of hints, or of keys that it no longer owns → their owner. Answered once they are durable, by whether the receiver
+ * owns them in its own ring.
+ */
 export interface Handoff extends Message {
   readonly kind: 'handoff';
   readonly entries: readonly Entry[];
@@ -122,6 +125,8 @@ export interface Transfer extends Message {
 /** Operator → server; answered by true once the new status is durable on W servers. */
 export interface RingChangeOrder extends Message {
   readonly kind: 'join' | 'leave';
+  /** Counts the operator's orders from 1, so that a late copy does not undo a later order. */
+  readonly number: number;
 }
 
 export type DynamoMessage =

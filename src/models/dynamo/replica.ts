@@ -43,12 +43,11 @@ export class Replica {
   }
 
   /** Merges entries from other servers. Returns once they are durable. */
-  *receive(entries: readonly Entry[]): Task<true> {
+  *receive(entries: readonly Entry[]): Task<void> {
     this.store.absorb(entries);
     yield* this.#host.sync(STORE);
     const keys = Object.fromEntries(entries.map(({ key, siblings }) => [key, identityOf(siblings)]));
     this.#host.observe('copies-taken', { keys });
-    return true;
   }
 
   /** Deletes a key that belongs to other servers. */

@@ -1,6 +1,6 @@
 import type { Config } from './config.ts';
 import { type Membership, MEMBERS } from './membership.ts';
-import type { Entry, News, RingChangeOrder, Transfer } from './messages.ts';
+import type { Entry, News, RingChangeOrder, Status, Transfer } from './messages.ts';
 import { type Replica, STORE } from './replica.ts';
 import type { Host } from '../../simulation/host.ts';
 import type { Program } from '../../simulation/node.ts';
@@ -37,17 +37,34 @@ export class RingChange {
   }
 
   /**
-   * Executes an operator's order. Returns true once the new status is durable on W servers, as for a write; undefined
-   * if too few servers confirmed it in time. Idempotent. Refuses to leave fewer than N members.
+   * Executes an operator's order, unless it has got this one or a later one before. The number is recorded also if the status
+   * stays: after a disk fault, others may know a different one. Returns like `announce`.
    */
-  *order({ kind }: RingChangeOrder): Task<true | undefined> {
+  *order({ kind, number }: RingChangeOrder): Task<true | undefined> {
+    if (number > this.#membership.order) this.#membership.become(this.#statusAfter(kind), number);
+    return yield* this.#announce();
+  }
+
+  /** Executes an order that is given at the server's console. It has no number, because it can't arrive late. */
+  *orderLocally(kind: RingChangeOrder['kind']): Task<true | undefined> {
+    const status = this.#statusAfter(kind);
+    if (status !== this.#membership.status) this.#membership.become(status);
+    return yield* this.#announce();
+  }
+
+  /** Refuses to leave fewer than N members, as far as this server knows. */
+  #statusAfter(kind: RingChangeOrder['kind']): Status {
     const { status } = this.#membership;
     const isIn = status === 'member' || status === 'joining';
-    if (kind === 'join' && !isIn) this.#membership.become('joining');
-    if (kind === 'leave' && isIn) {
-      if (this.#isSpare()) this.#membership.become('leaving');
-      else this.#host.observe('leave-refused', { members: this.#membership.members() });
-    }
+    if (kind === 'join') return isIn ? status : 'joining';
+    if (!isIn) return status;
+    if (this.#isSpare()) return 'leaving';
+    this.#host.observe('leave-refused', { members: this.#membership.members() });
+    return status;
+  }
+
+  /** Returns true once this server's status is durable on W servers, as for a write; undefined if too few confirm in time. */
+  *#announce(): Task<true | undefined> {
     yield* this.#host.sync(MEMBERS);
     const news: News = { kind: 'news', members: this.#membership.entries() };
     const { writeQuorum, tryTimeoutMicros } = this.#config;
@@ -119,9 +136,9 @@ export class Operator implements Program {
   }
 
   *#orderAll(): Task<void> {
-    for (const { thinkMicros, f, value } of this.#operations) {
+    for (const [nth, { thinkMicros, f, value }] of this.#operations.entries()) {
       yield* this.#host.sleep(thinkMicros);
-      const order: RingChangeOrder = { kind: f === 'join' ? 'join' : 'leave' };
+      const order: RingChangeOrder = { kind: f === 'join' ? 'join' : 'leave', number: nth + 1 };
       const server = String(value);
       this.#host.observe(f, server);
       yield* untilOk(() => this.#host.call<true>(server, order, RETRY_MICROS));

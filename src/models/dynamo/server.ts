@@ -69,7 +69,7 @@ export class DynamoServer implements Program {
       case 'repair':
         return this.#replica.store.repair(message);
       case 'handoff':
-        return this.#answerWhenDone(request, this.#replica.receive(message.entries));
+        return this.#answerWhenDone(request, this.#handOff.take(message));
       case 'gossip':
         return this.#gossiper.receive(request.from, message);
       case 'news':
@@ -93,7 +93,7 @@ export class DynamoServer implements Program {
 
   orderMembership(isMember: boolean): boolean {
     if (this.#membership.status === (isMember ? 'member' : 'outside')) return true;
-    this.#host.spawn('ordered change', this.#ringChange.order({ kind: isMember ? 'join' : 'leave' }));
+    this.#host.spawn('ordered change', this.#ringChange.orderLocally(isMember ? 'join' : 'leave'));
     return false;
   }
 

@@ -1,11 +1,13 @@
 /**
- * A membership entry. Only the member itself creates new ones: `changes` counts its changes of status, `generation` its
- * starts, `heartbeat` its gossip rounds. Of two entries, the one with the higher (changes, generation, heartbeat) is newer
- * (after van Renesse et al., "A gossip-style failure detection service", 1998). So a member whose disk went back to an older
- * status learns the newer one from others, instead of overruling them. Plain data.
+ * A membership entry. Only the member itself creates new ones: `order` is the number of the last order that it got from its
+ * operator, `changes` counts its changes of status, `generation` its starts, `heartbeat` its gossip rounds. Of two entries,
+ * the one with the higher (order, changes, generation, heartbeat) is newer (after van Renesse et al., "A gossip-style failure
+ * detection service", 1998). So a member whose disk went back to an older status learns the newer one from others, instead
+ * of overruling them, unless it has got a newer order since. Plain data.
  */
 export interface Member<S extends string> {
   readonly name: string;
+  readonly order: number;
   readonly changes: number;
   readonly generation: number;
   readonly heartbeat: number;
@@ -48,8 +50,13 @@ export class MemberTable<S extends string> {
   }
 }
 
+/** Whether an entry has a later status than another one of the same member. */
+export function hasLaterStatus(a: Member<string>, b: Member<string>): boolean {
+  return a.order !== b.order ? a.order > b.order : a.changes > b.changes;
+}
+
 function isNewer(a: Member<string>, b: Member<string>): boolean {
-  if (a.changes !== b.changes) return a.changes > b.changes;
+  if (a.order !== b.order || a.changes !== b.changes) return hasLaterStatus(a, b);
   return a.generation !== b.generation ? a.generation > b.generation : a.heartbeat > b.heartbeat;
 }
 

@@ -42,3 +42,30 @@ test.each([
   expect(Object.fromEntries(values)).toEqual({ n2: 7, n3: 7 });
   expect(replica?.lookUp('k')).toHaveLength(1);
 });
+
+test('a server keeps a key that has become its own again while it handed over another', () => {
+  let isOwner = false;
+  const membership: Partial<Membership> = {
+    status: 'member',
+    owners: () => (isOwner ? ['n1', 'n2'] : ['n2', 'n3']),
+    owns: () => isOwner,
+    isReachable: () => true,
+    get revision() {
+      return Number(isOwner);
+    },
+  };
+  let replica: Replica | undefined;
+  function* formerOwner(host: Host): Task<void> {
+    replica = new Replica(host, mechanismsOf(null));
+    const siblings = [{ dot: { actor: 'a', count: 1 }, context: NO_DOTS, value: 7, writtenMicros: host.now() }];
+    for (const key of ['first', 'second']) yield* replica.keep({ kind: 'store', key, siblings, hintFor: null });
+    yield* new HandOff(host, DEFAULT_CONFIG, membership as Membership, replica).run();
+  }
+  const receive = (request: Request): void => {
+    isOwner = true;
+    request.reply(true);
+  };
+  clusterWithTask(formerOwner, receive).kernel.runUntil(2_000_000);
+  expect(isOwner).toBe(true);
+  expect(replica?.store.keys()).toEqual(['first', 'second']);
+});

@@ -25,15 +25,20 @@ function final(f: string, value: unknown): Omit<PlannedOperation, 'id'> {
   return { client: CLIENT.name, phase: 'final', thinkMicros: 1_000, f, value };
 }
 
-function order(f: 'join' | 'leave', server: string): Omit<PlannedOperation, 'id'> {
-  return { client: 'operator', phase: 'chaos', thinkMicros: 3 * SECOND, f, value: server };
+function order(f: 'join' | 'leave', server: string, thinkMicros = 3 * SECOND): Omit<PlannedOperation, 'id'> {
+  return { client: 'operator', phase: 'chaos', thinkMicros, f, value: server };
 }
 
-/** Nobody but its own clients exchanges words with the server. */
+/** Servers hear only those of their own side, and their clients. Servers on no side form another one. */
+function partition(id: number, from: number, until: number, ...sides: readonly (readonly string[])[]): Fault {
+  const sideOf = (server: string): number => sides.findIndex((side) => side.includes(server));
+  const deaf = Object.fromEntries(SERVERS.map((name) => [name, SERVERS.filter((it) => sideOf(it) !== sideOf(name))]));
+  const [atMicros, durationMicros] = [Math.round(from * SECOND), Math.round((until - from) * SECOND)];
+  return { kind: 'partition', id, atMicros, durationMicros, shape: 'random-node', deaf };
+}
+
 function isolate(server: string): Fault {
-  const others = SERVERS.filter((name) => name !== server);
-  const deaf = Object.fromEntries([[server, others], ...others.map((name) => [name, [server]])]);
-  return { kind: 'partition', id: 1, atMicros: SECOND / 2, durationMicros: 6 * SECOND, shape: 'random-node', deaf };
+  return partition(1, 0.5, 6.5, [server]);
 }
 
 describe('a coordinator that can reach nobody', () => {
@@ -83,6 +88,22 @@ describe('a coordinator that still suspects everybody after a partition', () => 
   });
 });
 
+describe('a coordinator whose own disk is late', () => {
+  test('keeps a second copy, although the only stand-in in reach could hand it back', () => {
+    const cart = Array.from({ length: 50 }, (_, nth) => `cart-${nth}`).find((key) => preferenceList(key)[0] === HOME)!;
+    const standIn = preferenceList(cart)[DEFAULT_CONFIG.replicas]!;
+    const faults: Fault[] = [
+      partition(1, 0.99, 7, [HOME, standIn]),
+      { kind: 'stalled-disk', id: 2, atMicros: SECOND, durationMicros: 0.3 * SECOND, targets: [HOME] },
+      { kind: 'disk-loss', id: 3, atMicros: 4 * SECOND, durationMicros: SECOND, targets: [HOME] },
+    ];
+    const operations = [chaos(SECOND, 'add', { cart, item: 'i1' }), final('cart', { cart, items: null })];
+    const run = play({ operations, faults });
+    expect(completionsOf(run, 'add')).toMatchObject([{ type: 'ok', durableOn: [HOME, standIn].sort() }]);
+    expect(completionsOf(run, 'cart')).toMatchObject([{ type: 'ok', value: { cart, items: ['i1'] } }]);
+  });
+});
+
 describe('a server that lost its disk', () => {
   const key = keyOwnedBy('n3', true);
   const operations = [chaos(SECOND, 'put', [key, 7])];
@@ -124,9 +145,37 @@ describe('an order to a server that has just lost its disk', () => {
     const run = play({ operations: [order('join', 'n6')], faults: [loss] });
     expect(run.coverage['a server joined the ring']).toBe(1);
   });
+
+  test('counts, although it believes that it is outside already', () => {
+    const loss: Fault = { kind: 'disk-loss', id: 1, atMicros: 4 * SECOND, durationMicros: SECOND, targets: ['n6'] };
+    const run = play({ operations: [order('join', 'n6', SECOND), order('leave', 'n6', 4 * SECOND)], faults: [loss] });
+    expect(checkConfiguredReplication(run.history)).toMatchObject({ verdict: 'holds', exercised: { orders: 1 } });
+  });
 });
 
 describe('an order that was acknowledged', () => {
+  test('is not undone by a late copy of the one before', () => {
+    const operations = [order('join', 'n6', SECOND), order('leave', 'n6', 50_000)];
+    const storm = { atMicros: 0.9 * SECOND, durationMicros: SECOND, perMillion: 500_000, micros: 100_000 };
+    for (let seed = 1; seed <= 20; seed++) {
+      const run = play({ seed, operations, faults: [{ kind: 'duplicate-storm', id: 1, targets: ['n6'], ...storm }] });
+      expect(checkConfiguredReplication(run.history)).toMatchObject({ verdict: 'holds', exercised: { orders: 1 } });
+    }
+  });
+
+  test('is on the disk of a peer that knew the same status before', () => {
+    // n5 misses that n6 joins. It is the only one to hear that n6 has left, and so is outside as at first.
+    const faults: Fault[] = [
+      partition(1, 0.5, 2.875, ['n5']),
+      partition(2, 2.75, 5, ['n5'], ['n6']),
+      partition(3, 4.875, 10, ['n5', 'n6']),
+      { kind: 'disk-loss', id: 4, atMicros: 7 * SECOND, durationMicros: SECOND, targets: ['n6'] },
+      { kind: 'crash', id: 5, atMicros: 7 * SECOND, durationMicros: SECOND, targets: ['n5'] },
+    ];
+    const run = play({ operations: [order('join', 'n6', SECOND), order('leave', 'n6', 2 * SECOND)], faults });
+    expect(checkConfiguredReplication(run.history)).toMatchObject({ verdict: 'holds', exercised: { orders: 1 } });
+  });
+
   test('outlives the disk of the server that took it', () => {
     for (let late = 1; late <= 20; late++) {
       const atMicros = 3 * SECOND + late * 5_000;
@@ -157,6 +206,42 @@ describe('a changing ring', () => {
     expect(stated.size).toBe(3);
     expect(stated.has('n1')).toBe(false);
     expect(run.coverage['a server left the ring']).toBe(1);
+  });
+
+  test('has no owners that leave unaware of each other, hand a key to each other and all delete it', () => {
+    const targets = preferenceList('x').slice(0, DEFAULT_CONFIG.replicas);
+    const faults: Fault[] = [
+      partition(1, 3.42, 3.48, ...SERVERS.map((server) => [server])),
+      { kind: 'membership-change', id: 2, atMicros: 3.45 * SECOND, durationMicros: 6 * SECOND, targets },
+    ];
+    const { history } = play({ operations: [chaos(SECOND, 'put', ['x', 7])], faults });
+    const drops = history.observations('copy-dropped').filter(({ process }) => targets.includes(String(process)));
+    const heirs = drops.flatMap(({ value }) => (value as { owners: string[] }).owners);
+    expect(new Set(heirs)).toEqual(new Set(SERVERS.filter((server) => !targets.includes(server))));
+  });
+
+  test('repairs the servers that own keys because all have left', () => {
+    const operations = [
+      chaos(SECOND / 2, 'put', ['x', 7]),
+      ...SERVERS.map((server, nth) => order('leave', server, nth === 0 ? SECOND : 10_000)),
+    ];
+    const faults: Fault[] = [
+      partition(1, 0.875, 3, ['n1', 'n2'], ['n3', 'n4']),
+      { kind: 'disk-loss', id: 2, atMicros: 8 * SECOND, durationMicros: SECOND, targets: ['n1'] },
+    ];
+    expect([...statedBy(play({ operations, faults }), 'x').keys()].sort()).toEqual(['n1', 'n2', 'n3']);
+  });
+
+  test.each(SERVERS)('outlasts the disk of %s when all servers, or all others, leave at once', (wiped) => {
+    const cart = 'cart-a';
+    const operations = [chaos(SECOND, 'add', { cart, item: 'i1' }), final('cart', { cart, items: null })];
+    for (const targets of [SERVERS, SERVERS.filter((name) => name !== wiped)]) {
+      const faults: Fault[] = [
+        { kind: 'membership-change', id: 1, atMicros: 2 * SECOND, durationMicros: 7 * SECOND, targets },
+        { kind: 'disk-loss', id: 2, atMicros: 7 * SECOND, durationMicros: SECOND, targets: [wiped] },
+      ];
+      expect(completionsOf(play({ operations, faults }), 'cart')).toMatchObject([{ value: { cart, items: ['i1'] } }]);
+    }
   });
 });
 

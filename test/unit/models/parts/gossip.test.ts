@@ -6,7 +6,7 @@ import { FailureDetector, type Member, MemberTable } from '../../../../src/model
 const anyMember = fc
   .tuple(fc.constantFrom('a', 'b'), fc.nat({ max: 3 }), fc.nat({ max: 3 }))
   .map(([name, generation, heartbeat]): Member<string> => {
-    return { name, changes: 0, generation, heartbeat, status: `${generation}.${heartbeat}` };
+    return { name, order: 0, changes: 0, generation, heartbeat, status: `${generation}.${heartbeat}` };
   });
 
 function sorted(table: MemberTable<string>): readonly Member<string>[] {
@@ -15,14 +15,18 @@ function sorted(table: MemberTable<string>): readonly Member<string>[] {
 
 describe('MemberTable', () => {
   test('a restart outweighs any number of heartbeats', () => {
-    const table = new MemberTable<string>([{ name: 'a', changes: 0, generation: 0, heartbeat: 99, status: 'old' }]);
-    table.merge([{ name: 'a', changes: 0, generation: 1, heartbeat: 0, status: 'new' }]);
+    const table = new MemberTable<string>([
+      { name: 'a', order: 0, changes: 0, generation: 0, heartbeat: 99, status: 'old' },
+    ]);
+    table.merge([{ name: 'a', order: 0, changes: 0, generation: 1, heartbeat: 0, status: 'new' }]);
     expect(table.get('a')?.status).toBe('new');
   });
 
   test('a restart does not bring an older status back', () => {
-    const table = new MemberTable<string>([{ name: 'a', changes: 2, generation: 0, heartbeat: 9, status: 'new' }]);
-    table.merge([{ name: 'a', changes: 1, generation: 1, heartbeat: 0, status: 'old' }]);
+    const table = new MemberTable<string>([
+      { name: 'a', order: 0, changes: 2, generation: 0, heartbeat: 9, status: 'new' },
+    ]);
+    table.merge([{ name: 'a', order: 0, changes: 1, generation: 1, heartbeat: 0, status: 'old' }]);
     expect(table.get('a')?.status).toBe('new');
   });
 
