@@ -23,7 +23,7 @@ interface NewSession extends Session {
 /** A step of a transaction: reads a list, or appends an element. */
 type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unknown];
 
-/** Enough to ask every server of both regions. */
+/** Turns that a read gets even after its deadline. */
 const FEWEST_TURNS = 5;
 const CANCELLED = 'transaction cancelled';
 const NO_ANSWER = 'no answer, or an internal server error';
@@ -118,26 +118,35 @@ export class Application implements Client {
     const deadline = this.#host.now() + READ_PATIENCE_MICROS;
     // Time in which the client itself stood still must not cost it attempts.
     for (let turn = 0; turn < FEWEST_TURNS || this.#host.now() < deadline; turn++) {
-      for (const address of yield* this.#pair(turn)) {
-        const reply = yield* this.#sdk.sendOnce(action, address);
-        if (reply.status === 'done') return reply;
-      }
+      const reply = yield* this.#askInTurn(turn, action);
+      if (reply?.status === 'done') return reply;
       yield* this.#host.sleep(1 + this.#host.randomBelow(FIRST_BACK_OFF_MICROS));
     }
     return undefined;
   }
 
   /**
-   * The nearest address and, in turn, one of the others. Odd turns begin with the latter. After the first turn, other
-   * regions are included.
+   * Asks the nearest server in the first turn, and then all servers of all regions at once. One after the other, the
+   * timeouts of dead servers would use up the time in which a live one can be reached.
    */
-  *#pair(turn: number): Task<readonly string[]> {
+  *#askInTurn(turn: number, action: GetItem | Query): Task<ItemReply | undefined> {
     const addresses = [...(yield* this.#region.resolve())];
-    if (turn > 0) for (const region of this.#elsewhere) addresses.push(...(yield* region.resolve()));
-    const [nearest, ...others] = addresses;
-    if (nearest === undefined) return [];
-    const other = others[turn % others.length] ?? nearest;
-    return turn % 2 === 0 ? [nearest, other] : [other, nearest];
+    if (turn === 0) return yield* this.#sdk.sendOnce(action, addresses[0]);
+    for (const region of this.#elsewhere) addresses.push(...(yield* region.resolve()));
+    let isWanted = true;
+    const attempts = addresses.map(
+      (to) =>
+        [
+          to,
+          this.#host.spawn(
+            `ask ${to}`,
+            this.#sdk.sendOnce(action, to, () => isWanted),
+          ),
+        ] as const,
+    );
+    const { accepted } = yield* this.#host.collect(attempts, 1, Infinity, ({ status }) => status === 'done', 'a read');
+    isWanted = false;
+    return accepted[0]?.reply;
   }
 
   readonly #resolve = (): Task<readonly string[]> => this.#region.resolve();

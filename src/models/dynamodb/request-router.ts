@@ -156,10 +156,12 @@ export class RequestRouter {
       const reply = yield* this.#host.call<StorageReply>(server, message, patience);
       if (reply === undefined) this.#leaders.delete(partition);
       else if (reply.status === 'not-leading') yield* this.#heed(partition, reply.leader, refusals++);
-      else if (reply.status !== 'moved') {
+      else {
+        // Only a leader says `moved`. During a split it soon has the key, and another search would use up the time.
         this.#leaders.set(partition, server);
-        return reply;
-      } else if (!this.#map.learn(reply.ranges)) yield* this.#backOff(++refusals);
+        if (reply.status !== 'moved') return reply;
+        if (!this.#map.learn(reply.ranges)) yield* this.#backOff(++refusals);
+      }
     }
     return { status: 'unknown' };
   }

@@ -75,8 +75,9 @@ export class Sdk {
   /**
    * Makes one attempt. `unknown` means that no answer came, or an error that does not reveal the effect (HTTP 500).
    * Tests an idle connection first, because a request on a connection that a restart has broken may have been served.
+   * An attempt that is no longer wanted sends nothing more: it could overtake the next request on its connection.
    */
-  *sendOnce(action: Action, endpoint: string | undefined): Task<ItemReply> {
+  *sendOnce(action: Action, endpoint: string | undefined, isWanted = (): boolean => true): Task<ItemReply> {
     if (endpoint === undefined) return { status: 'unknown' };
     const isTransaction = action.type === 'transact-write' || action.type === 'transact-get';
     const deadline = this.#host.now() + (isTransaction ? TRANSACTION_ATTEMPT_MICROS : ATTEMPT_MICROS);
@@ -85,7 +86,7 @@ export class Sdk {
       const asked = isOpen ? action : ({ type: 'connect' } as const);
       const message: ItemRequest = { kind: 'item', connection: this.#connector.next(endpoint), action: asked };
       const reply = yield* this.#host.call<RouterReply>(endpoint, message, deadline - this.#host.now());
-      if (reply === undefined) break;
+      if (reply === undefined || !isWanted()) break;
       this.#heardAt.set(endpoint, this.#host.now());
       if (reply.status !== 'reconnect' && isOpen) return reply;
       if (reply.status === 'reconnect' && this.#connector.reconnect(endpoint, reply) && isOpen) break;

@@ -204,8 +204,9 @@ export class Table {
   }
 
   /** Splits the partition, unless a transaction has reserved an item that would leave it. */
+  /** At most once: the spare partition takes one range, and a former leader's splitter may propose another. */
   #split(at: string): void {
-    if (this.range === undefined || this.leaving !== undefined || !contains(this.range, at)) return;
+    if (this.range === undefined || this.range.version > 1 || !contains(this.range, at)) return;
     if ([...this.#prepared.keys()].some((key) => key >= at)) return;
     const version = this.range.version + 1;
     this.leaving = {

@@ -66,6 +66,8 @@ export interface CopyRequest extends Message {
 export interface Copy {
   readonly entries: readonly Entry[];
   readonly forgottenUntil: number;
+  /** Whether it leaves out entries that no other zone is known to have yet. */
+  readonly isPartial?: boolean;
 }
 
 export type CacheMessage = Get | Put | Confirm | Replay | Relay | CopyRequest;

@@ -103,7 +103,8 @@ export class CacheServer implements Program {
   /** Leaves out entries that are only here. Their replay brings them into a second journal, and a copy would not. */
   #copy(): Copy {
     const { entries, forgottenUntil } = this.#cache.copy;
-    return { entries: entries.filter((entry) => !this.#isOnlyHere(entry)), forgottenUntil };
+    const shared = entries.filter((entry) => !this.#isOnlyHere(entry));
+    return { entries: shared, forgottenUntil, isPartial: shared.length < entries.length };
   }
 
   #takeReplayed({ entry, missedBy }: Replay, request: Request): void {

@@ -30,7 +30,8 @@ export function* warmUp(
       const own = journal.targets().flatMap((target) => [...journal.heldFor(target).values()]);
       cache.warm([...copies, { entries: own, forgottenUntil: 0 }]);
       host.sometimes('evcache: a restarted server gets its entries back', cache.entries.length > 0);
-      return;
+      // Nobody replays a write that this server confirmed before its restart, so it has to come with a copy.
+      if (answers.accepted.every(({ reply }) => reply.isPartial !== true)) return;
     }
     yield* host.sleep(REPLAY_MICROS);
   }

@@ -76,6 +76,9 @@ export class Device implements Client {
         if (answer[0] !== preferred) this.#refuge = { gateway: answer[0], until: this.#host.now() + AWAY_MICROS };
         return answer;
       }
+      // A gateway that sheds playback is in reach and will have room: the silence of others must not end the tries.
+      // Other requests may lack a service for long, and would keep the device from playing meanwhile.
+      if (reply.isDone && message.kind === 'play') silences = 0;
       if (reply.isDone)
         yield* this.#host.sleep(backOffMicros(this.#host, nth, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
       else silences++;

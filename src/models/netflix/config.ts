@@ -53,7 +53,7 @@ export const FRESH_MICROS = 5_000_000;
 export const RENEW_MICROS = 500_000;
 export const LEASE_MICROS = 1_600_000;
 
-/** A device's timeout for a gateway, and its limits of timeouts and of attempts. */
+/** A device's timeout for a gateway, and its limits of timeouts (for playback: in a row) and of attempts. */
 export const GATEWAY_TRY_MICROS = 500_000;
 export const MOST_SILENCES = 12;
 export const MOST_TRIES = 60;

@@ -96,3 +96,24 @@ test('a router never polls a silent node of the metadata service twice in a row'
   expect(polled.length).toBeGreaterThan(20);
   expect(polled.filter((name, nth) => name === polled[nth - 1])).toEqual([]);
 });
+
+test('a router stays with a leader whose partition is still waiting for the keys of a split', () => {
+  const asked: string[] = [];
+  let status: string | undefined;
+  function* work(host: Host): Task<void> {
+    ({ status } = yield* new Sdk(host, 0).sendOnce({ type: 'put', key: 'cart', value: 1, condition: null }, 'router'));
+  }
+  let router: RequestRouter | undefined;
+  const receive = (request: Request, host: Host): void => {
+    if (host.name === 'router')
+      return (router ??= new RequestRouter(host, STORAGE, new LocalCopy(host), mechanismsOf(null))).receive(request);
+    if (request.message.kind !== 'storage') return request.reply(request.message.kind === 'admit' || FIRST_RANGES);
+    // Whichever node is asked first leads, so that the router needs no hint.
+    asked.push(host.name);
+    if (host.name !== asked[0]) request.reply({ status: 'not-leading', leader: asked[0] });
+    else request.reply(asked.length === 1 ? { status: 'moved', ranges: [] } : { status: 'done', value: 1 });
+  };
+  clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(2_000_000);
+  // On slow links, a detour and its pause take the time that the write needs.
+  expect([status, asked]).toEqual(['done', [asked[0], asked[0]]]);
+});

@@ -88,6 +88,14 @@ describe('a partition’s table', () => {
     expect(child.get('x')?.value).toBe(2);
   });
 
+  test('a late second split changes nothing, since the spare partition would not take its keys', () => {
+    const table = tableOf();
+    table.apply({ type: 'split', at: 'm' });
+    table.apply({ type: 'handed-over' });
+    table.apply({ type: 'split', at: 'f' });
+    expect([table.has('g'), table.leaving]).toEqual([true, undefined]);
+  });
+
   test('a new partition takes the keys of one other only', () => {
     const child = tableOf(null);
     const from = (origin: string, low: string): Command => {

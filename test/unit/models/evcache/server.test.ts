@@ -114,7 +114,7 @@ test.each([
 });
 
 test('a restarted server is given a write only once a second journal is known to have it', () => {
-  const copied: (number | undefined)[] = [];
+  const copied: (Copy | undefined)[] = [];
   let server: CacheServer | undefined;
   function* write(host: Host): Task<void> {
     const version = { at: host.now(), writer: host.name };
@@ -122,7 +122,7 @@ test('a restarted server is given a write only once a second journal is known to
     for (const servers of [['n2'], SERVERS]) {
       host.send('n2', { kind: 'confirm', key: 'k', version, servers } as Confirm);
       yield* host.sleep(REPLAY_MICROS);
-      copied.push((yield* host.call<Copy>('n2', { kind: 'copy' }, REPLAY_MICROS))?.entries.length);
+      copied.push(yield* host.call<Copy>('n2', { kind: 'copy' }, REPLAY_MICROS));
     }
   }
   const receive = (request: Request, host: Host): void => {
@@ -130,7 +130,10 @@ test('a restarted server is given a write only once a second journal is known to
       (server ??= new CacheServer(host, REGION, new Map(), CONFIG, mechanismsOf(null))).receive(request);
   };
   clusterWithTask(write, receive).kernel.runUntil(5 * REPLAY_MICROS);
-  expect(copied).toEqual([0, 1]);
+  expect(copied).toMatchObject([
+    { entries: [], isPartial: true },
+    { entries: [{ value: 1 }], isPartial: false },
+  ]);
 });
 
 test('two regions stop announcing a write that only one journal had', () => {

@@ -30,3 +30,24 @@ test('a warm-up waits for a silent zone, which alone has the latest write', () =
   simulation.kernel.runUntil(5_000_000);
   expect(values).toEqual([2]);
 });
+
+test('a warm-up goes on until no zone leaves out a write, which the server may have confirmed before its restart', () => {
+  const values: unknown[] = [];
+  let rounds = 0;
+  const simulation = clusterWithTask(
+    function* run(host) {
+      const cache = new Cache(host, CONFIG, mechanismsOf(null));
+      const journal = new HintStore<Entry>(host, (held) => held);
+      yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, mechanismsOf(null));
+      values.push(cache.get('x')?.value);
+    },
+    (request, host) => {
+      const isPartial = host.name === 'n3' && ++rounds < 3;
+      const entry = { key: 'x', value: 2, version: { at: host.now(), writer: 'c1' } };
+      const entries = host.name === 'n3' && !isPartial ? [entry] : [];
+      request.reply({ entries, forgottenUntil: 0, isPartial } satisfies Copy);
+    },
+  );
+  simulation.kernel.runUntil(5_000_000);
+  expect([values, rounds]).toEqual([[2], 3]);
+});

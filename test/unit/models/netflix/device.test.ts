@@ -32,3 +32,32 @@ test('a device takes the answer of a gateway that is slower than its patience fo
   expect(play(3 * GATEWAY_TRY_MICROS)).toMatchObject({ type: 'ok', extra: { node: 'n2' } });
   expect(play(100 * GATEWAY_TRY_MICROS)).toMatchObject({ type: 'info', error: 'no gateway answered' });
 });
+
+/** What a device gets if three of its four gateways are silent, and the other rejects so many requests first. */
+function askAfter(rejections: number, f = 'play'): Completion | undefined {
+  const gateways = ['n2', 'n3', 'n4', 'n5'];
+  let completion: Completion | undefined;
+  let requests = 0;
+  function* work(host: Host): Task<void> {
+    const device = new Device(host, gateways);
+    completion = yield* device.perform({ id: 1, client: 'n1', phase: 'chaos', thinkMicros: 0, f, value: VIEW });
+  }
+  const receive = (request: Request, host: Host): void => {
+    if (host.name === 'n4') request.reply({ status: ++requests > rejections ? 'playing' : 'unavailable' });
+  };
+  clusterWithTask(work, receive, { names: ['n1', ...gateways] }).kernel.runUntil(60_000_000);
+  return completion;
+}
+
+test('silent gateways do not make a device give up on one that sheds load', () => {
+  expect(askAfter(3)).toMatchObject({ type: 'ok', extra: { node: 'n4' } });
+  expect(askAfter(10)).toMatchObject({ type: 'ok', extra: { node: 'n4' } });
+});
+
+test('a device gives up on a gateway that rejects it forever', () => {
+  expect(askAfter(Infinity)).toMatchObject({ type: 'info', error: 'no gateway answered' });
+});
+
+test('a device does not insist on an optional request, which would delay its next playback', () => {
+  expect(askAfter(10, 'activity')).toMatchObject({ type: 'fail', error: 'no gateway answered' });
+});
