@@ -38,7 +38,8 @@ export class RingChange {
 
   /**
    * Executes an operator's order, unless it has got this one or a later one before. The number is recorded also if the status
-   * stays: after a disk fault, others may know a different one. Returns like `announce`.
+   * stays: after a disk fault, others may know a different one. Returns true once the status is durable on W servers; undefined
+   * if too few confirm in time.
    */
   *order({ kind, number }: RingChangeOrder): Task<true | undefined> {
     if (number > this.#membership.order) this.#membership.become(this.#statusAfter(kind), number);

@@ -118,7 +118,7 @@ export class Application implements Client {
     const deadline = this.#host.now() + READ_PATIENCE_MICROS;
     // Time in which the client itself stood still must not cost it attempts.
     for (let turn = 0; turn < FEWEST_TURNS || this.#host.now() < deadline; turn++) {
-      const reply = yield* this.#askInTurn(turn, action);
+      const reply = yield* this.#readOnce(turn, action);
       if (reply?.status === 'done') return reply;
       yield* this.#host.sleep(1 + this.#host.randomBelow(FIRST_BACK_OFF_MICROS));
     }
@@ -129,21 +129,13 @@ export class Application implements Client {
    * Asks the nearest server in the first turn, and then all servers of all regions at once. One after the other, the
    * timeouts of dead servers would use up the time in which a live one can be reached.
    */
-  *#askInTurn(turn: number, action: GetItem | Query): Task<ItemReply | undefined> {
+  *#readOnce(turn: number, action: GetItem | Query): Task<ItemReply | undefined> {
     const addresses = [...(yield* this.#region.resolve())];
     if (turn === 0) return yield* this.#sdk.sendOnce(action, addresses[0]);
     for (const region of this.#elsewhere) addresses.push(...(yield* region.resolve()));
     let isWanted = true;
-    const attempts = addresses.map(
-      (to) =>
-        [
-          to,
-          this.#host.spawn(
-            `ask ${to}`,
-            this.#sdk.sendOnce(action, to, () => isWanted),
-          ),
-        ] as const,
-    );
+    const ask = (to: string): Task<ItemReply> => this.#sdk.sendOnce(action, to, () => isWanted);
+    const attempts = addresses.map((to) => [to, this.#host.spawn(`ask ${to}`, ask(to))] as const);
     const { accepted } = yield* this.#host.collect(attempts, 1, Infinity, ({ status }) => status === 'done', 'a read');
     isWanted = false;
     return accepted[0]?.reply;

@@ -203,8 +203,10 @@ export class Table {
     if (this.#keepLatest(key, item)) this.stream.push({ type: 'merge', key, item });
   }
 
-  /** Splits the partition, unless a transaction has reserved an item that would leave it. */
-  /** At most once: the spare partition takes one range, and a former leader's splitter may propose another. */
+  /**
+   * Splits the partition, unless a transaction has reserved an item that would leave it. It does so at most once: the spare
+   * partition takes one range, and a former leader's splitter may propose another.
+   */
   #split(at: string): void {
     if (this.range === undefined || this.range.version > 1 || !contains(this.range, at)) return;
     if ([...this.#prepared.keys()].some((key) => key >= at)) return;

@@ -5,49 +5,45 @@ import { RegionPlacement } from '../../../../src/models/evcache/placement.ts';
 import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
 import { warmUp } from '../../../../src/models/evcache/warm-up.ts';
 import { HintStore } from '../../../../src/models/parts/hint-store.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import type { Request } from '../../../../src/simulation/request.ts';
+import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 
 const SERVERS = ['n1', 'n2', 'n3'].map((name) => ({ name, rack: name, zone: name, region: 'eu', votes: true }));
 const CONFIG = { lifeMicros: 60_000_000, capacity: 2, missingAnswers: 0, waitsForQuorum: false };
 
+/** The value of key x in n1 when its warm-up ends; undefined if it has none, or if the warm-up does not end. */
+function valueAfterWarmUp(answer: (request: Request, host: Host) => void): unknown {
+  let value: unknown;
+  function* restart(host: Host): Task<void> {
+    const cache = new Cache(host, CONFIG, mechanismsOf(null));
+    const journal = new HintStore<Entry>(host, (held) => held);
+    yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, mechanismsOf(null));
+    value = cache.get('x')?.value;
+  }
+  clusterWithTask(restart, answer).kernel.runUntil(5_000_000);
+  return value;
+}
+
 test('a warm-up waits for a silent zone, which alone has the latest write', () => {
-  const values: unknown[] = [];
   let requests = 0;
-  const simulation = clusterWithTask(
-    function* run(host) {
-      const cache = new Cache(host, CONFIG, mechanismsOf(null));
-      const journal = new HintStore<Entry>(host, (held) => held);
-      yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, mechanismsOf(null));
-      values.push(cache.get('x')?.value);
-    },
-    (request, host) => {
-      const isLatest = host.name === 'n3';
-      if (isLatest && requests++ === 0) return;
-      const version = { at: host.now() - (isLatest ? 0 : 1_000_000), writer: 'c1' };
-      request.reply({ entries: [{ key: 'x', value: isLatest ? 2 : 1, version }], forgottenUntil: 0 } satisfies Copy);
-    },
-  );
-  simulation.kernel.runUntil(5_000_000);
-  expect(values).toEqual([2]);
+  const value = valueAfterWarmUp((request, host) => {
+    const isLatest = host.name === 'n3';
+    if (isLatest && requests++ === 0) return;
+    const version = { at: host.now() - (isLatest ? 0 : 1_000_000), writer: 'c1' };
+    request.reply({ entries: [{ key: 'x', value: isLatest ? 2 : 1, version }], forgottenUntil: 0 } satisfies Copy);
+  });
+  expect(value).toBe(2);
 });
 
 test('a warm-up goes on until no zone leaves out a write, which the server may have confirmed before its restart', () => {
-  const values: unknown[] = [];
   let rounds = 0;
-  const simulation = clusterWithTask(
-    function* run(host) {
-      const cache = new Cache(host, CONFIG, mechanismsOf(null));
-      const journal = new HintStore<Entry>(host, (held) => held);
-      yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, mechanismsOf(null));
-      values.push(cache.get('x')?.value);
-    },
-    (request, host) => {
-      const isPartial = host.name === 'n3' && ++rounds < 3;
-      const entry = { key: 'x', value: 2, version: { at: host.now(), writer: 'c1' } };
-      const entries = host.name === 'n3' && !isPartial ? [entry] : [];
-      request.reply({ entries, forgottenUntil: 0, isPartial } satisfies Copy);
-    },
-  );
-  simulation.kernel.runUntil(5_000_000);
-  expect([values, rounds]).toEqual([[2], 3]);
+  const value = valueAfterWarmUp((request, host) => {
+    const isPartial = host.name === 'n3' && ++rounds < 3;
+    const entry = { key: 'x', value: 2, version: { at: host.now(), writer: 'c1' } };
+    const entries = host.name === 'n3' && !isPartial ? [entry] : [];
+    request.reply({ entries, forgottenUntil: 0, isPartial } satisfies Copy);
+  });
+  expect([value, rounds]).toEqual([2, 3]);
 });
