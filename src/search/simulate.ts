@@ -82,6 +82,7 @@ export function simulate(plan: Plan, options: SimulateOptions = {}): Run {
   kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
   kernel.network.isOrdered = plan.links === 'ordered';
+  kernel.network.releaseMicros = system.phases.quietMicros;
   if (plan.priorities !== undefined) kernel.network.priorities = new LinkPriorities(kernel.random, plan.priorities);
   let { reseed } = plan;
   const runUntil = (micros: number): void => {

@@ -48,13 +48,15 @@ export interface DisturbedMessage {
   readonly isReply: boolean;
   readonly nowMicros: number;
   readonly undisturbedMicros: number;
+  /** Time beyond which neither a stretch nor a queue holds the message. */
+  readonly releaseMicros: number;
 }
 
 /** Delays after which the copies of a message arrive, in microseconds; empty if the message is lost. */
 export function disturbedArrivals(
   random: KeyedRandom,
   disturbances: readonly Disturbance[],
-  { link, label, isReply, nowMicros, undisturbedMicros }: DisturbedMessage,
+  { link, label, isReply, nowMicros, undisturbedMicros, releaseMicros }: DisturbedMessage,
 ): readonly number[] {
   let delay = undisturbedMicros;
   const copyDelays: number[] = [];
@@ -67,8 +69,9 @@ export function disturbedArrivals(
     if (random.chance(lossPerMillion, own, LOSS)) return [];
     if (delayMicros > 0) delay += random.exponential(delayMicros, own, EXTRA_DELAY);
     if (random.chance(reorderPerMillion, own, REORDER)) delay += random.exponential(reorderMicros, own, REORDER_DELAY);
-    if (random.chance(stretchPerMillion, own, STRETCH)) delay += (stretchFactor - 1) * undisturbedMicros;
-    if (occupiesMicros > 0) delay += queueFor(disturbance, link, nowMicros, occupiesMicros);
+    let held = random.chance(stretchPerMillion, own, STRETCH) ? (stretchFactor - 1) * undisturbedMicros : 0;
+    if (occupiesMicros > 0) held += queueFor(disturbance, link, nowMicros, occupiesMicros);
+    delay += Math.min(held, Math.max(0, releaseMicros - nowMicros - delay));
     if (random.chance(duplicatePerMillion, own, DUPLICATE))
       for (let copy = 0; copy < copies; copy++)
         copyDelays.push((copyDelays.at(-1) ?? 0) + random.exponential(copyMicros, own, DUPLICATE_DELAY + copy));

@@ -77,6 +77,11 @@ export class Network {
   isOrdered = false;
   /** Set while links have different priorities. */
   priorities: LinkPriorities | undefined = undefined;
+  /**
+   * Time at which heavy tails and narrow links release the messages that they still hold. Such delays can outlast their
+   * fault by many seconds, and a request that arrives in the time to recover leaves the system too little of it.
+   */
+  releaseMicros: number = Infinity;
   readonly #kernel: Kernel;
   readonly #disturbances: Set<Disturbance> = new Set();
   readonly #links: Map<string, LinkState> = new Map();
@@ -143,7 +148,8 @@ export class Network {
     delay += minMicros;
     if (this.priorities !== undefined) delay += this.priorities.delayMicros(from, to, nowMicros);
     if (link.disturbances.length > 0) {
-      const message = { link: link.name, label, isReply, nowMicros, undisturbedMicros: delay };
+      const { releaseMicros } = this;
+      const message = { link: link.name, label, isReply, nowMicros, undisturbedMicros: delay, releaseMicros };
       return this.#inOrder(link, nowMicros, disturbedArrivals(random, link.disturbances, message), delay);
     }
     if (this.isOrdered) return this.#inOrder(link, nowMicros, [delay], delay);

@@ -134,7 +134,7 @@ export class Application implements Client {
     if (turn === 0) return yield* this.#sdk.sendOnce(action, addresses[0]);
     for (const region of this.#elsewhere) addresses.push(...(yield* region.resolve()));
     let isWanted = true;
-    const ask = (to: string): Task<ItemReply> => this.#sdk.sendOnce(action, to, () => isWanted);
+    const ask = (to: string): Task<ItemReply> => this.#sdk.sendOnce(action, to, { isWanted: () => isWanted });
     const attempts = addresses.map((to) => [to, this.#host.spawn(`ask ${to}`, ask(to))] as const);
     const { accepted } = yield* this.#host.collect(attempts, 1, Infinity, ({ status }) => status === 'done', 'a read');
     isWanted = false;

@@ -57,8 +57,11 @@ export const ATTEMPT_MICROS = 800_000;
 export const MOST_ATTEMPTS = 4;
 export const FIRST_BACK_OFF_MICROS = 25_000;
 export const MOST_BACK_OFF_MICROS = 20_000_000;
-/** Timeout of an attempt at a transaction. Its router asks storage nodes several times in a row. */
-export const TRANSACTION_ATTEMPT_MICROS = 1_600_000;
+/**
+ * Timeout of an attempt at a transaction, whose router asks storage nodes several times in a row, and of the only attempt
+ * at a write that must not be repeated, whose router may have to follow its key to a new partition.
+ */
+export const LONG_ATTEMPT_MICROS = 1_600_000;
 /** Retry quotas, of which each run draws one: the SDK's default, and one that a run is long enough to use up. */
 export const RETRY_QUOTAS: readonly number[] = [500, 500, 500, 40];
 /** Time for which a client caches the addresses of an endpoint. */
@@ -114,6 +117,8 @@ export function logOptions(
     heartbeatMicros: Math.ceil(0.35 * leaseMicros),
     electionMicros: Math.ceil(0.5 * leaseMicros),
     ...(isLeaseHeeded ? { resignMicros: 1.5 * leaseMicros } : {}),
+    // A region has three seconds for elections. After a restart, that is not enough to wait out a second lease.
+    isLostVoteWithdrawn: true,
     mechanisms: log,
     snapshotEvery: SNAPSHOT_EVERY,
     idle: { heartbeatMicros: IDLE_HEARTBEAT_MICROS, idleMicros },

@@ -131,13 +131,16 @@ export class RequestRouter {
 
   /**
    * Sends a request to the partition's leader. A write goes to another node only after a refusal, because a node that
-   * does not answer may have served it. Reads and merges may be served twice, so they pass by a silent node.
+   * does not answer may have served it. Reads and merges may be served twice, so they pass by a silent node. The
+   * time begins again, once, if the key has moved: the search for its new leader takes as long as the first one.
    */
   *#askLeader(id: string, action: StorageRequest['action']): Task<ItemReply | Conflict> {
-    const deadline = this.#host.now() + STORAGE_TRY_MICROS;
+    let deadline = this.#host.now() + STORAGE_TRY_MICROS;
+    let hasMoved = false;
     const isRepeatable = action.type === 'get' || action.type === 'inspect' || action.type === 'merge';
     const tryMicros = isRepeatable ? STORAGE_READ_MICROS : STORAGE_TRY_MICROS;
     let refusals = 0;
+    let askedNearby: string | undefined = undefined;
     for (let nth = this.#host.randomBelow(this.#members.length); this.#host.now() < deadline; nth++) {
       const partition = this.#map.find(action.key);
       if (partition === undefined) {
@@ -145,7 +148,10 @@ export class RequestRouter {
         if (this.#map.find(action.key) === undefined) yield* this.#backOff(++refusals);
         continue;
       }
-      const server = this.#leaders.get(partition) ?? this.#members[nth % this.#members.length] ?? '';
+      // The node of this machine is not dead, and mostly knows the leader.
+      const nearby = partition === askedNearby ? undefined : this.#members.find((name) => name === this.#host.name);
+      const server = this.#leaders.get(partition) ?? nearby ?? this.#members[nth % this.#members.length] ?? '';
+      if (server === nearby) askedNearby = partition;
       const message: StorageRequest = {
         kind: 'storage',
         partition,
@@ -160,6 +166,8 @@ export class RequestRouter {
         // Only a leader says `moved`. During a split it soon has the key, and another search would use up the time.
         this.#leaders.set(partition, server);
         if (reply.status !== 'moved') return reply;
+        if (!hasMoved) deadline = this.#host.now() + STORAGE_TRY_MICROS;
+        hasMoved = true;
         if (!this.#map.learn(reply.ranges)) yield* this.#backOff(++refusals);
       }
     }

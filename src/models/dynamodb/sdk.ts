@@ -2,9 +2,9 @@ import {
   ATTEMPT_MICROS,
   CONNECTION_IDLE_MICROS,
   FIRST_BACK_OFF_MICROS,
+  LONG_ATTEMPT_MICROS,
   MOST_ATTEMPTS,
   MOST_BACK_OFF_MICROS,
-  TRANSACTION_ATTEMPT_MICROS,
 } from './config.ts';
 import type { Action, ItemReply, ItemRequest, RouterReply } from './messages.ts';
 import { backOffMicros } from '../parts/back-off.ts';
@@ -55,7 +55,7 @@ export class Sdk {
     let throttled = 0;
     for (let attempts = 1; ; attempts++) {
       const addresses = yield* resolve();
-      const reply = yield* this.sendOnce(action, addresses[(attempts - 1) % addresses.length]);
+      const reply = yield* this.sendOnce(action, addresses[(attempts - 1) % addresses.length], { isRepeatable });
       if (reply.status === 'throttled') throttled++;
       const answer = { reply, attempts, throttled, isRepeated };
       if (reply.status !== 'unknown' && reply.status !== 'throttled') {
@@ -77,10 +77,14 @@ export class Sdk {
    * Tests an idle connection first, because a request on a connection that a restart has broken may have been served.
    * An attempt that is no longer wanted sends nothing more: it could overtake the next request on its connection.
    */
-  *sendOnce(action: Action, endpoint: string | undefined, isWanted = (): boolean => true): Task<ItemReply> {
+  *sendOnce(
+    action: Action,
+    endpoint: string | undefined,
+    { isRepeatable = true, isWanted = (): boolean => true }: { isRepeatable?: boolean; isWanted?: () => boolean } = {},
+  ): Task<ItemReply> {
     if (endpoint === undefined) return { status: 'unknown' };
     const isTransaction = action.type === 'transact-write' || action.type === 'transact-get';
-    const deadline = this.#host.now() + (isTransaction ? TRANSACTION_ATTEMPT_MICROS : ATTEMPT_MICROS);
+    const deadline = this.#host.now() + (isTransaction || !isRepeatable ? LONG_ATTEMPT_MICROS : ATTEMPT_MICROS);
     let isOpen = this.#host.now() - (this.#heardAt.get(endpoint) ?? -Infinity) < CONNECTION_IDLE_MICROS;
     while (this.#host.now() < deadline) {
       const asked = isOpen ? action : ({ type: 'connect' } as const);

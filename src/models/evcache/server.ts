@@ -88,16 +88,22 @@ export class CacheServer implements Program {
     this.#host.sometimes('evcache: a server refuses a write', isStalled);
     if (isStalled) return false;
     this.#queue.push(now);
-    for (const region of this.#otherRegions.keys()) this.#hold(region, entry);
-    yield* this.#accept(entry);
+    yield* this.#accept(entry, entry);
     this.#queue.shift();
     return true;
   }
 
-  /** Stores an entry that is new in this region. */
-  *#accept(entry: Entry): Task<true> {
+  /**
+   * Stores an entry that is new in this region, and holds `relayed` for the other regions. All hints are one record: a
+   * target without a hint is taken to have the entry.
+   */
+  *#accept(entry: Entry, relayed: Entry | undefined): Task<true> {
+    const { hasJournal } = this.#mechanisms;
     this.#cache.put(entry);
-    return !this.#mechanisms.hasJournal || (yield* this.#holdDurably(this.#peersFor(entry), entry));
+    const forRegions = relayed === undefined ? [] : hintsFor([...this.#otherRegions.keys()], relayed);
+    this.#journal.holdAll(entry.key, [...forRegions, ...hintsFor(hasJournal ? this.#peersFor(entry) : [], entry)]);
+    if (hasJournal) yield* this.#host.sync(HINTS);
+    return true;
   }
 
   /** Leaves out entries that are only here. Their replay brings them into a second journal, and a copy would not. */
@@ -114,7 +120,7 @@ export class CacheServer implements Program {
   }
 
   *#holdDurably(targets: readonly string[], entry: Entry): Task<true> {
-    for (const target of targets) this.#hold(target, entry);
+    this.#journal.holdAll(entry.key, hintsFor(targets, entry));
     yield* this.#host.sync(HINTS);
     return true;
   }
@@ -130,10 +136,6 @@ export class CacheServer implements Program {
 
   #peersFor({ key }: Entry): readonly string[] {
     return this.#region.ownersOf(key).filter((server) => server !== this.#host.name);
-  }
-
-  #hold(target: string, entry: Entry): void {
-    this.#journal.hold(target, entry.key, entry);
   }
 
   /** Forgets for whom an entry was held. Only the first of its servers tell other regions. */
@@ -192,9 +194,13 @@ export class CacheServer implements Program {
     const isGone = found === null || (this.#mechanisms.hasVersions && isLater(version, found.version));
     this.#host.sometimes('evcache: a changed value is gone before another region reads it', isGone);
     const entry: Entry = isGone ? { key, value: null, version, isLost: true } : found;
-    if (isOnlyCopy) for (const region of this.#otherRegions.keys()) this.#hold(region, { ...entry, isEcho: true });
-    return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host));
+    const echo: Entry | undefined = isOnlyCopy ? { ...entry, isEcho: true } : undefined;
+    return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host), echo);
   }
+}
+
+function hintsFor(targets: readonly string[], entry: Entry): readonly (readonly [target: string, entry: Entry])[] {
+  return targets.map((target) => [target, entry]);
 }
 
 /** A cluster on trial, with a copy of all traffic. Nobody waits for it or repairs it, so nobody may read from it. */

@@ -20,6 +20,8 @@ export function* warmUp(
 ): Task<void> {
   const others = region.servers.filter(({ zone }) => zone !== host.zone).map(({ name }) => name);
   const message: CopyRequest = { kind: 'copy' };
+  // Read first: a replay may deliver and release an entry after a zone has made its copy.
+  const own = journal.targets().flatMap((target) => [...journal.heldFor(target).values()]);
   for (;;) {
     const answers = yield* host.quorum<Copy>(others, message, others.length, SERVER_MICROS, () => true);
     if (answers.accepted.length === others.length) {
@@ -27,7 +29,6 @@ export function* warmUp(
         const wanted = entries.filter(({ key }) => region.ownersOf(key).includes(host.name));
         return { entries: wanted.map((entry) => mechanisms.stampCopied(entry, host)), forgottenUntil };
       });
-      const own = journal.targets().flatMap((target) => [...journal.heldFor(target).values()]);
       cache.warm([...copies, { entries: own, forgottenUntil: 0 }]);
       host.sometimes('evcache: a restarted server gets its entries back', cache.entries.length > 0);
       // Nobody replays a write that this server confirmed before its restart, so it has to come with a copy.

@@ -11,7 +11,7 @@ interface HintRecord<T> {
   readonly content: T | null;
 }
 
-/** Name of the log on disk. */
+/** Name of the log on disk. Each record is a list of changes. */
 export const HINTS = 'hints';
 
 /** Hinted hand-off (Dynamo, section 4.6): writes that a server stores for unreachable replicas. */
@@ -23,23 +23,33 @@ export class HintStore<T> {
   constructor(journal: Journal, merge: (held: T, incoming: T) => T) {
     this.#journal = journal;
     this.#merge = merge;
-    for (const { target, key, content } of journal.read<HintRecord<T>>(HINTS)) this.#set(target, key, content);
+    for (const { target, key, content } of journal.read<readonly HintRecord<T>[]>(HINTS).flat())
+      this.#set(target, key, content);
   }
 
   /** Adds a hint for a target. Durable after the next sync. */
   hold(target: string, key: string, content: T): void {
-    const held = this.#hints.get(target)?.get(key);
-    const merged = held === undefined ? content : this.#merge(held, content);
-    if (merged === held) return;
-    this.#set(target, key, merged);
-    this.#write({ target, key, content: merged });
+    this.holdAll(key, [[target, content]]);
+  }
+
+  /** Adds hints for several targets in one record, so that a power loss leaves all of them or none. */
+  holdAll(key: string, hints: readonly (readonly [target: string, content: T])[]): void {
+    const changes: HintRecord<T>[] = [];
+    for (const [target, content] of hints) {
+      const held = this.#hints.get(target)?.get(key);
+      const merged = held === undefined ? content : this.#merge(held, content);
+      if (merged === held) continue;
+      this.#set(target, key, merged);
+      changes.push({ target, key, content: merged });
+    }
+    if (changes.length > 0) this.#journal.append(HINTS, changes);
   }
 
   /** Removes a delivered hint, unless it has changed since. */
   release(target: string, key: string, delivered: T): void {
     if (this.#hints.get(target)?.get(key) !== delivered) return;
     this.#set(target, key, null);
-    this.#write({ target, key, content: null });
+    this.#journal.append(HINTS, [{ target, key, content: null }]);
   }
 
   /** Nodes with hints. */
@@ -68,9 +78,5 @@ export class HintStore<T> {
     else held.set(key, content);
     if (held.size === 0) this.#hints.delete(target);
     else this.#hints.set(target, held);
-  }
-
-  #write(record: HintRecord<T>): void {
-    this.#journal.append(HINTS, record);
   }
 }

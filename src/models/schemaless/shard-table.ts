@@ -44,6 +44,8 @@ export class ShardTable {
         this.#shards[record.shard] = { ...this.shard(record.shard), movesTo: record.to };
         return;
       case 'give':
+        // The shard may have come back before the confirmation of this move did.
+        if (record.placement.epoch <= this.shard(record.placement.shard).placement.epoch) return;
         this.#shards[record.placement.shard] = {
           ...this.shard(record.placement.shard),
           placement: record.placement,

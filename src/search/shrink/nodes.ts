@@ -1,3 +1,4 @@
+import { groupBy } from '../../group-by.ts';
 import type { Plan } from '../plan.ts';
 import { withoutServer } from './faults.ts';
 import { dropInChunks, type Pass, tryEach } from './pass.ts';
@@ -46,7 +47,17 @@ function planWithoutServer(plan: Plan, gone: string): readonly Plan[] {
   const core = plan.core?.filter((name) => name !== gone);
   const fewer = prioritiesWithout(plan, new Set([gone]));
   const smaller = { ...plan, topology: { ...plan.topology, servers, clients }, faults, ...fewer };
-  return [core === undefined ? smaller : { ...smaller, core }];
+  const next = core === undefined ? smaller : { ...smaller, core };
+  // Such a plan breaks liveness too, but outside every contract, and would hide the cause of the original failure.
+  return isCoreMajority(plan) && !isCoreMajority(next) ? [] : [next];
+}
+
+/** Whether the servers that heal are a majority of the voters of each quorum. */
+function isCoreMajority({ core, topology }: Plan): boolean {
+  const voters = topology.servers.filter(({ votes }) => votes);
+  return [...groupBy(voters, ({ quorum }) => quorum).values()].every(
+    (members) => 2 * members.filter(({ name }) => core?.includes(name) ?? true).length > members.length,
+  );
 }
 
 /** The priorities without changes that name removed nodes. */

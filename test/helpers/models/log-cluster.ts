@@ -21,6 +21,8 @@ interface LogClusterOptions {
   readonly isScripted?: boolean;
   /** After how long without an answer a leader resigns. */
   readonly resignMicros?: number;
+  /** Whether a candidate that lost takes back its own lease vote. */
+  readonly isLostVoteWithdrawn?: boolean;
   /** After how many commands a snapshot takes their place. */
   readonly snapshotEvery?: number;
   /** Whether only three servers vote, and leaders now and then hand the log to any three. */
@@ -130,7 +132,7 @@ export class LogCluster {
   }
 
   #programOn(host: Host): Program {
-    const { mechanisms = CORRECT_LOG, idle, resignMicros, snapshotEvery } = this.#options;
+    const { mechanisms = CORRECT_LOG, idle, resignMicros, snapshotEvery, isLostVoteWithdrawn = false } = this.#options;
     const clock: IntervalClock = {
       now: () => ({ earliest: host.now() - UNCERTAINTY_MICROS, latest: host.now() + UNCERTAINTY_MICROS }),
     };
@@ -160,6 +162,7 @@ export class LogCluster {
       heartbeatMicros: 150_000,
       electionMicros: 350_000,
       mechanisms,
+      isLostVoteWithdrawn,
       ...(idle === undefined ? {} : { idle }),
       ...(resignMicros === undefined ? {} : { resignMicros }),
       ...(snapshotEvery === undefined ? {} : { snapshotEvery }),

@@ -56,3 +56,13 @@ test.each(SYSTEMS.map(({ name }) => name))(
     }
   },
 );
+
+test('messages that a fault holds are released when the time to recover begins', () => {
+  let releaseMicros = 0;
+  const build = (simulation: Simulation, given: SystemPlan): void => {
+    ({ releaseMicros } = simulation.kernel.network);
+    SPANNER.build(simulation, given);
+  };
+  simulate(PLAN, { system: { ...SPANNER, build } });
+  expect(releaseMicros).toBe(SPANNER.phases.quietMicros);
+});

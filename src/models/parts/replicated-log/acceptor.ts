@@ -119,6 +119,16 @@ export class LeaseVotes {
     this.#until = Math.max(this.#until, this.#clock.now().latest + this.#leaseMicros);
   }
 
+  /** End of the last vote. */
+  get until(): number {
+    return this.#until;
+  }
+
+  /** Takes back the votes for a candidate that end after `until`. Only the candidate can know that no lease rests on them. */
+  withdraw(candidate: string, until: number): void {
+    if (candidate === this.#leader) this.#until = Math.max(until, this.#othersUntil);
+  }
+
   /** Whether no vote for another candidate is still valid. */
   isFreeFor(candidate: string): boolean {
     return this.#mechanisms.isVoteOver(this.#leader === candidate ? this.#othersUntil : this.#until, this.#clock.now());

@@ -38,9 +38,7 @@ export interface LogOwner {
   takeSnapshot?(): unknown;
   /** Replaces the state by a snapshot of this or another replica. */
   installSnapshot?(state: unknown): void;
-  /**
-   * Closes a timestamp: the leader no longer proposes anything at or below it. For owners whose followers serve reads.
-   */
+  /** Closes a timestamp: the leader proposes nothing more at or below it. For owners whose followers serve reads. */
   closeTimestamp?(): number;
   /** Called when the leader has closed this timestamp and everything proposed before is applied here. */
   timestampClosed?(timestamp: number): void;
@@ -62,6 +60,8 @@ export interface LogOptions {
    * leader that can send but not receive would prevent the election of another one.
    */
   readonly resignMicros?: number;
+  /** Whether a loser takes back the lease vote that it gave itself. Otherwise, a split vote blocks all for a lease. */
+  readonly isLostVoteWithdrawn?: boolean;
   /** Number of commands after which a snapshot replaces them. Default: the log is never truncated. */
   readonly snapshotEvery?: number;
   /**
@@ -386,8 +386,10 @@ export class ReplicatedLog {
   *#campaign(): Task<void> {
     if (!this.isVoter || this.#isCampaigning || this.#leadership !== undefined) return;
     this.#isCampaigning = true;
+    const votedUntil = this.#votes.until;
     const leadership = yield* campaign(this, this.#highestSeen);
     this.#isCampaigning = false;
+    if (leadership === undefined && this.options.isLostVoteWithdrawn) this.#votes.withdraw(this.host.name, votedUntil);
     if (leadership === undefined) return;
     this.host.sometimes('log: leader elected after another', this.#leaderHint !== undefined);
     this.#leaderHint = this.host.name;

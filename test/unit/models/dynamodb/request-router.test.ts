@@ -117,3 +117,57 @@ test('a router stays with a leader whose partition is still waiting for the keys
   // On slow links, a detour and its pause take the time that the write needs.
   expect([status, asked]).toEqual(['done', [asked[0], asked[0]]]);
 });
+
+test.each([
+  ['is served after a second search as slow as the first', 1, 'done'],
+  ['is given up if its key never arrives', Infinity, 'unknown'],
+])('a write with one attempt that meets a split %s', (_, refusals, expected) => {
+  let asked = 0;
+  let status: string | undefined;
+  function* resolve(host: Host): Task<readonly string[]> {
+    yield* host.sleep(0);
+    return ['router'];
+  }
+  function* work(host: Host): Task<void> {
+    const put = { type: 'put', key: 'cart', value: 1, condition: null } as const;
+    ({ status } = (yield* new Sdk(host, 0).send(put, () => resolve(host), { isRepeatable: false })).reply);
+  }
+  function* store(host: Host): Task<object> {
+    yield* host.sleep(0.75 * STORAGE_TRY_MICROS);
+    return ++asked <= refusals ? { status: 'moved', ranges: [] } : { status: 'done', value: 1 };
+  }
+  let router: RequestRouter | undefined;
+  const receive = (request: Request, host: Host): void => {
+    if (host.name === 'router')
+      return (router ??= new RequestRouter(host, STORAGE, new LocalCopy(host), mechanismsOf(null))).receive(request);
+    if (request.message.kind === 'storage') host.spawn('store', request.replyWith(store(host)));
+    else request.reply(request.message.kind === 'admit' || FIRST_RANGES);
+  };
+  clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(20_000_000);
+  expect(status).toBe(expected);
+  expect(asked).toBeLessThanOrEqual(3);
+});
+
+test('a router that knows no leader asks the node of its own machine, and so spends no write on a dead one', () => {
+  const statuses: string[] = [];
+  let router: RequestRouter | undefined;
+  function* work(host: Host): Task<void> {
+    const sdk = new Sdk(host, 0);
+    for (let nth = 0; nth < READS; nth++) {
+      router = undefined;
+      statuses.push((yield* sdk.sendOnce({ type: 'put', key: 'cart', value: 1, condition: null }, 'router')).status);
+    }
+  }
+  const receive = (request: Request, host: Host): void => {
+    const { kind } = request.message;
+    if (kind === 'item')
+      (router ??= new RequestRouter(host, [...STORAGE, 'router'], new LocalCopy(host), mechanismsOf(null))).receive(
+        request,
+      );
+    else if (kind !== 'storage') request.reply(kind === 'admit' || FIRST_RANGES);
+    else if (host.name === 'router') request.reply({ status: 'not-leading', leader: 'leader' });
+    else if (host.name === 'leader') request.reply({ status: 'done', value: 1 });
+  };
+  clusterWithTask(work, receive, { names: ['n1', 'router', ...STORAGE] }).kernel.runUntil(60_000_000);
+  expect(statuses).toEqual(Array.from({ length: READS }, () => 'done'));
+});

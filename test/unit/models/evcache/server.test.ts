@@ -4,6 +4,7 @@ import type { Confirm, Copy, Entry, Get, Put, Replay } from '../../../../src/mod
 import { RegionPlacement } from '../../../../src/models/evcache/placement.ts';
 import { CacheServer } from '../../../../src/models/evcache/server.ts';
 import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
+import { HINTS, HintStore } from '../../../../src/models/parts/hint-store.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
@@ -158,4 +159,29 @@ test('two regions stop announcing a write that only one journal had', () => {
   simulation.kernel.runUntil(60 * REPLAY_MICROS);
   // The write to both servers of the other region, and from each of them back to two.
   expect(relays).toBe(2 + 2 * 2);
+});
+
+test('whenever the power is lost, the journal has a write for all other zones and regions, or for none', () => {
+  const placeOf = (name: string, region: string) => ({ name, rack: name, zone: name, region, votes: true });
+  const own = new RegionPlacement(['n1', ...SERVERS].map((name) => placeOf(name, 'eu')));
+  const others = new Map([['us', new RegionPlacement([placeOf('far', 'us')])]]);
+  let records: readonly unknown[] = [];
+  let server: CacheServer | undefined;
+  const start = (host: Host): void => {
+    const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
+    if (host.name === 'n2') host.send('n1', put);
+    if (host.name === 'n1') server = new CacheServer(host, own, others, CONFIG, mechanismsOf(null));
+  };
+  const receive = (request: Request, host: Host): void => {
+    server?.receive(request);
+    records = host.read(HINTS);
+  };
+  const simulation = clusterOf({ start, receive });
+  simulation.start();
+  simulation.kernel.runUntil(REPLAY_MICROS);
+  const targetsAfter = (kept: number): number => {
+    const journal = { append: () => undefined, read: <T>() => records.slice(0, kept) as T[] };
+    return new HintStore<Entry>(journal, (held) => held).targets().length;
+  };
+  expect(new Set(Array.from({ length: records.length + 1 }, (_, kept) => targetsAfter(kept)))).toEqual(new Set([0, 3]));
 });

@@ -5,6 +5,7 @@ import { RegionPlacement } from '../../../../src/models/evcache/placement.ts';
 import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
 import { warmUp } from '../../../../src/models/evcache/warm-up.ts';
 import { HintStore } from '../../../../src/models/parts/hint-store.ts';
+import { CLOCK_START_MICROS } from '../../../../src/simulation/clock.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
@@ -14,11 +15,15 @@ const SERVERS = ['n1', 'n2', 'n3'].map((name) => ({ name, rack: name, zone: name
 const CONFIG = { lifeMicros: 60_000_000, capacity: 2, missingAnswers: 0, waitsForQuorum: false };
 
 /** The value of key x in n1 when its warm-up ends; undefined if it has none, or if the warm-up does not end. */
-function valueAfterWarmUp(answer: (request: Request, host: Host) => void): unknown {
+function valueAfterWarmUp(
+  answer: (request: Request, host: Host) => void,
+  onRestart?: (journal: HintStore<Entry>) => void,
+): unknown {
   let value: unknown;
   function* restart(host: Host): Task<void> {
     const cache = new Cache(host, CONFIG, mechanismsOf(null));
     const journal = new HintStore<Entry>(host, (held) => held);
+    onRestart?.(journal);
     yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, mechanismsOf(null));
     value = cache.get('x')?.value;
   }
@@ -46,4 +51,23 @@ test('a warm-up goes on until no zone leaves out a write, which the server may h
     request.reply({ entries, forgottenUntil: 0, isPartial } satisfies Copy);
   });
   expect([value, rounds]).toEqual([2, 3]);
+});
+
+test('a warm-up keeps a write of its own journal that is replayed while the copies are on their way', () => {
+  const entryOf = (value: number): Entry => ({
+    key: 'x',
+    value,
+    version: { at: CLOCK_START_MICROS + value, writer: 'c1' },
+  });
+  const latest = entryOf(2);
+  let own: HintStore<Entry> | undefined;
+  const answer = (request: Request): void => {
+    request.reply({ entries: [entryOf(1)], forgottenUntil: 0 } satisfies Copy);
+    own?.release('n2', 'x', latest);
+  };
+  const value = valueAfterWarmUp(answer, (journal) => {
+    own = journal;
+    journal.hold('n2', 'x', latest);
+  });
+  expect(value).toBe(2);
 });

@@ -103,6 +103,21 @@ test('bandwidth: each message occupies its link, and those behind it wait', () =
   expect(after).toEqual(before);
 });
 
+test.each([
+  ['heavy-tail', 0],
+  ['bandwidth', 2_000],
+] as const)('%s holds no message beyond the release, and speeds none up', (kind, micros) => {
+  const { simulation } = fieldUnder([fault(kind, 1_000_000, micros)]);
+  const { kernel } = simulation;
+  const [from, to] = [simulation.nodeNamed('c1'), simulation.nodeNamed('s1')];
+  const delays = (): number[] => LABELS.flatMap((label) => kernel.network.arrivals(from, to, label, kernel.nowMicros));
+  const undisturbed = delays();
+  kernel.runUntil(BEGIN_MICROS);
+  const median = undisturbed.toSorted((a, b) => a - b)[LABELS.length / 2] ?? 0;
+  kernel.network.releaseMicros = BEGIN_MICROS + median;
+  expect(delays()).toEqual(undisturbed.map((delay) => Math.max(delay, median)));
+});
+
 const LINKS = [
   ['from the target', 's1', 's4'],
   ['to the target', 's4', 's1'],

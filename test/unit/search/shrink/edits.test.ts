@@ -126,6 +126,15 @@ describe('machines', () => {
     expect(triedBy(dropServers, bestOf(first ?? plan))).toEqual([]);
   });
 
+  test('the servers that heal stay a majority', () => {
+    const plan = smallPlan([plannedWrite(0, 'c2')]);
+    const [fourth] = plan.topology.servers.slice(-1);
+    const topology = { ...plan.topology, servers: [...plan.topology.servers, { ...fourth!, name: 'n5' }] };
+    const tried = triedBy(dropServers, bestOf({ ...plan, topology, core: ['n1', 'n2', 'n3'] }));
+    // Two of four are no majority, so only n4 or n5 can go.
+    expect(tried.map(({ core }) => core?.length)).toEqual([3, 3]);
+  });
+
   test('a client that moves is served by the quorum of its new server', () => {
     const plan = smallPlan([plannedWrite(0, 'c2')]);
     const servers = plan.topology.servers.map((server) => ({ ...server, quorum: 'east' }));

@@ -149,3 +149,23 @@ test.each([
   now = 1_501;
   expect([votes.isFreeFor('former'), votes.isFreeFor('successor')]).toEqual([true, false]);
 });
+
+test.each([
+  ['an earlier vote for the candidate', ['self'], [], 1_500],
+  ['a vote for a leader that was heard during the campaign', [], ['leader'], 1_700],
+  ['that vote behind a late message of the candidate', [], ['leader', 'self'], 1_700],
+])('a withdrawal leaves %s', (_, before, during, until) => {
+  let now = 1_000;
+  const votes = new LeaseVotes({ now: () => ({ earliest: now, latest: now }) }, 500, CORRECT_LOG, false);
+  for (const name of before) votes.give(name);
+  const votedUntil = votes.until;
+  now = 1_100;
+  votes.give('self');
+  now = 1_200;
+  for (const name of during) votes.give(name);
+  votes.withdraw('self', votedUntil);
+  now = until;
+  expect(votes.isFreeFor('rival')).toBe(false);
+  now++;
+  expect(votes.isFreeFor('rival')).toBe(true);
+});

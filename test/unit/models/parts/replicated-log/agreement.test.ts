@@ -28,7 +28,8 @@ function run(
   isMoving = false,
 ): Findings {
   const faults = drawLogFaults(seed, servers, HEAL_MICROS);
-  const cluster = new LogCluster({ seed, servers, mechanisms, faults, snapshotEvery, isMoving });
+  const isLostVoteWithdrawn = seed % 2 === 0;
+  const cluster = new LogCluster({ seed, servers, mechanisms, faults, snapshotEvery, isMoving, isLostVoteWithdrawn });
   const doubleLeases: number[] = [];
   let beforeHeal = 0;
   for (let micros = STEP_MICROS; micros <= END_MICROS; micros += STEP_MICROS) {

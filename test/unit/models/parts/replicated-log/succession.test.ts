@@ -117,3 +117,17 @@ test('a replica that has learnt a barrier without promising its ballot campaigns
   reach(cluster, () => late.acceptor.promised > promised);
   expect(late.acceptor.promised).toBeGreaterThan(barrier);
 });
+
+test.each([
+  ['withdraws its vote lets a rival win', true],
+  ['keeps its vote blocks its rival', false],
+])('a loser that %s', (_, isLostVoteWithdrawn) => {
+  const cluster = new LogCluster({ servers: 2, isLostVoteWithdrawn, isScripted: true });
+  let lost = 0;
+  cluster.isLost = (from, to, { kind }) => {
+    if (from === 's1' && to === 's2' && kind === 'prepare') return ++lost > 0;
+    return from === 's2' && lost === 0;
+  };
+  expect(cluster.runUntilTrue(() => cluster.holders().includes('s2'), 20_000_000)).toBe(isLostVoteWithdrawn);
+  expect(lost).toBeGreaterThan(0);
+});
