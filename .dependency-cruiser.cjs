@@ -1,31 +1,36 @@
 /**
  * The import rules of the design, one way only:
  *   cli, vitest → search, report, reporters → claims → checkers → text → history
- *   search → models, nemesis, workloads → simulation → history
+ *   search → system → nemesis, workloads → simulation → history
+ *   service → search
  *   cli → live → nemesis, workloads → simulation → history
+ *   models → the public entries
  *
  * Each folder lists what it may import; everything else inside src is refused.
  */
 /** Small helpers that know nothing of the domain; they import nothing of ours. */
-const helpers = ['^src/(binary-search|unknown-name-error|group-by|write-whole)\\.ts$'];
+const helpers = ['^src/(binary-search|unknown-name-error|group-by|write-atomically|package-files|units)\\.ts$'];
+/** The public entries that systems use. They gather exports of several folders. */
+const entries = '^src/(checkers|simulation|models/parts)/index\\.ts$';
 const layers = {
   history: [],
   text: ['history'],
   checkers: ['text', 'history'],
   simulation: ['history'],
-  workloads: ['simulation', 'history'],
+  workloads: ['checkers', 'text', 'simulation', 'history'],
   nemesis: ['simulation', 'workloads', 'history'],
-  models: ['nemesis', 'workloads', 'simulation', 'history'],
+  system: ['claims', 'checkers', 'text', 'nemesis', 'workloads', 'simulation', 'history'],
   claims: ['checkers', 'text', 'history'],
   report: ['claims', 'checkers', 'text', 'history'],
   live: ['nemesis', 'workloads', 'simulation', 'history'],
-  search: ['claims', 'checkers', 'models', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
+  service: ['search', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
+  search: ['claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   reporters: [
     'search',
     'report',
     'claims',
     'checkers',
-    'models',
+    'system',
     'nemesis',
     'workloads',
     'simulation',
@@ -37,20 +42,21 @@ const layers = {
 /** Single files that a folder may import beyond its layers. */
 const exceptions = {
   // A vocabulary is pure data: names of guarantees, kinds of faults, the shape of a claim.
-  models: ['^src/claims/vocabulary\\.ts$'],
   nemesis: ['^src/claims/vocabulary\\.ts$'],
-  // A report names every system and preset there is, and describes faults in their own words.
-  report: ['^src/models/registry\\.ts$', '^src/nemesis/(preset|scenario)\\.ts$', '^src/nemesis/faults/catalogue\\.ts$'],
+  service: ['^src/live/(client-errors|data-folders|machine|postgres-programs|preload|server-process)\\.ts$'],
+  live: ['^src/claims/declare\\.ts$'],
+  // A report names every preset, and describes faults in their own words.
+  report: ['^src/nemesis/preset\\.ts$', '^src/nemesis/faults/catalogue\\.ts$'],
 };
 
 /** Folders that may take the types, and nothing but the types, of layers beyond their own. */
-const typesOnly = { report: ['search', 'models', 'nemesis', 'simulation'], claims: ['nemesis'] };
+const typesOnly = { report: ['search', 'system', 'nemesis', 'simulation'], claims: ['nemesis'] };
 
 const layerRules = Object.entries(layers).map(([folder, allowed]) => ({
   name: `${folder}-imports-one-way`,
   comment: `src/${folder} may import ${allowed.map((name) => `src/${name}`).join(', ') || 'no other folder of src'}.`,
   severity: 'error',
-  from: { path: `^src/${folder}/` },
+  from: { path: `^src/${folder}/`, pathNot: entries },
   to: {
     path: '^src/',
     pathNot: [
@@ -87,11 +93,55 @@ module.exports = {
       to: { path: '^src/' },
     },
     {
+      name: 'core-imports-no-system',
+      comment: 'The command loads the bundled systems by their module, as it loads those of --module.',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/models/' },
+      to: { path: '^src/models/' },
+    },
+    {
+      name: 'core-imports-no-entry',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/(models/|index\\.ts$)' },
+      to: { path: [entries, '^src/index\\.ts$'] },
+    },
+    {
+      name: 'systems-import-only-entries',
+      comment: 'A system imports its own files and the public entries: nothing internal, and no other system.',
+      severity: 'error',
+      from: { path: '^src/models/([^/]+)/' },
+      to: { path: '^src/', pathNot: ['^src/models/$1/', entries] },
+    },
+    {
+      name: 'systems-import-entries-by-name',
+      comment: 'A copy of the folder must work in another project.',
+      severity: 'error',
+      from: { path: '^src/models/' },
+      to: { path: entries, dependencyTypesNot: ['aliased'] },
+    },
+    {
+      name: 'checks-import-no-servers',
+      comment: 'A check reads only the history, so a bug in the system cannot also be in its check.',
+      severity: 'error',
+      from: { path: '^src/models/([^/]+)/checks/' },
+      to: {
+        path: '^src/',
+        pathNot: ['^src/models/$1/(checks/|operations\\.ts$)', '^src/(checkers|models/parts)/index\\.ts$'],
+      },
+    },
+    {
+      name: 'operations-import-no-servers',
+      comment: 'Checks may import the declarations of operations.',
+      severity: 'error',
+      from: { path: '^src/models/([^/]+)/operations\\.ts$' },
+      to: { path: '^src/models/$1/', pathNot: '^src/models/$1/checks/' },
+    },
+    {
       name: 'no-cycles',
-      comment: 'Two files that need each other are one file, or three.',
+      comment: 'Two files that need each other, even for types, are one file, or three.',
       severity: 'error',
       from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
+      to: { circular: true },
     },
     {
       name: 'porcupine-behind-one-door',
@@ -131,14 +181,14 @@ module.exports = {
     },
     {
       name: 'port-stands-alone',
-      comment: 'The port of Porcupine is a package of its own.',
+      comment: 'The port of Porcupine does not depend on capcheck.',
       severity: 'error',
       from: { path: '^vendor/porcupine-ts/src/' },
       to: { path: '^src/' },
     },
   ],
   options: {
-    doNotFollow: { path: ['node_modules', '^vendor/[^/]+/dist'] },
+    doNotFollow: { path: 'node_modules' },
     exclude: { path: '^(dist|reports)/' },
     tsPreCompilationDeps: true,
     tsConfig: { fileName: 'tsconfig.test.json' },

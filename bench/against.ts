@@ -1,7 +1,8 @@
-// This build beside that of an earlier commit, which is built in a temporary folder: seeds a CPU second, memory, what the
-// command itself costs, and a profile. Both run at the same time, so that a machine that becomes slower does so for both; each
-// ratio is the median over the rounds. A ratio above 1 is a gain. Runs of one seed differ between the builds where a model has changed.
-// Run: npx tsx bench/against.ts COMMIT [--rounds 5] [--seeds 300] [--only seeds,long,recall,start,workers,profile]
+// Compares this build with an earlier commit, built in a temporary directory: seeds per CPU second, memory, CLI
+// overhead and a profile. Both builds run concurrently, so that machine noise affects them equally; each ratio is the
+// median over the rounds, and above 1 is an improvement. The same seed runs differently if a model has changed.
+// `profile` requires source maps in both builds.
+// Run: npm run bench -- against COMMIT [--rounds 5] [--seeds 300] [--only seeds,long,recall,start,workers,profile]
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -10,6 +11,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { packageFile } from '../src/package-files.ts';
 import { median } from './measure.ts';
 import { millisByPart, PART_NAMES } from './profile.ts';
 
@@ -31,20 +33,21 @@ const { positionals, values } = parseArgs({
   },
 });
 const [commit] = positionals;
-if (commit === undefined) throw new Error('Name a commit to measure against: npx tsx bench/against.ts COMMIT');
+if (commit === undefined) throw new Error('missing commit to compare against: npm run bench -- against COMMIT');
 const [rounds, seeds] = [Number(values.rounds), Number(values.seeds)];
 const sections = values.only.split(',').map((name) => {
-  if (!Object.hasOwn(SECTIONS, name)) throw new Error(`--only takes ${Object.keys(SECTIONS).join()}, not ${name}`);
+  if (!Object.hasOwn(SECTIONS, name))
+    throw new Error(`unknown section "${name}" in --only. Available: ${Object.keys(SECTIONS).join()}`);
   return SECTIONS[name]!;
 });
 
 const PARALLEL_RUNS = 700;
 const PROFILED_SEEDS = 100;
-const HERE = fileURLToPath(new URL('..', import.meta.url));
+const HERE = fileURLToPath(packageFile(''));
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-against-'));
 const there = join(folder, 'build');
 
-/** Loaded into a command, it writes down what that has used: CPU seconds of all its threads, and memory at its peak. */
+/** Preloaded into a command to record its CPU seconds (all threads) and peak memory. */
 const USAGE = `data:text/javascript,${encodeURIComponent(`
   const { isMainThread } = process.getBuiltinModule('node:worker_threads');
   if (isMainThread) process.on('exit', () => {
@@ -64,18 +67,21 @@ interface Usage {
 
 type Pair<T> = readonly [before: T, now: T];
 
-/** Runs the command of a build. Exit 1 is a verdict, not a failure: an earlier build may have found its own models wrong. */
+/**
+ * Runs a build's CLI. Exit code 1 is a verdict, not a failure: an earlier build may report violations in its own
+ * models.
+ */
 async function use(build: string, args: readonly string[], flags: readonly string[] = []): Promise<Usage> {
   const cwd = mkdtempSync(join(folder, 'run-'));
   const began = performance.now();
-  // Without the variables of this shell: `NODE_EXTRA_CA_CERTS`, for one, costs more than a short command.
+  // Use a clean environment: `NODE_EXTRA_CA_CERTS`, for example, costs more than a short command.
   const child = spawn(process.execPath, [...flags, '--import', USAGE, join(build, 'dist/cli/main.js'), ...args], {
     cwd,
     env: {},
   });
   const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
   if (child.exitCode !== 0 && child.exitCode !== 1)
-    throw new Error(`capcheck ${args.join(' ')} ended with ${child.exitCode}: ${stderr}`);
+    throw new Error(`capcheck ${args.join(' ')} exited with ${child.exitCode}: ${stderr}`);
   const used = JSON.parse(readFileSync(join(cwd, 'usage.json'), 'utf8')) as Pick<Usage, 'cpu' | 'mebibytes'>;
   return { ...used, stdout, cwd, wall: (performance.now() - began) / 1000 };
 }
@@ -90,7 +96,7 @@ function useBoth(args: readonly string[]): Promise<readonly Pair<Usage>[]> {
   return inRounds(() => Promise.all([use(there, args), use(HERE, args)]));
 }
 
-/** Prints a figure of both builds, and returns how many times less it is now. */
+/** Prints a measurement for both builds, and returns the improvement factor. */
 function compare<T>(what: string, pairs: readonly Pair<T>[], figureOf: (measured: T) => number, digits = 2): number {
   const ratio = median(pairs.map(([before, now]) => figureOf(before) / figureOf(now)));
   const figures = [0, 1].map((build) => median(pairs.map((pair) => figureOf(pair[build]!))).toFixed(digits));
@@ -103,13 +109,14 @@ function sum(figures: readonly number[]): number {
 }
 
 function run(system: string, count: number, operations: number, workers = 1): string[] {
-  const chaos = ['--faults', 'everything', '--seeds', `1..${count}`, '--ops', String(operations)];
-  return ['run', system, ...chaos, '--workers', String(workers), '--json'];
+  const faults = ['--faults', 'everything', '--seeds', `1..${count}`, '--ops', String(operations)];
+  return ['run', system, ...faults, '--workers', String(workers), '--json'];
 }
 
 /** Clients that wait long perform fewer operations than planned, so a build can be faster by doing less. */
 function performed({ stdout }: Usage): number {
-  return (JSON.parse(stdout) as { results: [{ price: { operations: number } }] }).results[0].price.operations;
+  return (JSON.parse(stdout) as { results: [{ availabilityCost: { operations: number } }] }).results[0].availabilityCost
+    .operations;
 }
 
 async function compareRuns(systems: readonly string[], count: number, operations: number): Promise<void> {
@@ -118,7 +125,7 @@ async function compareRuns(systems: readonly string[], count: number, operations
     const pairs = await useBoth(run(system, count, operations));
     ratios.push([
       compare(`${system}, ${count} seeds of ${operations} operations, CPU s`, pairs, ({ cpu }) => cpu),
-      compare('  memory at its peak, MiB', pairs, ({ mebibytes }) => mebibytes, 0),
+      compare('  peak memory, MiB', pairs, ({ mebibytes }) => mebibytes, 0),
       compare('  operations performed', pairs, performed, 0),
     ]);
   }
@@ -141,7 +148,7 @@ function detections({ stdout }: Usage): ReadonlyMap<string, number> {
   );
 }
 
-/** Compares the variants that both builds have: in their sum, and at their median. */
+/** Compares the variants common to both builds, by sum and by median. */
 async function compareRecall(systems: readonly string[]): Promise<void> {
   const pairs = await useBoth([
     'recall',
@@ -168,17 +175,17 @@ async function compareWorkers([system = '']: readonly string[]): Promise<void> {
   compare('  CPU s', pairs, ({ cpu }) => cpu);
 }
 
-/** One round, and one build after the other: a profile has the time on the clock, which includes waits for a processor. */
+/** Profiles the builds sequentially, once each: profiles measure wall time, which includes waiting for a CPU. */
 async function compareProfiles(systems: readonly string[]): Promise<void> {
   const profiles: Pair<ReadonlyMap<string, number>[]> = [[], []];
   for (const system of systems)
-    for (const [nth, build] of [there, HERE].entries()) {
+    for (const [i, build] of [there, HERE].entries()) {
       const { cwd } = await use(build, run(system, PROFILED_SEEDS, 200), ['--cpu-prof', '--cpu-prof-name=profile']);
-      profiles[nth]!.push(millisByPart(join(cwd, 'profile')));
+      profiles[i]!.push(millisByPart(join(cwd, 'profile')));
     }
   const runs = systems.length * PROFILED_SEEDS;
   for (const part of PART_NAMES)
-    compare(`${part}, ms a seed`, [profiles], (all) => sum(all.map((millis) => millis.get(part) ?? 0)) / runs, 1);
+    compare(`${part}, ms per seed`, [profiles], (all) => sum(all.map((millis) => millis.get(part) ?? 0)) / runs, 1);
 }
 
 try {

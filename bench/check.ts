@@ -1,6 +1,6 @@
-// What `capcheck check` costs in this build and in another one, start and reading included. Both do the same in turns, and each
-// figure is the median over the rounds. A ratio above 1 is a gain.
-// Run: npx tsx bench/check.ts FOLDER [rounds] [formats], where FOLDER is a checkout of another commit after `npm ci`
+// Compares the cost of `capcheck check`, including startup and parsing, between this build and another. The builds
+// alternate, and each figure is the median over the rounds. A ratio above 1 is an improvement.
+// Run: npm run bench -- check FOLDER [rounds] [formats]   FOLDER is a checkout of another commit after `npm ci`
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,7 +9,7 @@ import { generate, registers, withStaleRead } from './linearizability-histories.
 import { median } from './measure.ts';
 
 const [other, rounds = '5', formats = 'jsonl,edn'] = process.argv.slice(2);
-if (other === undefined) throw new Error('Name the folder of another build: npx tsx bench/check.ts FOLDER');
+if (other === undefined) throw new Error('missing directory of the other build: npm run bench -- check FOLDER');
 const commands = [join(other, 'dist/cli/main.js'), COMMAND];
 
 function inRounds<Result>(measure: () => Result): readonly Result[] {
@@ -20,11 +20,11 @@ function compare(what: string, args: readonly string[], verdict?: string): void 
   const pairs = inRounds(() => commands.map((command) => useNode([command, ...args])));
   const wrong = pairs.flat().find((used) => verdict !== undefined && used.verdict !== verdict);
   if (wrong !== undefined) throw new Error(`${what}: expected ${verdict}, found ${wrong.verdict}`);
-  const tell = (figure: Exclude<keyof Used, 'verdict'>, unit: string): string => {
+  const report = (figure: Exclude<keyof Used, 'verdict'>, unit: string): string => {
     const [before = 0, now = 0] = [0, 1].map((build) => median(pairs.map((pair) => pair[build]![figure])));
     return `${before.toFixed(0)} → ${now.toFixed(0)} ${unit}: ${(before / now).toFixed(2)}×`;
   };
-  console.log(what.padEnd(40) + tell('cpuMs', 'CPU ms').padEnd(32) + tell('mebibytes', 'MiB'));
+  console.log(what.padEnd(40) + report('cpuMs', 'CPU ms').padEnd(32) + report('mebibytes', 'MiB'));
 }
 
 const folder = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));

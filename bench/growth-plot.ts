@@ -15,7 +15,7 @@ export interface Series {
 const BOX = { width: 720, height: 440, left: 64, right: 44, top: 48, bottom: 56 };
 const COLOURS = ['#1f6feb', '#b3541e'];
 
-/** Both axes logarithmic. Dashed: n log n through the smallest point of each series; below it growth is slower. */
+/** A log-log plot. The dashed line is n log n through the smallest point of each series. */
 export function plotGrowth(series: readonly Series[]): string {
   const all = series.flatMap(({ points }) => [
     ...points,

@@ -1,9 +1,9 @@
-// Growth of the isolation check from 10,000 to 1,000,000 list-append transactions, drawn against n log n into docs/isolation-growth.svg.
-// CPU seconds, garbage collection included, the median of five rounds (of more where one takes milliseconds) after a warm-up, and beside them steps, which
-// no machine decides.
-// Run: see docs/isolation.md, section "Speed".
+// Plots the growth of the isolation check from 10,000 to 1,000,000 list-append transactions against n log n, in
+// docs/isolation-growth.svg. Reports CPU seconds including garbage collection (the median of five rounds after a
+// warm-up, more for short ones), and machine-independent step counts.
+// Run: npm run bench -- isolation-growth
 import { writeFileSync } from 'node:fs';
-import { analyseListAppend } from '../src/checkers/isolation/analyse.ts';
+import { analyseListAppend } from '../src/checkers/isolation/analyse-lists.ts';
 import { checkTransactions } from '../src/checkers/isolation/check-isolation.ts';
 import type { Transactions } from '../src/checkers/isolation/transactions.ts';
 import { plotGrowth, type Series } from './growth-plot.ts';
@@ -25,10 +25,10 @@ function secondsOf(columns: Transactions, rounds: number): number {
   return median(measured.map(({ seconds }) => seconds));
 }
 
-/** Micro-operations, elements of lists, and edges that searches looked at. */
+/** The sum of micro-operations, list elements and edges visited by searches. */
 function stepsOf(columns: Transactions): number {
   const budget = { stepsLeft: Number.MAX_SAFE_INTEGER };
-  analyseListAppend(columns, budget);
+  analyseListAppend(columns).searchCycles(budget);
   const elements = columns.lists.length.reduce((sum, length) => sum + length, 0);
   return columns.opKind.length + elements + Number.MAX_SAFE_INTEGER - budget.stepsLeft;
 }
@@ -42,7 +42,7 @@ function grow(name: string, store: Store): Series {
     const seconds = secondsOf(columns, roundsOf(size));
     const each = (seconds / size) * 1e9;
     console.log(
-      `${name}, ${size} transactions: ${seconds.toFixed(3)} s; a transaction: ${each.toFixed(0)} ns, ` +
+      `${name}, ${size} transactions: ${seconds.toFixed(3)} s; per transaction: ${each.toFixed(0)} ns, ` +
         `${(stepsOf(columns) / size).toFixed(1)} steps`,
     );
     return { size, seconds };
@@ -57,6 +57,6 @@ function grow(name: string, store: Store): Series {
 
 const series = [
   grow('strict serializable store', 'strict-serializable'),
-  grow('snapshot isolation store, all cycles told', 'snapshot-isolation'),
+  grow('snapshot isolation store, all cycles reported', 'snapshot-isolation'),
 ];
 writeFileSync('docs/isolation-growth.svg', plotGrowth(series));

@@ -8,7 +8,7 @@ interface Shape {
   readonly transactions: number;
   readonly clients: number;
   readonly concurrentKeys: number;
-  /** A key is replaced by a new one after so many appends, as Jepsen's generator does. */
+  /** A key is replaced by a new one after this many appends, as Jepsen's generator does. */
   readonly appendsPerKey: number;
 }
 
@@ -34,11 +34,14 @@ export class RandomIntegers {
 
 interface Running {
   readonly micros: Micro[];
-  /** By key how long its list was when the transaction began. */
+  /** The length of each key's list when the transaction began. */
   readonly snapshot: Map<number, number>;
 }
 
-/** Operations of list-append transactions of 1 to 4 micro-operations, run by a store that keeps just the promise it is named for. */
+/**
+ * Generates list-append transactions of 1 to 4 micro-operations, run by a store that provides exactly the named
+ * isolation level.
+ */
 function runAppends(
   store: Store,
   { transactions, clients, concurrentKeys, appendsPerKey }: Shape,
@@ -47,10 +50,10 @@ function runAppends(
   const random = new RandomIntegers(7);
   const lists: number[][] = [];
   const active: number[] = [];
-  const asked: number[] = [];
+  const requested: number[] = [];
   const newKey = (): number => {
     lists.push([]);
-    asked.push(0);
+    requested.push(0);
     return lists.length - 1;
   };
   for (let i = 0; i < concurrentKeys; i++) active.push(newKey());
@@ -65,7 +68,7 @@ function runAppends(
       const slot = random.below(concurrentKeys);
       const key = active[slot]!;
       if (random.below(2) === 0) return ['r', key, null];
-      const value = ++asked[key]!;
+      const value = ++requested[key]!;
       if (value >= appendsPerKey) active[slot] = newKey();
       return ['append', key, value];
     });

@@ -1,6 +1,7 @@
-// Weak levels on register histories, external consistency, and one huge component: CPU seconds, the median of five rounds.
-// Run: see docs/isolation.md, section "Speed"; arguments are the number of rounds, and a part of a row's name for that alone, so that the peak of resident
-// memory is that row's.
+// Weak levels on register histories, external consistency, and one huge component: CPU seconds, the median of five
+// rounds.
+// Run: npm run bench -- isolation-weak [rounds] [part of a row's name]
+// If only one row is selected, the peak resident memory is that row's.
 import {
   checkExternalConsistency,
   externalConsistencyBuilder,
@@ -20,25 +21,28 @@ import { cpuSeconds, median, peakMebibytes } from './measure.ts';
 const ROUNDS = Number(process.argv[2] ?? 5);
 const ONLY = process.argv[3] ?? '';
 
-/** @param prepare makes what is checked, once and unmeasured */
+/** @param prepare builds the input once, outside the measurement */
 function measure<Input>(name: string, prepare: () => Input, checkIt: (input: Input) => Verdict | undefined): void {
   if (!name.includes(ONLY)) return;
   const input = prepare();
   const check = (): Verdict | undefined => checkIt(input);
   const rounds = Array.from({ length: ROUNDS }, () => cpuSeconds(check));
   const { result } = rounds[0]!;
-  const told =
+  const reported =
     result?.verdict === 'violated'
       ? `violated ${result.anomalies[0].kind}, ${result.anomalies[0].operations.length} transactions`
       : result?.verdict;
   console.log(
-    `${name}: ${median(rounds.map(({ seconds }) => seconds)).toFixed(2)} s of CPU, ${peakMebibytes()} MiB at the peak; ${told}`,
+    `${name}: ${median(rounds.map(({ seconds }) => seconds)).toFixed(2)} s of CPU, ${peakMebibytes()} MiB peak; ${reported}`,
   );
 }
 
 type Push = (operation: Operation) => void;
 
-/** Registers run one transaction after the other at a random moment between invocation and completion; half of the operations read. */
+/**
+ * Generates register transactions that execute serially, each at a random point in its interval; half of the operations
+ * are reads.
+ */
 function runRegisters(transactions: number, operationsEach: number, clients: number, keys: number, push: Push): void {
   const random = new RandomIntegers(11);
   const state: (number | null)[] = Array.from({ length: keys }, () => null);
@@ -53,11 +57,11 @@ function runRegisters(transactions: number, operationsEach: number, clients: num
     const process = random.below(clients);
     const micros = open[process];
     if (micros === undefined) {
-      const asked = Array.from({ length: operationsEach }, (): [string, number, number | null] =>
+      const requested = Array.from({ length: operationsEach }, (): [string, number, number | null] =>
         random.below(2) === 0 ? ['r', random.below(keys), null] : ['w', random.below(keys), ++written],
       );
-      record(process, 'invoke', asked);
-      open[process] = asked;
+      record(process, 'invoke', requested);
+      open[process] = requested;
       continue;
     }
     const value = micros.map(([f, key, own]) => {
@@ -70,7 +74,7 @@ function runRegisters(transactions: number, operationsEach: number, clients: num
   }
 }
 
-/** List appends of a store that stamps each commit; a tenth are snapshot reads. */
+/** List appends of a store that timestamps each commit; a tenth are snapshot reads. */
 function runTimestamped(transactions: number, clients: number, push: Push): void {
   const random = new RandomIntegers(13);
   const lists: number[][] = Array.from({ length: 10 }, () => []);
@@ -123,8 +127,8 @@ function registerColumns(): Transactions {
 }
 
 /**
- * Appends to a ring of keys: each transaction appends to its own key and reads the next one's before the append there, some also the one before,
- * which closes a cycle of two.
+ * Appends to a ring of keys: each transaction appends to its own key and reads the next key before it is appended to.
+ * Some also read the previous key, which closes a cycle of length two.
  */
 function ring(transactions: number, isBackward: (t: number) => boolean): History {
   const operations: Operation[] = [];
@@ -143,7 +147,7 @@ function ring(transactions: number, isBackward: (t: number) => boolean): History
 
 for (const level of ['monotonic-atomic-view', 'strong-session-read-atomic', 'causal'] as const)
   measure(`100,000 x 10 register operations, ${level}`, registerColumns, (registers) =>
-    checkTransactions(registers, { level, workload: 'rw-register', onlyAsked: true }),
+    checkTransactions(registers, { level, workload: 'rw-register', onlyRequested: true }),
   );
 const strictly = { level: 'strict-serializable', workload: 'list-append' } as const;
 measure(

@@ -1,6 +1,7 @@
-// Isolation of list-append histories, one thread, without parsing: CPU seconds (garbage collection included), the median of five rounds.
-// Run: see docs/isolation.md, section "Speed"; arguments are transactions, rounds, and a part of a row's name for that alone, so that the peak of
-// resident memory is that row's.
+// Isolation of list-append histories, one thread, without parsing: CPU seconds (garbage collection included), the
+// median of five rounds.
+// Run: npm run bench -- isolation [transactions] [rounds] [part of a row's name]
+// If only one row is selected, the peak resident memory is that row's.
 import { checkTransactions } from '../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../src/checkers/isolation/level.ts';
 import type { Transactions } from '../src/checkers/isolation/transactions.ts';
@@ -14,16 +15,16 @@ const SHAPE = { clients: 100, concurrentKeys: 10, appendsPerKey: 32 };
 
 function measure(name: string, transactions: Transactions, level: IsolationLevel): void {
   const seconds: number[] = [];
-  let told = '';
+  let reported = '';
   for (let round = 0; round < ROUNDS; round++) {
     const measured = cpuSeconds(() => checkTransactions(transactions, { level, workload: 'list-append' }));
     const { result } = measured;
     seconds.push(measured.seconds);
-    told = result.verdict;
+    reported = result.verdict;
     if (result.verdict === 'violated')
-      told += ` ${[...new Map(result.anomalies.map(({ kind, count }) => [kind, count]))].map(([kind, count]) => `${kind} x ${count}`).join(', ')}; holds: ${result.levels?.strongest.join(', ')}`;
+      reported += ` ${[...new Map(result.anomalies.map(({ kind, count }) => [kind, count]))].map(([kind, count]) => `${kind} x ${count}`).join(', ')}; holds: ${result.levels?.strongest.join(', ')}`;
   }
-  console.log(`${name}: ${median(seconds).toFixed(2)} s of CPU, ${peakMebibytes()} MiB at the peak; ${told}`);
+  console.log(`${name}: ${median(seconds).toFixed(2)} s of CPU, ${peakMebibytes()} MiB peak; ${reported}`);
 }
 
 function run(store: Store, transactions: number, level: IsolationLevel): void {

@@ -9,12 +9,12 @@ import type { PeerModel } from './linearizability-peer.ts';
 
 const CORPUS = join(process.env['CAPCHECK_CORPORA'] ?? '../shared/corpora', 'porcupine');
 
-/** One row of the table: what to check, how, and how fast it should be. */
+/** One row of the table: the histories, the check and its target time. */
 export interface Case {
   readonly name: string;
-  /** In words; times are of the check without parsing. */
+  /** The target as text; times exclude parsing. */
   readonly goal: string;
-  /** As a part of Porcupine's time on the same history, or in milliseconds. */
+  /** As a fraction of Porcupine's time on the same history, or in milliseconds. */
   readonly bound?: { readonly ofPeer: number } | { readonly ms: number };
   readonly histories: () => Promise<readonly Columns[]> | readonly Columns[];
   readonly options: LinearizabilityOptions;
@@ -22,7 +22,7 @@ export interface Case {
   readonly peer?: PeerModel;
 }
 
-/** A whole store as one state: what a spec without keys looks like. */
+/** Models the entire store as one state, like a spec without keys. */
 const wholeStore: Spec<Readonly<Record<string, string>>> = {
   name: 'whole store',
   operations: ['get', 'put', 'append'],
@@ -48,7 +48,7 @@ const wholeStore: Spec<Readonly<Record<string, string>>> = {
 
 const file = async (name: string): Promise<readonly Columns[]> => [await readColumns(join(CORPUS, name))];
 
-/** The same history with the key inside each value, so that nothing can be taken apart. */
+/** The same history with the key inside each value, so that it cannot be partitioned. */
 async function unpartitioned(name: string): Promise<readonly Columns[]> {
   const columns = await readColumns(join(CORPUS, name));
   const values: unknown[] = [];
@@ -73,7 +73,7 @@ const unique = (operations: number, clients: number, keys?: number): Columns =>
 const crashing = (distinct?: number): Columns =>
   withStaleRead(generate({ operations: 10_000, clients: 20, seed: 5, crashed: 200 }, registers(distinct)));
 
-/** The rows that have a goal, and some more. */
+/** All rows, with or without a target. */
 export const cases: readonly Case[] = [
   {
     name: 'etcd logs, all 52',

@@ -3,14 +3,15 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { packageFile } from '../src/package-files.ts';
 import type { Columns } from '../src/history/columns.ts';
 import { generate, registers } from './linearizability-histories.ts';
 
 const TYPES = ['invoke', 'ok', 'fail', 'info'];
 const LINES_AT_ONCE = 10_000;
-export const COMMAND: string = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
-/** Tells at the end what the process used. */
-const TELL = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
+export const COMMAND: string = fileURLToPath(packageFile('dist/cli/main.js'));
+/** Prints the process's resource usage on exit. */
+const REPORT_USAGE = `data:text/javascript,process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))`;
 
 /** Writes a history of integers as JSON lines or, if the path ends in `.edn`, as Jepsen does. */
 export function writeLines(path: string, columns: Columns): void {
@@ -37,24 +38,30 @@ export function writeLines(path: string, columns: Columns): void {
   closeSync(file);
 }
 
-/** What a process used. */
+/** Resource usage of a process. */
 export interface Used {
   readonly cpuMs: number;
   readonly wallMs: number;
-  /** At most at a time. */
+  /** Peak memory. */
   readonly mebibytes: number;
   readonly verdict: string;
 }
 
-/** What `capcheck check` uses for a file, parsing included. */
+/** Measures `capcheck check` on a file, including parsing. */
 export function checkByCommand(path: string, spec: string): Used {
   return useNode([COMMAND, 'check', path, '--spec', spec]);
 }
 
-/** What Node uses with these arguments. Without the environment: extra certificates take longer to load than a short command. */
+/**
+ * Measures Node with these arguments, in a clean environment: extra certificates take longer to load than a short
+ * command.
+ */
 export function useNode(args: readonly string[]): Used {
   const started = performance.now();
-  const { stdout, stderr } = spawnSync(process.execPath, ['--import', TELL, ...args], { encoding: 'utf8', env: {} });
+  const { stdout, stderr } = spawnSync(process.execPath, ['--import', REPORT_USAGE, ...args], {
+    encoding: 'utf8',
+    env: {},
+  });
   const wallMs = performance.now() - started;
   const used = JSON.parse(stderr.trim().split('\n').at(-1)!) as NodeJS.ResourceUsage;
   const verdict = /\b(holds|violated|unknown)\b/.exec(stdout)?.[1] ?? `no verdict: ${stderr}`;
@@ -66,7 +73,7 @@ export function useNode(args: readonly string[]): Used {
   };
 }
 
-/** What it uses for a million operations of 50 clients. */
+/** Measures a file with a million operations by 50 clients. */
 export function measureFile(): Used {
   const directory = mkdtempSync(join(tmpdir(), 'capcheck-bench-'));
   try {

@@ -1,31 +1,35 @@
 import { type Columns, ColumnsBuilder } from '../src/history/columns.ts';
 import { FAIL, INFO, INVOKE, OK } from '../src/history/operation.ts';
 
-/** What a generated history is like. */
+/** Parameters of a generated history. */
 export interface Load {
   readonly operations: number;
   readonly clients: number;
   readonly seed: number;
   readonly keys?: number;
-  /** How many calls never return. */
+  /** Number of calls that never return. */
   readonly crashed?: number;
+  /** Calls that one more client makes in a row after 80 % of the others, on key 0. The object does not apply them. */
+  readonly planted?: readonly (Request & { readonly result?: unknown })[];
 }
 
-/** A call that is asked for. */
+/** A client's request. */
 export interface Request {
   readonly f: string;
   readonly argument: unknown;
 }
 
-/** Objects by key: what clients ask of them, and what they answer. */
+/** Keyed objects: generates requests and computes their responses. */
 export interface Workload {
-  /** @param unique a number that no other request got */
+  /** @param unique a number that is unique to this request */
   request(random: () => number, unique: number): Request;
-  /** The result; FAILED when nothing happened. */
+  /** The result; FAILED if the request had no effect. */
   answer(request: Request, key: number): unknown;
 }
 
 export const FAILED: unique symbol = Symbol('failed');
+
+const PLANTED_AT = 0.8;
 
 interface Open {
   readonly process: number;
@@ -36,7 +40,10 @@ interface Open {
   result: unknown;
 }
 
-/** A linearizable history: each call takes effect at a random instant before it returns. The same load makes the same history. */
+/**
+ * A linearizable history, apart from planted calls: each call takes effect at a random instant before it returns. The same load generates the
+ * same history.
+ */
 export function generate(load: Load, workload: Workload): Columns {
   const random = mulberry32(load.seed);
   const below = (bound: number): number => Math.floor(random() * bound);
@@ -46,7 +53,11 @@ export function generate(load: Load, workload: Workload): Columns {
   const open: Open[] = [];
   let nextProcess = load.clients;
   let started = 0;
-  const push = ({ process, request, key }: Open, type: number, value: unknown): void => {
+  const push = (
+    { process, request, key }: Pick<Open, 'process' | 'request' | 'key'>,
+    type: number,
+    value: unknown,
+  ): void => {
     const keyNumber = load.keys === undefined ? -1 : builder.keys.idOf(key);
     const processNumber = builder.processes.idOf(process);
     const f = builder.fs.idOf(request.f);
@@ -60,6 +71,13 @@ export function generate(load: Load, workload: Workload): Columns {
     const choice = random();
     if (open.length > 0 && choice < 0.3) apply(open[below(open.length)]!);
     else if (started < load.operations && idle.length > 0 && choice < 0.7) {
+      if (load.planted !== undefined && started === Math.floor(PLANTED_AT * load.operations)) {
+        const process = nextProcess++;
+        for (const request of load.planted) {
+          push({ process, request, key: 0 }, INVOKE, request.argument);
+          push({ process, request, key: 0 }, OK, request.result ?? request.argument);
+        }
+      }
       const process = idle.splice(below(idle.length), 1)[0]!;
       const crashes = ++started % crashEvery === 0;
       const key = load.keys === undefined ? 0 : below(load.keys);
@@ -103,7 +121,24 @@ export function registers(distinct?: number, cas = false): Workload {
   };
 }
 
-/** One collection of unique items; `position` says which item a take gets. */
+/** One text with `get`, `append` and a few `put`, of `distinct` different pieces. */
+export function texts(distinct: number): Workload {
+  let text: string | null = null;
+  return {
+    request(random) {
+      const choice = random();
+      if (choice < 0.45) return { f: 'get', argument: null };
+      return { f: choice < 0.9 ? 'append' : 'put', argument: `x${Math.floor(random() * distinct)} ` };
+    },
+    answer({ f, argument }) {
+      if (f === 'get') return text;
+      text = `${f === 'put' ? '' : (text ?? '')}${argument as string}`;
+      return argument;
+    },
+  };
+}
+
+/** One collection of unique items; `position` selects the item that a take returns. */
 export function collection(insert: string, take: string, kind: 'first' | 'last'): Workload {
   const items: unknown[] = [];
   let head = 0;
@@ -117,7 +152,7 @@ export function collection(insert: string, take: string, kind: 'first' | 'last')
   };
 }
 
-/** Makes one late read answer what was overwritten long before: a violation. Answers the history and where it is. */
+/** Makes one late read return a long-overwritten value. Returns the history and the position of that read. */
 export function withStaleRead(columns: Columns, position = 0.9): Columns {
   const value = columns.value.slice();
   let early = -1;

@@ -4,10 +4,10 @@ import { readCorpusHistories } from './peers/porcupine/corpus-histories.ts';
 import { formatHistoryLine } from './peers/porcupine/history-line.ts';
 import { runPorcupine, type PeerHistory, type PeerVerdict } from './peers/porcupine/peer.ts';
 
-/** What Porcupine checks: the etcd logs as its own tests read them, or histories of one of the Go program's models. */
+/** Porcupine's input: the etcd logs as its own tests parse them, or histories for one of the Go program's models. */
 export type PeerModel = 'etcd' | 'registers' | 'kv' | 'store';
 
-/** Lets Porcupine check histories, each so many times. */
+/** Checks each history repeatedly with Porcupine. */
 export function checkByPeer(
   histories: readonly Columns[],
   model: PeerModel,
@@ -35,7 +35,7 @@ function linesOf(columns: Columns, model: 'registers' | 'kv' | 'store', id: stri
       const argument = columns.values[columns.value[row]!];
       const result = outcome === OK ? columns.values[columns.value[completion]!] : undefined;
       const call = asCall(model, f, argument, result, columns.keys[columns.key[row]!]);
-      // Porcupine wants a return of each call: one of unknown outcome has it at the end.
+      // Porcupine requires every call to return, so calls with unknown outcomes return at the end.
       const ret = outcome === OK ? completion : columns.length + row;
       yield `${separator}${JSON.stringify({ client: columns.process[row], call: row, return: ret, ...call })}`;
       separator = ',';

@@ -1,6 +1,6 @@
-// Linearizability: what `capcheck check` needs for files of about a gigabyte, in each format, made here line by line.
-// Needs `npm run build`, and that much room in the folder of temporary files.
-// Run: npx tsx bench/linearizability-stream.ts [mebibytes] [part of a format's name]
+// Measures `capcheck check` on generated files of about a gigabyte, in each format. Requires `npm run build`, and that
+// much space in the temporary directory.
+// Run: npm run bench -- linearizability-stream [mebibytes] [part of a format's name]
 import { closeSync, mkdtempSync, openSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -31,7 +31,10 @@ const formats: Readonly<Record<string, Line>> = {
     `2023-05-01 10:00:00,${String(index % 1000).padStart(3, '0')}{GMT}\tINFO\t[jepsen worker ${process}] jepsen.util: ${process}\t:${type}\t:${f}\t${value ?? 'nil'}\n`,
 };
 
-/** Writes a history of one register until the file is so large; each call takes effect when it is invoked. Answers the number of calls. */
+/**
+ * Writes a single-register history of the given size; each call takes effect when it is invoked. Returns the number of
+ * calls.
+ */
 function writeHistory(path: string, line: Line, bytes: number): number {
   const file = openSync(path, 'w');
   const open: ({ f: 'read' | 'write'; value: number | null } | undefined)[] = Array.from({ length: CLIENTS });
@@ -63,7 +66,7 @@ function writeHistory(path: string, line: Line, bytes: number): number {
 }
 
 const [mebibytes = '1024', part = ''] = process.argv.slice(2);
-console.log('| format | MiB | operations | wall s | CPU s | peak RSS MiB | bytes an operation | verdict |');
+console.log('| format | MiB | operations | wall s | CPU s | peak RSS MiB | bytes per operation | verdict |');
 console.log('| --- | ---: | ---: | ---: | ---: | ---: | ---: | --- |');
 for (const [name, line] of Object.entries(formats)) {
   if (!name.includes(part)) continue;

@@ -1,7 +1,7 @@
-// Linearizability: each history of the table in docs/linearizability.md, here and by Porcupine in the same run.
-// Checks without parsing, on one thread: the median of five after up to five that warm up. CPU time, since wall time depends on
-// what else the machine does. The last row reads a file, in a process of its own: it needs `npm run build`.
-// Run: npx tsx bench/linearizability.ts [part of a case's name]
+// Checks each history of the table in docs/linearizability.md with capcheck and with Porcupine. Reports CPU time on one
+// thread, excluding parsing: the median of five rounds after up to five warm-up rounds. The last row reads a file in a
+// separate process, and requires `npm run build`.
+// Run: npm run bench -- linearizability [part of a case's name]
 import { checkLinearizabilityOfColumns } from '../src/checkers/linearizability/check-linearizability.ts';
 import type { Verdict } from '../src/checkers/verdict.ts';
 import type { Columns } from '../src/history/columns.ts';
@@ -12,17 +12,17 @@ import { cpuSeconds, median } from './measure.ts';
 import { canRunGo } from './peers/porcupine/peer.ts';
 
 const WARM_UPS = 5;
-/** Checks that take this long are warm sooner. */
+/** Checks that take this long need no further warm-up. */
 const WARM_MS = 2_000;
 const ROUNDS = 5;
 const PEER_TIMEOUT_SECONDS = 10;
 const ETCD_SLACK_MS = 5;
 
 interface Times {
-  /** Of all histories of a case together. */
+  /** Total over all histories of a case. */
   readonly cpuMs: number;
   readonly wallMs: number;
-  /** By history, CPU. */
+  /** CPU time per history. */
   readonly each: readonly number[];
   readonly verdict: string;
 }
@@ -47,10 +47,10 @@ function measure({ options }: Case, histories: readonly Columns[]): Times {
     if (round >= 0) cpu.push(sum);
     if (round >= 0) wall.push(performance.now() - started);
   }
-  return { cpuMs: median(cpu), wallMs: median(wall), each: each.map(median), verdict: tell(verdicts) };
+  return { cpuMs: median(cpu), wallMs: median(wall), each: each.map(median), verdict: summarize(verdicts) };
 }
 
-function tell(verdicts: readonly Verdict[]): string {
+function summarize(verdicts: readonly Verdict[]): string {
   const [first] = verdicts;
   if (verdicts.length > 1 || first === undefined) {
     const holding = verdicts.filter(({ verdict }) => verdict === 'holds').length;
@@ -77,7 +77,7 @@ function measurePeer({ peer }: Case, histories: readonly Columns[]): Times | und
   };
 }
 
-function judge({ bound, name }: Case, ours: Times, go: Times | undefined): string {
+function compareWithGoal({ bound, name }: Case, ours: Times, go: Times | undefined): string {
   if (bound === undefined) return '–';
   if ('ms' in bound) return ours.cpuMs <= bound.ms ? 'yes' : 'no';
   if (go === undefined) return 'no Go';
@@ -97,7 +97,7 @@ function showGo(peer: Case['peer'], go: Times | undefined): readonly [string, st
 
 const wanted = process.argv[2] ?? '';
 const hasGo = canRunGo();
-if (!hasGo) console.log('There is no `go` here: Porcupine is left out.\n');
+if (!hasGo) console.log('`go` not found; skipping Porcupine.\n');
 console.log('| history | goal | CPU ms | wall ms | Porcupine CPU ms | wall ms | of its CPU | reached | verdict |');
 console.log('| --- | --- | ---: | ---: | ---: | ---: | ---: | --- | --- |');
 for (const one of cases) {
@@ -108,14 +108,14 @@ for (const one of cases) {
   const [goCpu, goWall] = showGo(one.peer, go);
   const ratio = go === undefined ? '–' : (ours.cpuMs / go.cpuMs).toFixed(3);
   const row = [one.name, one.goal, number(ours.cpuMs), number(ours.wallMs), goCpu, goWall, ratio];
-  console.log(`| ${[...row, judge(one, ours, go), ours.verdict].join(' | ')} |`);
+  console.log(`| ${[...row, compareWithGoal(one, ours, go), ours.verdict].join(' | ')} |`);
 }
 const fromFile = 'register, unique, 1,000,000 operations c=50, from JSONL';
 if (fromFile.includes(wanted)) {
   const { cpuMs, wallMs, mebibytes, verdict } = measureFile();
   const reached = cpuMs <= 6_000 && mebibytes <= 1_024 ? 'yes' : 'no';
-  const told = `${verdict}, ${mebibytes} MiB`;
+  const reported = `${verdict}, ${mebibytes} MiB`;
   console.log(
-    `| ${[fromFile, '6 s, 1 GiB', number(cpuMs), number(wallMs), '–', '–', '–', reached, told].join(' | ')} |`,
+    `| ${[fromFile, '6 s, 1 GiB', number(cpuMs), number(wallMs), '–', '–', '–', reached, reported].join(' | ')} |`,
   );
 }

@@ -1,5 +1,6 @@
-// How many operations a second of a real store can be recorded and judged, and what the recorder costs.
-// Needs the store's servers. Run: npm run bench:live -- [etcd|redis] [clients] [seconds]
+// Measures how many operations per second can be recorded from a real store and checked, and the recorder's overhead.
+// Requires the store's servers.
+// Run: npm run bench -- live [etcd|redis] [clients] [seconds]
 import { readFileSync } from 'node:fs';
 import { chooseCheck } from '../src/cli/choose-check.ts';
 import type { Operation } from '../src/history/operation.generated.ts';
@@ -10,6 +11,7 @@ import { runStore } from '../src/live/run-store.ts';
 import { treeOf } from '../src/live/server-process.ts';
 import { STORES } from '../src/live/stores/catalogue.ts';
 import { cpuSeconds, median } from './measure.ts';
+import { CATALOG } from '../test/helpers/bundled.ts';
 
 const TICKS_PER_SECOND = 100;
 const RECORDED = 200_000;
@@ -28,28 +30,28 @@ async function measure(): Promise<void> {
     const runMillis = Number(seconds) * 1000;
     const phases: { at: number; own: number; servers: number }[] = [];
     const options = { setting, runMillis, clients: Number(clients), paceMillis: 0, seed: 1, faults: [], signal: never };
-    // It says something when clients begin, and when they end.
-    const say = (): void =>
+    // Progress messages mark the start and the end of the workload.
+    const log = (): void =>
       void phases.push({ at: performance.now(), own: ownSeconds(), servers: serverSeconds(cluster) });
-    const { history, question } = await runStore(store, cluster, { ...options, say });
+    const { history, checkOptions } = await runStore(store, cluster, { ...options, log });
     const [begin, end] = phases as [(typeof phases)[0], (typeof phases)[0]];
     const wall = (end.at - begin.at) / 1000;
     const [own, servers] = [end.own - begin.own, end.servers - begin.servers];
     const calls = history.invocations.length;
     const operations = history.invocations.reduce((sum, { invoke }) => sum + sizeOf(invoke), 0);
-    const { judge } = await chooseCheck(question);
-    const judged = cpuSeconds(() => judge(history));
+    const { evaluate } = await chooseCheck(checkOptions, () => Promise.resolve(CATALOG));
+    const checked = cpuSeconds(() => evaluate(history));
     const recording = await recorderMicros();
     console.log(`${name}: ${calls} calls with ${operations} reads and writes in ${wall.toFixed(1)} s`);
     console.log(
-      `${(operations / wall).toFixed(0)} a second, ${(operations / (own + servers)).toFixed(0)} a CPU second`,
+      `${(operations / wall).toFixed(0)} per second, ${(operations / (own + servers)).toFixed(0)} per CPU second`,
     );
     console.log(
-      `CPU: clients ${own.toFixed(1)} s, servers ${servers.toFixed(1)} s, judging ${judged.seconds.toFixed(1)} s`,
+      `CPU: clients ${own.toFixed(1)} s, servers ${servers.toFixed(1)} s, checking ${checked.seconds.toFixed(1)} s`,
     );
     const share = (recording * calls) / 1e6 / (own + servers);
     console.log(
-      `recorder: ${recording.toFixed(1)} µs a call, ${(100 * share).toFixed(1)} % of the CPU of clients and servers`,
+      `recorder: ${recording.toFixed(1)} µs per call, ${(100 * share).toFixed(1)} % of the CPU of clients and servers`,
     );
   } finally {
     cluster.close();
@@ -69,13 +71,13 @@ function ownSeconds(): number {
 function serverSeconds({ servers }: LiveCluster): number {
   const pids = servers.flatMap(({ pid }) => (pid === undefined ? [] : treeOf(pid)));
   return pids.reduce((sum, pid) => {
-    // User and system time are fields 14 and 15; the name before them may hold blanks.
+    // User and system time are fields 14 and 15; the name before them may contain spaces.
     const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ') ?? [];
     return sum + (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND;
   }, 0);
 }
 
-/** CPU that recording adds to an operation, in microseconds: the same calls with it and without. */
+/** CPU overhead of recording one operation, in microseconds, measured by making the same calls with and without it. */
 async function recorderMicros(): Promise<number> {
   const perform = async (): Promise<undefined> => undefined;
   const rounds: number[] = [];
@@ -83,9 +85,9 @@ async function recorderMicros(): Promise<number> {
     const client = recorder().client();
     const call = { f: 'write', fields: { node: 'n1' }, timeoutMillis: 1_500, perform };
     const begin = ownSeconds();
-    for (let nth = 0; nth < RECORDED; nth++) await client.record({ ...call, value: ['x', nth] });
+    for (let i = 0; i < RECORDED; i++) await client.record({ ...call, value: ['x', i] });
     const middle = ownSeconds();
-    for (let nth = 0; nth < RECORDED; nth++) await perform();
+    for (let i = 0; i < RECORDED; i++) await perform();
     rounds.push(((2 * middle - begin - ownSeconds()) * 1e6) / RECORDED);
   }
   return median(rounds);

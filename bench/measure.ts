@@ -1,4 +1,4 @@
-/** CPU seconds that `run` took, and what it returned. */
+/** Returns the result of `run` and the CPU seconds that it took. */
 export function cpuSeconds<T>(run: () => T): { readonly seconds: number; readonly result: T } {
   const before = process.cpuUsage();
   const result = run();
@@ -6,12 +6,12 @@ export function cpuSeconds<T>(run: () => T): { readonly seconds: number; readonl
   return { seconds: (user + system) / 1e6, result };
 }
 
-/** Mebibytes that the process had resident at its peak. */
+/** Peak resident memory of the process, in MiB. */
 export function peakMebibytes(): number {
   return Math.round(process.resourceUsage().maxRSS / 1024);
 }
 
-/** The middle one of an odd number of figures. */
+/** The median of an odd number of values. */
 export function median(figures: readonly number[]): number {
   const sorted = [...figures].sort((a, b) => a - b);
   return sorted[sorted.length >> 1] ?? Number.NaN;

@@ -1,6 +1,6 @@
-// How long the nodes of ringpop take to declare a dead one dead, and how many messages each sends, by the size of the cluster: drawn into
-// docs/membership.svg. Virtual time, so no machine decides it; the median of several seeds.
-// Run: npx tsx bench/membership.ts
+// Plots ringpop's failure detection time and messages per node against cluster size, in docs/membership.svg. Uses
+// virtual time, so results are machine-independent; each is the median of several seeds.
+// Run: npm run bench -- membership
 import { writeFileSync } from 'node:fs';
 import { scaleLinear, scaleLog } from 'd3-scale';
 import { DEFAULT_CONFIG } from '../src/models/ringpop/config.ts';
@@ -18,16 +18,16 @@ const PROTOCOL: readonly string[] = ['ping', 'ping-request', 'join'];
 
 interface Measured {
   readonly size: number;
-  /** Seconds from the death until the first node, and until all, declared it. */
+  /** Seconds from the crash until the first node, and until all nodes, declared it dead. */
   readonly first: number;
   readonly all: number;
-  /** Messages of the protocol that a node sent in a second, without replies, while nobody was dead. */
+  /** Protocol messages per node per second, excluding replies, while all nodes were alive. */
   readonly messages: number;
 }
 
 function topologyOf(size: number): Topology {
-  const servers = Array.from({ length: size }, (_, nth): PlannedServer => {
-    return { name: `n${nth + 1}`, rack: `r${nth}`, zone: `z${nth % 3}`, region: 'local', votes: nth < 3 };
+  const servers = Array.from({ length: size }, (_, i): PlannedServer => {
+    return { name: `n${i + 1}`, rack: `r${i}`, zone: `z${i % 3}`, region: 'local', votes: i < 3 };
   });
   return { servers, clients: [] };
 }
@@ -63,19 +63,19 @@ function measure(size: number, seed: number): Measured {
 
 const BOX = { width: 720, height: 360, left: 48, right: 24, top: 72, bottom: 48 };
 const SERIES = [
-  { name: 'seconds until the first node declares a dead one dead', colour: '#1f6feb', of: (it: Measured) => it.first },
-  { name: 'seconds until all have', colour: '#b3541e', of: (it: Measured) => it.all },
-  { name: 'messages that a node sends in a second', colour: '#2e7d32', of: (it: Measured) => it.messages },
+  { name: 'seconds until the first node detects a failure', colour: '#1f6feb', of: (it: Measured) => it.first },
+  { name: 'seconds until all nodes detect it', colour: '#b3541e', of: (it: Measured) => it.all },
+  { name: 'messages per node per second', colour: '#2e7d32', of: (it: Measured) => it.messages },
 ] as const;
 
 function plot(points: readonly Measured[]): string {
-  const most = Math.max(...points.flatMap((point) => SERIES.map(({ of }) => of(point))));
+  const max = Math.max(...points.flatMap((point) => SERIES.map(({ of }) => of(point))));
   const x = scaleLog([SIZES[0]!, SIZES.at(-1)!], [BOX.left, BOX.width - BOX.right]);
-  const y = scaleLinear([0, most], [BOX.height - BOX.bottom, BOX.top]).nice();
+  const y = scaleLinear([0, max], [BOX.height - BOX.bottom, BOX.top]).nice();
   const at = (size: number, value: number): string => `${x(size).toFixed(1)} ${y(value).toFixed(1)}`;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${BOX.width} ${BOX.height}" font-family="system-ui, sans-serif" font-size="13" fill="#333">`,
-    '<title>Detection time and messages a node by size of the cluster</title>',
+    '<title>Detection time and messages per node by cluster size</title>',
     `<rect width="${BOX.width}" height="${BOX.height}" fill="#fff"/>`,
     ...y
       .ticks(6)
@@ -85,9 +85,9 @@ function plot(points: readonly Measured[]): string {
       ),
     ...SIZES.map((size) => `<text x="${x(size)}" y="${BOX.height - 26}" text-anchor="middle">${size}</text>`),
     `<text x="${BOX.width / 2}" y="${BOX.height - 8}" text-anchor="middle">nodes</text>`,
-    ...SERIES.flatMap(({ name, colour, of }, nth) => [
+    ...SERIES.flatMap(({ name, colour, of }, i) => [
       `<path d="M${points.map((point) => at(point.size, of(point))).join('L')}" fill="none" stroke="${colour}" stroke-width="2"/>`,
-      `<text x="${BOX.left}" y="${20 + 18 * nth}" fill="${colour}">${name}</text>`,
+      `<text x="${BOX.left}" y="${20 + 18 * i}" fill="${colour}">${name}</text>`,
     ]),
     '</svg>',
     '',
@@ -98,7 +98,7 @@ const points = SIZES.map((size): Measured => {
   const runs = Array.from({ length: SEEDS }, (_, seed) => measure(size, seed + 1));
   const [first, all, messages] = SERIES.map(({ of }) => median(runs.map(of))) as [number, number, number];
   console.log(
-    `${size} nodes: dead to the first after ${first.toFixed(1)} s, to all after ${all.toFixed(1)} s; ${messages.toFixed(1)} messages a node a second`,
+    `${size} nodes: detected by the first after ${first.toFixed(1)} s, by all after ${all.toFixed(1)} s; ${messages.toFixed(1)} messages per node per second`,
   );
   return { size, first, all, messages };
 });

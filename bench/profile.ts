@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { Profiler, Runtime } from 'node:inspector';
-import { fileURLToPath } from 'node:url';
+import { SourceMap, type SourceMapPayload } from 'node:module';
 
 /** The parts of a run, by the files of their code. The first one that matches counts. */
 const PARTS: readonly (readonly [name: string, files: RegExp])[] = [
@@ -17,14 +17,15 @@ const COLLECTOR = 'garbage collector';
 const REST = 'start, results';
 export const PART_NAMES: readonly string[] = [...PARTS.map(([name]) => name), COLLECTOR, REST];
 
-const bundles = new Map<string, readonly string[]>();
+const sourceMaps = new Map<string, SourceMap>();
 
-/** The source file of a function, below `src`. A bundle names each file in a comment before its code. */
-function sourceOf({ url, lineNumber }: Runtime.CallFrame): string {
-  if (!url.includes('/dist/bundle/')) return url.split('/dist/').at(-1)!;
-  if (!bundles.has(url)) bundles.set(url, readFileSync(fileURLToPath(url), 'utf8').split('\n'));
-  const heading = bundles.get(url)!.findLast((line, at) => at <= lineNumber && line.startsWith('// src/'));
-  return heading?.slice('// src/'.length) ?? '';
+/** The source file of a function, below `src`; empty for other code. */
+function sourceOf({ url, lineNumber, columnNumber }: Runtime.CallFrame): string {
+  if (!url.includes('/dist/') || url.includes('/node_modules/')) return '';
+  if (!sourceMaps.has(url))
+    sourceMaps.set(url, new SourceMap(JSON.parse(readFileSync(new URL(`${url}.map`), 'utf8')) as SourceMapPayload));
+  const entry = sourceMaps.get(url)!.findEntry(lineNumber, columnNumber);
+  return 'originalSource' in entry ? entry.originalSource.split('src/').at(-1)! : '';
 }
 
 /**

@@ -1,20 +1,20 @@
-// One run of each system with at least 10,000 client operations, where they find time, simulated and judged: CPU seconds, after a
-// warm-up the median of five, and how long judging takes beside simulating.
-// Run: npx tsx bench/systems.ts [SYSTEM …]
-import { judge } from '../src/claims/judge.ts';
-import { SYSTEMS, systemNamed } from '../src/models/registry.ts';
-import type { Settings, System } from '../src/models/system.ts';
+// Simulates and checks one run of each system, with at least 10,000 client operations where they fit. Reports CPU
+// seconds (the median of five rounds after a warm-up) and the ratio of checking to simulation time.
+// Run: npm run bench -- systems [SYSTEM …]
+import { checkClaim } from '../src/claims/check-claim.ts';
+import type { Settings, System } from '../src/system/system.ts';
 import { drawPlan } from '../src/search/draw-plan.ts';
 import type { Plan } from '../src/search/plan.ts';
 import { simulate } from '../src/search/simulate.ts';
 import { cpuSeconds, median } from './measure.ts';
+import { systemNamed, SYSTEMS } from '../test/helpers/bundled.ts';
 
-/** Some find no time before the quiet. */
+/** Some operations do not start before the quiet period. */
 const OPERATIONS = 12_000;
 const ROUNDS = 5;
-/** As many as it takes for all operations to find time before the quiet. */
+/** Enough clients for all operations to start before the quiet period. */
 const CLIENTS = 240;
-/** Limits that let everything through, more locks than usual, and logs that are kept whole, so that all of them is judged. */
+/** Disables rate limits, adds locks, and keeps logs untruncated so that they are checked in full. */
 const OPEN: Readonly<Record<string, Settings>> = {
   stripe: { requestsPerSecond: 100_000, burst: 1_000, concurrentRequests: 1_000 },
   whatsapp: { sessionsAtOnce: 1_000, connectionsPerSecond: 1_000 },
@@ -22,16 +22,16 @@ const OPEN: Readonly<Record<string, Settings>> = {
   inventory: { stripes: 24, shards: 3, flashLifeMicros: 500_000 },
 };
 
-/** The system with many clients, at home where its own are. */
+/** The system with many clients, on the same local servers as its own. */
 function crowded(system: System): System {
   return {
     ...system,
     drawTopology(random) {
       const { servers, clients } = system.drawTopology(random);
-      const many = Array.from({ length: CLIENTS }, (_, nth) => {
-        const client = clients[nth % clients.length];
+      const many = Array.from({ length: CLIENTS }, (_, i) => {
+        const client = clients[i % clients.length];
         if (client === undefined) throw new Error('a topology has clients');
-        return { ...client, name: `c${nth + 1}` };
+        return { ...client, name: `c${i + 1}` };
       });
       return { servers, clients: many };
     },
@@ -48,15 +48,15 @@ interface Round {
 }
 
 function measureRound(plan: Plan, system: System): Round {
-  const simulated = cpuSeconds(() => simulate(plan, { system }));
+  const simulated = cpuSeconds(() => simulate(system, plan));
   const { history, events } = simulated.result;
-  const judged = cpuSeconds(() => judge(history, system.claim));
+  const checked = cpuSeconds(() => checkClaim(history, system.claim));
   return {
     simulating: simulated.seconds,
-    judging: judged.seconds,
+    judging: checked.seconds,
     operations: history.invocations.length,
     events,
-    verdict: judged.result.verdict,
+    verdict: checked.result.verdict,
   };
 }
 
@@ -69,7 +69,7 @@ for (const system of (named.length > 0 ? named : SYSTEMS).map(crowded)) {
     preset: 'latency-monkey',
     pastContract: null,
   } as const;
-  const plan = drawPlan({ ...request, operations: OPERATIONS }, system);
+  const plan = drawPlan(system, { ...request, operations: OPERATIONS });
   measureRound(plan, system);
   const rounds = Array.from({ length: ROUNDS }, () => measureRound(plan, system));
   const seconds = median(rounds.map(({ simulating, judging }) => simulating + judging));
@@ -77,7 +77,7 @@ for (const system of (named.length > 0 ? named : SYSTEMS).map(crowded)) {
   const ratio = median(rounds.map((round) => round.judging / round.simulating));
   const [{ operations, events, verdict } = { operations: 0, events: 0, verdict: 'none' }] = rounds;
   console.log(
-    `${system.name}: ${operations} operations, ${events} events, ${verdict}: ` +
-      `${seconds.toFixed(2)} CPU s, ${judging.toFixed(2)} of it judging (simulate : judge = 1 : ${ratio.toFixed(2)})`,
+    `${system.name}: ${operations} operations, ${events} events, ${verdict}: ${seconds.toFixed(2)} CPU s, ` +
+      `${judging.toFixed(2)} of it checking (simulate : check = 1 : ${ratio.toFixed(2)})`,
   );
 }

@@ -1,11 +1,12 @@
-// Lints for forgotten `yield*` where there are tasks. Run: npx tsx scripts/check-tasks.ts
+// Lints for forgotten `yield*` in files that use tasks.
+// Run: npx tsx scripts/check-tasks.ts
 import { relative } from 'node:path';
 import ts from 'typescript';
 import { findForgottenTasks } from './forgotten-tasks.ts';
 
-/** Files that tasks are written in; the rest of the project has promises, which oxlint watches. */
+/** Files that use tasks. The rest of the project uses promises, which oxlint checks. */
 const WITH_TASKS = /[/\\](src[/\\](simulation|models|nemesis|workloads)|test)[/\\]/;
-/** Tests make forgotten tasks on purpose, to see the kernel notice them. */
+/** Tests drop tasks on purpose, to verify that the kernel detects them. */
 const EXEMPT = /[/\\]test[/\\]unit[/\\]simulation[/\\]task\.test\.ts$/;
 
 const parsed = ts.getParsedCommandLineOfConfigFile(

@@ -1,4 +1,4 @@
-// How many operations the counterexamples of random violations have, as a table.
+// Prints a table of counterexample sizes for random violations.
 // Run: npx tsx scripts/core-sizes.ts [violations of each object] [part of an object's name]
 import { specOf } from '../src/checkers/linearizability/specs/catalog.ts';
 import { coreSizesOf } from '../test/helpers/linearizability/core-sizes.ts';
@@ -7,7 +7,7 @@ import { subjects } from '../test/helpers/linearizability/subjects.ts';
 const [violations = '2000', part = ''] = process.argv.slice(2);
 const columns = [1, 2, 3, 4, 5, 6];
 
-console.log(`| object | ${columns.join(' | ')} | more | largest | most configurations | undecided |`);
+console.log(`| object | ${columns.join(' | ')} | more | largest | max configurations | undecided |`);
 console.log(`| --- | ${columns.map(() => '---:').join(' | ')} | ---: | ---: | ---: | ---: |`);
 for (const { name, spec, subject } of subjects) {
   if (!name.includes(part)) continue;

@@ -1,6 +1,6 @@
 import ts from 'typescript';
 
-/** A place where a task or a wait is made and then dropped. Lines and columns from 1. */
+/** A location where a task or a wait is created and dropped. Lines and columns start at 1. */
 export interface ForgottenTask {
   readonly file: string;
   readonly line: number;
@@ -9,8 +9,8 @@ export interface ForgottenTask {
 }
 
 /**
- * Finds statements whose value is a `Task` (a generator) or a `Wait` that nobody yields, spawns or keeps: nothing of it
- * would ever happen. The kernel notices forgotten waits when a run meets them, forgotten tasks only the types tell.
+ * Finds statements whose value is a `Task` (a generator) or a `Wait` that is never yielded, spawned or stored, and so
+ * never runs. The kernel detects dropped waits at run time; dropped tasks can only be found through types.
  */
 export function findForgottenTasks(program: ts.Program, files: readonly ts.SourceFile[]): ForgottenTask[] {
   const checker = program.getTypeChecker();
@@ -32,11 +32,11 @@ export function findForgottenTasks(program: ts.Program, files: readonly ts.Sourc
 function complaintAbout(node: ts.Node, checker: ts.TypeChecker): string | undefined {
   if (ts.isExpressionStatement(node) || ts.isVoidExpression(node)) {
     const kind = kindOf(node.expression, checker);
-    return kind && `this ${kind} is made and dropped: yield* it, or spawn it`;
+    return kind && `this ${kind} is created and dropped: yield* it, or spawn it`;
   }
   if (ts.isArrowFunction(node) && !ts.isBlock(node.body) && isCalledForNothing(node, checker)) {
     const kind = kindOf(node.body, checker);
-    return kind && `this function gives a ${kind} to a caller that drops it: spawn it`;
+    return kind && `this function returns a ${kind} to a caller that drops it: spawn it`;
   }
   if (ts.isYieldExpression(node) && node.asteriskToken === undefined && node.expression !== undefined) {
     const kind = kindOf(node.expression, checker);
@@ -45,7 +45,7 @@ function complaintAbout(node: ts.Node, checker: ts.TypeChecker): string | undefi
   return undefined;
 }
 
-/** Whether an expression gives, at least in some cases, a task or a wait; an assignment keeps what it gives. */
+/** Whether an expression may evaluate to a task or a wait. Assignments do not count, since they store the value. */
 function kindOf(expression: ts.Expression, checker: ts.TypeChecker): 'task' | 'wait' | undefined {
   if (ts.isBinaryExpression(expression) && expression.operatorToken.kind === ts.SyntaxKind.EqualsToken)
     return undefined;
@@ -63,7 +63,7 @@ function isWait(type: ts.Type, checker: ts.TypeChecker): boolean {
   return (checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes() ?? []).some((base) => isWait(base, checker));
 }
 
-/** Whether the caller of a function expects nothing back. */
+/** Whether a function's caller ignores its return value. */
 function isCalledForNothing(node: ts.ArrowFunction, checker: ts.TypeChecker): boolean {
   const signatures = checker.getContextualType(node)?.getCallSignatures() ?? [];
   return signatures.some((signature) => (checker.getReturnTypeOfSignature(signature).flags & ts.TypeFlags.Void) !== 0);

@@ -5,10 +5,8 @@ import { format, resolveConfig } from 'prettier';
 import { groupBy } from '../src/group-by.ts';
 import type { FaultFields } from '../src/nemesis/fault-definition.ts';
 import { FAULTS } from '../src/nemesis/faults/catalogue.ts';
-import { PARTITION_SHAPES } from '../src/nemesis/faults/partition.ts';
 import { SCOPES } from '../src/nemesis/targets.ts';
-import { formatOverview } from '../src/cli/commands/list.ts';
-import { SYSTEMS } from '../src/models/registry.ts';
+import { PARTITION_SHAPES } from '../src/nemesis/partition-shapes.ts';
 
 interface GeneratedFile {
   /** From the root of the repository. */
@@ -23,7 +21,6 @@ export const GENERATED: readonly GeneratedFile[] = [
   { path: 'docs/nemesis.md', generate: generateFaultTable },
   { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
   { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
-  { path: 'src/cli/overview.generated.ts', generate: generateOverview },
 ];
 
 export function locationOf(path: string): URL {
@@ -40,17 +37,8 @@ function generateTypes(schema: string, isOpen: boolean): Promise<string> {
   });
 }
 
-/** What `capcheck list` prints, so that it need not load every system. */
-function generateOverview(): Promise<string> {
-  const banner = '// Generated from the systems, presets and incidents by `npm run schema`. Do not edit.';
-  return formatted(
-    'src/cli/overview.generated.ts',
-    `${banner}\nexport const OVERVIEW = \`${formatOverview(SYSTEMS)}\`;`,
-  );
-}
-
 interface CaseSchema {
-  readonly definitions: { shape: object; plan: { properties: { faults: { items: { oneOf: readonly object[] } } } } };
+  readonly definitions: { shape: object; builtInFault: { oneOf: readonly object[] } };
 }
 
 /** The faults of a plan: one schema for all kinds that have the same fields. */
@@ -59,7 +47,7 @@ async function generateCaseSchema(): Promise<string> {
   const schema = JSON.parse(await readFile(locationOf(path), 'utf8')) as CaseSchema;
   const kindsByFields = groupBy(FAULTS, ({ fields }) => JSON.stringify(fields));
   schema.definitions.shape = { enum: PARTITION_SHAPES };
-  schema.definitions.plan.properties.faults.items.oneOf = [...kindsByFields].map(([fields, faults]) =>
+  schema.definitions.builtInFault.oneOf = [...kindsByFields].map(([fields, faults]) =>
     faultSchema(
       faults.map(({ kind }) => kind),
       JSON.parse(fields) as FaultFields,
@@ -86,7 +74,7 @@ interface ScenarioSchema {
   readonly definitions: {
     readonly step: {
       readonly properties: {
-        readonly fault: { enum: readonly string[] };
+        readonly fault: { readonly anyOf: readonly [{ enum: readonly string[] }] };
         readonly target: { readonly anyOf: readonly [{ enum: readonly string[] }] };
         readonly shape: { enum: readonly string[] };
       };
@@ -98,13 +86,13 @@ async function generateScenarioSchema(): Promise<string> {
   const path = 'histories/schema/scenario.schema.json';
   const schema = JSON.parse(await readFile(locationOf(path), 'utf8')) as ScenarioSchema;
   const { fault, target, shape } = schema.definitions.step.properties;
-  fault.enum = FAULTS.map(({ kind }) => kind);
+  fault.anyOf[0].enum = FAULTS.map(({ kind }) => kind);
   target.anyOf[0].enum = SCOPES;
   shape.enum = PARTITION_SHAPES;
   return formatted(path, JSON.stringify(schema, null, 2));
 }
 
-/** The page with its table of faults written anew. */
+/** The page with its table of faults written again. */
 async function generateFaultTable(): Promise<string> {
   const path = 'docs/nemesis.md';
   const page = await readFile(locationOf(path), 'utf8');

@@ -1,6 +1,6 @@
-// Disturbs a campaign by SIGKILL, full disks and cut connections to Redis, and compares its merged results with those of a
-// campaign that nobody disturbed. Needs the built program, and redis-server for cuts.
-// Run: npm run kill-campaign -- [kills] [full disks] [cuts] [seed]
+// Disturbs a campaign by SIGKILL, full disks and cut connections to Redis, and compares its merged results with those
+// of an undisturbed campaign. Needs the built program, and redis-server for cuts.
+// Run: npx tsx scripts/kill-campaign.ts [kills] [full disks] [cuts] [seed]
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,19 +12,19 @@ import { NO_REDIS } from '../test/helpers/campaign/redis-server.ts';
 
 const [kills = 6, fullDisks = 2, cuts = NO_REDIS === undefined ? 2 : 0, seed = 1] = process.argv.slice(2).map(Number);
 if (![kills, fullDisks, cuts, seed].every((given) => Number.isInteger(given) && given >= 0))
-  throw new Error('expected numbers: [kills] [full disks] [cuts] [seed]');
-if (NO_REDIS !== undefined && cuts > 0) throw new Error(`no connection can be cut: ${NO_REDIS}`);
-if (NO_REDIS !== undefined) console.log(`no connection is cut: ${NO_REDIS}`);
+  throw new Error('invalid arguments: expected numbers [kills] [full disks] [cuts] [seed]');
+if (NO_REDIS !== undefined && cuts > 0) throw new Error(`cannot cut connections: ${NO_REDIS}`);
+if (NO_REDIS !== undefined) console.log(`not cutting connections: ${NO_REDIS}`);
 
-// So many that one campaign usually lasts through all disturbances.
+// Enough that one campaign usually outlasts all disturbances.
 const seeds = 8 + Math.max(5 * (kills + fullDisks), 24 * cuts);
 const args = ['dynamo', 'spanner', '--faults', 'everything', '--seeds', `1..${seeds}`, '--ops', '40', '--workers', '1'];
 
 const cwd = mkdtempSync(join(tmpdir(), 'capcheck-kill-'));
 try {
-  const whole = join(cwd, 'whole');
+  const reference = join(cwd, 'whole');
   await expectVerdict(startBuilt(['campaign', ...args, '--out', 'undisturbed'], cwd));
-  await expectVerdict(startBuilt(['merge', 'undisturbed', '--out', whole], cwd));
+  await expectVerdict(startBuilt(['merge', 'undisturbed', '--out', reference], cwd));
   const { hits, merged } = await survive(
     { args, cwd, random: new Random(`kills/${seed}`) },
     { kills, fullDisks, cuts },
@@ -33,8 +33,8 @@ try {
   for (const [name, results] of Object.entries(named))
     console.log(`${results.length} ${name}; results of the shard at each: ${results.join(', ')}`);
   const bytesOf = (folder: string): Buffer => readFileSync(join(folder, 'campaign.jsonl'));
-  const different = merged.filter((folder) => !bytesOf(folder).equals(bytesOf(whole))).length;
-  const runs = readResults(whole).lines.length;
+  const different = merged.filter((folder) => !bytesOf(folder).equals(bytesOf(reference))).length;
+  const runs = readResults(reference).lines.length;
   console.log(`${different} of ${merged.length} campaigns of ${runs} runs differ from the undisturbed one`);
   if (different > 0) process.exitCode = 1;
 } finally {

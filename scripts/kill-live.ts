@@ -1,5 +1,6 @@
-// Kills live runs with SIGKILL at random moments, and looks for processes, namespaces, mounts and folders that stay behind.
-// Needs the built program and the servers. Run: npx tsx scripts/kill-live.ts [kills] [seed]
+// Kills live runs with SIGKILL at random moments, and looks for processes, namespaces, mounts and folders left behind.
+// Needs the built program and the servers.
+// Run: npx tsx scripts/kill-live.ts [kills] [seed]
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,18 +16,18 @@ const STORES: readonly (readonly string[])[] = [
   ['etcd', '--faults', 'power-loss'],
   ['redis', '--proxies'],
 ];
-/** About as long as each stage lasts. */
-const MOST_MILLIS = 4_000;
+/** Approximate duration of each stage. */
+const MAX_MILLIS = 4_000;
 
 const cwd = mkdtempSync(join(tmpdir(), 'capcheck-kill-'));
 try {
   let left = 0;
-  for (let nth = 1; nth <= kills; nth++) {
+  for (let i = 1; i <= kills; i++) {
     const args = [...random.pick(STORES), '--time', '5s'];
-    const moment = { stage: random.pick(STAGES), millis: random.below(MOST_MILLIS) };
+    const moment = { stage: random.pick(STAGES), millis: random.below(MAX_MILLIS) };
     const { processes, namespaces, remains } = await killLive(args, cwd, moment);
     const when = `${moment.millis} ms after "${moment.stage}"`;
-    console.log(`${nth}: ${args.join(' ')}, ${when}: ${processes} processes, ${namespaces} namespaces`);
+    console.log(`${i}: ${args.join(' ')}, ${when}: ${processes} processes, ${namespaces} namespaces`);
     for (const thing of remains) console.log(`   left: ${thing}`);
     if (remains.length > 0) left++;
   }

@@ -11,7 +11,7 @@ const IMAGE = fileURLToPath(new URL('../docs/images/tour.svg', import.meta.url))
 const MAIN = fileURLToPath(new URL('../dist/cli/main.js', import.meta.url));
 const COLUMNS = 116;
 const [LINE_HEIGHT, LETTER_WIDTH, MARGIN] = [17, 7.25, 16];
-/** Nobody wants to wait as long for a recording as for the program. */
+/** Pauses in the recording are capped at this length. */
 const LONGEST_PAUSE_SECONDS = 1.5;
 
 interface Line {
@@ -19,7 +19,7 @@ interface Line {
   readonly seconds: number;
 }
 
-/** Runs the tour in an empty folder, and notes when each line came. */
+/** Runs the tour in an empty directory, and records the time of each line. */
 function record(): Promise<readonly Line[]> {
   const cwd = mkdtempSync(join(tmpdir(), 'capcheck-'));
   const child = spawn(process.execPath, [MAIN, 'tour'], { cwd, env: { ...process.env, NO_COLOR: '1' } });
@@ -37,12 +37,12 @@ function record(): Promise<readonly Line[]> {
     child.on('close', (code) => {
       rmSync(cwd, { recursive: true, force: true });
       if (code === 0) resolve(lines);
-      else reject(new Error(`capcheck tour ended with ${String(code)}`));
+      else reject(new Error(`capcheck tour exited with ${String(code)}`));
     });
   });
 }
 
-/** A long line as a terminal shows it, but broken between words, the later parts indented a little more. */
+/** Wraps a long line between words, with a hanging indent. */
 function wrap({ text, seconds }: Line): readonly Line[] {
   const indent = text.length - text.trimStart().length;
   return wrapLine(text, COLUMNS, indent + 2).map((part) => ({ text: part, seconds }));
@@ -57,11 +57,11 @@ function draw(lines: readonly Line[]): string {
   const height = lines.length * LINE_HEIGHT + 2 * MARGIN;
   let delay = 0;
   let before = 0;
-  const rows = lines.map(({ text, seconds }, nth) => {
+  const rows = lines.map(({ text, seconds }, i) => {
     const isLater = seconds - before > 0.5;
     delay += Math.min(seconds - before, LONGEST_PAUSE_SECONDS);
     before = seconds;
-    const y = MARGIN + (nth + 0.8) * LINE_HEIGHT;
+    const y = MARGIN + (i + 0.8) * LINE_HEIGHT;
     const clock = isLater ? `<text class="clock" x="${width - MARGIN}" y="${y}">${Math.round(seconds)} s</text>` : '';
     return `<g style="animation-delay:${delay.toFixed(2)}s"><text x="${MARGIN}" y="${y}">${escape(text)}</text>${clock}</g>`;
   });

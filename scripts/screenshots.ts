@@ -3,10 +3,10 @@ import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { makeSampleReport } from '../test/helpers/report/sample-report.ts';
 
-// Writes docs/images: what README.md and docs/report.md show of the sample pages. Needs Chromium.
+// Writes docs/images: the screenshots of sample pages in README.md and docs/report.md. Needs Chromium.
 
 const IMAGES = fileURLToPath(new URL('../docs/images/', import.meta.url));
-const MOST_BYTES = 200_000;
+const MAX_BYTES = 200_000;
 
 const SHOTS = [
   { image: 'case', page: 'case-spanner-no-read-locks', at: 'main', height: 860 },
@@ -28,7 +28,7 @@ try {
     const path = `${IMAGES}${image}.png`;
     await page.screenshot({ path });
     await page.close();
-    if (statSync(path).size > MOST_BYTES) throw new Error(`${path} is larger than ${MOST_BYTES} bytes`);
+    if (statSync(path).size > MAX_BYTES) throw new Error(`${path} is larger than ${MAX_BYTES} bytes`);
   }
 } finally {
   await browser.close();

@@ -2,24 +2,24 @@ import { type Corpus, readCorpus } from '../test/helpers/input/seed-files.ts';
 import { type InputTally, tryCorpus, trySeed } from '../test/helpers/input/try-file.ts';
 
 export interface InputTask {
-  /** So many mutated files, from a seed on. Default: the corpus as it is. */
+  /** A range of seeds, one per mutated file. Default: the unmodified corpus. */
   readonly seeds?: { readonly from: number; readonly count: number };
-  /** A folder of histories beside those of the project. */
+  /** A directory of additional histories. */
   readonly corpora?: string | undefined;
 }
 
 export interface InputsTried {
   readonly tally: InputTally;
-  /** One for each file that did harm. */
+  /** One for each file that caused a failure. */
   readonly problems: readonly string[];
 }
 
 let corpus: Corpus | undefined;
 
-// Most errors are refusals, whose stacks nobody reads.
+// Most errors are expected rejections, whose stack traces are not needed.
 Error.stackTraceLimit = 3;
 
-/** What a thread of the soak runs. An offender does not end it. */
+/** The task of a soak thread. It continues after a failing file. */
 export default async function tryInputs({ seeds, corpora }: InputTask): Promise<InputsTried> {
   corpus ??= await readCorpus(corpora);
   const tally: InputTally = {};

@@ -1,46 +1,39 @@
-// Compares the isolation checker at every level with a complete search, on many random small histories of right and wrong stores.
-// Run: npm run soak:isolation -- [histories] [first seed] [threads]
-import { availableParallelism } from 'node:os';
-import { Piscina } from 'piscina';
-import { isolationLevels } from '../src/checkers/isolation/level.ts';
-import type { Workload } from '../src/checkers/isolation/transactions.ts';
-import { addTally, emptyTally } from '../test/helpers/isolation/compare-levels.ts';
-import type { LevelComparison, LevelsCompared } from './soak-isolation-worker.ts';
+// Compares the isolation checker with the definitions of all levels: on every small history, then on random larger ones.
+// Run: npm run soak -- isolation [stride] [random histories of each workload]
+import { LevelComparison } from '../test/helpers/isolation/compare-levels.ts';
+import { SearchComparison } from '../test/helpers/isolation/compare-search.ts';
+import { randomStoreHistory } from '../test/helpers/isolation/random-stores.ts';
+import { smallHistories, SPACES } from '../test/helpers/isolation/small-histories.ts';
 
-const BATCH = 2_000;
-const WORKLOADS: readonly Workload[] = ['list-append', 'rw-register'];
+const [stride = 1, random = 20_000] = process.argv.slice(2).map(Number);
+const comparison = new LevelComparison();
+let reported = 0;
 
-const [histories = '1000000', firstSeed = '1000000', threads = String(availableParallelism())] = process.argv.slice(2);
-const each = Math.ceil(Number(histories) / WORKLOADS.length);
-const pool = new Piscina<LevelComparison, LevelsCompared>({
-  filename: new URL('./soak-isolation-worker.ts', import.meta.url).href,
-  maxThreads: Number(threads),
-});
-
-const tallies = WORKLOADS.map(() => emptyTally());
-let differences = 0;
-for (let done = 0; done < each;) {
-  const count = Math.min(BATCH, each - done);
-  const from = Number(firstSeed) + done;
-  const found = await Promise.all(WORKLOADS.map((workload) => pool.run({ workload, from, count })));
-  found.forEach(({ tally, messages }, i) => {
-    addTally(tallies[i]!, tally);
-    differences += messages.length;
-    for (const message of messages) console.error(message);
-  });
-  done += count;
-  const left = Math.max(0, Number(histories) - done * WORKLOADS.length);
-  const next = `npm run soak:isolation -- ${left} ${from + count} ${threads}`;
-  console.error(`${done * WORKLOADS.length} histories, ${differences} differences; to go on: ${next}`);
+function report(name: string): void {
+  const { user, system } = process.cpuUsage();
+  const { histories, problems } = comparison;
+  for (; reported < problems.length; reported++) console.error(problems[reported]);
+  const seconds = Math.round((user + system) / 1e6);
+  console.log(`${name}: so far ${histories} histories, ${problems.length} disagreements, ${seconds} s of CPU`);
 }
-await pool.close();
-WORKLOADS.forEach((workload, i) => {
-  const { histories: judged, vacuous, orders, cycles, holds, refuted } = tallies[i]!;
-  console.log(
-    `${workload}: ${judged} histories, ${vacuous} vacuous; ${orders} orders replayed, ${cycles} cycles derived again`,
-  );
-  for (const level of isolationLevels)
-    console.log(`  ${level}: ${holds[level] ?? 0} hold, ${refuted[level] ?? 0} refuted`);
-});
-console.log(differences === 0 ? 'all agree' : `${differences} differ`);
-if (differences > 0) process.exitCode = 1;
+
+for (const space of SPACES) {
+  for (const operations of smallHistories(space, stride)) comparison.add(operations, space.workload);
+  report(`${space.workload}, ${space.transactions} transactions of ${space.size} steps, ${space.schedules}`);
+}
+for (const workload of ['list-append', 'rw-register', 'key-value'] as const) {
+  for (let seed = 0; seed < random; seed++) comparison.add(randomStoreHistory(workload, seed), workload);
+  report(`${workload}, random stores`);
+}
+for (const [level, { holds, violated }] of comparison.levels)
+  console.log(`${level}: ${holds} hold, ${violated} violate`);
+console.log(`${comparison.orders} serial orders replayed, ${comparison.cycles} cycles validated`);
+
+const search = new SearchComparison();
+for (let seed = 0; seed < random; seed++) search.add(seed);
+for (const problem of search.problems) console.error(problem);
+const { holds, violated } = search.verdicts;
+console.log(
+  `the search alone, with and without pruning: ${holds} hold, ${violated} violate, ${search.problems.length} disagreements`,
+);
+if (comparison.problems.length + search.problems.length > 0) process.exitCode = 1;

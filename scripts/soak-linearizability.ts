@@ -1,9 +1,9 @@
 // Compares the linearizability checkers with brute force on many random small histories of every object.
-// Run: npm run soak -- [histories] [first seed] [threads] [part of an object's name]
+// Run: npm run soak -- linearizability [histories] [first seed] [threads] [part of an object's name]
 import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
 import { subjects } from '../test/helpers/linearizability/subjects.ts';
-import type { Comparison, Compared } from './soak-worker.ts';
+import type { Comparison, Compared } from './soak-linearizability-worker.ts';
 
 const BATCH = 1_000;
 
@@ -16,11 +16,11 @@ const total = Number(histories);
 const each = Math.ceil(total / chosen.length);
 const tallies = chosen.map(({ name }) => ({ name, holds: 0, violated: 0, polynomial: 0 }));
 const pool = new Piscina<Comparison, Compared>({
-  filename: new URL('./soak-worker.ts', import.meta.url).href,
+  filename: new URL('./soak-linearizability-worker.js', import.meta.url).href,
   maxThreads: Number(threads),
 });
 
-// Objects take turns, so that a run that is stopped has tried all of them; the next one goes on from its last line.
+// Objects are interleaved, so that an interrupted soak has covered all of them; its last line shows how to resume.
 let differences = 0;
 for (let done = 0; done < each;) {
   const count = Math.min(BATCH, each - done);
@@ -36,8 +36,8 @@ for (let done = 0; done < each;) {
   });
   done += count;
   const left = Math.max(0, total - done * chosen.length);
-  const next = `npm run soak -- ${left} ${from + count} ${threads} ${part}`.trimEnd();
-  console.error(`${done * chosen.length} histories, ${differences} differences; to go on: ${next}`);
+  const next = `npm run soak -- linearizability ${left} ${from + count} ${threads} ${part}`.trimEnd();
+  console.error(`${done * chosen.length} histories, ${differences} differences; to resume: ${next}`);
 }
 await pool.close();
 for (const { name, holds, violated, polynomial } of tallies)

@@ -3,31 +3,31 @@ import { readFileSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { build } from 'esbuild';
 import type { PlanRequest } from '../src/search/plan.ts';
-import type { Outcome } from './judge-mutant.ts';
-import { applyMutant, type Mutant } from './plant-mutants.ts';
+import type { Outcome } from './run-mutant.ts';
+import { applyMutant, type Mutant } from './inject-mutants.ts';
 
-/** CPU time and heap after which some dozens of runs, which take 50 ms each, count as endless. */
-export const MOST_SECONDS = 20;
-const MOST_MEGABYTES = 1_024;
+/** CPU and heap limits beyond which a few dozen runs of 50 ms each count as non-terminating. */
+export const MAX_SECONDS = 20;
+const MAX_MEGABYTES = 1_024;
 
-/** Programs are written here, where they find the packages that they need. */
+/** Programs are written here so that they can resolve the project's packages. */
 export const CACHE = 'node_modules/.cache/mutants';
 
 /**
- * Runs requests with a mistake in the code, or without any, until a run shows something wrong. That happens in a process of
- * its own, since a mutant may never end.
+ * Runs requests against mutated or unmutated code until one fails. Uses a separate process, since a mutant may never
+ * terminate.
  *
- * @param name of the program: two at a time need two
+ * @param name the program's name, which must be unique among concurrent calls
  */
 export async function tryMutant(
   mutant: Mutant | undefined,
   requests: readonly PlanRequest[],
   name: string,
-  mostSeconds: number = MOST_SECONDS,
+  maxSeconds: number = MAX_SECONDS,
 ): Promise<readonly Outcome[]> {
   const program = `${CACHE}/${name}.mjs`;
   await bundleWith(mutant, program);
-  const limited = `ulimit -t ${mostSeconds}; exec "$0" --max-old-space-size=${MOST_MEGABYTES} "$@"`;
+  const limited = `ulimit -t ${maxSeconds}; exec "$0" --max-old-space-size=${MAX_MEGABYTES} "$@"`;
   const args = ['-c', limited, process.execPath, program, JSON.stringify(requests)];
   const child = spawn('sh', args, { stdio: ['ignore', 'pipe', 'ignore'] });
   let output = '';
@@ -38,12 +38,12 @@ export async function tryMutant(
   const lines = output.split('\n').slice(0, -1);
   const outcomes = lines.map((line) => JSON.parse(line) as Outcome);
   if (code === 0) return outcomes;
-  return [...outcomes, { digest: '', broken: signal === null ? 'error: the program ended' : 'error: no end' }];
+  return [...outcomes, { digest: '', broken: signal === null ? 'error: the program exited' : 'error: timed out' }];
 }
 
 async function bundleWith(mutant: Mutant | undefined, program: string): Promise<void> {
   await build({
-    entryPoints: ['scripts/judge-mutant.ts'],
+    entryPoints: ['scripts/run-mutant.ts'],
     outfile: program,
     bundle: true,
     platform: 'node',

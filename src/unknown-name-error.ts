@@ -1,4 +1,4 @@
-/** An unknown name. The message has the given name, all known ones and the nearest of them. */
+/** Thrown for an unknown name. The message lists the known names and suggests the closest one. */
 export class UnknownNameError extends Error {
   readonly what: string;
   readonly given: string;
@@ -7,9 +7,7 @@ export class UnknownNameError extends Error {
   constructor(what: string, given: string, known: readonly string[]) {
     const nearest = nearestName(given, known);
     const hint = nearest === undefined ? '' : ` Did you mean "${nearest}"?`;
-    super(
-      `there is no ${what} "${given}".${hint} There ${known.length === 1 ? 'is' : 'are'}: ${known.join(', ') || 'none'}.`,
-    );
+    super(`unknown ${what} "${given}".${hint} Available: ${known.join(', ') || 'none'}.`);
     this.name = 'UnknownNameError';
     this.what = what;
     this.given = given;
@@ -20,11 +18,11 @@ export class UnknownNameError extends Error {
 /** The known name with the fewest edits, or undefined if none is similar. */
 export function nearestName(given: string, known: readonly string[]): string | undefined {
   let best: string | undefined;
-  let fewest = Math.max(2, Math.floor(given.length / 2)) + 1;
+  let min = Math.max(2, Math.floor(given.length / 2)) + 1;
   for (const name of known) {
     const edits = editDistance(given.toLowerCase(), name.toLowerCase());
-    if (edits >= fewest) continue;
-    fewest = edits;
+    if (edits >= min) continue;
+    min = edits;
     best = name;
   }
   return best;
@@ -42,4 +40,23 @@ function editDistance(a: string, b: string): number {
     row = next;
   }
   return row[b.length] ?? 0;
+}
+
+/**
+ * Validates the options of a function, since a test file is not type-checked when it is loaded.
+ *
+ * @param allowed the values of each option; undefined if it is not an enumeration
+ * @throws UnknownNameError
+ */
+export function checkOptions<Options extends object>(
+  callee: string,
+  options: Options,
+  allowed: Readonly<Record<keyof Options, readonly string[] | undefined>>,
+): void {
+  for (const [name, value] of Object.entries(options) as [keyof Options & string, string | undefined][]) {
+    if (!Object.hasOwn(allowed, name)) throw new UnknownNameError(`option of ${callee}()`, name, Object.keys(allowed));
+    const values = allowed[name];
+    if (value !== undefined && values?.includes(value) === false)
+      throw new UnknownNameError(`${name} of ${callee}()`, value, values);
+  }
 }

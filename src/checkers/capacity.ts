@@ -9,6 +9,6 @@ export function double<Column extends Uint8Array | Int32Array | Float64Array>(
 }
 
 /** The smallest power of two that is not less than `least`, a positive 32-bit integer. */
-export function powerOfTwoFrom(least: number): number {
-  return least <= 1 ? 1 : 2 ** (32 - Math.clz32(least - 1));
+export function powerOfTwoFrom(min: number): number {
+  return min <= 1 ? 1 : 2 ** (32 - Math.clz32(min - 1));
 }

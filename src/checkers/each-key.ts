@@ -1,50 +1,129 @@
-import { History } from '../history/history.ts';
+import { History, type Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import { showValue } from './describe.ts';
 import { identityOf } from '../history/canonical.ts';
-import { type Anomaly, type Exercised, overallVerdict, type Verdict } from './verdict.ts';
+import { cite, sentence, sentenceOf } from '../text/sentence.ts';
+import { isMarkedFinal } from './final-reads.ts';
+import type { Guarantee } from './guarantee.ts';
+import { type Anomaly, overallVerdict, type Verdict, type Violated } from './verdict.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
 
-interface Judged {
+interface KeyResult {
   readonly key: unknown;
   readonly verdict: Verdict;
 }
 
-/** Judges the operations on each key by themselves, as Jepsen does with independent keys, and merges the verdicts. */
-export function judgeEachKey(history: History, judge: (ofKey: History) => Verdict): Verdict {
-  const judged = groupByKey(history).map(({ key, operations }): Judged => ({
-    key,
-    verdict: judge(new History(operations, { approximateTime: true })),
-  }));
-  const exercised: Record<string, number> = { keys: judged.length };
-  for (const { verdict } of judged)
-    for (const [name, count] of Object.entries(verdict.exercised)) exercised[name] = (exercised[name] ?? 0) + count;
-  return merge(judged, exercised);
+/** Checks the guarantee separately for each `key` of a history, like Jepsen's independent keys. */
+export function forEachKey(guarantee: Guarantee): Guarantee {
+  const { online } = guarantee;
+  if (online === undefined) return { ...guarantee, check: (history) => checkEachKey(history, guarantee.check) };
+  return { ...guarantee, ...checkedOnline(`for each key, ${online.keeps}`, () => new KeyedCheck(online.start)) };
 }
 
-function merge(judged: readonly Judged[], exercised: Exercised): Verdict {
-  const kind = overallVerdict(judged.map(({ verdict }) => verdict.verdict));
-  const reason = judged.flatMap(({ verdict }) =>
+interface KeyCheck {
+  readonly key: unknown;
+  readonly check: IncrementalCheck;
+}
+
+/** Passes each call to the check of its key. */
+class KeyedCheck implements IncrementalCheck {
+  readonly #start: () => IncrementalCheck;
+  readonly #checks = new Map<unknown, KeyCheck>();
+  /** The keys with a completion since the last thorough check, and in the last two periods of `forget`. */
+  readonly #unchecked = new Set<KeyCheck>();
+  #active = new Set<KeyCheck>();
+  #activeBefore = new Set<KeyCheck>();
+  #latest: KeyCheck | undefined;
+  #isMarked = false;
+
+  constructor(start: () => IncrementalCheck) {
+    this.#start = start;
+  }
+
+  invoke(call: Invocation): () => void {
+    const { key } = call.invoke;
+    const keyed = this.#checks.get(identityOf(key)) ?? { key, check: this.#start() };
+    this.#checks.set(identityOf(key), keyed);
+    this.#isMarked ||= isMarkedFinal(call);
+    const complete = keyed.check.invoke(call);
+    return () => {
+      complete?.();
+      this.#isMarked ||= isMarkedFinal(call);
+      this.#latest = keyed;
+      this.#unchecked.add(keyed);
+      this.#active.add(keyed);
+    };
+  }
+
+  violation(isThorough: boolean): Violated | undefined {
+    const changed = isThorough ? [...this.#unchecked] : this.#latest === undefined ? [] : [this.#latest];
+    if (isThorough) this.#unchecked.clear();
+    this.#latest = undefined;
+    for (const { key, check } of changed) {
+      const verdict = check.violation(isThorough);
+      if (verdict !== undefined) return ifViolated(merge([{ key, verdict }]));
+    }
+    return undefined;
+  }
+
+  forget(before: number): void {
+    for (const { check } of new Set([...this.#activeBefore, ...this.#active])) check.forget?.(before);
+    this.#activeBefore = this.#active;
+    this.#active = new Set();
+  }
+
+  end(): Verdict {
+    return merge([...this.#checks.values()].map(({ key, check }) => ({ key, verdict: check.end(this.#isMarked) })));
+  }
+}
+
+function checkEachKey(history: History, check: Guarantee['check']): Verdict {
+  const results = groupByKey(history).map(({ key, operations }): KeyResult => ({
+    key,
+    verdict: check(new History(operations, { approximateTime: true })),
+  }));
+  return merge(results);
+}
+
+function merge(results: readonly KeyResult[]): Verdict {
+  const exercised: Record<string, number> = { keys: results.length };
+  for (const { verdict } of results)
+    for (const [name, count] of Object.entries(verdict.exercised)) exercised[name] = (exercised[name] ?? 0) + count;
+  const kind = overallVerdict(results.map(({ verdict }) => verdict.verdict));
+  const reason = results.flatMap(({ verdict }) =>
     verdict.verdict === kind && 'reason' in verdict ? [verdict.reason] : [],
   )[0];
-  if (kind === 'holds') return { verdict: kind, exercised };
+  const assumed = results.flatMap(({ key, verdict }) =>
+    verdict.verdict === 'holds' ? (verdict.assumed ?? []).map((text) => `key ${cite.key(key).message}: ${text}`) : [],
+  );
+  if (kind === 'holds') return { verdict: kind, exercised, ...(assumed.length > 0 && { assumed }) };
   if (kind !== 'violated')
-    return { verdict: kind, exercised, reason: reason ?? 'the history has no operation of a client' };
-  const all = judged.flatMap(({ key, verdict }) =>
+    return { verdict: kind, exercised, reason: reason ?? 'the history has no client operations' };
+  const all = results.flatMap(({ key, verdict }) =>
     verdict.verdict === 'violated'
-      ? verdict.anomalies.map((one): Anomaly => ({ ...one, message: `key ${showValue(key)}: ${one.message}` }))
+      ? verdict.anomalies.map((one): Anomaly => ({
+          ...one,
+          ...sentence`Key ${cite.key(key)}: ${sentenceOf(one.parts ?? [], one.operations)}`,
+        }))
       : [],
   );
   const hints = [
-    ...new Set(judged.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? (verdict.hints ?? []) : []))),
+    ...new Set(results.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? (verdict.hints ?? []) : []))),
   ];
-  const [first, ...rest] = all.map((anomaly) => ({ ...anomaly, ...countAlike(all, anomaly.kind) }));
+  const totals = new Map([...new Set(all.map((anomaly) => anomaly.kind))].map((one) => [one, total(results, one)]));
+  const [first, ...rest] = all.map((anomaly) => ({ ...anomaly, ...totals.get(anomaly.kind) }));
   return { verdict: kind, exercised, anomalies: [first!, ...rest], ...(hints.length > 0 ? { hints } : {}) };
 }
 
-function countAlike(all: readonly Anomaly[], kind: string): Pick<Anomaly, 'count' | 'occurrences'> {
-  const alike = all.filter((one) => one.kind === kind);
-  const occurrences = alike.flatMap((one) => one.occurrences ?? [Math.max(...one.operations)]).sort((a, b) => a - b);
-  return { count: alike.reduce((sum, one) => sum + (one.count ?? 1), 0), occurrences };
+/** The anomalies of one kind on all keys. Within a key, each `count` is already the total. */
+function total(results: readonly KeyResult[], kind: string): Pick<Anomaly, 'count' | 'occurrences'> {
+  const byKey = results.map(({ verdict }) =>
+    verdict.verdict === 'violated' ? verdict.anomalies.filter((anomaly) => anomaly.kind === kind) : [],
+  );
+  const occurrences = byKey.flat().flatMap((one) => one.occurrences ?? [Math.max(...one.operations)]);
+  return {
+    count: byKey.reduce((sum, alike) => sum + (alike[0]?.count ?? alike.length), 0),
+    occurrences: occurrences.sort((a, b) => a - b),
+  };
 }
 
 interface KeyOperations {
@@ -53,10 +132,13 @@ interface KeyOperations {
 }
 
 /** The operations of clients by the key of their invocation; a completion with an unknown result may have none. */
-function groupByKey({ operations, pairs }: History): readonly KeyOperations[] {
+function groupByKey({ operations, pairs, invocations }: History): readonly KeyOperations[] {
   const groups = new Map<unknown, KeyOperations>();
-  operations.forEach((operation, position) => {
-    if (typeof operation.process === 'string') return;
+  // A key without a final read must not look like a history that does not mark them.
+  const isMarked = invocations.some(isMarkedFinal);
+  operations.forEach((entry, position) => {
+    if (typeof entry.process === 'string') return;
+    const operation = isMarked && entry.type === 'invoke' ? { 'final?': false, ...entry } : entry;
     const { key } = operation.type === 'invoke' ? operation : operations[pairs[position]!]!;
     const identity = identityOf(key);
     const known = groups.get(identity);

@@ -1,5 +1,7 @@
 import type { History } from '../history/history.ts';
+import type { Sentence } from '../text/sentence.ts';
 import type { Verdict } from './verdict.ts';
+import type { OnlineCheck } from './online/incremental-check.ts';
 
 /** A property that a system can claim, with the check that decides from a history whether the system kept it. */
 export interface Guarantee {
@@ -7,26 +9,37 @@ export interface Guarantee {
   readonly name: string;
   /** One sentence for users of the system. */
   readonly promise: string;
-  /** Every kind of anomaly that `check` can report, with a one-sentence explanation. */
+  /** `black-box` if the check reads only client operations and faults; `white-box` if it needs observations from servers. */
+  readonly evidence: 'black-box' | 'white-box';
+  /** The limits and tolerances that `check` applies, by name with the unit last (`settleMicros`). They appear in results. */
+  readonly parameters?: Readonly<Record<string, number | boolean>>;
+  /** Every kind of anomaly that `check` can report, with a one-sentence description. */
   readonly anomalies: Readonly<Record<string, string>>;
   /** Deterministic: the same history always gets the same verdict. */
   readonly check: (history: History) => Verdict;
+  /** The same check for a history that is still being recorded (see `createMonitor`). Absent if it needs all of it. */
+  readonly online?: OnlineCheck;
 }
 
 /** The number of times that a trade-off was observed, the number of opportunities for it, and an example in words. */
 export interface Measure {
   readonly observed: number;
   readonly of: number;
-  readonly example: string | undefined;
+  readonly example: Sentence | undefined;
 }
 
-/** A property that a system gives up on purpose, such as fresh reads. It is measured, never judged. */
+export interface Rate {
+  readonly factor: number;
+  readonly unit: string;
+}
+
+/** A property that a system gives up on purpose, such as fresh reads. It is measured, never checked. */
 export interface Tradeoff {
   /** Kebab-case, unique. */
   readonly name: string;
   /** Defines what is counted, and relative to what. */
   readonly meaning: string;
-  /** `observed / of` as text with its unit, for a built-in measure that is no share. */
-  readonly rate?: (ratio: number) => string;
+  /** For a measure that is not a share: `observed / of * factor` is shown with this unit, as in `12 per hour`. */
+  readonly rate?: Rate;
   readonly measure: (history: History) => Measure;
 }

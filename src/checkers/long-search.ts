@@ -5,15 +5,15 @@ let stepsLeft = Infinity;
 let listener: (() => void) | undefined;
 
 /**
- * Calls `listen` once, from within a search, when the searches of this thread turn out to be long. The size of a history
- * says nothing about that, since they take exponential time. Undefined ends the watch.
+ * Calls `listen` once, from within a search, when this thread's searches turn out to be long. History size cannot
+ * predict that, because searches take exponential time. Pass `undefined` to remove the listener.
  */
 export function onLongSearch(listen: (() => void) | undefined): void {
   listener = listen;
   stepsLeft = listen === undefined ? Infinity : LONG_STEPS;
 }
 
-/** Every search that may take exponential time reports its steps here as it goes. No verdict depends on that. */
+/** Every search that may take exponential time reports its steps here while it runs. No verdict depends on this. */
 export function noteSearchSteps(steps: number): void {
   if (listener === undefined) return;
   stepsLeft -= steps;

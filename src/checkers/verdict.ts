@@ -1,5 +1,14 @@
-import type { SerialOrderCertificate } from './isolation/check-isolation.ts';
+import type { Sentence } from '../text/sentence.ts';
 import type { CoreCertificate, LinearizationCertificate } from './linearizability/certificate.ts';
+
+/**
+ * A serial order of transactions that explains every result, as indices of their completions, or of their invocations
+ * if the outcome is unknown.
+ */
+export interface SerialOrderCertificate {
+  readonly kind: 'serial-order';
+  readonly operations: readonly number[];
+}
 
 /**
  * Counts of the events that a guarantee is about, by name: concurrent reads, refused requests, fail-overs … They show
@@ -7,23 +16,21 @@ import type { CoreCertificate, LinearizationCertificate } from './linearizabilit
  */
 export type Exercised = Readonly<Record<string, number>>;
 
-/** One way in which a history breaks a guarantee. */
-export interface Anomaly {
+/** One way in which a history violates a guarantee: a sentence with a kind. */
+export interface Anomaly extends Sentence {
   /** The established name of the anomaly: `stale-read`, `lost-update`, `G-single` … */
   readonly kind: string;
-  /** One sentence that cites operations by their index. */
-  readonly message: string;
-  /** Indices in the history of the operations that form the anomaly. */
-  readonly operations: readonly number[];
+  /** The consequence for a user, if the guarantee's description of `kind` is not specific enough or not true of this case. */
+  readonly headline?: Sentence;
   /** The argument step by step, if one sentence is not enough. */
-  readonly steps?: readonly string[];
+  readonly steps?: readonly Sentence[];
   /** Number of anomalies of this kind in the history, if more were found than are listed. */
   readonly count?: number;
   /** Indices of all completions with this anomaly, in time order; the first is nearest to the cause. */
   readonly occurrences?: readonly number[];
   /** The cycle of transactions: each edge says why one must precede the next. */
   readonly cycle?: readonly CycleEdge[];
-  /** Inferred write orders that the cycle rests on; each may use the ones before it. */
+  /** Inferred write orders that the cycle depends on; each may use the ones before it. */
   readonly forced?: readonly ForcedEdge[];
 }
 
@@ -47,7 +54,7 @@ export interface CycleEdge {
   /** The value that `from` wrote or read, and the value that `to` wrote or read. */
   readonly value?: unknown;
   readonly nextValue?: unknown;
-  readonly because: string;
+  readonly because: Sentence;
 }
 
 /**
@@ -55,7 +62,7 @@ export interface CycleEdge {
  * allows.
  */
 export interface LevelFindings {
-  readonly asked: string;
+  readonly requested: string;
   /** The strongest levels that hold. Every stronger level is refuted or undecided. */
   readonly strongest: readonly string[];
   /** The weakest levels that are refuted. */
@@ -73,6 +80,8 @@ export interface Holds {
   /** Assumptions beyond the history, if any. */
   readonly assumed?: readonly string[];
   readonly levels?: LevelFindings;
+  /** Problems that the history proves, although the guarantee allows them. */
+  readonly warnings?: readonly Sentence[];
   /** A proof that a small independent program can verify. */
   readonly certificate?: SerialOrderCertificate | LinearizationCertificate;
 }
@@ -85,6 +94,8 @@ export interface Violated {
   readonly assumed?: readonly string[];
   /** Other interpretations of the history under which it might be correct. */
   readonly hints?: readonly string[];
+  /** Further problems that the history proves, whether or not the guarantee allows them. */
+  readonly warnings?: readonly Sentence[];
   readonly certificate?: CoreCertificate;
   readonly levels?: LevelFindings;
 }
@@ -97,7 +108,7 @@ export interface Unknown {
   readonly reason: string;
 }
 
-/** The history never exercised the guarantee, so it is no evidence for or against it. */
+/** The history never exercised the guarantee, so it is not evidence either way. */
 export interface Vacuous {
   readonly verdict: 'vacuous';
   readonly exercised: Exercised;
@@ -111,7 +122,7 @@ export type Verdict = Holds | Violated | Unknown | Vacuous;
 /**
  * `violated` if there is an anomaly, however little was exercised; otherwise `holds`, or `vacuous` with a reason.
  *
- * @param whyVacuous the events that the history lacks, if it is no evidence for the guarantee
+ * @param whyVacuous the events that the history lacks, if it never exercised the guarantee
  */
 export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised): Holds | Violated;
 export function verdictOf(anomalies: readonly Anomaly[], exercised: Exercised, whyVacuous: string | undefined): Verdict;

@@ -12,14 +12,14 @@ export class ViolationError extends Error {
 }
 
 /**
- * @throws ViolationError for any verdict except `holds`: a check that exercised nothing, or ran out of budget, has not
- * passed
+ * @throws ViolationError for any verdict except `holds`: a check that exercised nothing or exhausted its budget does
+ *   not pass
  */
 export function assertHolds(verdict: Verdict): void {
   if (verdict.verdict !== 'holds') throw new ViolationError(verdict);
 }
 
-/** Formats a verdict: each anomaly on a line, or the reason why there is no answer. */
+/** Formats a verdict: one anomaly per line, or the reason why it is unknown or vacuous. */
 export function describeVerdict(verdict: Verdict): string {
   if (verdict.verdict === 'holds') return 'holds';
   if (verdict.verdict !== 'violated') return `${verdict.verdict}: ${verdict.reason}`;

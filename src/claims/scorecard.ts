@@ -1,15 +1,14 @@
 import { overallVerdict, type Anomaly, type Exercised, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
-import type { Judgement, Price, TradeoffMeasure } from './judgement.ts';
+import type { GuaranteeResult, ClaimResult, AvailabilityCost, TradeoffMeasure } from './claim-result.ts';
 
-/** The judgement of one run. */
+/** The result of one run. */
 export interface ScoredRun {
   readonly seed: number;
-  readonly judgement: Judgement;
+  readonly claimResult: ClaimResult;
 }
 
 /** The results of many runs for one guarantee. */
-export interface GuaranteeScore {
-  readonly name: string;
+export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
   /** The worst verdict of all runs, in the order violated, unknown, holds, vacuous. */
   readonly verdict: VerdictKind;
   readonly runs: Readonly<Record<VerdictKind, number>>;
@@ -29,10 +28,12 @@ export interface Score {
   readonly guarantees: readonly GuaranteeScore[];
   readonly tradeoffs: readonly TradeoffMeasure[];
   /** Totals over all runs; for `serveAgainMicros`, the maximum. */
-  readonly price: Price;
+  readonly availabilityCost: AvailabilityCost;
+  /** The distinct caveats of all runs. */
+  readonly caveats?: readonly string[];
 }
 
-/** Combines the judgements of many runs of one system, in the order of its claim. */
+/** Combines the results of many runs of one system, in the order of its claim. */
 export function scoreRuns(runs: readonly ScoredRun[]): Score {
   const tally = new ScoreTally();
   for (const run of runs) tally.add(run);
@@ -42,27 +43,30 @@ export function scoreRuns(runs: readonly ScoredRun[]): Score {
 const KINDS: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
 
 /** The verdict of one run on one guarantee. */
-interface JudgedSeed {
+interface CheckedSeed {
   readonly seed: number;
   readonly verdict: Verdict;
 }
 
-/** Combines judgements one at a time. It stores only sums and the first run of each verdict. */
+/** Combines results one at a time. It stores only sums and the first run of each verdict. */
 export class ScoreTally {
   readonly #guarantees = new Map<string, GuaranteeTally>();
   readonly #tradeoffs = new Map<string, TradeoffMeasure>();
+  readonly #caveats = new Set<string>();
   #runs = 0;
-  #price: Price = NO_PRICE;
+  #availabilityCost: AvailabilityCost = NO_COST;
 
-  add({ seed, judgement }: ScoredRun): void {
+  add({ seed, claimResult }: ScoredRun): void {
     this.#runs++;
-    for (const { name, verdict } of judgement.guarantees) {
+    for (const { verdict, ...guarantee } of claimResult.guarantees) {
+      const { name } = guarantee;
       let tally = this.#guarantees.get(name);
-      if (tally === undefined) this.#guarantees.set(name, (tally = new GuaranteeTally(name)));
+      if (tally === undefined) this.#guarantees.set(name, (tally = new GuaranteeTally(guarantee)));
       tally.add({ seed, verdict });
     }
-    for (const measure of judgement.tradeoffs) this.#addTradeoff(measure);
-    this.#price = addPrices(this.#price, judgement.price);
+    for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
+    for (const caveat of claimResult.caveats ?? []) this.#caveats.add(caveat);
+    this.#availabilityCost = addCosts(this.#availabilityCost, claimResult.availabilityCost);
   }
 
   score(): Score {
@@ -72,14 +76,16 @@ export class ScoreTally {
       runs: this.#runs,
       guarantees,
       tradeoffs: [...this.#tradeoffs.values()],
-      price: this.#price,
+      availabilityCost: this.#availabilityCost,
+      ...(this.#caveats.size > 0 && { caveats: [...this.#caveats] }),
     };
   }
 
-  #addTradeoff({ name, observed, of, example }: TradeoffMeasure): void {
+  #addTradeoff(measure: TradeoffMeasure): void {
+    const { name, observed, of, example } = measure;
     const sum = this.#tradeoffs.get(name) ?? { name, observed: 0, of: 0, example: undefined };
     this.#tradeoffs.set(name, {
-      name,
+      ...measure,
       observed: sum.observed + observed,
       of: sum.of + of,
       example: sum.example ?? example,
@@ -88,16 +94,16 @@ export class ScoreTally {
 }
 
 class GuaranteeTally {
-  readonly #name: string;
+  readonly #guarantee: Omit<GuaranteeResult, 'verdict'>;
   readonly #runs: Record<VerdictKind, number> = { holds: 0, violated: 0, unknown: 0, vacuous: 0 };
-  readonly #first = new Map<VerdictKind, JudgedSeed>();
+  readonly #first = new Map<VerdictKind, CheckedSeed>();
   readonly #exercised: Record<string, number> = {};
 
-  constructor(name: string) {
-    this.#name = name;
+  constructor(guarantee: Omit<GuaranteeResult, 'verdict'>) {
+    this.#guarantee = guarantee;
   }
 
-  add(run: JudgedSeed): void {
+  add(run: CheckedSeed): void {
     const kind = run.verdict.verdict;
     this.#runs[kind]++;
     if (!this.#first.has(kind)) this.#first.set(kind, run);
@@ -108,7 +114,7 @@ class GuaranteeTally {
     const verdict = overallVerdict(KINDS.filter((kind) => this.#runs[kind] > 0));
     const first = this.#first.get(verdict);
     return {
-      name: this.#name,
+      ...this.#guarantee,
       verdict,
       runs: { ...this.#runs },
       exercised: { ...this.#exercised },
@@ -123,7 +129,7 @@ function addExercised(sums: Record<string, number>, exercised: Exercised): void 
   for (const [what, times] of Object.entries(exercised)) sums[what] = (sums[what] ?? 0) + times;
 }
 
-const NO_PRICE: Price = {
+const NO_COST: AvailabilityCost = {
   operations: 0,
   answered: 0,
   refused: 0,
@@ -134,7 +140,7 @@ const NO_PRICE: Price = {
 };
 
 /** Adds the counts; keeps the longest recovery time. */
-function addPrices(a: Price, b: Judgement['price']): Price {
+function addCosts(a: AvailabilityCost, b: ClaimResult['availabilityCost']): AvailabilityCost {
   const returns = [a.serveAgainMicros, b.serveAgainMicros].filter((micros) => micros !== undefined);
   return {
     operations: a.operations + b.operations,

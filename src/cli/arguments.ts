@@ -1,10 +1,10 @@
 import { type Command, Option } from 'commander';
 import { parseJson as parseExactly } from '../history/json/exact-json.ts';
 import type { Shard } from '../search/campaign/campaign.ts';
-import { MOST_SEEDS, type SeedRange } from '../search/setting.ts';
+import { MAX_SEEDS, type SeedRange } from '../search/setting.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 
-/** Invalid input of the user. The message is a sentence with the input and the allowed values. */
+/** Invalid user input. The message states the input and the allowed values. */
 export class UsageError extends Error {
   override readonly name = 'UsageError';
 }
@@ -31,58 +31,56 @@ export function addOptions(command: Command, table: readonly OptionEntry[]): Com
   return command;
 }
 
-const MOST_STEPS = 1_000_000_000_000;
-const MOST_SHARDS = 10_000;
+const MAX_STEPS = 1_000_000_000_000;
+const MAX_SHARDS = 10_000;
 const MILLIS: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 /** A timer of more than 2^31 milliseconds would fire immediately. */
-const MOST_MILLIS = 500 * 3_600_000;
+const MAX_MILLIS = 500 * 3_600_000;
 
 /** @throws UsageError for anything but a safe integer from 0 */
 export function parseSeed(flag: string, given: string): number {
   const seed = parseInteger(given);
   if (seed === undefined)
-    throw new UsageError(`${flag} "${given}" is not a seed; expected an integer from 0 to ${Number.MAX_SAFE_INTEGER}.`);
+    throw new UsageError(`invalid ${flag} "${given}": expected an integer from 0 to ${Number.MAX_SAFE_INTEGER}.`);
   return seed;
 }
 
 /** @throws UsageError for anything but a single seed or `A..B` with A <= B */
 export function parseSeeds(flag: string, given: string): SeedRange {
   const [from = '', to = from, ...rest] = given.split('..');
-  if (rest.length > 0) throw new UsageError(`${flag} "${given}" is not a range of seeds; expected A..B, as in 1..300.`);
+  if (rest.length > 0) throw new UsageError(`invalid ${flag} "${given}": expected a range A..B, such as 1..300.`);
   const [first, last] = [parseSeed(flag, from), parseSeed(flag, to)];
   if (first > last) throw new UsageError(`${flag} "${given}" is an empty range: ${first} is greater than ${last}.`);
-  if (last - first >= MOST_SEEDS)
-    throw new UsageError(`${flag} "${given}" has more than ${MOST_SEEDS} seeds; run it in parts.`);
+  if (last - first >= MAX_SEEDS)
+    throw new UsageError(`${flag} "${given}" has more than ${MAX_SEEDS} seeds; split it into smaller ranges.`);
   return { first, last };
 }
 
 /** @throws UsageError for an invalid number of search steps */
 export function parseSteps(given: string): number {
-  return parseCount('--steps', given, MOST_STEPS);
+  return parseCount('--steps', given, MAX_STEPS);
 }
 
-const MOST_MEBIBYTES = 1_048_576;
+const MAX_MEBIBYTES = 1_048_576;
 
 /** Parses `--memory`, and returns bytes. */
 export function parseMemory(given: string): number {
-  return parseCount('--memory', given, MOST_MEBIBYTES) * 2 ** 20;
+  return parseCount('--memory', given, MAX_MEBIBYTES) * 2 ** 20;
 }
 
-/** @throws UsageError for anything but an integer from 1 to `most` */
-export function parseCount(flag: string, given: string, most: number): number {
+/** @throws UsageError unless the value is an integer from 1 to `max` */
+export function parseCount(flag: string, given: string, max: number): number {
   const count = parseInteger(given);
-  if (count === undefined || count < 1 || count > most)
-    throw new UsageError(`${flag} "${given}" is not a count; expected an integer from 1 to ${most}.`);
+  if (count === undefined || count < 1 || count > max)
+    throw new UsageError(`invalid ${flag} "${given}": expected an integer from 1 to ${max}.`);
   return count;
 }
 
 /** @throws UsageError for anything but `i/n` with 1 <= i <= n */
 export function parseShard(flag: string, given: string): Shard {
   const [index, of, ...rest] = given.split('/').map(parseInteger);
-  if (index === undefined || of === undefined || rest.length > 0 || index < 1 || index > of || of > MOST_SHARDS)
-    throw new UsageError(
-      `${flag} "${given}" is not a shard; expected i/n, as in 1/3, 2/3 and 3/3 (n up to ${MOST_SHARDS}).`,
-    );
+  if (index === undefined || of === undefined || rest.length > 0 || index < 1 || index > of || of > MAX_SHARDS)
+    throw new UsageError(`invalid ${flag} "${given}": expected i/n, such as 1/3, 2/3 or 3/3 (n up to ${MAX_SHARDS}).`);
   return { index, of };
 }
 
@@ -94,8 +92,8 @@ export function parseShard(flag: string, given: string): Shard {
 export function parseDuration(flag: string, given: string): number {
   const [, amount = '', unit = ''] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(given) ?? [];
   const millis = Math.round(Number(amount) * (MILLIS[unit] ?? 0));
-  if (millis < 1 || millis > MOST_MILLIS)
-    throw new UsageError(`${flag} "${given}" is not a length of time; expected as in 90s, 10m or 1.5h, up to 500h.`);
+  if (millis < 1 || millis > MAX_MILLIS)
+    throw new UsageError(`invalid ${flag} "${given}": expected a duration such as 90s, 10m or 1.5h, up to 500h.`);
   return millis;
 }
 
@@ -117,6 +115,6 @@ export function parseJson(flag: string, given: string): unknown {
   try {
     return parseExactly(given);
   } catch {
-    throw new UsageError(`${flag} ${given} is no JSON; a text needs its quotes, as in ${flag} '"x"'.`);
+    throw new UsageError(`invalid ${flag} ${given}: expected JSON; strings need quotes, as in ${flag} '"x"'.`);
   }
 }

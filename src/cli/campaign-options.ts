@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { systemNamed, defaultSystems, variantNamed } from '../models/registry.ts';
 import { ResultsFile } from '../search/campaign/results-file.ts';
 import type { ResultsHead } from '../search/campaign/results-line.ts';
-import { resultVersion } from '../search/code-version.ts';
+import { codeVersion } from '../search/code-version.ts';
 import { type Setting, settingKey } from '../search/setting.ts';
-import { troubleOf } from '../write-whole.ts';
+import { causeOfFailure } from '../write-atomically.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { type OptionEntry, parseSeeds, parseShard, UsageError } from './arguments.ts';
 import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from './plan-options.ts';
+import type { Catalog } from '../search/catalog.ts';
 
-/** Options that define a campaign, without those that define its execution. */
+/** Options that define what a campaign runs, as opposed to how it is executed. */
 export interface CampaignOptions extends PlanOptions {
   readonly seeds?: string;
   readonly canary?: string;
@@ -22,13 +22,13 @@ const DEFAULT_SEEDS = '1..300';
 
 export const CAMPAIGN_OPTIONS: readonly OptionEntry[] = [
   ...PLAN_OPTIONS,
-  { flags: '--seeds <a..b>', help: `a range of seeds, both ends included (default: ${DEFAULT_SEEDS})` },
+  { flags: '--seeds <a..b>', help: `inclusive range of seeds (default: ${DEFAULT_SEEDS})` },
   {
     flags: '--canary <variant>',
-    help: 'run this variant among the others: the campaign fails unless it is reported (SYSTEM/VARIANT where two have the name)',
+    help: 'also run this variant, and fail the campaign unless it is detected (SYSTEM/VARIANT if the name is ambiguous)',
   },
-  { flags: '--shard <i/n>', help: 'run only the i-th of n parts; `capcheck merge` puts them together' },
-  { flags: '--resume', help: 'go on with the results in --out, if there are any' },
+  { flags: '--shard <i/n>', help: 'run only the i-th of n shards; combine them with `capcheck merge`' },
+  { flags: '--resume', help: 'continue from the results in --out, if any' },
 ];
 
 /**
@@ -36,27 +36,32 @@ export const CAMPAIGN_OPTIONS: readonly OptionEntry[] = [
  *
  * @throws UsageError for existing results without `--resume`, or results of another campaign or code version
  */
-export function openCampaign(path: string, systems: readonly string[], options: CampaignOptions): ResultsFile {
-  if (!existsSync(path)) return ResultsFile.create(path, composeHead(systems, options));
+export function openCampaign(
+  catalog: Catalog,
+  path: string,
+  systems: readonly string[],
+  options: CampaignOptions,
+): ResultsFile {
+  if (!existsSync(path)) return ResultsFile.create(path, composeHead(catalog, systems, options));
   if (options.resume !== true)
-    throw new UsageError(`${path} has results already; go on with them with --resume, or give another --out.`);
+    throw new UsageError(`${path} already has results; continue with --resume, or use a different --out.`);
   const file = openResults(path);
   if (!describesCampaign(systems, options)) return file;
-  const different = firstDifference(file.head, composeHead(systems, options));
+  const different = firstDifference(file.head, composeHead(catalog, systems, options));
   if (different === undefined) return file;
   file.close();
   throw new UsageError(
-    `${path} is of a campaign with other ${different}. Leave out what describes the campaign, or give another --out.`,
+    `${path} belongs to a campaign with different ${different}. Omit the campaign options, or use a different --out.`,
   );
 }
 
-function composeHead(systems: readonly string[], options: CampaignOptions): ResultsHead {
-  const settings = chooseSettings(systems, options);
-  const canary = options.canary === undefined ? null : findCanary(options.canary, settings);
+function composeHead(catalog: Catalog, systems: readonly string[], options: CampaignOptions): ResultsHead {
+  const settings = chooseSettings(catalog, systems, options);
+  const canary = options.canary === undefined ? null : findCanary(catalog, options.canary, settings);
   return {
     kind: 'campaign',
     format: 'capcheck-campaign/1',
-    codeVersion: resultVersion(),
+    codeVersion: codeVersion(),
     settings,
     seeds: parseSeeds('--seeds', options.seeds ?? DEFAULT_SEEDS),
     canary,
@@ -70,18 +75,18 @@ function describesCampaign(systems: readonly string[], options: CampaignOptions)
   return systems.length > 0 || given.some((value) => value !== undefined);
 }
 
-function firstDifference(recorded: ResultsHead, asked: ResultsHead): string | undefined {
+function firstDifference(recorded: ResultsHead, requested: ResultsHead): string | undefined {
   const fields = ['settings', 'seeds', 'canary', 'shard'] as const;
-  return fields.find((field) => JSON.stringify(recorded[field]) !== JSON.stringify(asked[field]));
+  return fields.find((field) => JSON.stringify(recorded[field]) !== JSON.stringify(requested[field]));
 }
 
 /**
  * The setting of the canary: its variant under the preset that reveals its bug, with as many operations as the other
  * settings.
  */
-function findCanary(given: string, settings: readonly Setting[]): Setting {
-  const candidates = defaultSystems().flatMap(({ name: system, variants }) =>
-    variants.map(({ name }) => ({ system, name })),
+function findCanary({ defaults }: Catalog, given: string, settings: readonly Setting[]): Setting {
+  const candidates = defaults.flatMap(({ name: system, variants }) =>
+    variants.map(({ name, preset }) => ({ system, name, preset })),
   );
   const found = candidates.filter(({ system, name }) => name === given || `${system}/${name}` === given);
   const [only, ...others] = found;
@@ -93,13 +98,13 @@ function findCanary(given: string, settings: readonly Setting[]): Setting {
     );
   if (others.length > 0)
     throw new UsageError(
-      `--canary "${given}" could be any of ${found.map(({ system, name }) => `${system}/${name}`).join(', ')}; say which.`,
+      `--canary "${given}" is ambiguous; use one of ${found.map(({ system, name }) => `${system}/${name}`).join(', ')}.`,
     );
-  const { preset } = variantNamed(systemNamed(only.system), only.name);
+  const { preset } = only;
   const operations = settings[0]?.operations ?? 0;
   const canary: Setting = { system: only.system, variant: only.name, preset, pastContract: null, operations };
   if (settings.some((setting) => settingKey(setting) === settingKey(canary)))
-    throw new UsageError(`--canary "${given}" is what the campaign runs anyway; leave it out, or choose another.`);
+    throw new UsageError(`--canary "${given}" is already part of the campaign; remove it, or choose another variant.`);
   return canary;
 }
 
@@ -131,10 +136,10 @@ export function readResultsFile(path: string): ResultsFile {
 }
 
 function ofThisCode(file: ResultsFile): ResultsFile {
-  if (file.head.codeVersion === resultVersion()) return file;
+  if (file.head.codeVersion === codeVersion()) return file;
   file.close();
   throw new UsageError(
-    `${file.path} has results of code version ${file.head.codeVersion}, and this is ${resultVersion()}: runs may go another way. Begin anew with another --out.`,
+    `${file.path} has results from code version ${file.head.codeVersion}, but this is ${codeVersion()}, so runs may differ. Start again with a different --out.`,
   );
 }
 
@@ -152,15 +157,15 @@ export function prepareDirectory(directory: string, flag = '--out'): void {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const reasons: Readonly<Record<string, string>> = {
-      EEXIST: 'there is a file of that name',
+      EEXIST: 'a file with that name exists',
       ENOTDIR: 'a part of the path is a file',
-      EACCES: 'writing is not permitted',
-      EPERM: 'writing is not permitted',
+      EACCES: 'permission denied',
+      EPERM: 'permission denied',
       EROFS: 'the file system is read-only',
-      ENOENT: 'no folder can be made there',
+      ENOENT: 'the directory cannot be created',
     };
     throw new UsageError(
-      `${flag} "${directory}" can't be written to: ${reasons[code ?? ''] ?? troubleOf(error) ?? String(code)}.`,
+      `cannot write to ${flag} "${directory}": ${reasons[code ?? ''] ?? causeOfFailure(error) ?? String(code)}.`,
     );
   }
 }

@@ -3,127 +3,101 @@ import {
   checkLinearizability,
   checkLinearizabilityOfColumns,
 } from '../checkers/linearizability/check-linearizability.ts';
+import { linearizable } from '../checkers/linearizability/linearizable.ts';
 import type { Spec } from '../checkers/linearizability/spec.ts';
 import { specNames, specOf } from '../checkers/linearizability/specs/catalog.ts';
-import type { Verdict } from '../checkers/verdict.ts';
-import type { History } from '../history/history.ts';
+import { TIME_UNITS } from '../history/clock.ts';
 import { FORMATS } from '../history/format.ts';
 import { show } from '../history/history-error.ts';
 import { FIELDS } from '../history/foreign-records.ts';
-import { readColumns, type ReadOptions } from '../history/read.ts';
+import { readColumns, readOperations, type ReadOptions } from '../history/read.ts';
 import { checkInParts } from '../search/check-in-parts.ts';
 import { parseCount, parseJson, parseMemory, parseName, parseSteps, UsageError } from './arguments.ts';
+import type { LoadCatalog } from '../search/catalog.ts';
+import type { Check, CheckOptions } from './check-types.ts';
+import { rejectionsOf } from '../checkers/linearizability/rejections.ts';
 
-/** Options of `capcheck check`. */
-export interface CheckOptions {
-  readonly spec?: string;
-  readonly initial?: string;
-  readonly independent?: true;
-  readonly only?: readonly string[];
-  readonly workers?: string;
-  readonly memory?: string;
-  readonly steps?: string;
-  readonly engine?: string;
-  readonly visualize?: string;
-  readonly isolation?: string;
-  readonly workload?: string;
-  readonly sessions?: true;
-  readonly maxStaleness?: string;
-  readonly assume?: readonly string[];
-  readonly negativeBalances?: true;
-  readonly dot?: string;
-  readonly claim?: string;
-  readonly format?: string;
-  readonly map?: readonly string[];
-  readonly rename?: readonly string[];
-  readonly sort?: true;
-  readonly renumber?: boolean;
+const MAX_WORKERS = 256;
+
+interface Listeners extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOutcomes' | 'live'> {
+  readonly onEarlyVerdict?: (text: string) => void;
 }
-
-/** The verdict on one guarantee, spec, isolation level or workload. */
-export interface Finding {
-  readonly name: string;
-  readonly verdict: Verdict;
-}
-
-/** Defines how a file is read, and how its history is judged. */
-export interface Check {
-  readonly read: ReadOptions;
-  /** The spec of a check of linearizability. */
-  readonly spec?: Spec;
-  /** `keep` gets the files that the check has made. The caller writes them, so that a full disk costs no verdict. */
-  readonly judge: (history: History, keep?: (path: string, text: string) => void) => readonly Finding[];
-  /** Judges a file without keeping its operations. Undefined if the check needs all of them. */
-  readonly judgeFile?: (file: string) => Promise<readonly Finding[]>;
-}
-
-const MOST_WORKERS = 256;
 
 /**
  * Chooses the check for the options, and loads only its modules.
  *
  * @throws UsageError for incompatible flags; UnknownNameError and IsolationError for unknown names
  */
-export async function chooseCheck(given: CheckOptions): Promise<Check> {
-  const options = withOwnNames(given);
+export async function chooseCheck(
+  given: CheckOptions,
+  load: LoadCatalog,
+  { onEarlyVerdict, ...listeners }: Listeners = {},
+): Promise<Check> {
+  const options = expandAliases(given);
   const { spec, isolation, workload, claim } = options;
-  const read = chooseReading(options);
-  const questions = [spec, isolation ?? workload, claim].filter((question) => question !== undefined);
-  if (questions.length === 0)
+  const read = { ...chooseReading(options), ...listeners };
+  const selectors = [spec, isolation ?? workload, claim].filter((selector) => selector !== undefined);
+  if (selectors.length === 0 && (options.progress ?? options.requireSuccess ?? options.maxRecovery) !== undefined) {
+    rejectStrayFlags(options, 'a check of progress alone', ['only']);
+    const checkFile = (file: string) => readOperations(file, read, () => undefined).then(() => []);
+    return { read, claim: { guarantees: [], operations: {} }, evaluate: () => [], checkFile };
+  }
+  if (selectors.length === 0)
     throw new UsageError(
-      'say what to check: one of --spec NAME, --isolation LEVEL, --workload NAME, or --claim SYSTEM.',
+      'missing check: expected one of --spec NAME, --isolation LEVEL, --workload NAME or --claim SYSTEM.',
     );
-  if (questions.length > 1) throw new UsageError('--spec, --claim and --isolation with --workload exclude each other.');
+  if (selectors.length > 1)
+    throw new UsageError('--spec, --claim and --isolation (with or without --workload) are mutually exclusive.');
   if (spec !== undefined) {
-    refuseStrayFlags(options, [
-      '--initial',
-      '--independent',
-      '--only',
-      '--workers',
-      '--memory',
-      '--steps',
-      '--engine',
-      '--visualize',
-    ]);
+    rejectStrayFlags(options, '--spec', SPEC_FLAGS);
     return againstSpec(spec, options, read);
   }
   if (claim !== undefined) {
-    refuseStrayFlags(options, []);
-    const [{ judgeForeign }, { systemNamed }] = await Promise.all([
-      import('../claims/judge.ts'),
-      import('../models/registry.ts'),
-    ]);
-    const system = systemNamed(claim);
-    return { read, judge: (history) => judgeForeign(history, system.claim) };
+    rejectStrayFlags(options, '--claim', []);
+    const { checkGuarantees } = await import('../claims/check-claim.ts');
+    const { systemNamed } = await import('../system/look-up.ts');
+    const system = systemNamed((await load()).systems, claim);
+    return { read, claim: system.claim, evaluate: (history) => checkGuarantees(history, system.claim) };
   }
-  const { askWorkload, parseWorkload, workloadFlags } = await import('./ask-workload.ts');
-  const name = workload === undefined ? undefined : parseWorkload(workload);
-  refuseStrayFlags(options, workloadFlags(name));
-  const independent = options.independent === true ? { independent: true } : {};
-  const { parseLevel } = await import('../checkers/isolation/level.ts');
-  const isClientIrrelevant =
-    isolation !== undefined && isolation !== 'external-consistency' && parseLevel(isolation) === 'strict-serializable';
-  return askWorkload(name, options, { ...read, ...independent, isClientIrrelevant });
+  const { catalogueEntry } = await import('../workloads/catalogue/catalogue.ts');
+  const entry = workload === undefined ? undefined : catalogueEntry(workload);
+  const subject = workload === undefined ? '--isolation' : `workload ${workload}`;
+  if (entry?.spec !== undefined) {
+    rejectStrayFlags(options, subject, SPEC_FLAGS);
+    const keyed: CheckOptions = entry.keys === 'always' ? { ...options, independent: true } : options;
+    return againstSpec(entry.spec, keyed, read, entry.maelstromErrors);
+  }
+  if (entry === undefined || entry.transactions !== undefined) {
+    const { ISOLATION_FLAGS, isolationCheck } = await import('./isolation-check.ts');
+    rejectStrayFlags(options, subject, ISOLATION_FLAGS[entry?.transactions ?? 'rw-register']);
+    return isolationCheck(entry, { ...options, onEarlyVerdict }, read);
+  }
+  const { workloadCheck, workloadFlags } = await import('./workload-check.ts');
+  rejectStrayFlags(options, subject, workloadFlags(entry));
+  return workloadCheck(entry, options, read);
 }
 
-/** Translates short forms, and the names of Maelstrom and Knossos for what is a spec or a claim here. */
-function withOwnNames(options: CheckOptions): CheckOptions {
+/** Expands short forms and Knossos's name for a bag. */
+function expandAliases(options: CheckOptions): CheckOptions {
   const { workload, ...others } = options;
   if (options.sessions === true) {
-    if (workload !== undefined) throw new UsageError('--sessions is a workload already; leave out --workload.');
+    if (workload !== undefined) throw new UsageError('--sessions implies a workload; remove --workload.');
     return { ...others, workload: 'session-guarantees' };
   }
   if (options.maxStaleness !== undefined && (workload ?? options.spec ?? options.claim) === undefined)
     return { ...others, workload: 'bounded-staleness' };
   if (options.spec === 'unordered-queue')
     return { ...options, spec: 'bag', rename: ['enqueue=add,dequeue=take', ...(options.rename ?? [])] };
-  if (workload === 'lin-kv') return { spec: 'cas-register', independent: true, ...others };
-  return workload === 'kafka' ? { claim: 'kafka', ...others } : options;
+  return options;
 }
 
-function chooseReading({ format, map, rename, sort, renumber }: CheckOptions): ReadOptions {
+function chooseReading({ format, map, rename, timeUnit, sort, renumber }: CheckOptions): ReadOptions {
+  if (renumber === false && (map ?? rename ?? timeUnit ?? sort) !== undefined)
+    throw new UsageError(
+      '--no-renumber reads the file unchanged and cannot be used with --map, --rename, --time-unit or --sort.',
+    );
   const fields = parsePairs('--map', map, 'ts=time');
-  for (const field of fields?.values() ?? []) parseName('field of an operation', field, FIELDS);
+  for (const field of fields?.values() ?? []) parseName('operation field', field, FIELDS);
   const words = parsePairs('--rename', rename, 'put=write');
   return {
     ...(format === undefined ? {} : { format: parseName('format', format, FORMATS) }),
@@ -131,11 +105,12 @@ function chooseReading({ format, map, rename, sort, renumber }: CheckOptions): R
       ? {}
       : { names: { ...(fields && { fields }), ...(words && { words }) } }),
     ...(renumber === undefined ? {} : { renumber }),
+    ...(timeUnit === undefined ? {} : { timeUnit: parseName('time unit', timeUnit, TIME_UNITS) }),
     ...(sort === undefined ? {} : { sorted: sort }),
   };
 }
 
-/** Parses pairs `theirs=ours`, separated by commas. */
+/** Parses comma-separated `FROM=TO` pairs. */
 function parsePairs(
   flag: string,
   given: readonly string[] | undefined,
@@ -144,62 +119,89 @@ function parsePairs(
   const pairs = given?.flatMap((several) => several.split(',')).map((pair) => pair.split('='));
   const wrong = pairs?.find((pair) => pair.length !== 2 || pair.includes(''));
   if (wrong !== undefined)
-    throw new UsageError(`${flag} ${wrong.join('=')} says nothing; expected their name and ours, such as ${example}.`);
+    throw new UsageError(`invalid ${flag} ${wrong.join('=')}: expected FROM=TO, such as ${example}.`);
   return pairs && new Map(pairs as [string, string][]);
 }
 
-/** Whether `--spec` names a file, whose code may take any time for a step. */
-export function isOwnSpec(given: string): boolean {
+/** Whether `--spec` names a file. Steps of a custom spec may be arbitrarily slow. */
+export function isCustomSpec(given: string): boolean {
   return /[./\\]/.test(given);
 }
 
-async function againstSpec(given: string, options: CheckOptions, reading: ReadOptions): Promise<Check> {
-  const builtIn = isOwnSpec(given) ? undefined : parseName('spec', given, specNames);
+async function againstSpec(
+  given: string,
+  options: CheckOptions,
+  reading: ReadOptions,
+  maelstromErrors = false,
+): Promise<Check> {
+  const builtIn = isCustomSpec(given) ? undefined : parseName('spec', given, specNames);
   const spec = builtIn === undefined ? await loadSpec(given) : specOf(builtIn);
-  const read = { ...reading, isClientIrrelevant: spec.byProcess !== true };
+  const rejections = chooseRejections(options, spec);
+  const errors = { rejections, maelstromErrors };
+  const answers = Object.keys(
+    rejectionsOf(spec, spec.initial, { maelstromErrors, rejections: rejections || {} }).conditions,
+  );
+  const definiteErrors = Object.keys(rejections || {});
+  const read = { ...reading, isClientIrrelevant: spec.byProcess !== true, definiteErrors };
   const { initial, only, workers, memory, steps } = options;
   const independent = options.independent === true;
+  const name = `linearizable ${spec.name}`;
+  const claim = { guarantees: [{ ...linearizable({ spec, independent }), name }], operations: {} };
   if (options.engine !== undefined) {
-    const { askPorcupine } = await import('./ask-porcupine.ts');
-    return askPorcupine(spec, options, read);
+    const { selectPorcupine } = await import('./select-porcupine.ts');
+    return { ...selectPorcupine(spec, options, read, errors), claim, rejections: answers };
   }
-  if (options.visualize !== undefined) throw new UsageError('--visualize goes with --engine porcupine.');
-  const threads = workers === undefined ? availableParallelism() : parseCount('--workers', workers, MOST_WORKERS);
+  if (options.visualize !== undefined) throw new UsageError('--visualize requires --engine porcupine.');
+  const threads = workers === undefined ? availableParallelism() : parseCount('--workers', workers, MAX_WORKERS);
   const settings = {
     spec,
+    ...errors,
     ...(memory === undefined ? {} : { memoryBytes: parseMemory(memory) }),
     ...(steps === undefined ? {} : { stepBudget: parseSteps(steps) }),
     ...(only === undefined ? {} : { fs: only }),
     ...(initial === undefined ? {} : { initial: parseJson('--initial', initial) }),
   };
-  for (const f of only ?? []) parseName(`operation of the spec ${spec.name}`, f, spec.operations);
-  const name = `linearizable ${spec.name}`;
+  for (const f of only ?? []) parseName(`${spec.name} operation`, f, spec.operations);
   return {
     read,
+    claim,
     spec,
-    judge: (history) => [{ name, verdict: checkLinearizability(history, { ...settings, independent }) }],
-    judgeFile: async (file) => {
+    rejections: answers,
+    online: { guarantees: [{ ...linearizable({ ...settings, independent }), name }] },
+    evaluate: (history) => [{ name, verdict: checkLinearizability(history, { ...settings, independent }) }],
+    checkFile: async (file) => {
       const columns = await readColumns(file, { ...read, independent });
-      // The functions of a spec can't be sent to other threads, only its name.
+      // Functions cannot be sent to other threads, so only the spec's name is.
       if (builtIn === undefined) return [{ name, verdict: checkLinearizabilityOfColumns(columns, settings) }];
       return [{ name, verdict: await checkInParts(columns, { ...settings, spec: builtIn }, threads) }];
     },
   };
 }
 
+function chooseRejections({ rejection, ignoreErrors }: CheckOptions, spec: Spec): Record<string, string> | false {
+  const pairs = parsePairs('--rejection', rejection, 'not-found=absent');
+  if (pairs === undefined) return ignoreErrors === true ? false : {};
+  if (ignoreErrors === true) throw new UsageError('--rejection and --ignore-errors are mutually exclusive.');
+  const conditions = Object.keys(spec.conditions ?? {});
+  if (conditions.length === 0)
+    throw new UsageError(`--rejection does not apply to the spec ${spec.name}, which defines no conditions.`);
+  for (const condition of pairs.values()) parseName(`${spec.name} condition`, condition, conditions);
+  return Object.fromEntries(pairs);
+}
+
 /** Loads the default export of a file. */
 async function loadSpec(path: string): Promise<Spec> {
-  const { importFile, requireFields } = await import('../search/own-code.ts');
+  const { importFile, requireFields } = await import('../search/user-code.ts');
   const { default: exported } = await importFile(path);
   if (exported === undefined)
     throw new UsageError(
-      `${path}: there is no spec; expected as in: export default { name, operations, initial, step };`,
+      `${path}: no spec found; expected a default export, as in: export default { name, operations, initial, step };`,
     );
   requireFields(path, 'spec', exported, { name: 'string', operations: 'array', step: 'function' });
   const spec = exported as Spec;
   const step: Spec['step'] = (state, call) => {
     const states = spec.step(state, call);
-    // Porcupine's models return a boolean, and this would otherwise become a verdict.
+    // Porcupine's models return a boolean; reject it, or it would be mistaken for a verdict.
     if (Array.isArray(states)) return states;
     throw new UsageError(
       `${path}: step returned ${show(states)} for ${call.f}; expected a list of next states, empty if the call is impossible.`,
@@ -208,39 +210,38 @@ async function loadSpec(path: string): Promise<Spec> {
   return { ...spec, step };
 }
 
-/** The checks in which each flag can be used. */
-const HOMES: Readonly<Record<string, string>> = {
-  '--initial': '--spec and --workload bank, rw-register and key-value',
-  '--independent':
-    '--spec and --workload set-full, total-queue, unique-ids, counter, pn-counter, causal-reverse and g2',
-  '--only': '--spec',
-  '--workers': '--spec',
-  '--memory': '--spec and --workload rw-register',
-  '--steps': '--spec and --workload list-append, rw-register and key-value',
-  '--engine': '--spec',
-  '--visualize': '--spec',
-  '--assume': '--workload list-append and --workload rw-register',
-  '--max-staleness': '--workload bounded-staleness',
-  '--negative-balances': '--workload bank',
-  '--dot': '--workload list-append, rw-register and key-value',
-};
+type Flag = keyof CheckOptions;
 
-/** Refuses flags that the chosen check would ignore. */
-function refuseStrayFlags(options: CheckOptions, useful: readonly string[]): void {
-  const given: readonly (readonly [string, unknown])[] = [
-    ['--initial', options.initial],
-    ['--independent', options.independent],
-    ['--only', options.only],
-    ['--workers', options.workers],
-    ['--memory', options.memory],
-    ['--steps', options.steps],
-    ['--engine', options.engine],
-    ['--visualize', options.visualize],
-    ['--assume', options.assume],
-    ['--negative-balances', options.negativeBalances],
-    ['--max-staleness', options.maxStaleness],
-    ['--dot', options.dot],
-  ];
-  const [stray] = given.find(([flag, value]) => value !== undefined && !useful.includes(flag)) ?? [];
-  if (stray !== undefined) throw new UsageError(`${stray} goes with ${HOMES[stray]} only.`);
+const SPEC_FLAGS: readonly Flag[] = [
+  'initial',
+  'independent',
+  'rejection',
+  'ignoreErrors',
+  'only',
+  'workers',
+  'memory',
+  'steps',
+  'engine',
+  'visualize',
+];
+
+/** The options that only some checks use. */
+const SPECIFIC_FLAGS: readonly Flag[] = [
+  ...SPEC_FLAGS,
+  'isolation',
+  'assume',
+  'dot',
+  'cache',
+  'maxStaleness',
+  'negativeBalances',
+  'atLeastOnce',
+];
+
+/** Rejects flags that the chosen check would ignore. */
+function rejectStrayFlags(options: CheckOptions, subject: string, accepted: readonly Flag[]): void {
+  const stray = SPECIFIC_FLAGS.find((flag) => options[flag] !== undefined && !accepted.includes(flag));
+  if (stray === undefined) return;
+  const spelled = (flag: Flag): string => `--${flag.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  const others = accepted.length === 0 ? '' : `, which accepts ${accepted.map(spelled).join(', ')}`;
+  throw new UsageError(`${spelled(stray)} does not apply to ${subject}${others}.`);
 }

@@ -1,9 +1,9 @@
-import { GUARANTEES, guaranteesOf } from '../claims/guarantees.ts';
-import { narrowJudgement } from '../claims/judgement.ts';
-import { systemNamed } from '../models/registry.ts';
+import { narrowResult } from '../claims/claim-result.ts';
 import type { RunOutcome } from '../search/run-batch.ts';
 import type { Setting } from '../search/setting.ts';
 import { parseName, UsageError } from './arguments.ts';
+import type { Catalog } from '../search/catalog.ts';
+import { systemNamed } from '../system/look-up.ts';
 
 /**
  * The settings whose systems claim at least one of the given guarantees; all if none is given.
@@ -11,13 +11,14 @@ import { parseName, UsageError } from './arguments.ts';
  * @throws UnknownNameError for an unknown guarantee; UsageError when no system claims any of them
  */
 export function settingsThatClaim(
+  catalog: Catalog,
   settings: readonly Setting[],
   given: readonly string[] | undefined,
 ): readonly Setting[] {
   if (given === undefined) return settings;
   const claimsOf = ({ system }: Setting): readonly string[] =>
-    guaranteesOf(systemNamed(system).claim).map(({ name }) => name);
-  const known = new Set([...GUARANTEES.map(({ name }) => name), ...settings.flatMap(claimsOf)]);
+    systemNamed(catalog.systems, system).claim.guarantees.map(({ name }) => name);
+  const known = new Set(catalog.systems.flatMap(({ claim }) => claim.guarantees.map(({ name }) => name)));
   const names = given.map((name) => parseName('guarantee', name, [...known]));
   const claiming = settings.filter((setting) => claimsOf(setting).some((name) => names.includes(name)));
   if (claiming.length > 0) return claiming;
@@ -27,9 +28,9 @@ export function settingsThatClaim(
   );
 }
 
-/** Restricts the judgement of an outcome to the given guarantees, if any. */
+/** Restricts the result of an outcome to the given guarantees, if any. */
 export function narrowOutcome(outcome: RunOutcome, given: readonly string[] | undefined): RunOutcome {
   if (given === undefined || !('result' in outcome)) return outcome;
   const { result } = outcome;
-  return { result: { ...result, judgement: narrowJudgement(result.judgement, given) } };
+  return { result: { ...result, claimResult: narrowResult(result.claimResult, given) } };
 }

@@ -1,143 +1,160 @@
 import { statSync } from 'node:fs';
-import { showValue } from '../checkers/describe.ts';
-import { EXTERNAL_CONSISTENCY } from '../checkers/external-consistency/external-consistency.ts';
 import type { Anomaly, Violated } from '../checkers/verdict.ts';
-import type { FaultInterval } from '../report/faults.ts';
-import { countOf, instantText, listText } from '../text/plain-text.ts';
+import { labelFindings } from '../claims/labels.ts';
 import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import { findOperations, type FoundOperations, type ReadOptions } from '../history/read.ts';
+import { violationSentence } from '../report/case/headline.ts';
+import { faultText } from '../report/faults.ts';
+import { countOf, instantText, listText } from '../text/plain-text.ts';
+import { Wording } from '../text/wording.ts';
+import type { Check, Finding } from './check-types.ts';
+import { type FaultInterval, faultIntervals } from '../history/fault-intervals.ts';
+import type { RecentEntries } from './online/recent-entries.ts';
 
-/** The first lines about a violation: the anomaly, then its time, clients and active faults. */
+/** The first two lines about a violation: the anomaly, then its time, clients and active faults. */
 export interface Headline {
   readonly what: string;
   readonly circumstances: string;
-  /** The earliest anomaly, which the lines describe. */
-  readonly anomaly: Anomaly;
+  /** The anomaly whose message is the first line, and so need not be repeated. */
+  readonly quoted: Anomaly | undefined;
+}
+
+/** The findings on one file, ready to be printed. */
+export interface ExplainedFindings {
+  readonly findings: readonly Finding[];
+  readonly headline?: Headline;
 }
 
 /** An operation of an anomaly, with its line in the file. */
 type Occurrence = FoundOperations['operations'][number];
 
+const MAX_NAMED = 5;
+
 /**
- * Describes the earliest violation, since its cause is near it. Reads the file again, up to the last operation of the
- * anomaly. For a pipe, which can't be read twice, it gives only the operations' indices.
+ * Labels the anomalies with the clients' names, and describes the earliest one, which is nearest to the cause. Large
+ * files are checked as streams, so this reads the file again, up to the last cited entry. A pipe cannot be read twice:
+ * without `recent`, its anomalies keep their process numbers and are located by index.
  *
- * @param guarantee name of the violated guarantee
+ * @param recent the entries that an online check has kept
  */
-export async function tellViolation(
-  guarantee: string,
-  verdict: Violated,
+export async function explainFindings(
   file: string,
   read: ReadOptions,
-): Promise<Headline> {
+  unlabelled: readonly Finding[],
+  claim: Check['claim'],
+  recent?: RecentEntries,
+): Promise<ExplainedFindings> {
+  const anomalies = unlabelled.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? verdict.anomalies : []));
+  const cited = anomalies.flatMap(({ operations, occurrences = [] }) => [...operations, ...occurrences]);
+  const found =
+    recent?.find(cited) ??
+    (cited.length > 0 && statSync(file).isFile() ? await findOperations(file, read, cited) : undefined);
+  const entries = new Map(found?.operations.map(({ operation }) => [operation.index, operation]));
+  const wording = new Wording([
+    ...(found?.events ?? []),
+    ...(recent?.namedEntries.values() ?? []),
+    ...entries.values(),
+  ]);
+  const invokeOf = (index: number) => (entries.get(index)?.type === 'invoke' ? entries.get(index) : undefined);
+  const findings =
+    found === undefined ? unlabelled : labelFindings(unlabelled, { wording, hasTimes: found.isTimed, invokeOf });
+  for (const { name, verdict } of findings)
+    if (verdict.verdict === 'violated') return { findings, headline: headlineOf(name, verdict, claim, found, wording) };
+  return { findings };
+}
+
+function headlineOf(
+  name: string,
+  verdict: Violated,
+  claim: Check['claim'],
+  found: FoundOperations | undefined,
+  wording: Wording,
+): Headline {
   const anomaly = verdict.anomalies.reduce((first, other) => (startOf(other) < startOf(first) ? other : first));
-  const indices = verdict.anomalies.filter(({ kind }) => kind === anomaly.kind).flatMap(occurrencesOf);
-  const wanted = [...new Set(indices)].sort((a, b) => a - b);
-  // These messages compare timestamps, and come with the details.
-  const isLong = anomaly.cycle !== undefined || guarantee === EXTERNAL_CONSISTENCY.name;
-  const meaning = isLong ? await meaningOf(guarantee, verdict, anomaly) : anomaly.message;
-  const alike = verdict.anomalies.filter(({ kind }) => kind === anomaly.kind);
-  const total = anomaly.count ?? (anomaly.occurrences === undefined ? alike.length : wanted.length);
-  const where = statSync(file).isFile() ? await findOperations(file, read, wanted) : undefined;
-  const isLastKnown = anomaly.occurrences !== undefined || alike.length === total;
-  const rest =
-    (verdict.exercised['searchedKeys'] ?? 0) > 0 ? '; more may follow: a search ends at its first violation' : '';
+  const citesFacts = anomaly.headline?.parts.some(({ kind }) => kind !== 'text') === true;
+  // The messages of cycles and of timestamp comparisons are too long for a first line.
+  const isQuoted =
+    !citesFacts && anomaly.cycle === undefined && !anomaly.parts.some(({ kind }) => kind === 'timestamp');
+  const what = isQuoted ? anomaly.message : violationSentence({ guarantee: name, verdict, anomaly }, claim);
+  const isCutShort = (verdict.exercised['searchedKeys'] ?? 0) > 0;
   return {
-    what: `${anomaly.kind}: ${meaning}`,
-    circumstances: `${await circumstancesText(total, wanted, startOf(anomaly), where, isLastKnown)}${rest}`,
-    anomaly,
+    what: `${anomaly.kind}: ${what}`,
+    circumstances: [
+      ...circumstancesOf(anomaly, verdict, found, wording),
+      ...(isCutShort ? ['there may be more: a search stops at its first violation'] : []),
+    ].join('; '),
+    quoted: isQuoted ? anomaly : undefined,
   };
 }
 
-/** The consequence of a violation in one sentence, with the keys of a cycle. */
-async function meaningOf(guarantee: string, verdict: Violated, anomaly: Anomaly): Promise<string> {
-  const { violationSentence } = await import('../report/case/headline.ts');
-  const kind = isLongFork(anomaly) ? 'long-fork' : anomaly.kind;
-  const sentence = violationSentence({ guarantee, verdict, anomaly: { ...anomaly, kind } }, undefined);
-  const keys = [
-    ...new Set((anomaly.cycle ?? []).flatMap(({ key }) => (key === undefined ? [] : [showValue(key)]))),
-  ].sort();
-  if (keys.length === 0) return sentence;
-  const named = listText(keys.slice(0, MOST_NAMED));
-  return `${sentence.replace(/\.$/, '')}: ${keys.length === 1 ? 'key' : 'keys'} ${named}`;
-}
-
-/** Two reads that each saw one of two writes and missed the other. */
-function isLongFork({ cycle = [] }: Anomaly): boolean {
-  return (
-    cycle.length === 4 &&
-    cycle.every(({ type }, i) => type === (cycle[0]!.type === 'wr' ? ['wr', 'rw'] : ['rw', 'wr'])[i % 2])
-  );
-}
-
-function occurrencesOf({ occurrences, operations }: Anomaly): readonly number[] {
-  return occurrences ?? operations;
-}
-
-/** Index of the anomaly's start; of a cycle, that of its last operation, which completes the contradiction. */
+/** The index at which an anomaly starts. For a cycle, its last operation, which completes the contradiction. */
 function startOf({ occurrences, operations, cycle }: Anomaly): number {
   return (cycle === undefined ? occurrences?.[0] : undefined) ?? Math.max(...operations);
 }
 
-async function circumstancesText(
-  total: number,
-  wanted: readonly number[],
-  start: number,
+/** When the anomalies of this kind occurred, who saw them, and the faults at that time. */
+function circumstancesOf(
+  anomaly: Anomaly,
+  { anomalies }: Violated,
   found: FoundOperations | undefined,
-  isLastKnown: boolean,
-): Promise<string> {
-  const [first] = found?.operations ?? [];
-  if (found === undefined || first === undefined)
-    return total === 1
-      ? `operation ${wanted[0]}`
-      : `${total} such cases, from operation ${wanted[0]} to ${wanted.at(-1)}`;
-  const { operations: occurrences, events, isTimed } = found;
-  const last = occurrences.at(-1)!;
+  wording: Wording,
+): readonly string[] {
+  const alike = anomalies.filter(({ kind }) => kind === anomaly.kind);
+  const wanted = new Set(alike.flatMap(({ occurrences, operations }) => occurrences ?? operations));
+  const total = anomaly.count ?? (anomaly.occurrences === undefined ? alike.length : wanted.size);
+  const occurrences = found?.operations.filter(({ operation }) => wanted.has(operation.index)) ?? [];
+  // Each of several anomalies occurs at its last operation; the earlier ones may be innocent.
+  const ends = new Set(alike.flatMap((one) => one.occurrences ?? Math.max(...one.operations)));
+  const moments = total > 1 ? occurrences.filter(({ operation }) => ends.has(operation.index)) : occurrences;
+  const [first, last] = [moments[0], moments.at(-1)];
+  if (found === undefined || first === undefined || last === undefined) {
+    const indices = [...wanted].sort((a, b) => a - b);
+    if (indices.length === 0) return [countOf(total, 'occurrence')];
+    return [
+      total === 1
+        ? `operation ${indices[0]}`
+        : `${total} occurrences, from operation ${indices[0]} to ${indices.at(-1)}`,
+    ];
+  }
+  const { events, isTimed } = found;
   const place = ({ operation, line }: Occurrence): string =>
     isTimed ? `${instantText(operation.time)} (line ${line})` : `line ${line}`;
   const at = (occurrence: Occurrence): string => `${isTimed ? 'at' : 'on'} ${place(occurrence)}`;
-  const clients = listText([...new Set(occurrences.map(({ operation }) => clientOf(operation)))].slice(0, MOST_NAMED));
-  const nodes = [...new Set(occurrences.flatMap(({ operation }) => nodeOf(operation)))].slice(0, MOST_NAMED);
-  const who = `by ${clients}${nodes.length === 0 ? '' : ` on ${listText(nodes)}`}`;
-  const isOnePlace = place(first) === place(last);
-  const span = isOnePlace ? `all ${at(first)}` : `the first ${at(first)}${isLastKnown ? `, the last ${at(last)}` : ''}`;
-  const when =
-    total > 1
-      ? `${countOf(total, 'such case')}, ${span}`
-      : isOnePlace
-        ? at(first)
-        : `between ${place(first)} and ${place(last)}`;
-  const shown = occurrences.find(({ operation }) => operation.index === start) ?? first;
-  return [`${when}, ${who}`, ...(events.length === 0 ? [] : await faultsText(events, shown.operation))].join('; ');
+  const isLastKnown = anomaly.occurrences !== undefined || alike.length === total;
+  const span =
+    first === last ? `all ${at(first)}` : `the first ${at(first)}${isLastKnown ? `, the last ${at(last)}` : ''}`;
+  const once = first === last ? at(first) : `between ${place(first)} and ${place(last)}`;
+  const clients = namesText(occurrences.map(({ operation }) => wording.client(operation.process)));
+  const nodes = namesText(occurrences.flatMap(({ operation: { node } }) => (typeof node === 'string' ? [node] : [])));
+  const start = occurrences.find(({ operation }) => operation.index === startOf(anomaly)) ?? first;
+  return [
+    `${total > 1 ? `${countOf(total, 'occurrence')}, ${span}` : once}, by ${clients}${nodes && ` on ${nodes}`}`,
+    ...faultsAt(start.operation, events, isTimed),
+  ];
 }
 
-const MOST_NAMED = 5;
-
-function clientOf(operation: Operation): string {
-  const name = operation['client'];
-  return typeof name === 'string' ? name : `client ${operation.process}`;
-}
-
-function nodeOf(operation: Operation): readonly string[] {
-  const node = operation['node'];
-  return typeof node === 'string' ? [node] : [];
-}
-
-/** The active faults at this time or, if there were none, the last one before. */
-async function faultsText(events: readonly Operation[], { index, time }: Operation): Promise<readonly string[]> {
-  const { faultIntervals, faultText } = await import('../report/faults.ts');
-  const tell = (fault: Pick<FaultInterval, 'kind' | 'value'>): string => faultText(fault).replace(/\.$/, '');
-  const begun = faultIntervals(new History(events, { approximateTime: true })).filter(
-    ({ start }) => start.index < index,
+function namesText(all: readonly string[]): string {
+  const names = [...new Set(all)];
+  return listText(
+    names.length > MAX_NAMED ? [...names.slice(0, MAX_NAMED), `${names.length - MAX_NAMED} more`] : names,
   );
-  const inForce = begun.filter(({ stop }) => stop === undefined || stop.index > index);
-  if (inForce.length > 0)
-    return inForce.map((fault) => `in force since ${instantText(fault.fromNanos)}: ${tell(fault)}`);
-  const last = begun.toSorted((a, b) => a.toNanos - b.toNanos).at(-1);
-  // Other harnesses have faults of their own.
-  const event = events.findLast((one) => one.index < index);
-  if (last === undefined && event !== undefined)
-    return [`${instantText(time - event.time)} after ${tell({ kind: event.f, value: event.value })}`];
-  return last === undefined ? [] : [`${instantText(time - last.toNanos)} after a fault had ended: ${tell(last)}`];
+}
+
+/** The faults that were active at an entry or, if there were none, the last one before it. */
+function faultsAt({ index, time }: Operation, allEvents: readonly Operation[], isTimed: boolean): readonly string[] {
+  const events = allEvents.filter((event) => event.index < index);
+  const describe = (fault: Pick<FaultInterval, 'kind' | 'value'>): string => faultText(fault).replace(/\.$/, '');
+  const after = (nanos: number): string => (isTimed ? `${instantText(time - nanos)} after` : 'after');
+  const faults = faultIntervals(new History(events, { approximateTime: true }));
+  const active = faults.filter(({ stop }) => stop === undefined);
+  if (active.length > 0)
+    return active.map(
+      (fault) => `active fault${isTimed ? ` since ${instantText(fault.fromNanos)}` : ''}: ${describe(fault)}`,
+    );
+  const last = faults.toSorted((a, b) => a.toNanos - b.toNanos).at(-1);
+  if (last !== undefined) return [`${after(last.toNanos)} a fault ended: ${describe(last)}`];
+  // Other harnesses record faults that have no known start and stop events.
+  const event = events.findLast(({ f }) => f !== 'topology' && f !== 'heal');
+  return event === undefined ? [] : [`${after(event.time)} ${describe({ kind: event.f, value: event.value })}`];
 }

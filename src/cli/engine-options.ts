@@ -2,8 +2,9 @@ import { availableParallelism } from 'node:os';
 import { type Engine, inPlaceEngine, threadEngine, tuneV8 } from '../search/engine/engine.ts';
 import { parseRedisUrl } from '../search/engine/bullmq/redis.ts';
 import { type OptionEntry, parseCount } from './arguments.ts';
+import type { Catalog } from '../search/catalog.ts';
 
-const MOST_WORKERS = 256;
+const MAX_WORKERS = 256;
 
 export const WORKERS_OPTION: OptionEntry = {
   flags: '--workers <n>',
@@ -13,7 +14,7 @@ export const WORKERS_OPTION: OptionEntry = {
 
 export const ENGINE_OPTION: OptionEntry = {
   flags: '--engine <url>',
-  help: 'where the runs are done: local, or redis://HOST:PORT, a queue for workers on other machines (default: $CAPCHECK_ENGINE, or local)',
+  help: 'where runs execute: local, or redis://HOST:PORT to queue them for remote workers (default: $CAPCHECK_ENGINE, or local)',
 };
 
 /**
@@ -29,12 +30,12 @@ export function parseEngine(given: string | undefined): URL | undefined {
 
 /** @throws UsageError for an invalid number */
 export function parseWorkers(given: string): number {
-  return parseCount('--workers', given, MOST_WORKERS);
+  return parseCount('--workers', given, MAX_WORKERS);
 }
 
 /** An engine on threads of this process or, for one thread or one run, in the calling thread. */
-export function localEngine(workers: number, runs: number): Engine {
+export function localEngine({ systems, modules }: Catalog, workers: number, runs: number): Engine {
   tuneV8();
   const threads = Math.min(workers, runs);
-  return threads > 1 ? threadEngine(threads) : inPlaceEngine();
+  return threads > 1 ? threadEngine(modules, threads) : inPlaceEngine(systems);
 }

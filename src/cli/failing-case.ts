@@ -1,25 +1,27 @@
 import { isDeepStrictEqual } from 'node:util';
-import { guaranteesOf } from '../claims/guarantees.ts';
 import { show } from '../history/history-error.ts';
-import { knownSystems, systemNamed } from '../models/registry.ts';
 import type { FailureCase } from '../report/report-view.ts';
 import { CaseError, type CaseFile, isEdited, readCase } from '../search/case-file.ts';
 import { codeVersion } from '../search/code-version.ts';
 import { type Explanation, explanationBeside } from '../search/explain/explanation.ts';
 import type { Plan } from '../search/plan.ts';
-import { type JudgedRun, runPlan } from '../search/run-plan.ts';
+import { type CheckedRun, type ObserverOptions, runPlan } from '../search/run-plan.ts';
 import { findAnomaly, type Signature, signatureOf } from '../search/shrink/signature.ts';
+import type { Run } from '../search/simulate.ts';
 import { parseName, UsageError } from './arguments.ts';
+import type { System } from '../system/system.ts';
+import { systemNamed } from '../system/look-up.ts';
+import { INVARIANTS } from '../checkers/invariants.ts';
 
 /**
  * Reads a case file.
  *
  * @throws CaseError for an invalid file; UsageError for the name of a system
  */
-export function openCase(path: string): CaseFile {
-  if (!knownSystems().some(({ name }) => name === path)) return readCase(path);
+export function openCase(systems: readonly System[], path: string): CaseFile {
+  if (!systems.some(({ name }) => name === path)) return readCase(systems, path);
   throw new UsageError(
-    `${path} is a system; expected a case file, as \`capcheck run ${path}\` leaves it for a failure.`,
+    `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
   );
 }
 
@@ -27,41 +29,66 @@ export function openCase(path: string): CaseFile {
  * Runs a recorded case again.
  *
  * @throws CaseError when the system or a checker fails on a plan that may have been edited; their own error if the plan
- * is as it was recorded
+ * is as it was recorded; CaseError if a store is other software than in the recording
  */
-export function runCase(path: string, recorded: CaseFile, options: { readonly trace?: boolean } = {}): JudgedRun {
+export function runCase(system: System, path: string, recorded: CaseFile, options: ObserverOptions = {}): CheckedRun {
+  const checked = runRecordedPlan(system, path, recorded, options);
+  const nameOf = (engine: string): string | undefined => engine.split(' ')[0];
+  const other = changedEngines(recorded, checked.run).find(({ before, now }) => nameOf(before) !== nameOf(now));
+  if (other === undefined) return checked;
+  throw new CaseError(
+    path,
+    `${other.role} was recorded with ${other.before}, but is now ${other.now}, on which the same plan gives another run. ` +
+      'Select the recorded engine, or delete the field "engines" to run the plan anyway.',
+  );
+}
+
+/** The stores whose software or version differs from the recorded one. */
+export function changedEngines(recorded: CaseFile, run: Run): readonly { role: string; before: string; now: string }[] {
+  return Object.entries(recorded.engines ?? {}).flatMap(([role, before]) => {
+    const now = run.engines?.[role] ?? before;
+    return now === before ? [] : [{ role, before, now }];
+  });
+}
+
+function runRecordedPlan(system: System, path: string, recorded: CaseFile, options: ObserverOptions): CheckedRun {
   try {
-    return runPlan(recorded.plan, options);
+    return runPlan(system, recorded.plan, options);
   } catch (error) {
     if (isEdited(recorded) === false) throw error;
     const [what = ''] = (error instanceof Error ? error.message : String(error)).split('\n');
-    const cause = isEdited(recorded) === true ? '' : `, or fits only code version ${recorded.codeVersion}`;
+    const cause = isEdited(recorded) === true ? '' : ', or requires a different code version';
     const { plan } = recorded;
-    throw new CaseError(path, `${blame(plan)}: ${plan.system} can't run this; the plan was edited${cause} (${what}).`);
+    throw new CaseError(
+      path,
+      `${blame(system, plan)}: ${plan.system} cannot run this plan; it was edited${cause} (${what}).`,
+    );
   }
 }
 
-/** A bad value often fails only when a later operation meets it. */
-const MOST_BLAMED = 3;
+/** An invalid value often throws only when a later operation encounters it. */
+const MAX_BLAMED = 3;
 
-/** Names operations and faults that a plan needs to throw, each found by bisection. Models have no schema of values. */
-function blame(plan: Plan): string {
+/**
+ * Bisects the plan for the operations and faults that make it throw. Needed because models have no schema for values.
+ */
+function blame(system: System, plan: Plan): string {
   const parts = [
-    ...plan.operations.map((part, nth) => ({ part, name: `"plan.operations.${nth}" (${part.f} ${show(part.value)})` })),
-    ...plan.faults.map((part, nth) => ({ part, name: `"plan.faults.${nth}" (${part.kind})` })),
+    ...plan.operations.map((part, i) => ({ part, name: `"plan.operations.${i}" (${part.f} ${show(part.value)})` })),
+    ...plan.faults.map((part, i) => ({ part, name: `"plan.faults.${i}" (${part.kind})` })),
   ];
   const blamed: typeof parts = [];
   const throwsWithFirst = (count: number): boolean => {
     const kept = new Set([...parts.slice(0, count), ...blamed].map(({ part }) => part));
     const operations = plan.operations.filter((part) => kept.has(part));
     try {
-      runPlan({ ...plan, operations, faults: plan.faults.filter((part) => kept.has(part)) });
+      runPlan(system, { ...plan, operations, faults: plan.faults.filter((part) => kept.has(part)) });
       return false;
     } catch {
       return true;
     }
   };
-  for (let enough = parts.length; enough > 0 && blamed.length < MOST_BLAMED && !throwsWithFirst(0);) {
+  for (let enough = parts.length; enough > 0 && blamed.length < MAX_BLAMED && !throwsWithFirst(0);) {
     for (let tooFew = 0; enough - tooFew > 1;) {
       const middle = (tooFew + enough) >> 1;
       if (throwsWithFirst(middle)) enough = middle;
@@ -75,8 +102,9 @@ function blame(plan: Plan): string {
 
 /** A failing case and its failure. */
 export interface FailingCase {
+  readonly system: System;
   readonly recorded: CaseFile;
-  readonly judged: JudgedRun;
+  readonly checked: CheckedRun;
   readonly signature: Signature;
 }
 
@@ -91,17 +119,19 @@ export interface FailingCaseOptions {
  *
  * @throws UsageError for a case without this failure; and as `openCase`
  */
-export function openFailingCase(path: string, options: FailingCaseOptions): FailingCase {
-  const recorded = openCase(path);
-  const { plan, shrunk } = recorded;
-  const system = systemNamed(plan.system);
+export function openFailingCase(systems: readonly System[], path: string, options: FailingCaseOptions): FailingCase {
+  const recorded = openCase(systems, path);
+  const { plan, shrunk, expected = shrunk?.signature } = recorded;
+  const system = systemNamed(systems, plan.system);
   const { guarantee } = options;
-  const known = guaranteesOf(system.claim).map(({ name }) => name);
-  const asked = guarantee === undefined ? undefined : parseName(`guarantee of ${plan.system}`, guarantee, known);
-  const judged = runCase(path, recorded);
-  const signature = signatureOf(judged.result.judgement, system, plan.variant, asked ?? shrunk?.signature.guarantee);
-  if (signature !== undefined) return { recorded, judged, signature };
-  throw new UsageError(`${path} violates ${asked === undefined ? 'nothing' : `other guarantees than ${asked}`}.`);
+  const known = [...system.claim.guarantees, INVARIANTS].map(({ name }) => name);
+  const requested = guarantee === undefined ? undefined : parseName(`${plan.system} guarantee`, guarantee, known);
+  const checked = runCase(system, path, recorded);
+  const signature = signatureOf(checked.result.claimResult, system, plan.variant, requested ?? expected?.guarantee);
+  if (signature !== undefined) return { system, recorded, checked, signature };
+  throw new UsageError(
+    `${path} violates ${requested === undefined ? 'nothing' : `only guarantees other than ${requested}`}.`,
+  );
 }
 
 /**
@@ -109,13 +139,14 @@ export function openFailingCase(path: string, options: FailingCaseOptions): Fail
  * older version of the case or the code.
  */
 export function loadFailureCase(
+  system: System,
   caseFile: string,
   recorded: CaseFile,
   { explanation }: { readonly explanation?: Explanation } = explanationBeside(caseFile),
 ): FailureCase {
-  const { run, result } = runCase(caseFile, recorded, { trace: true });
+  const { run, result } = runCase(system, caseFile, recorded, { trace: true });
   const { shrunk } = recorded;
-  const anomaly = explanation && findAnomaly(result.judgement, explanation.signature);
+  const anomaly = explanation && findAnomaly(result.claimResult, explanation.signature);
   return {
     caseFile,
     codeVersion: codeVersion(),

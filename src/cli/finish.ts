@@ -1,7 +1,6 @@
 import { caseCommand } from '../text/plain-text.ts';
 import { overallVerdict } from '../checkers/verdict.ts';
 import { join } from 'node:path';
-import { systemNamed } from '../models/registry.ts';
 import { witnessOf } from '../report/case/case-view.ts';
 import { failureHeadline } from '../report/case/headline.ts';
 import type { FailureCase } from '../report/report-view.ts';
@@ -28,21 +27,24 @@ import { RESULTS_FILE, writeResults } from '../search/stored-results.ts';
 import { prepareDirectory } from './campaign-options.ts';
 import { type ChosenReporter, runReporters } from './reporter-options.ts';
 import { EXIT_INCOMPLETE, EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
-import { makeFolderFor } from '../write-whole.ts';
+import { makeFolderFor } from '../write-atomically.ts';
+import type { System } from '../system/system.ts';
+import { systemNamed } from '../system/look-up.ts';
 
 /** A finished campaign, with options for its summary. */
 export interface Finished {
+  readonly systems: readonly System[];
   readonly tally: CampaignTally;
   readonly ended: StopReason;
-  readonly asked: number;
+  readonly planned: number;
   readonly codeVersion: string;
   /** Folder for cases of failures; null to write none. */
   readonly directory: string | null;
   /** Results for a report. Without failures, it is only written if `isReportWanted`. */
   readonly results?: readonly RunResult[];
   readonly isReportWanted?: boolean;
-  /** Further failures for the report. */
-  readonly planted?: readonly FailureCase[];
+  /** Additional failures for the report, from injected bugs. */
+  readonly injected?: readonly FailureCase[];
 }
 
 /** Saves the fastest run of each kind of failure, runs the reporters, and returns the exit code. */
@@ -63,30 +65,32 @@ export async function finish(
   return reportProblems(summary, terminal);
 }
 
-/** Saves the fastest run of each kind of failure, and writes the report if there are reasons for one. */
+/** Saves the fastest run of each kind of failure, and writes the report if there are failures or one was requested. */
 export async function summarize(finished: Finished, signal: AbortSignal): Promise<CampaignSummary> {
-  const { tally, directory, planted = [] } = finished;
+  const { systems, tally, directory, injected = [] } = finished;
   const groups = tally.groups;
   const { canary } = tally;
   if (directory !== null && (groups.length > 0 || (canary?.groups.length ?? 0) > 0)) prepareDirectory(directory);
   // After an interruption, the signal is aborted and no further runs start.
-  const kept = keepFailures(await diagnoseGroups(groups, necessaryFaults, signal), directory);
-  const keptCanary = keepFailures((canary?.groups ?? []).slice(0, 1).map(undiagnosed), directory);
+  const necessaryOf = (group: FailureGroup) => necessaryFaults(systemNamed(systems, group.signature.system), group);
+  const kept = keepFailures(systems, await diagnoseGroups(groups, necessaryOf, signal), directory);
+  const keptCanary = keepFailures(systems, (canary?.groups ?? []).slice(0, 1).map(undiagnosed), directory);
   const isReported =
     directory !== null && finished.results !== undefined && (finished.isReportWanted === true || groups.length > 0);
   if (isReported) writeResults(join(directory, RESULTS_FILE), finished.results ?? []);
-  const reported = [...(finished.results ?? []), ...planted.map(({ result }) => result)];
-  const report = isReported ? await writePages(directory, reported, [...kept.shown, ...planted]) : null;
+  const reported = [...(finished.results ?? []), ...injected.map(({ result }) => result)];
+  const report = isReported ? await writePages(directory, systems, reported, [...kept.shown, ...injected]) : null;
   const settings = tally.settings.map(({ setting, tally: own }) => scoreSetting(setting, own, kept.groups));
   return {
     codeVersion: finished.codeVersion,
     verdict: overallVerdict(settings.map(({ score }) => score.verdict)),
     ended: finished.ended,
-    asked: finished.asked,
+    planned: finished.planned,
     finished: tally.finished,
     settings,
     systems: tally.systems.map(({ of: { system, variant, pastContract }, presets, tally: own }) => {
-      return { system, variant, pastContract, presets: [...presets], seeds: own.seeds, score: own.score() };
+      const { cap } = systemNamed(systems, system).claim;
+      return { system, cap, variant, pastContract, presets: [...presets], seeds: own.seeds, score: own.score() };
     }),
     failures: kept.groups,
     broken: [...tally.broken, ...kept.broken, ...keptCanary.broken],
@@ -130,37 +134,38 @@ function exitCode({ broken, canary, ended, verdict }: CampaignSummary): number {
 
 /** Reports all other problems on standard error, and returns the exit code. */
 export function reportProblems(summary: CampaignSummary, terminal: Terminal): number {
-  const { broken, canary, ended, asked, finished } = summary;
+  const { broken, canary, ended, planned, finished } = summary;
   for (const { request, message } of broken)
     terminal.err(
       `capcheck: ${nameSetting(request)}, seed ${request.seed}: ${message}\nreproduce: ${replayCommand(request)}\n`,
     );
   if (canary !== null && canary.caseFile === null)
     terminal.err(
-      `capcheck: the canary ${nameSetting(canary.setting)} was not reported in ${canary.runs} runs, so other failures may not be either.\n`,
+      `capcheck: the canary ${nameSetting(canary.setting)} was not detected in ${canary.runs} runs, so other failures may have been missed too.\n`,
     );
   const because: Readonly<Record<StopReason, string>> = {
     complete: '',
     interrupted: 'interrupted after',
-    'time-limit': 'the time limit ended it after',
-    bail: 'failures ended it after',
-    incomplete: 'there are results of only',
+    'time-limit': 'time limit reached after',
+    bail: 'failure limit reached after',
+    incomplete: 'found results for only',
   };
-  if (ended !== 'complete') terminal.err(`capcheck: ${because[ended]} ${finished} of ${asked} runs.\n`);
+  if (ended !== 'complete') terminal.err(`capcheck: ${because[ended]} ${finished} of ${planned} runs.\n`);
   return exitCode(summary);
 }
 
 /** Options for the summary of a campaign with a results file. */
 interface CampaignEnd {
+  readonly systems: readonly System[];
   readonly ended: StopReason;
-  readonly asked: number;
+  readonly planned: number;
   readonly directory: string;
   readonly reporters: readonly ChosenReporter[];
 }
 
 /** Summarizes a campaign from its results file alone. */
 export async function finishCampaign(file: ResultsFile, end: CampaignEnd, terminal: Terminal): Promise<number> {
-  const tally = new CampaignTally(file.head);
+  const tally = new CampaignTally(end.systems, file.head);
   for (const outcome of file.outcomes()) tally.add(outcome);
   const code = await finish({ ...end, tally, codeVersion: file.head.codeVersion }, end.reporters, terminal);
   terminal.err(`results: ${file.path}\n`);
@@ -170,14 +175,18 @@ export async function finishCampaign(file: ResultsFile, end: CampaignEnd, termin
 /** The saved runs, one for each group. */
 export interface KeptFailures {
   readonly groups: readonly KeptGroup[];
-  /** The saved runs for a report, each once. */
+  /** The saved runs for the report, without duplicates. */
   readonly shown: readonly FailureCase[];
   /** Runs that differed when they were repeated. */
   readonly broken: readonly BrokenRun[];
 }
 
 /** Writes a case file for the fastest run of each group, if a directory is given. */
-function keepFailures(groups: readonly DiagnosedGroup[], directory: string | null): KeptFailures {
+function keepFailures(
+  systems: readonly System[],
+  groups: readonly DiagnosedGroup[],
+  directory: string | null,
+): KeptFailures {
   if (directory === null) {
     const seedOf = ({ fastest }: DiagnosedGroup): string => replayCommand(requestOf(fastest));
     return {
@@ -190,47 +199,54 @@ function keepFailures(groups: readonly DiagnosedGroup[], directory: string | nul
   const cases = new Map<string, FailureCase>();
   const kept = groups.map((group): KeptGroup => {
     const caseFile = join(directory, 'cases', caseName(group.fastest));
+    const system = systemNamed(systems, group.signature.system);
     if (!cases.has(caseFile)) {
-      const failure = runAgain(group.fastest, caseFile);
-      cases.set(caseFile, withDiagnosis(failure, groups));
-      if (failure.result.digest !== group.fastest.digest) broken.push(tellDivergence(group.fastest, failure));
+      const failure = runAgain(system, group.fastest, caseFile);
+      cases.set(caseFile, withDiagnosis(system, failure, groups));
+      if (failure.result.digest !== group.fastest.digest) broken.push(describeDivergence(group.fastest, failure));
     }
-    const headline = failureHeadline(cases.get(caseFile)!, systemNamed(group.signature.system));
+    const headline = failureHeadline(cases.get(caseFile)!, system);
     return { ...group, caseFile, headline, reproduce: caseCommand('replay', caseFile) };
   });
   return { groups: kept, shown: [...cases.values()], broken };
 }
 
-/** Adds the kinds of faults that the violation on the page needs. Other violations of the run may need others. */
-function withDiagnosis(failure: FailureCase, groups: readonly DiagnosedGroup[]): FailureCase {
+/**
+ * Adds the fault kinds required by the violation on the page. Other violations in the run may require different ones.
+ */
+function withDiagnosis(system: System, failure: FailureCase, groups: readonly DiagnosedGroup[]): FailureCase {
   const { result } = failure;
-  const told = witnessOf(failure, systemNamed(result.system))?.guarantee;
+  const reported = witnessOf(failure, system)?.guarantee;
   const { necessary = null } =
-    groups.find(({ fastest, signature }) => fastest.digest === result.digest && signature.guarantee === told) ?? {};
+    groups.find(({ fastest, signature }) => fastest.digest === result.digest && signature.guarantee === reported) ?? {};
   return necessary === null ? failure : { ...failure, neededKinds: necessary };
 }
 
 /** Repeats a run to get its history, which engines don't return. */
-function runAgain(result: SeedResult, caseFile: string): FailureCase {
-  const judged = runPlan(drawPlan(requestOf(result)), { trace: true });
+function runAgain(system: System, result: SeedResult, caseFile: string): FailureCase {
+  const checked = runPlan(system, drawPlan(system, requestOf(result)), { trace: true });
   makeFolderFor(caseFile);
-  writeCase(caseFile, caseOf(judged));
-  return { caseFile, codeVersion: codeVersion(), result: judged.result, run: judged.run };
+  writeCase(caseFile, caseOf(checked));
+  return { caseFile, codeVersion: codeVersion(), result: checked.result, run: checked.run };
 }
 
-function tellDivergence(result: SeedResult, again: FailureCase): BrokenRun {
+function describeDivergence(result: SeedResult, again: FailureCase): BrokenRun {
   const { firstEvent, lastEvent } = findDivergence(result, again.result) ?? { firstEvent: 0, lastEvent: 0 };
   const digests = `digest ${again.result.digest}, not ${result.digest}`;
-  const message = `run once more it went another way (${digests}): the first difference is among events ${firstEvent} to ${lastEvent}.`;
+  const message = `the run diverged when repeated (${digests}): the first difference is among events ${firstEvent} to ${lastEvent}.`;
   return { request: requestOf(result), message };
 }
 
-/** Writes the report and returns the path of its index. Its code is loaded only now, since runs that hold need none. */
+/**
+ * Writes the report and returns the path of its index. The report code is loaded lazily, since passing runs do not need
+ * it.
+ */
 async function writePages(
   directory: string,
+  systems: readonly System[],
   results: readonly RunResult[],
   cases: readonly FailureCase[],
 ): Promise<string> {
   const { writeReport } = await import('../report/write-report.ts');
-  return (await writeReport(directory, results, cases)).index;
+  return (await writeReport(directory, systems, results, cases)).index;
 }

@@ -1,5 +1,5 @@
 import type { Store } from '../live/store.ts';
-import { importFile } from '../search/own-code.ts';
+import { importFile } from '../search/user-code.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { UsageError } from './arguments.ts';
 
@@ -9,7 +9,7 @@ const FIELDS: Readonly<Record<keyof Store, { readonly type: string; readonly isR
   electionMillis: { type: 'number', isRequired: true },
   command: { type: 'function', isRequired: true },
   connect: { type: 'function', isRequired: true },
-  twin: { type: 'string' },
+  counterpart: { type: 'string' },
   nodes: { type: 'number' },
   timeoutMillis: { type: 'number' },
   requires: { type: 'object' },
@@ -35,14 +35,14 @@ export async function loadStore(path: string): Promise<Store> {
 /** The reason why a value is not a store; undefined for a valid one. */
 function problemOf(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null)
-    return 'there is no store; it should be the default export, as in: export default defineStore({ … });';
+    return 'no store found; expected a default export, as in: export default defineStore({ … });';
   const store = value as Readonly<Record<string, unknown>>;
   const unknown = Object.keys(store).find((field) => !(field in FIELDS));
-  if (unknown !== undefined) return new UnknownNameError('field of a store', unknown, Object.keys(FIELDS)).message;
+  if (unknown !== undefined) return new UnknownNameError('store field', unknown, Object.keys(FIELDS)).message;
   for (const [field, { type, isRequired }] of Object.entries(FIELDS)) {
     const found = typeof store[field];
     if (found !== type && (isRequired === true || found !== 'undefined'))
-      return `the field "${field}" of the store should be a ${type}, and is ${found}.`;
+      return `field "${field}" of the store must be a ${type}, but is ${found}.`;
   }
   return undefined;
 }

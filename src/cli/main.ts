@@ -1,8 +1,7 @@
 #!/usr/bin/env node
-import { packageVersion } from '../search/code-version.ts';
 import { redactPasswords } from '../search/engine/bullmq/redis.ts';
-import { OVERVIEW } from './overview.generated.ts';
 import { EXIT_INTERNAL, processTerminal } from './terminal.ts';
+import { entryFile } from '../package-files.ts';
 
 const argv = process.argv.slice(2);
 const terminal = processTerminal();
@@ -11,12 +10,9 @@ process.on('uncaughtException', (error) => {
   terminal.err(`capcheck: ${redactPasswords(error.stack ?? error.message, argv)}\n`);
   process.exit(EXIT_INTERNAL);
 });
-// The parser of the command line takes longer to load than these take to answer.
-if (argv.length === 1 && ['--version', '-V'].includes(argv[0]!)) terminal.out(`${packageVersion()}\n`);
-else if (argv.length === 1 && argv[0] === 'list' && !process.env['CAPCHECK_MODULE']) terminal.out(OVERVIEW);
-else {
-  const { runCli } = await import('./run-cli.ts');
-  process.exitCode = await runCli(argv, terminal);
-  // Clients of real stores may have left connections open, which would keep this process alive.
-  if (argv[0] === 'live') setImmediate(() => process.exit());
-}
+// This applies only to modules that are loaded later, hence the dynamic import.
+process.setSourceMapsEnabled(true);
+const { runCli } = await import('./run-cli.ts');
+process.exitCode = await runCli(argv, terminal, entryFile('models/index'));
+// Clients of real stores may have left connections open, which would keep this process alive.
+if (argv[0] === 'live') setImmediate(() => process.exit());

@@ -1,13 +1,12 @@
-import type { PresetName } from '../claims/vocabulary.ts';
-import { knownSystems, defaultSystems, systemNamed, variantNamed } from '../models/registry.ts';
-import type { System } from '../models/system.ts';
-import { PRESETS, presetNamed } from '../nemesis/preset.ts';
-import { scenarioNamed } from '../nemesis/scenario.ts';
+import type { System } from '../system/system.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { ScenarioFile } from '../search/scenario-file.ts';
-import { MOST_OPERATIONS, type Setting } from '../search/setting.ts';
+import { MAX_OPERATIONS, type Setting } from '../search/setting.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { type OptionEntry, parseCount, UsageError } from './arguments.ts';
+import { type Catalog, selectSystems } from '../search/catalog.ts';
+import { findNamed, presetNamed, presetsOf, variantNamed } from '../system/look-up.ts';
+import { DEFAULT_OPERATIONS } from '../search/plan.ts';
 
 /** Options that define a run, without its seed. */
 export interface PlanOptions {
@@ -15,57 +14,58 @@ export interface PlanOptions {
   readonly faults?: string;
   readonly scenario?: string;
   readonly ops?: string;
-  /** `true` without a name: the system's first step past its contract. */
+  /** `true` if no name is given: the first fault listed outside the system's fault model. */
   readonly pastContract?: string | true;
 }
 
-const DEFAULT_OPERATIONS = '200';
-
 export const PLAN_OPTIONS: readonly OptionEntry[] = [
-  { flags: '--variant <name>', help: 'the system with one mistake in it, to see the checkers catch it' },
+  { flags: '--variant <name>', help: 'run the system with this injected bug' },
   {
     flags: '--faults <preset>',
-    help: "the kind of chaos (default: the variant's own; without a variant none, and each that the contract allows)",
+    help: "fault preset (default: the variant's, otherwise `none` and every supported preset)",
   },
   {
     flags: '--scenario <name|file>',
-    help: 'an incident as a script, rather than drawn chaos: a name that `capcheck list` shows, or a JSON file',
+    help: 'run a scripted incident instead of random faults: a name from `capcheck list`, or a JSON file',
   },
   {
     flags: '--ops <count>',
-    help: `operations planned under faults; clients that wait long perform fewer (default: ${DEFAULT_OPERATIONS})`,
+    help: `number of operations planned during faults; blocked clients perform fewer (default: ${DEFAULT_OPERATIONS})`,
   },
   {
     flags: '--past-contract [name]',
-    help: 'only a fault that the system never promised to survive (default: the first that `capcheck list SYSTEM` names)',
+    help: "inject only a fault outside the system's fault model (default: the first in `capcheck list SYSTEM`)",
   },
 ];
 
 /**
- * The settings to run: for each system, its presets or one step past its contract.
+ * The settings to run: for each system, its presets or one fault outside its fault model.
  *
  * @throws UnknownNameError, UsageError or ScenarioError for invalid options
  */
-export function chooseSettings(names: readonly string[], options: PlanOptions): readonly Setting[] {
-  if (isScenarioFile(options.scenario)) return settingsOfFile(options.scenario, names, options);
-  const operations = parseOperations(options.ops);
-  const [systems, past] = separatePastContract(names, options.pastContract);
-  const faults = chaosOf(options, past !== undefined);
-  const chosen = systems.length === 0 ? systemsWith(options.variant) : systems.map((name) => systemNamed(name));
-  const settings = [...new Set(chosen)].flatMap((system): readonly Setting[] => {
+export function chooseSettings(catalog: Catalog, names: readonly string[], options: PlanOptions): readonly Setting[] {
+  if (isScenarioFile(options.scenario)) return settingsOfFile(catalog, options.scenario, names, options);
+  const [systems, past] = separatePastContract(catalog, names, options.pastContract);
+  const candidates = systemsWith(catalog, systems, options.variant);
+  const faults = presetOrScenario(candidates, options, past !== undefined);
+  const chosen =
+    systems.length > 0 || faults === undefined ? candidates : candidates.filter((system) => hasPreset(system, faults));
+  const settings = chosen.flatMap((system): readonly Setting[] => {
     const variant = options.variant === undefined ? null : variantNamed(system, options.variant).name;
+    const operations = parseOperations(options.ops, system.defaults?.operations);
+    system.tryOut?.();
     const common = { system: system.name, variant, operations };
     if (past !== undefined) return [{ ...common, preset: 'none', pastContract: pastContractOf(system, past) }];
     return presetsFor(system, variant, faults).map((preset) => ({ ...common, preset, pastContract: null }));
   });
   if (settings.length > 0) return settings;
   throw new UsageError(
-    `no contract of ${chosen.map(({ name }) => name).join(', ')} allows a fault of the preset "${faults}".`,
+    `the fault model of ${chosen.map(({ name }) => name).join(', ')} allows no fault of the preset "${faults}".`,
   );
 }
 
-function parseOperations(given: string | undefined, byDefault = DEFAULT_OPERATIONS): number {
-  return parseCount('--ops', given ?? byDefault, MOST_OPERATIONS);
+function parseOperations(given: string | undefined, byDefault: number = DEFAULT_OPERATIONS): number {
+  return parseCount('--ops', given ?? String(byDefault), MAX_OPERATIONS);
 }
 
 /** Built-in scenarios have names without dots and slashes; anything else is a path. */
@@ -77,21 +77,27 @@ function isScenarioFile(scenario: string | undefined): scenario is string {
  * The settings for a scenario file. Options take precedence over the file. Draws one plan for each setting, to report
  * errors of the file before the first run.
  */
-function settingsOfFile(path: string, names: readonly string[], options: PlanOptions): readonly Setting[] {
+function settingsOfFile(
+  catalog: Catalog,
+  path: string,
+  names: readonly string[],
+  options: PlanOptions,
+): readonly Setting[] {
   const others = { '--faults': options.faults, '--past-contract': options.pastContract };
   for (const [flag, given] of Object.entries(others))
-    if (given !== undefined) throw new UsageError(`${flag} and --scenario exclude each other; give one of them.`);
-  const file = ScenarioFile.read(path);
+    if (given !== undefined) throw new UsageError(`${flag} and --scenario are mutually exclusive.`);
+  const file = ScenarioFile.read(catalog.systems, path);
   const { scenario } = file;
   const named = names.length > 0 || scenario.system === undefined ? names : [scenario.system];
   const wanted = options.variant ?? (named.includes(scenario.system ?? '') ? scenario.variant : undefined);
-  const chosen = named.length === 0 ? systemsWith(wanted) : named.map((name) => systemNamed(name));
-  const operations = parseOperations(options.ops, String(scenario.workload?.operations ?? DEFAULT_OPERATIONS));
-  return [...new Set(chosen)].map((system): Setting => {
+  const chosen = systemsWith(catalog, named, wanted);
+  return chosen.map((system): Setting => {
+    const operations = parseOperations(options.ops, scenario.workload?.operations ?? system.defaults?.operations);
+    system.tryOut?.();
     const variant = wanted === undefined ? null : variantNamed(system, wanted).name;
     const request = { system: system.name, variant, preset: 'none', pastContract: null, scenario, operations } as const;
     try {
-      drawPlan({ ...request, seed: 1 });
+      drawPlan(system, { ...request, seed: 1 });
     } catch (error) {
       throw file.locate(error);
     }
@@ -100,31 +106,49 @@ function settingsOfFile(path: string, names: readonly string[], options: PlanOpt
 }
 
 /** The selected preset or scenario, if any. */
-function chaosOf({ faults, scenario }: PlanOptions, isPast: boolean): string | undefined {
+function presetOrScenario(
+  systems: readonly System[],
+  { faults, scenario }: PlanOptions,
+  isPast: boolean,
+): string | undefined {
   if (isPast && (faults ?? scenario) !== undefined)
     throw new UsageError(
-      `--past-contract draws its own faults; leave out --${faults === undefined ? 'scenario' : 'faults'}.`,
+      `--past-contract selects its own faults; remove --${faults === undefined ? 'scenario' : 'faults'}.`,
     );
-  if (scenario === undefined) return faults === undefined ? undefined : presetNamed(faults).name;
-  if (faults !== undefined) throw new UsageError('--faults and --scenario exclude each other; give one of them.');
-  return scenarioNamed(scenario).name;
+  if (scenario === undefined) {
+    if (faults === undefined || systems.some((system) => hasPreset(system, faults))) return faults;
+    return findNamed('preset', systems.flatMap(presetsOf), faults).name;
+  }
+  if (faults !== undefined) throw new UsageError('--faults and --scenario are mutually exclusive.');
+  const what = systems.length === 1 ? `${systems[0]!.name} scenario` : 'scenario';
+  return findNamed(
+    what,
+    systems.flatMap(({ incidents = [] }) => incidents),
+    scenario,
+  ).name;
 }
 
-/** If the value of `--past-contract` is the name of a system, it is a system to run and not a step. */
+function hasPreset(system: System, name: string): boolean {
+  return [...presetsOf(system), ...(system.incidents ?? [])].some((known) => known.name === name);
+}
+
+/** A value of `--past-contract` that names a system is a positional argument, not a fault. */
 function separatePastContract(
+  { systems }: Catalog,
   names: readonly string[],
   past: string | true | undefined,
 ): readonly [systems: readonly string[], past: string | true | undefined] {
-  if (typeof past !== 'string' || !knownSystems().some(({ name }) => name === past)) return [names, past];
+  if (typeof past !== 'string' || !systems.some(({ name }) => name === past)) return [names, past];
   return [[...names, past], true];
 }
 
-/** All systems, or all with the given variant. */
-function systemsWith(variant: string | undefined): readonly System[] {
-  if (variant === undefined) return defaultSystems();
-  const having = defaultSystems().filter(({ variants }) => variants.some(({ name }) => name === variant));
+/** The named systems. Without names: the default ones, or those of them that have the variant. */
+function systemsWith(catalog: Catalog, names: readonly string[], variant: string | undefined): readonly System[] {
+  const systems = selectSystems(catalog, names);
+  if (variant === undefined || names.length > 0) return systems;
+  const having = systems.filter(({ variants }) => variants.some(({ name }) => name === variant));
   if (having.length > 0) return having;
-  const known = defaultSystems().flatMap(({ variants }) => variants.map(({ name }) => name));
+  const known = systems.flatMap(({ variants }) => variants.map(({ name }) => name));
   throw new UnknownNameError('variant', variant, known);
 }
 
@@ -132,17 +156,20 @@ function pastContractOf({ name: system, claim }: System, past: string | true): s
   const known = claim.pastContract.map(({ name }) => name);
   const chosen = past === true ? known[0] : known.find((name) => name === past);
   if (chosen !== undefined) return chosen;
-  if (past === true) throw new UsageError(`${system} names nothing past its contract.`);
-  throw new UnknownNameError(`step past the contract of ${system}`, past, known);
+  if (past === true) throw new UsageError(`${system} lists no faults outside its fault model.`);
+  throw new UnknownNameError('--past-contract fault', past, known);
 }
 
-function presetsFor(system: System, variant: string | null, faults: string | undefined): readonly PresetName[] {
-  const allowed = PRESETS.filter(({ kinds }) => kinds.some((kind) => system.claim.contract.faults.includes(kind)));
+function presetsFor(system: System, variant: string | null, faults: string | undefined): readonly string[] {
+  const allowed = presetsOf(system).filter(({ kinds }) =>
+    kinds.some((kind) => system.claim.contract.faults.includes(kind)),
+  );
   if (faults !== undefined) {
-    const { name, steps } = presetNamed(faults);
+    const { name, steps } = presetNamed(system, faults);
     return name === 'none' || steps !== undefined || allowed.some((preset) => preset.name === name) ? [name] : [];
   }
   if (variant !== null) return [variantNamed(system, variant).preset];
-  // Runs without faults show what the faults cost. `core-heal` tests another question, and must be selected by name.
+  if (system.defaults !== undefined) return [system.defaults.preset];
+  // Fault-free runs provide the baseline. `core-heal` tests a different property, and must be selected by name.
   return ['none', ...allowed.filter(({ healsCoreOnly }) => healsCoreOnly !== true).map(({ name }) => name)];
 }

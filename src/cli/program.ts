@@ -1,13 +1,16 @@
 import { Command } from 'commander';
-import { packageVersion } from '../search/code-version.ts';
+import { readManifest } from '../package-files.ts';
+import { UsageError } from './arguments.ts';
+import { isSourceFile } from './source-file.ts';
 import type { Terminal } from './terminal.ts';
+import type { Catalog, LoadCatalog } from '../search/catalog.ts';
 
-type AddCommand = (program: Command, terminal: Terminal, exit: (code: number) => void) => void;
+type AddCommand = (program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog) => void;
 
 interface CommandEntry {
-  /** Loads only this command, since loading all takes longer than most commands run. */
+  /** Commands are loaded lazily: loading all of them takes longer than most take to run. */
   readonly load: () => Promise<AddCommand>;
-  /** Lines for the end of its help. */
+  /** Lines appended to the command's help. */
   readonly examples: readonly string[];
 }
 
@@ -18,25 +21,30 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   list: {
     load: async () => (await import('./commands/list.ts')).addList,
-    examples: ['capcheck list dynamo', 'capcheck list split-brain leap-second-2012'],
+    examples: ['capcheck list SYSTEM', 'capcheck list split-brain'],
+  },
+  init: {
+    load: async () => (await import('./commands/init.ts')).addInit,
+    examples: ['capcheck init', 'capcheck init src/server.ts --port 8080 --path /health'],
   },
   run: {
     load: async () => (await import('./commands/run.ts')).addRun,
     examples: [
-      'capcheck run dynamo --faults split-brain --seeds 1..100',
-      'capcheck run spanner --variant no-commit-wait    a planted mistake, and how it is found',
+      'capcheck run SYSTEM --faults split-brain --seeds 1..100',
+      'capcheck run SYSTEM --variant NAME     detect an injected bug',
+      'capcheck run ./shop.ts --seeds 1..300  test your own services',
     ],
   },
   campaign: {
     load: async () => (await import('./commands/campaign.ts')).addCampaign,
     examples: [
       'capcheck campaign --seeds 1..10000 --time-limit 1h',
-      'capcheck campaign --seeds 1..10000 --resume      goes on after an interruption',
+      'capcheck campaign --seeds 1..10000 --resume      continue after an interruption',
     ],
   },
   merge: {
     load: async () => (await import('./commands/merge.ts')).addMerge,
-    examples: ['capcheck merge part-1 part-2 --out whole'],
+    examples: ['capcheck merge part-1 part-2 --out merged'],
   },
   worker: {
     load: async () => (await import('./commands/worker.ts')).addWorker,
@@ -44,7 +52,7 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   replay: {
     load: async () => (await import('./commands/replay.ts')).addReplay,
-    examples: ['capcheck replay reports/cases/CASE.json', 'capcheck replay spanner --seed 7 --history run.jsonl'],
+    examples: ['capcheck replay reports/cases/CASE.json', 'capcheck replay SYSTEM --seed 7 --history run.jsonl'],
   },
   shrink: {
     load: async () => (await import('./commands/shrink.ts')).addShrink,
@@ -56,21 +64,21 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   recall: {
     load: async () => (await import('./commands/recall.ts')).addRecall,
-    examples: ['capcheck recall synod --ranges 1'],
+    examples: ['capcheck recall SYSTEM --ranges 1'],
   },
   check: {
     load: async () => (await import('./commands/check.ts')).addCheck,
     examples: [
       'capcheck check run.jsonl --spec register           is it linearizable?',
       'capcheck check store/latest --isolation serializable --workload list-append',
-      'capcheck check run.jsonl --claim spanner --out pages',
+      'capcheck check run.jsonl --claim SYSTEM --out pages',
     ],
   },
   live: {
     load: async () => (await import('./commands/live.ts')).addLive,
     examples: [
       'capcheck live etcd --faults partition --time 20s',
-      'capcheck live --doctor                           what is installed here, and what is not',
+      'capcheck live --doctor                           show missing prerequisites',
     ],
   },
   report: {
@@ -79,28 +87,29 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   determinism: {
     load: async () => (await import('./commands/determinism.ts')).addDeterminism,
-    examples: ['capcheck determinism dynamo --seeds 1..5'],
+    examples: ['capcheck determinism SYSTEM --seeds 1..5'],
   },
   boundary: {
     load: async () => (await import('./commands/boundary.ts')).addBoundary,
-    examples: ['capcheck boundary dynamo --seeds 1..5'],
+    examples: ['capcheck boundary SYSTEM --seeds 1..5'],
   },
 };
 
 const HELP = `
 Exit codes: 0 holds, 1 violated, 2 unknown or vacuous, 130 interrupted,
-            254 bad usage or input, 255 internal fault (a run that can't be repeated included)
+            254 bad usage or input, 255 internal error (including a nondeterministic run)
 
 Examples:
-  capcheck tour                                         what a CAP choice buys and costs, in a minute
-  capcheck run                                          every system, every chaos, seeds 1..30
-  capcheck run dynamo --faults split-brain --seeds 1..300
-  capcheck run spanner --variant no-commit-wait         watch a checker catch a mistake
-  capcheck campaign --seeds 1..10000 --time-limit 1h    many seeds; after a crash go on with --resume
+  capcheck tour                                         a one-minute demonstration of the CAP trade-off
+  capcheck init                                         write and run a first test of the Node service in this folder
+  capcheck run                                          every system, every fault preset, seeds 1..30
+  capcheck run SYSTEM --faults split-brain --seeds 1..300
+  capcheck run SYSTEM --variant NAME                    watch a checker catch an injected bug
+  capcheck campaign --seeds 1..10000 --time-limit 1h    many seeds; continue later with --resume
   capcheck replay reports/cases/CASE.json --history run.jsonl
-  capcheck shrink reports/cases/CASE.json               the fewest faults and operations that still show it
-  capcheck explain reports/cases/CASE.shrunk.json       what it takes, when it happened, how
-  capcheck check run.jsonl --claim spanner`;
+  capcheck shrink reports/cases/CASE.json               minimize a failing case
+  capcheck explain reports/cases/CASE.shrunk.json       show the required faults and the causal chain
+  capcheck check run.jsonl --claim SYSTEM`;
 
 /**
  * Builds the command line of capcheck.
@@ -111,37 +120,53 @@ Examples:
 export async function buildProgram(
   first: string | undefined,
   terminal: Terminal,
+  bundled: URL,
   exit: (code: number) => void,
 ): Promise<Command> {
   const program = new Command('capcheck')
     .description(
-      'Tests distributed systems in a deterministic simulation: runs them under faults, records what their clients see, and ' +
-        'judges it by the choice each claims to make when the network splits.',
+      'Tests distributed systems in a deterministic simulation: runs them under faults, records what their ' +
+        'clients see, and checks the history against the guarantees that each system claims.',
     )
-    .version(packageVersion())
+    .version(readManifest().version)
     .addHelpText('after', HELP)
     .exitOverride()
     .configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => undefined })
     .helpCommand(true);
-  for (const add of await Promise.all(commandsFor(first).map(({ load }) => load()))) add(program, terminal, exit);
+  let catalog: Promise<Catalog> | undefined;
+  const loadOnce = (): Promise<Catalog> => (catalog ??= loadSystems(bundled));
+  for (const add of await Promise.all(commandsFor(first).map(({ load }) => load())))
+    add(program, terminal, exit, loadOnce);
   for (const command of program.commands) {
     const { examples } = COMMANDS[command.name()]!;
-    command.option('--module <file>', 'systems of your own: a JavaScript or TypeScript file that exports `systems`');
-    command.hook('preAction', loadModule);
+    command.option(
+      '--module <file>',
+      'load a test file, or custom systems from a JavaScript or TypeScript file that exports `systems`',
+    );
+    command.hook('preAction', rememberModule);
     command.addHelpText('after', ['', 'Examples:', ...examples.map((line) => `  ${line}`)].join('\n'));
   }
   return program;
 }
 
-async function loadModule(command: Command): Promise<void> {
-  const { module = process.env['CAPCHECK_MODULE'] } = command.opts<{ readonly module?: string }>();
-  if (module === undefined) return;
-  process.env['CAPCHECK_MODULE'] = module;
-  const { loadOwnSystems } = await import('../search/own-code.ts');
-  await loadOwnSystems();
+/** Stores `--module`, or a file in place of a system, in the environment, for the code version, reproduction commands and child processes. */
+function rememberModule(command: Command): void {
+  const { module: option } = command.opts<{ readonly module?: string }>();
+  const takesSystems = command.registeredArguments.some((argument) => argument.name().includes('system'));
+  const files = [...(takesSystems ? command.args.filter(isSourceFile) : []), ...(option === undefined ? [] : [option])];
+  const [module, other] = new Set(files);
+  if (other !== undefined) throw new UsageError(`only one file can be loaded, but found ${module} and ${other}.`);
+  if (module !== undefined) process.env['CAPCHECK_MODULE'] = module;
+}
+
+async function loadSystems(bundled: URL): Promise<Catalog> {
+  const { loadCatalog } = await import('../search/catalog.ts');
+  const module = process.env['CAPCHECK_MODULE'];
+  return loadCatalog(module ? [bundled.href, module] : [bundled.href]);
 }
 
 function commandsFor(first: string | undefined): readonly CommandEntry[] {
-  const asked = first !== undefined && Object.hasOwn(COMMANDS, first) ? COMMANDS[first] : undefined;
-  return asked === undefined ? Object.values(COMMANDS) : [asked];
+  if (first === '--version' || first === '-V') return [];
+  const requested = first !== undefined && Object.hasOwn(COMMANDS, first) ? COMMANDS[first] : undefined;
+  return requested === undefined ? Object.values(COMMANDS) : [requested];
 }

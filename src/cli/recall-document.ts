@@ -8,7 +8,11 @@ import {
   type VariantRecall,
 } from '../search/recall/recall.ts';
 import { runPlan } from '../search/run-plan.ts';
-import { failsAlikeAfresh } from './replay-afresh.ts';
+import { reproducesInNewProcess } from './replay-in-new-process.ts';
+import type { System } from '../system/system.ts';
+import { systemNamed } from '../system/look-up.ts';
+import { entryFile, PROGRAMS } from '../package-files.ts';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../units.ts';
 
 /** The recall of one variant, with medians over its seed ranges. Medians are null if its bug was not found. */
 export interface VariantEntry extends VariantRecall {
@@ -16,7 +20,7 @@ export interface VariantEntry extends VariantRecall {
   readonly found: number;
   readonly medianSeeds: number | null;
   readonly medianCpuMillis: number | null;
-  /** CPU time for drawing, running and judging one seed. */
+  /** CPU time for drawing, running and checking one seed. */
   readonly cpuMillisPerSeed: number;
   readonly medianShrunkFaults: number | null;
   readonly medianShrunkOperations: number | null;
@@ -36,12 +40,9 @@ export interface RecallDocument {
   readonly correct: readonly CleanRecall[];
   /** The saved cases; null without `--cases`. */
   readonly cases: RecallCases | null;
-  /** All drawn, run and judged seeds, without those of shrinking. */
+  /** All drawn, run and checked seeds, without those of shrinking. */
   readonly total: { readonly seeds: number; readonly cpuMillisPerSeed: number; readonly seedsPerCpuSecond: number };
 }
-
-const MICROS_PER_MILLI = 1000;
-const MICROS_PER_SECOND = 1_000_000;
 
 export function composeRecall(
   codeVersion: string,
@@ -52,7 +53,7 @@ export function composeRecall(
   const variants = found.variants.map(composeVariant);
   const isFound = variants.every((variant) => variant.found === effort.ranges);
   const isClean = found.correct.every(({ violatedSeeds }) => violatedSeeds.length === 0);
-  const isRepeatable = cases === null || cases.unlike.length === 0;
+  const isRepeatable = cases === null || cases.irreproducible.length === 0;
   const detections = variants.flatMap((variant) => variant.detections);
   const seeds = sum(detections.map(({ seedsRun }) => seedsRun)) + sum(found.correct.map(({ runs }) => runs));
   const cpuMicros = sum([...detections, ...found.correct].map((part) => part.cpuMicros));
@@ -98,29 +99,36 @@ export interface RecallCases {
   readonly folder: string;
   readonly kept: number;
   /** Files whose failure is not reproduced in a new process. Must be empty if runs are deterministic. */
-  readonly unlike: readonly string[];
+  readonly irreproducible: readonly string[];
 }
 
 /**
  * Writes each shrunk case as `SYSTEM-VARIANT-SEED.case.json`, and replays each in a new process, `workers` at a time.
  *
- * @throws Error when a process can't be started, or ends without running the case
+ * @throws Error when a process cannot be started, or ends without running the case
  */
-export async function keepRecallCases({ variants }: Recall, folder: string, workers: number): Promise<RecallCases> {
+export async function keepRecallCases(
+  systems: readonly System[],
+  { variants }: Recall,
+  folder: string,
+  workers: number,
+): Promise<RecallCases> {
   const files = variants.flatMap(({ system, variant, detections }) =>
     detections.flatMap(({ seed, shrunk }) => {
       if (shrunk === null) return [];
       const path = join(folder, `${system}-${variant}-${seed}.case.json`);
       const { plan, cpuMicros: _, ...how } = shrunk;
-      writeCase(path, { ...caseOf(runPlan(plan)), shrunk: how });
+      writeCase(path, { ...caseOf(runPlan(systemNamed(systems, system), plan)), shrunk: how });
       return [{ path, signature: how.signature }];
     }),
   );
-  const unlike: string[] = [];
+  const command = entryFile(PROGRAMS.command);
+  const irreproducible: string[] = [];
   const waiting = files.values();
   const replayAll = async (): Promise<void> => {
-    for (const { path, signature } of waiting) if (!(await failsAlikeAfresh(path, signature))) unlike.push(path);
+    for (const { path, signature } of waiting)
+      if (!(await reproducesInNewProcess(command, path, signature))) irreproducible.push(path);
   };
   await Promise.all(Array.from({ length: workers }, replayAll));
-  return { folder, kept: files.length, unlike: unlike.toSorted() };
+  return { folder, kept: files.length, irreproducible: irreproducible.toSorted() };
 }

@@ -4,27 +4,27 @@ import { HistoryError } from '../history/history-error.ts';
 import { ResultsFileError } from '../search/campaign/results-lock.ts';
 import { CaseError } from '../search/case-file.ts';
 import { EngineError, redactPasswords } from '../search/engine/bullmq/redis.ts';
-import { ModuleError, placeInOwnCode } from '../search/own-code.ts';
+import { ModuleError, placeInUserCode } from '../search/user-code.ts';
 import { ScenarioError } from '../search/scenario-file.ts';
 import { StoreError } from '../live/store.ts';
-import { troubleOf, WriteError } from '../write-whole.ts';
+import { causeOfFailure, WriteError } from '../write-atomically.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { UsageError } from './arguments.ts';
 import { EXIT_INTERNAL, EXIT_USAGE, type Terminal } from './terminal.ts';
 
 /**
- * Reports an error on standard error, and returns the exit code. In a module of its own, which imports all error
- * classes and is loaded only after an error.
+ * Prints an error to standard error and returns the exit code. A separate, lazily loaded module, because it imports
+ * every error class.
  */
 export function reportError(error: unknown, program: Command, argv: readonly string[], terminal: Terminal): number {
-  const told = error instanceof CommanderError ? explain(error, program, argv) : error;
-  const message = told instanceof Error ? told.message : String(told);
-  terminal.err(`capcheck: ${redactPasswords(message + placeInOwnCode(told), argv)}\n`);
-  const isBadInput = isAboutInput(told) || placeInOwnCode(told) !== '';
+  const reported = error instanceof CommanderError ? explain(error, program, argv) : error;
+  const message = reported instanceof Error ? reported.message : String(reported);
+  terminal.err(`capcheck: ${redactPasswords(message + placeInUserCode(reported), argv)}\n`);
+  const isBadInput = isAboutInput(reported) || placeInUserCode(reported) !== '';
   return isBadInput ? EXIT_USAGE : EXIT_INTERNAL;
 }
 
-/** Whether an error is the fault of what was given, not of this program. */
+/** Whether an error was caused by the user's input rather than by a bug. */
 export function isAboutInput(error: unknown): boolean {
   const files = [HistoryError, CaseError, ModuleError, ScenarioError, ResultsFileError, WriteError];
   const kinds = [UsageError, UnknownNameError, StoreError, IsolationError, EngineError, ...files];
@@ -32,10 +32,10 @@ export function isAboutInput(error: unknown): boolean {
 }
 
 function isFileSystemError(error: unknown): boolean {
-  return error instanceof Error && 'syscall' in error && ('path' in error || troubleOf(error) !== undefined);
+  return error instanceof Error && 'syscall' in error && ('path' in error || causeOfFailure(error) !== undefined);
 }
 
-/** Replaces an error of the parser by one with this program's wording. */
+/** Rewords a parser error to match this program's messages. */
 function explain(error: CommanderError, program: Command, argv: readonly string[]): Error {
   const [, quoted = ''] = /'([^']*)'/.exec(error.message) ?? [];
   const command = program.commands.find((known) => known.name() === argv[0]);
@@ -43,8 +43,7 @@ function explain(error: CommanderError, program: Command, argv: readonly string[
   if (error.code === 'commander.unknownCommand') return new UnknownNameError('command', quoted, commands);
   if (error.code === 'commander.unknownOption') {
     const options = (command ?? program).options.map(({ long, short }) => long ?? short ?? '');
-    const where = command === undefined ? 'capcheck' : `capcheck ${command.name()}`;
-    return new UnknownNameError(`option of ${where}`, quoted, [...options, '--help']);
+    return new UnknownNameError('option', quoted, [...options, '--help']);
   }
   return new UsageError(`${error.message.replace(/^error: |\.$/g, '')}.`);
 }

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { type ReporterName, REPORTERS } from '../reporters/reporter.ts';
 import type { CampaignSummary } from '../search/campaign/summary.ts';
-import { writeWhole, makeFolderFor } from '../write-whole.ts';
+import { writeAtomically, makeFolderFor } from '../write-atomically.ts';
 import { prepareDirectory } from './campaign-options.ts';
 import { type OptionEntry, parseName, UsageError } from './arguments.ts';
 import { type Terminal, withoutControls } from './terminal.ts';
@@ -14,16 +14,16 @@ export interface ReporterOptions {
 
 const NAMES: readonly ReporterName[] = ['console', 'json', 'junit', 'github'];
 
-/** Reporters whose output must be alone on standard output, since it is a document. */
+/** Reporters that produce a document, and so cannot share standard output. */
 const DOCUMENTS: readonly ReporterName[] = ['json', 'junit'];
 
 export const REPORTER_OPTIONS: readonly OptionEntry[] = [
   {
     flags: '--reporter <name[=file]>',
-    help: `tell the results as ${NAMES.join(', ')}; to standard output or a file (default: console; may be given again)`,
+    help: `output format: ${NAMES.join(', ')}; writes to standard output or a file (default: console; repeatable)`,
     isRepeated: true,
   },
-  { flags: '--json', help: 'the same as --reporter json' },
+  { flags: '--json', help: 'same as --reporter json' },
 ];
 
 /** A reporter and its output file; undefined for standard output. */
@@ -33,8 +33,8 @@ export interface ChosenReporter {
 }
 
 /**
- * @throws UnknownNameError for an unknown reporter; UsageError for reporters that can't share standard output, or
- * unwritable files
+ * @throws UnknownNameError for an unknown reporter; UsageError for reporters that cannot share standard output, or
+ *   unwritable files
  */
 export function chooseReporters({ reporter = [], json }: ReporterOptions): readonly ChosenReporter[] {
   const chosen = [...reporter, ...(json === true ? ['json'] : [])].map(parseReporter);
@@ -42,7 +42,7 @@ export function chooseReporters({ reporter = [], json }: ReporterOptions): reado
   const [document] = shown.filter((name) => DOCUMENTS.includes(name));
   if (document !== undefined && shown.length > 1)
     throw new UsageError(
-      `${shown.join(' and ')} can't share standard output; give one a file, as in --reporter ${document}=${document}.out.`,
+      `${shown.join(' and ')} cannot share standard output; redirect one to a file, as in --reporter ${document}=${document}.out.`,
     );
   for (const { file } of chosen) if (file !== undefined) prepareDirectory(dirname(file), '--reporter');
   return chosen.length === 0 ? [{ name: 'console', file: undefined }] : chosen;
@@ -51,7 +51,8 @@ export function chooseReporters({ reporter = [], json }: ReporterOptions): reado
 function parseReporter(given: string): ChosenReporter {
   const [name = '', ...path] = given.split('=');
   const file = path.length === 0 ? undefined : path.join('=');
-  if (file === '') throw new UsageError(`--reporter "${given}" names no file; leave out the "=" for standard output.`);
+  if (file === '')
+    throw new UsageError(`invalid --reporter "${given}": missing file name; omit the "=" to use standard output.`);
   return { name: parseName('reporter', name, NAMES), file };
 }
 
@@ -63,7 +64,7 @@ export function runReporters(summary: CampaignSummary, reporters: readonly Chose
     if (file === undefined) (name === 'github' ? terminal.annotate : terminal.out)(text);
     else {
       makeFolderFor(file);
-      writeWhole(file, name === 'console' ? withoutControls(text) : text);
+      writeAtomically(file, name === 'console' ? withoutControls(text) : text);
     }
   }
 }

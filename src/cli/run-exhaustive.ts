@@ -1,7 +1,6 @@
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
-import { knownSystems, systemNamed, variantNamed } from '../models/registry.ts';
-import type { System } from '../models/system.ts';
+import type { System } from '../system/system.ts';
 import {
   describeDeviation,
   describeExploration,
@@ -24,7 +23,8 @@ import type { ObservedDeviation } from '../simulation/deviations.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
 import { parseCount, UsageError } from './arguments.ts';
 import { prepareDirectory } from './campaign-options.ts';
-import { makeFolderFor } from '../write-whole.ts';
+import { makeFolderFor } from '../write-atomically.ts';
+import { systemNamed, variantNamed } from '../system/look-up.ts';
 
 /** Options of `capcheck run` for the exhaustive mode, in which `--faults` is a number. */
 export interface ExhaustiveOptions {
@@ -41,12 +41,12 @@ export interface ExhaustiveOptions {
 }
 
 const DEFAULT_DIRECTORY = 'reports';
-const MOST_SERVERS = 7;
-const MOST_OPERATIONS = 4;
-const MOST_DEVIATIONS = 4;
+const MAX_SERVERS = 7;
+const MAX_OPERATIONS = 4;
+const MAX_DEVIATIONS = 4;
 /** Number of schedules between two checks for an interruption, and between two lines of progress. */
 const PAUSE_SCHEDULES = 500;
-const TELL_SCHEDULES = 10_000;
+const PROGRESS_SCHEDULES = 10_000;
 
 /**
  * Runs every schedule of a small system until one violates a guarantee. Returns the exit code.
@@ -54,21 +54,22 @@ const TELL_SCHEDULES = 10_000;
  * @throws UsageError or UnknownNameError for invalid options
  */
 export async function runExhaustive(
+  systems: readonly System[],
   names: readonly string[],
   options: ExhaustiveOptions,
   terminal: Terminal,
 ): Promise<number> {
-  const system = chooseSystem(names);
-  refuseOthers(options);
+  const system = chooseSystem(systems, names);
+  rejectOthers(options);
   const scope = chooseScope(options);
   if (system.smallWorkloads === undefined)
-    throw new UsageError(`${new NotSmallError(system, scope).message} Small enough: ${namesOfSmall()}.`);
+    throw new UsageError(`${new NotSmallError(system, scope).message} Supported systems: ${namesOfSmall(systems)}.`);
   const variant = options.variant === undefined ? null : variantNamed(system, options.variant).name;
   const directory = options.out ?? DEFAULT_DIRECTORY;
   if (options.out !== undefined) prepareDirectory(directory);
   const tally = new ExhaustiveTally();
   const isInterrupted = await explore(system, variant, scope, tally, terminal);
-  const violation = tally.violation === undefined ? null : keepViolation(tally.violation, directory);
+  const violation = tally.violation === undefined ? null : keepViolation(system, tally.violation, directory);
   const isComplete = !isInterrupted && violation === null;
   const exploration = { system: system.name, variant, scope, tally, isComplete, violation };
   if (options.json === true) terminal.out(`${JSON.stringify(composeDocument(exploration), undefined, 2)}\n`);
@@ -77,32 +78,33 @@ export async function runExhaustive(
   return exitCodeOf(tally.verdict);
 }
 
-function chooseSystem(names: readonly string[]): System {
+function chooseSystem(systems: readonly System[], names: readonly string[]): System {
   const [name, another] = names;
   if (name === undefined || another !== undefined)
     throw new UsageError(
-      `--exhaustive runs one system, as in: capcheck run synod --exhaustive. Small enough: ${namesOfSmall()}.`,
+      `--exhaustive runs one system, as in: capcheck run SYSTEM --exhaustive. Supported systems: ${namesOfSmall(systems)}.`,
     );
-  return systemNamed(name);
+  return systemNamed(systems, name);
 }
 
-function namesOfSmall(): string {
-  const small = knownSystems().filter(({ smallWorkloads }) => smallWorkloads !== undefined);
+function namesOfSmall(systems: readonly System[]): string {
+  const small = systems.filter(({ smallWorkloads }) => smallWorkloads !== undefined);
   return small.map(({ name }) => name).join(', ');
 }
 
 function chooseScope({ nodes, ops, faults }: ExhaustiveOptions): SmallScope {
   return {
-    servers: parseCount('--nodes', nodes ?? '3', MOST_SERVERS),
-    operations: parseCount('--ops', ops ?? '2', MOST_OPERATIONS),
-    deviations: faults === '0' ? 0 : parseCount('--faults', faults ?? '2', MOST_DEVIATIONS),
+    servers: parseCount('--nodes', nodes ?? '3', MAX_SERVERS),
+    operations: parseCount('--ops', ops ?? '2', MAX_OPERATIONS),
+    deviations: faults === '0' ? 0 : parseCount('--faults', faults ?? '2', MAX_DEVIATIONS),
   };
 }
 
-function refuseOthers({ seed, seeds, pastContract, guarantee }: ExhaustiveOptions): void {
+function rejectOthers({ seed, seeds, pastContract, guarantee }: ExhaustiveOptions): void {
   const given = { '--seed': seed, '--seeds': seeds, '--past-contract': pastContract, '--guarantee': guarantee };
   const [flag] = Object.entries(given).find(([, value]) => value !== undefined) ?? [];
-  if (flag !== undefined) throw new UsageError(`--exhaustive enumerates and draws nothing; leave out ${flag}.`);
+  if (flag !== undefined)
+    throw new UsageError(`--exhaustive enumerates all schedules and cannot be used with ${flag}.`);
 }
 
 /** Runs the schedules. Returns true after an interruption. */
@@ -118,20 +120,22 @@ async function explore(
     if (tally.violation !== undefined) return false;
     if (tally.schedules % PAUSE_SCHEDULES === 0) await setImmediate();
     if (terminal.signal.aborted) return true;
-    if (tally.schedules % TELL_SCHEDULES !== 0) continue;
+    if (tally.schedules % PROGRESS_SCHEDULES !== 0) continue;
     const { deviations, workload, workloads } = schedule;
     terminal.err(`${tally.schedules} schedules; with ${deviations} faults, workload ${workload + 1} of ${workloads}\n`);
   }
   return false;
 }
 
-function keepViolation({ plan, deviations }: Schedule, directory: string): KeptViolation {
+function keepViolation(system: System, { plan, deviations }: Schedule, directory: string): KeptViolation {
   const name = [plan.system, ...(plan.variant === null ? [] : [plan.variant]), 'exhaustive', `${deviations}-faults`];
   const caseFile = join(directory, 'cases', `${name.join('-')}.json`);
-  const judged = runPlan(plan);
+  const checked = runPlan(system, plan);
   makeFolderFor(caseFile);
-  writeCase(caseFile, caseOf(judged));
-  const observed = judged.run.history.operations.filter(({ process, f }) => process === 'nemesis' && f === 'deviation');
+  writeCase(caseFile, caseOf(checked));
+  const observed = checked.run.history.operations.filter(
+    ({ process, f }) => process === 'nemesis' && f === 'deviation',
+  );
   const faults = observed.map(({ value }) => describeDeviation(value as ObservedDeviation));
   return { caseFile, reproduce: caseCommand('replay', caseFile), faults };
 }

@@ -3,13 +3,14 @@ import { CampaignTally } from '../search/campaign/campaign-tally.ts';
 import { type Campaign, RunNumbers } from '../search/campaign/campaign.ts';
 import { runCampaign } from '../search/campaign/run-campaign.ts';
 import type { StopReason } from '../search/campaign/summary.ts';
-import { type Engine, FEW_RUNS, tuneV8 } from '../search/engine/engine.ts';
+import type { Engine } from '../search/engine/engine.ts';
 import { type PlanRequest, requestOf } from '../search/plan.ts';
 import type { RunOutcome } from '../search/run-batch.ts';
 import type { RunResult } from '../search/run-result.ts';
 import { narrowOutcome } from './choose-guarantees.ts';
 import { localEngine } from './engine-options.ts';
 import type { Terminal } from './terminal.ts';
+import type { Catalog } from '../search/catalog.ts';
 
 /** Requests to run, and handlers for their outcomes. */
 export interface CampaignWork {
@@ -20,7 +21,7 @@ export interface CampaignWork {
   readonly engine: Engine;
   /** Stores an outcome. Returns false if this run has one already. */
   readonly record: (outcome: RunOutcome) => boolean;
-  /** Whether a failure of this run counts for the progress bar and `bail`. */
+  /** Whether a failure of this run counts towards the progress bar and `bail`. */
   readonly counts: (outcome: RunOutcome) => boolean;
   readonly timeLimitMillis: number | undefined;
   /** Maximum number of failing runs. */
@@ -63,30 +64,29 @@ export async function runWithProgress(work: CampaignWork, terminal: Terminal): P
 }
 
 /** Results of a campaign in memory, in the order of its runs. */
-export interface FinishedRuns {
+export interface FinishedRuns extends Pick<Catalog, 'systems'> {
   readonly tally: CampaignTally;
   readonly results: readonly RunResult[];
   readonly ended: StopReason;
-  readonly asked: number;
+  readonly planned: number;
 }
 
-/** Runs a campaign on threads. If `guarantees` is given, only these are judged. */
+/** Runs a campaign on threads. If `guarantees` is given, only these are checked. */
 export async function runInMemory(
+  catalog: Catalog,
   campaign: Campaign,
   { workers, guarantees }: { readonly workers: number; readonly guarantees?: readonly string[] | undefined },
   terminal: Terminal,
 ): Promise<FinishedRuns> {
   const numbers = new RunNumbers(campaign);
   const { total } = numbers;
-  const systems = new Set(campaign.settings.map(({ system }) => system));
-  tuneV8({ hasFewRuns: total / systems.size / workers < FEW_RUNS });
   const outcomes = new Map<number, RunOutcome>();
   const ended = await runWithProgress(
     {
       requests: Array.from({ length: total }, (_, number) => numbers.requestOf(number)),
       total,
       before: 0,
-      engine: localEngine(workers, total),
+      engine: localEngine(catalog, workers, total),
       record: (outcome) => {
         const request = 'result' in outcome ? requestOf(outcome.result) : outcome.broken.request;
         outcomes.set(numbers.numberOf(request) ?? total, narrowOutcome(outcome, guarantees));
@@ -99,14 +99,14 @@ export async function runInMemory(
     terminal,
   );
   const inOrder = [...outcomes].sort(([a], [b]) => a - b).map(([, outcome]) => outcome);
-  const tally = new CampaignTally(campaign);
+  const tally = new CampaignTally(catalog.systems, campaign);
   for (const outcome of inOrder) tally.add(outcome);
   const results = inOrder.flatMap((outcome) => ('result' in outcome ? [outcome.result] : []));
-  return { tally, results, ended, asked: total };
+  return { systems: catalog.systems, tally, results, ended, planned: total };
 }
 
 function hasFailed(outcome: RunOutcome): boolean {
-  return !('result' in outcome) || outcome.result.judgement.verdict === 'violated';
+  return !('result' in outcome) || outcome.result.claimResult.verdict === 'violated';
 }
 
 /** Reports the progress of a campaign on standard error. */
@@ -123,7 +123,7 @@ const MILLIS_BETWEEN_LINES = 10_000;
  * `before` of the `total` runs are finished already.
  */
 function startProgress(terminal: Terminal, total: number, before = 0): Progress {
-  return terminal.isWatched ? new Bar(total, before) : new Lines(terminal, total, before);
+  return terminal.isInteractive ? new Bar(total, before) : new Lines(terminal, total, before);
 }
 
 class Bar implements Progress {
@@ -155,7 +155,7 @@ export class Lines implements Progress {
   readonly #total: number;
   readonly #now: () => number;
   readonly #pace: Pace;
-  #toldAt = -Infinity;
+  #reportedAt = -Infinity;
   #finished: number;
   #failed = 0;
 
@@ -176,8 +176,8 @@ export class Lines implements Progress {
     this.#finished += runs;
     this.#failed += failed;
     this.#pace.advance(runs);
-    if (this.#now() - this.#toldAt < MILLIS_BETWEEN_LINES) return;
-    this.#toldAt = this.#now();
+    if (this.#now() - this.#reportedAt < MILLIS_BETWEEN_LINES) return;
+    this.#reportedAt = this.#now();
     this.#terminal.err(`${this.#finished} of ${this.#total} runs, ${this.#failed} failed${this.#pace.text()}\n`);
   }
 
@@ -185,7 +185,7 @@ export class Lines implements Progress {
 }
 
 /** The first runs are slower, since threads start and code is compiled. The rate is measured after them. */
-const MOST_EARLY_RUNS = 20;
+const MAX_EARLY_RUNS = 20;
 const EARLY_SHARE = 0.05;
 
 /** Measures the rate of runs and estimates the remaining time. */
@@ -202,7 +202,7 @@ class Pace {
 
   advance(runs: number): void {
     this.#done += runs;
-    if (this.#done >= Math.min(MOST_EARLY_RUNS, this.#total * EARLY_SHARE))
+    if (this.#done >= Math.min(MAX_EARLY_RUNS, this.#total * EARLY_SHARE))
       this.#from ??= { done: this.#done, millis: this.#now() };
   }
 

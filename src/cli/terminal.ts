@@ -1,6 +1,8 @@
 import type { VerdictKind } from '../checkers/verdict.ts';
 import { renderPaint } from '../reporters/text/paint.ts';
-import { troubleOf } from '../write-whole.ts';
+import { causeOfFailure } from '../write-atomically.ts';
+
+const SIGNALS = ['SIGINT', 'SIGTERM'] as const;
 
 /** Output streams and interruption of a command. */
 export interface Terminal {
@@ -11,26 +13,30 @@ export interface Terminal {
   /** Standard output for GitHub's workflow commands. In `out` and `err`, such commands are escaped. */
   readonly annotate: (text: string) => void;
   /** Whether standard error is a terminal. */
-  readonly isWatched: boolean;
+  readonly isInteractive: boolean;
   /** Width of standard output in characters; undefined if it is not a terminal. */
   readonly columns?: number | undefined;
   /** Aborted by Ctrl-C and SIGTERM. */
   readonly signal: AbortSignal;
+  /** Lets Ctrl-C end the command immediately again. Blocking work would otherwise ignore it. */
+  readonly releaseSignal?: () => void;
 }
 
 /**
- * The terminal of the process. Ctrl-C ends a command immediately, unless the command has read `signal` to end in an
- * orderly way. A second Ctrl-C or SIGTERM always ends it immediately.
+ * The terminal of the process. Ctrl-C ends a command immediately, unless the command has read `signal` to shut down
+ * gracefully. A second Ctrl-C or SIGTERM always ends it immediately.
  *
  * If the reader of standard output closes it, as `head` does, the command continues without output, and its exit code
- * stays. Any other write error changes the exit code to `EXIT_USAGE`.
+ * is unchanged. Any other write error changes the exit code to `EXIT_USAGE`.
  */
 export function processTerminal(): Terminal {
-  let asked: AbortSignal | undefined;
+  const controller = new AbortController();
+  const abort = (): void => controller.abort();
+  let isListening = false;
   process.stderr.on('error', () => undefined);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') return;
-    process.stderr.write(`capcheck: standard output can't be written: ${troubleOf(error) ?? error.message}.\n`);
+    process.stderr.write(`capcheck: cannot write to standard output: ${causeOfFailure(error) ?? error.message}.\n`);
     process.once('exit', () => {
       process.exitCode = EXIT_USAGE;
     });
@@ -48,10 +54,15 @@ export function processTerminal(): Terminal {
     annotate: (text) => {
       write(process.stdout, withoutControls(text));
     },
-    isWatched: process.stderr.isTTY,
+    isInteractive: process.stderr.isTTY,
     columns: process.stdout.isTTY ? process.stdout.columns : undefined,
     get signal() {
-      return (asked ??= listen());
+      if (!isListening) for (const name of SIGNALS) process.once(name, abort);
+      isListening = true;
+      return controller.signal;
+    },
+    releaseSignal() {
+      for (const name of SIGNALS) process.off(name, abort);
     },
   };
 }
@@ -60,8 +71,8 @@ export function processTerminal(): Terminal {
 const CONTROL = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 
 /**
- * Escapes control characters, so that text from files can't manipulate the terminal. In a JSON document, the escapes
- * have the same meaning. Only words that this process has painted get colours.
+ * Escapes control characters, so that text from files cannot manipulate the terminal. In a JSON document, the escapes
+ * have the same meaning. Only words marked by `paint` are coloured.
  */
 export function withoutControls(text: string): string {
   return renderPaint(text, (plain) => plain.replace(CONTROL, escapeCharacter));
@@ -76,16 +87,7 @@ function escapeCharacter(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-function listen(): AbortSignal {
-  const controller = new AbortController();
-  for (const signal of ['SIGINT', 'SIGTERM'])
-    process.once(signal, () => {
-      controller.abort();
-    });
-  return controller.signal;
-}
-
-/** Invalid usage or input; nothing was judged. */
+/** Invalid usage or input; nothing was checked. */
 export const EXIT_USAGE = 254;
 
 /** The harness or the code under test failed, or a run was not reproducible. */

@@ -15,11 +15,11 @@ export function canonicalText(value: unknown, depth = 0): string {
   if (typeof value === 'bigint' || typeof value === 'boolean') return String(value);
   if (value === null || value === undefined) return 'null';
   if (typeof value !== 'object')
-    throw new HistoryError(`a ${typeof value} is no value of a history`, { field: 'value' });
+    throw new HistoryError(`a ${typeof value} is not a valid value in a history`, { field: 'value' });
   if (depth >= NESTING_LIMIT)
     throw new HistoryError(`a value nests deeper than ${NESTING_LIMIT} levels`, { field: 'value' });
   if (Array.isArray(value)) return `[${value.map((item) => canonicalText(item, depth + 1)).join(',')}]`;
-  // States of a user's spec may be these, and they have no fields to compare.
+  // A custom spec may use these as states, and they have no fields to compare.
   if (value instanceof Map || value instanceof Set)
     return `#{${[...(value as Iterable<unknown>)]
       .map((item) => canonicalText(item, depth + 1))

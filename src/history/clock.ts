@@ -1,49 +1,104 @@
-/** A time in nanoseconds since the epoch of the file, which may be 1970. */
+/** A time in nanoseconds since the epoch of the file, which may be 1970 or the boot of a machine. */
 export type Instant = number | bigint;
 
-/** Recognises the unit of a time since 1970 by its size: milliseconds or microseconds. */
-const EPOCHS: readonly (readonly [from: number, to: number, nanos: bigint])[] = [
-  [1e12, 1e13, 1_000_000n],
-  [1e15, 1e16, 1_000n],
-];
+/** The unit of the numeric times in a file. */
+export type TimeUnit = (typeof TIME_UNITS)[number];
+
+export const TIME_UNITS = ['ns', 'us', 'ms', 's'] as const;
+
+const NANOS: Readonly<Record<TimeUnit, number>> = { ns: 1, us: 1e3, ms: 1e6, s: 1e9 };
+
+/** A unit that was inferred from the first times of a file. */
+export interface AssumedTimeUnit {
+  readonly unit: TimeUnit;
+  /** Whether the times look like Jepsen's, which count nanoseconds from the start of the run. */
+  readonly isConventional: boolean;
+}
+
+/** The seconds since 1970 at which a history may have been recorded: from 2012 to 2040. */
+const [MIN_DATE, MAX_DATE] = [1_325_376_000, 2_208_988_800];
+
+/**
+ * The longest typical gap between events, in seconds, at which a unit is plausible. At some uptimes, nanoseconds since
+ * boot are as large as a date in another unit, but in that unit their gaps are a thousand times too long, or more.
+ */
+const MAX_GAP: Readonly<Record<TimeUnit, number>> = { ns: Infinity, us: 0.9, ms: 5, s: 60 };
+
+/** The same limit for fractional seconds, which could be confused with fractional milliseconds. */
+const MAX_FRACTIONAL_GAP = 0.9;
+
+/** Events that are typically fewer nanoseconds apart were probably counted in another unit. */
+const MIN_GAP_NANOS = 1_000;
+
+/** About 17 minutes. A first time beyond it does not count from the start of the run. */
+const MAX_START_NANOS = 1e12;
+
+/** Whether a file that begins at this instant counts from the start of its run, so that its times need no offset. */
+export function isNearStart(first: unknown): boolean {
+  return typeof first === 'number' && first >= 0 && first < MAX_START_NANOS;
+}
+
+/**
+ * Infers the unit of a file's times from their size and the gaps between them. The numbers alone cannot always decide
+ * this, so callers should report the result.
+ *
+ * @param times the first times of the file, as parsed
+ * @returns undefined if none of them is a number
+ */
+export function inferTimeUnit(times: readonly unknown[]): AssumedTimeUnit | undefined {
+  const numbers = times.flatMap((time) => numberOf(time) ?? []).map(Number);
+  const [first] = numbers;
+  if (first === undefined) return undefined;
+  const gap = typicalGap(numbers);
+  const hasFractions = !numbers.every(Number.isInteger);
+  const isDateIn = (unit: TimeUnit): boolean => {
+    const seconds = NANOS[unit] / NANOS.s;
+    const isDate = first * seconds >= MIN_DATE && first * seconds < MAX_DATE;
+    return isDate && (hasFractions || gap * seconds <= MAX_GAP[unit]);
+  };
+  const elapsed = !hasFractions ? 'ns' : gap > MAX_FRACTIONAL_GAP && gap < Infinity ? 'ms' : 's';
+  const unit = TIME_UNITS.find(isDateIn) ?? elapsed;
+  return { unit, isConventional: unit === 'ns' && isNearStart(first) && gap >= MIN_GAP_NANOS };
+}
+
+/** The lower quartile of the gaps between distinct times, which pauses do not affect; Infinity if there is no gap. */
+function typicalGap(times: readonly number[]): number {
+  const sorted = Float64Array.from(new Set(times)).sort();
+  const gaps = sorted.subarray(1).map((time, i) => time - sorted[i]!);
+  return gaps.sort()[(gaps.length - 1) >> 2] ?? Infinity;
+}
+
+/**
+ * Converts a time to nanoseconds: a number or digits in `unit`, or an ISO 8601 date (UTC if it has no time zone).
+ *
+ * @returns undefined for any other value
+ */
+export function parseTime(time: unknown, unit: TimeUnit): Instant | undefined {
+  const number = numberOf(time);
+  if (number === undefined) return typeof time === 'string' ? parseDate(time) : undefined;
+  if (typeof number === 'bigint' || Number.isInteger(number))
+    return unit === 'ns' ? number : BigInt(number) * BigInt(NANOS[unit]);
+  // A double holds only six decimals of a date in seconds.
+  const whole = Math.floor(number);
+  const millionths = BigInt(whole) * 1_000_000n + BigInt(Math.round((number - whole) * 1e6));
+  return (millionths * BigInt(NANOS[unit])) / 1_000_000n;
+}
+
+function numberOf(time: unknown): number | bigint | undefined {
+  if (typeof time === 'number') return Number.isFinite(time) ? time : undefined;
+  if (typeof time === 'string') return /^\d+$/.test(time) ? BigInt(time) : undefined;
+  return typeof time === 'bigint' ? time : undefined;
+}
 
 const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9})\d*)?\s*(Z|[+-]\d\d:?\d\d)?$/;
 
-/**
- * Parses the times of a file. A text is a date (UTC if it has no time zone) or digits; a fractional number counts
- * seconds. The first integer determines the unit of all: nanoseconds, unless it is a current time in milliseconds or
- * microseconds since 1970.
- */
-export class Clock {
-  #nanos: bigint | undefined;
-
-  /** @param inSeconds whether some numbers have a fraction, so that those without one are seconds, too */
-  constructor(inSeconds: boolean) {
-    this.#nanos = inSeconds ? 1_000_000_000n : undefined;
-  }
-
-  /** `undefined` for a value that is not a time. */
-  read(time: unknown): Instant | undefined {
-    if (typeof time === 'bigint') return time;
-    if (typeof time === 'string') return /^\d+$/.test(time) ? this.#readInteger(BigInt(time)) : instantOfDate(time);
-    if (typeof time !== 'number' || !Number.isFinite(time)) return undefined;
-    if (!Number.isInteger(time)) return BigInt(Math.round(time * 1_000_000)) * 1_000n;
-    return this.#readInteger(time);
-  }
-
-  #readInteger(time: Instant): Instant {
-    this.#nanos ??= EPOCHS.find(([from, to]) => time >= from && time < to)?.[2] ?? 1n;
-    return this.#nanos === 1n ? time : BigInt(time) * this.#nanos;
-  }
+function parseDate(text: string): Instant | undefined {
+  const [, day, clock, fraction = '', zone = 'Z'] = DATE.exec(text) ?? [];
+  const millis = Date.parse(`${day}T${clock}${zone}`);
+  return Number.isNaN(millis) ? undefined : BigInt(millis) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
 }
 
 /** Nanoseconds from one time to another; 0 if the second is earlier. */
 export function nanosBetween(first: Instant, instant: Instant): number {
   return Math.max(0, Number(BigInt(instant) - BigInt(first)));
-}
-
-function instantOfDate(text: string): Instant | undefined {
-  const [, day, clock, fraction = '', zone = 'Z'] = DATE.exec(text) ?? [];
-  const millis = Date.parse(`${day}T${clock}${zone}`);
-  return Number.isNaN(millis) ? undefined : BigInt(millis) * 1_000_000n + BigInt(fraction.padEnd(9, '0'));
 }

@@ -1,10 +1,11 @@
 import { ValueTable } from './canonical.ts';
+import { errorNames } from './error-names.ts';
 import { locate } from './history-error.ts';
 import { type History, Processes } from './history.ts';
 import type { Operation } from './operation.generated.ts';
 import { codeOfType, splitPair } from './operation.ts';
 
-/** An array that is as narrow as its numbers allow. */
+/** The narrowest array type that holds its numbers. */
 type Integers = Int8Array | Int16Array | Int32Array | Float64Array;
 
 /**
@@ -13,7 +14,7 @@ type Integers = Int8Array | Int16Array | Int32Array | Float64Array;
  */
 export interface Columns {
   readonly length: number;
-  /** 0 invoke, 1 ok, 2 fail, 3 info (`operation-type.ts`). */
+  /** 0 invoke, 1 ok, 2 fail, 3 info (`OPERATION_TYPES`). */
   readonly type: Uint8Array;
   /**
    * Clients are numbered from 0 and index `clients`; any other process is `-1 - i`, where `i` is an index of
@@ -30,6 +31,8 @@ export interface Columns {
   readonly index: Integers;
   /** Position of the counterpart (invocation or completion), or -1. */
   readonly pair: Int32Array;
+  /** By position, the names of the error (see `errorNames`) of each `fail` of a client that has one. */
+  readonly errors: ReadonlyMap<number, readonly string[]>;
   readonly clients: readonly number[];
   readonly observers: readonly string[];
   readonly fNames: readonly string[];
@@ -59,7 +62,7 @@ export function columnsOf(history: History, options: ColumnsOptions = {}): Colum
   return builder.finish();
 }
 
-const LEAST_CAPACITY = 32;
+const MIN_CAPACITY = 32;
 
 /** Collects a history's columns, operation by operation, without storing operations as objects. */
 export class ColumnsBuilder {
@@ -67,6 +70,9 @@ export class ColumnsBuilder {
   readonly fs: ValueTable = new ValueTable();
   readonly values: ValueTable = new ValueTable();
   readonly keys: ValueTable = new ValueTable();
+  readonly #errors = new Map<number, readonly string[]>();
+  /** Lets equal errors share one list of names. */
+  readonly #errorNames = new ValueTable();
   #length = 0;
   #type: Uint8Array;
   #process: Integers;
@@ -76,9 +82,9 @@ export class ColumnsBuilder {
   #index: Integers;
   #pair: Int32Array;
 
-  /** @param capacity for how many operations there is to be room at once */
+  /** @param capacity number of operations to allocate room for */
   constructor(capacity = 0) {
-    const rows = Math.max(capacity, LEAST_CAPACITY);
+    const rows = Math.max(capacity, MIN_CAPACITY);
     this.#type = new Uint8Array(rows);
     this.#process = new Int8Array(rows);
     this.#f = new Int8Array(rows);
@@ -103,6 +109,9 @@ export class ColumnsBuilder {
     const { index, process, type, f, value } = operation;
     const key = operation['key'] === undefined ? -1 : this.keys.idOf(operation['key']);
     this.pushRow(index, this.processes.idOf(process), codeOfType(type), this.fs.idOf(f), this.values.idOf(value), key);
+    if (type !== 'fail' || typeof process === 'string' || operation.error === undefined) return;
+    const names = this.#errorNames.idOf(errorNames(operation.error));
+    this.#errors.set(this.#length - 1, this.#errorNames.values[names] as readonly string[]);
   }
 
   /** `push` for callers that already have the numbers of `process`, `f`, `value` and `key` from the tables. */
@@ -137,6 +146,7 @@ export class ColumnsBuilder {
       key: this.#key.subarray(0, length),
       index: this.#index.subarray(0, length),
       pair: this.#pair.subarray(0, length),
+      errors: this.#errors,
       clients: this.processes.clients,
       observers: this.processes.observers,
       fNames: this.fs.values.map(String),
@@ -162,7 +172,7 @@ function doubled<Column extends Uint8Array | Integers>(column: Column): Column {
   return longer;
 }
 
-/** A copy of a column up to a row, whose number did not fit. */
+/** Copies a column into a wider type, and stores the number that did not fit in `row`. */
 function widened(column: Integers, row: number, number: number): Integers {
   const size = Math.abs(number);
   const wider = new (size < 2 ** 15 ? Int16Array : size < 2 ** 31 ? Int32Array : Float64Array)(column.length);

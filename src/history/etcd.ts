@@ -13,7 +13,7 @@ export function isEtcdOperation({ Input: input, Call: call }: Fields): boolean {
 /** Requests that read and write no key. */
 const WITHOUT_KEYS: readonly unknown[] = ['leaseGrant', 'defragment', 'compact'];
 
-/** The state of a key: the revision of its last put, and its puts since it was created. 0 if it is not there. */
+/** The state of a key: the revision of its last put, and its puts since it was created. 0 if it does not exist. */
 interface KeyState {
   readonly revision: number;
   readonly version: number;
@@ -24,7 +24,7 @@ interface Condition extends KeyState {
   readonly key: unknown;
 }
 
-/** The conditions of an answered transaction. */
+/** The conditions of a transaction with a response. */
 interface Comparison {
   readonly conditions: readonly Condition[];
   readonly succeeded: boolean;
@@ -33,7 +33,7 @@ interface Comparison {
   readonly steps: MicroOperation[];
 }
 
-/** A put or a delete. Its revision is NaN if it got no answer. */
+/** A put or a delete. Its revision is NaN if it got no response. */
 interface Change {
   readonly key: unknown;
   readonly revision: number;
@@ -41,10 +41,17 @@ interface Change {
   readonly steps: MicroOperation[];
 }
 
+/** A request to revoke a lease. */
+interface Revocation {
+  readonly lease: unknown;
+  readonly call: unknown;
+  readonly line: number;
+}
+
 /**
- * Translates requests into transactions: reads, ranges, puts and deletes, those of the branch that was taken. A
- * transaction that compared a revision and went on has read what the key held at that revision; one whose comparison
- * failed has found something else. A version is a counter beside its key.
+ * Translates requests into transactions: the reads, ranges, puts and deletes of the branch that was taken. A
+ * transaction that compared a revision successfully has read what the key held at that revision; one whose comparison
+ * failed has found something else. A version is modelled as a separate counter for its key.
  */
 export class EtcdTransactions {
   /** Values by key and revision, as writes and reads show them. */
@@ -53,30 +60,40 @@ export class EtcdTransactions {
   readonly #changes: Change[] = [];
   /** How many requests might have written a value to a key. */
   readonly #writers = new Map<string, number>();
+  /** The keys that may have been put with each lease. */
+  readonly #leased = new Map<unknown, Set<unknown>>();
+  readonly #revocations: Revocation[] = [];
 
   /**
-   * The transaction that a request was, with call and return in one record. Undefined for a request that says nothing
-   * of the newest state.
+   * Converts a request to a transaction, with call and return in one record. Returns undefined for a request that does
+   * not observe the latest state, and for the revocation of a lease, which `finish` handles.
    *
-   * @throws HistoryError for a lease that was revoked, since the file does not say which keys went with it
+   * @throws HistoryError for an unknown type of request
    */
-  of(record: Fields): Fields | undefined {
+  of(record: Fields, line: number): Fields | undefined {
     const [input, output] = [record['Input'] as Fields, (record['Output'] ?? {}) as Fields];
     const type = input['Type'];
+    if (type === 'leaseRevoke') {
+      this.#revocations.push({ lease: objectIn(input, 'LeaseRevoke')['LeaseID'], call: record['Call'], line });
+      return undefined;
+    }
     const range = type === 'range' ? objectIn(input, 'Range') : undefined;
     if (WITHOUT_KEYS.includes(type) || (range !== undefined && range['Revision'] !== 0)) return undefined;
     if (type !== 'range' && type !== 'txn')
-      throw new HistoryError(`${show(type)} can't be judged; expected range, txn or ${WITHOUT_KEYS.join(', ')}`, {
-        field: 'Input.Type',
-      });
-    const answer = output[type === 'range' ? 'Range' : 'Txn'] as Fields | null | undefined;
-    const isKnown = isPlainObject(answer) && (output['Error'] ?? '') === '';
+      throw new HistoryError(
+        `unknown request ${show(type)}; expected range, txn, leaseRevoke, ${WITHOUT_KEYS.join(', ')}`,
+        {
+          field: 'Input.Type',
+        },
+      );
+    const response = output[type === 'range' ? 'Range' : 'Txn'] as Fields | null | undefined;
+    const isKnown = isPlainObject(response) && (output['Error'] ?? '') === '';
     const request = range ?? objectIn(input, 'Txn');
-    const steps = type === 'range' ? [rangeOf(request, answer)] : stepsOf(request, answer ?? {});
+    const steps = type === 'range' ? [rangeOf(request, response)] : stepsOf(request, response ?? {});
     for (const [f, key, value] of steps)
       if (f === 'w') this.#writers.set(nameOf(value, key), (this.#writers.get(nameOf(value, key)) ?? 0) + 1);
     if (isKnown) {
-      this.#learn(type === 'range' ? [answer] : listIn(answer, 'Results'));
+      this.#learn(type === 'range' ? [response] : listIn(response, 'Results'));
       for (const [f, key, value] of steps) if (f === 'w') this.#set(key, output['Revision'], value);
     }
     if (type === 'txn') this.#note(request, isKnown ? output : undefined, steps);
@@ -91,8 +108,21 @@ export class EtcdTransactions {
     };
   }
 
-  /** Adds the reads of comparisons to their transactions, once all answers are known. */
-  finish(): void {
+  /**
+   * Adds the reads of comparisons to their transactions, once all responses are known.
+   *
+   * @returns further transactions: the deletes that revoked leases may have caused
+   */
+  finish(): readonly { readonly record: Fields; readonly line: number }[] {
+    // The report does not record which keys a lease still had, so each delete has an unknown outcome.
+    const deletes = this.#revocations.flatMap(({ lease, call, line }) =>
+      [...(this.#leased.get(lease) ?? [])].map((key) => {
+        const steps: MicroOperation[] = [['delete', key]];
+        this.#changes.push({ key, revision: NaN, isPut: false, steps });
+        const process = `revocation ${this.#changes.length} of lease ${String(lease)}`;
+        return { record: { process, call, f: 'txn', value: steps }, line };
+      }),
+    );
     const changes = groupBy(this.#changes, ({ key }) => key);
     const compared = this.#comparisons.flatMap(({ conditions }) => conditions);
     const counted = new Set(compared.filter(({ version }) => version > 0).map(({ key }) => key));
@@ -103,6 +133,7 @@ export class EtcdTransactions {
       const decisive = succeeded || conditions.length === 1 ? conditions : failedAmong(comparison, changes);
       steps.unshift(...decisive.flatMap((condition) => this.#readsOf(condition, succeeded)));
     }
+    return deletes;
   }
 
   #readsOf({ key, revision, version }: Condition, succeeded: boolean): readonly MicroOperation[] {
@@ -114,40 +145,44 @@ export class EtcdTransactions {
     return held === undefined || isAmbiguous ? [] : [[f, key, held]];
   }
 
-  #learn(answers: readonly Fields[]): void {
-    for (const answer of answers)
-      for (const row of listIn(answer, 'KVs')) this.#set(row['Key'], row['ModRevision'], valueOf(row));
+  #learn(responses: readonly Fields[]): void {
+    for (const response of responses)
+      for (const row of listIn(response, 'KVs')) this.#set(row['Key'], row['ModRevision'], valueOf(row));
   }
 
   #set(key: unknown, revision: unknown, value: unknown): void {
     this.#values.set(nameOf(revision, key), value);
   }
 
-  /** Keeps the changes of a transaction and, if it was answered, its conditions. */
+  /** Records the changes and leases of a transaction and, if it has a response, its conditions. */
   #note(request: Fields, output: Fields | undefined, steps: MicroOperation[]): void {
-    const answer = output?.['Txn'] as Fields | undefined;
-    const results = listIn(answer, 'Results');
+    const response = output?.['Txn'] as Fields | undefined;
+    const results = listIn(response, 'Results');
     const revision = Number(output?.['Revision']);
     const changing = steps.filter(([f], i) => f === 'w' || (f === 'delete' && results[i]?.['Deleted'] !== 0));
     for (const [f, key] of changing) this.#changes.push({ key, revision, isPut: f === 'w', steps });
-    if (answer === undefined) return;
+    for (const operation of branchOf(request, response ?? {})) {
+      const { LeaseID: lease = 0, Key: key } = operation['Type'] === 'put-operation' ? objectIn(operation, 'Put') : {};
+      if (lease !== 0) this.#leased.set(lease, (this.#leased.get(lease) ?? new Set()).add(key));
+    }
+    if (response === undefined) return;
     const conditions = listIn(request, 'Conditions').map((condition) => ({
       key: keyIn(condition),
       revision: Number(condition['ExpectedRevision'] ?? 0),
       version: Number(condition['ExpectedVersion'] ?? 0),
     }));
-    const succeeded = answer['Failure'] !== true;
+    const succeeded = response['Failure'] !== true;
     this.#comparisons.push({ conditions, succeeded, revision: changing.length > 0 ? revision - 1 : revision, steps });
   }
 }
 
-/** No text, so that it is in no range. */
+/** Not a string, so that no range includes it. */
 function versionKey(key: unknown): unknown {
   return ['version', key];
 }
 
 /**
- * The answer doesn't say which of several conditions failed, but its revision does. If all were true at that revision, all
+ * The response doesn't say which of several conditions failed, but its revision does. If all were true at that revision, all
  * are returned, and contradict the history.
  */
 function failedAmong(
@@ -162,7 +197,7 @@ function failedAmong(
   return truths.every((truth) => truth === true) ? conditions : conditions.filter((_, i) => truths[i] === false);
 }
 
-/** The state of a key after its changes up to a revision; undefined if one got no answer. */
+/** The state of a key after its changes up to a revision; undefined if one got no response. */
 function stateAt(revision: number, changes: readonly Change[]): KeyState | undefined {
   if (Number.isNaN(revision) || changes.some((change) => Number.isNaN(change.revision))) return undefined;
   const earlier = changes.filter((change) => change.revision <= revision).sort((a, b) => a.revision - b.revision);
@@ -174,10 +209,13 @@ function nameOf(value: unknown, key: unknown): string {
   return `${String(value)} ${String(key)}`;
 }
 
-function stepsOf(request: Fields, answer: Fields): MicroOperation[] {
-  const branch = answer['Failure'] === true ? 'OperationsOnFailure' : 'OperationsOnSuccess';
-  const results = listIn(answer, 'Results');
-  return listIn(request, branch).map((operation, i) => {
+function branchOf(request: Fields, response: Fields): readonly Fields[] {
+  return listIn(request, response['Failure'] === true ? 'OperationsOnFailure' : 'OperationsOnSuccess');
+}
+
+function stepsOf(request: Fields, response: Fields): MicroOperation[] {
+  const results = listIn(response, 'Results');
+  return branchOf(request, response).map((operation, i) => {
     if (operation['Type'] === 'range-operation') return rangeOf(objectIn(operation, 'Range'), results[i]);
     if (operation['Type'] === 'delete-operation') return ['delete', keyIn(objectIn(operation, 'Delete'))];
     const put = objectIn(operation, 'Put');
@@ -185,12 +223,12 @@ function stepsOf(request: Fields, answer: Fields): MicroOperation[] {
   });
 }
 
-/** A limit ends a range behind the last key that was returned; an end of one zero byte is none. */
-function rangeOf(range: Fields, answer: Fields | null | undefined): MicroOperation {
+/** A limit ends a range after the last returned key; an end of one zero byte means no end. */
+function rangeOf(range: Fields, response: Fields | null | undefined): MicroOperation {
   const [start, end] = [keyIn(range, 'Start'), range['End']];
-  const rows = listIn(answer, 'KVs').map((row) => [keyIn(row), valueOf(row)] as const);
+  const rows = listIn(response, 'KVs').map((row) => [keyIn(row), valueOf(row)] as const);
   if ((end ?? '') === '') return ['r', start, rows[0]?.[1] ?? null];
-  const isLimited = Number(answer?.['Count'] ?? 0) > rows.length;
+  const isLimited = Number(response?.['Count'] ?? 0) > rows.length;
   if (isLimited) return ['range', start, `${String(rows.at(-1)?.[0] ?? start)}\0`, rows];
   return ['range', start, end === '\0' ? null : end, rows];
 }
@@ -209,12 +247,12 @@ function keyIn(fields: Fields, field = 'Key'): unknown {
 function objectIn(fields: Fields, field: string): Fields {
   const found = fields[field] ?? null;
   if (isPlainObject(found)) return found;
-  throw new HistoryError(`${show(found)} is not what etcd records; expected an object`, { field });
+  throw new HistoryError(`${show(found)} is not valid in an etcd report; expected an object`, { field });
 }
 
 /** Go writes an empty list as null. */
 function listIn(fields: Fields | null | undefined, field: string): readonly Fields[] {
   const found = fields?.[field] ?? [];
   if (Array.isArray(found) && found.every(isPlainObject)) return found;
-  throw new HistoryError(`${show(found)} is not what etcd records; expected a list of objects`, { field });
+  throw new HistoryError(`${show(found)} is not valid in an etcd report; expected a list of objects`, { field });
 }

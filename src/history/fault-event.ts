@@ -10,7 +10,7 @@ export interface FaultEvent {
 
 /**
  * Reads an entry of the nemesis; undefined if it neither begins nor ends a fault. One planned fault can crash several
- * servers, each for a time of its own, so the key contains the targets.
+ * servers, each for a different duration, so the key contains the targets.
  */
 export function faultEventOf({ f, value }: Operation): FaultEvent | undefined {
   const [, verb, kind] = /^(start|stop)-(.*)$/.exec(f) ?? [];

@@ -1,10 +1,12 @@
 import { isPlainObject, setOwn } from './canonical.ts';
-import { Clock, type Instant, nanosBetween } from './clock.ts';
+import { type Instant, isNearStart, nanosBetween, parseTime, type TimeUnit } from './clock.ts';
+import { errorName, errorNames } from './error-names.ts';
 import { EtcdTransactions, isEtcdOperation } from './etcd.ts';
 import type { RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { stringifyJson } from './json/exact-json.ts';
 import { orderEvents, type TimedEvent } from './order-events.ts';
+import { interpretKeyValue, PORCUPINE_FIELDS } from './porcupine.ts';
 
 /** Translations of the names in a file, from foreign names to Jepsen's. */
 export interface Names {
@@ -23,25 +25,8 @@ export const FIELDS: readonly string[] = [
   ...['call', 'return', 'result'],
 ];
 
-/** Fields of Porcupine's struct `Operation`, as Go writes it. */
-const PORCUPINE: ReadonlyMap<string, string> = new Map([
-  ['ClientId', 'process'],
-  ['Input.op', 'f'],
-  ['Input.Op', 'f'],
-  ['Input.key', 'key'],
-  ['Input.Key', 'key'],
-  ['Input.value', 'value'],
-  ['Input.Value', 'value'],
-  ['Call', 'call'],
-  ['Return', 'return'],
-  ['Output', 'result'],
-]);
-
 /** Porcupine has no pending calls; users set a return time at the end of time instead. */
 const NEVER = 2n ** 62n;
-
-/** About a quarter of an hour in nanoseconds. A first time beyond it counts from 1970. */
-const MOST_NANOS = 1e12;
 
 const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
 
@@ -49,13 +34,17 @@ const COMPLETIONS: readonly unknown[] = ['ok', 'fail', 'info'];
 export interface Conversion {
   /** Translations for names of fields, types and operations that differ from Jepsen's. */
   readonly names?: Names;
-  /** Sorts the operations by time, which a file of several concatenated logs needs. Default: false. */
+  /** The unit of numeric times. Default: inferred from the first times of the file. */
+  readonly timeUnit?: TimeUnit;
+  /** Sorts the operations by time, as several concatenated logs require. Default: false. */
   readonly sorted?: boolean;
   /**
-   * For checks that go by real time alone, of files that are sorted or have one record an operation: operations of one client
-   * may overlap, or have equal times. Default: false.
+   * For checks that depend only on real time, of files that are sorted or have one record per operation: operations of
+   * one client may overlap, or have equal times. Default: false.
    */
   readonly isClientIrrelevant?: boolean;
+  /** Errors that prove that a call had no effect, for records that have an error but no `fail` or `info`. */
+  readonly definiteErrors?: readonly string[];
 }
 
 /**
@@ -72,20 +61,24 @@ export class ForeignRecords {
   readonly #sink: RecordSink;
   readonly #names: Names;
   readonly #sorted: boolean;
+  readonly #definiteErrors: readonly string[];
   readonly #isClientIrrelevant: boolean;
   /** The name of each client's last operation, which its completion need not repeat. */
   readonly #invoked = new Map<unknown, unknown>();
   readonly #etcd = new EtcdTransactions();
-  readonly #clock: Clock;
+  readonly #timeUnit: TimeUnit;
   /** Events that must be sorted before they are passed on. */
   readonly #events: TimedEvent[] = [];
   #first: Instant | undefined;
   #clients = 0;
   #started = false;
 
-  /** @param head the first bytes of the file */
-  constructor(sink: RecordSink, head: Buffer, { names = {}, sorted = false, isClientIrrelevant = false }: Conversion) {
-    this.#clock = new Clock(hasFractions(head, names));
+  constructor(
+    sink: RecordSink,
+    { names = {}, timeUnit = 'ns', sorted = false, isClientIrrelevant = false, definiteErrors = [] }: Conversion,
+  ) {
+    this.#timeUnit = timeUnit;
+    this.#definiteErrors = definiteErrors.map(errorName);
     this.#sink = sink;
     this.#names = names;
     this.#sorted = sorted;
@@ -95,35 +88,42 @@ export class ForeignRecords {
   /** @throws HistoryError if a time can't be parsed */
   push(given: unknown, line: number): void {
     if (!isPlainObject(given)) return this.#sink(given, line);
-    const record = isEtcdOperation(given) ? this.#etcd.of(given) : this.#rename(given);
+    const record = isEtcdOperation(given) ? this.#etcd.of(given, line) : this.#rename(given);
     if (record === undefined) return;
-    if ('call' in record && ('return' in record || !('type' in record))) this.#takeApart(record, line);
+    if (isCompleteCall(record)) this.#splitCall(record, line);
     else if (this.#sorted) this.#events.push({ record, line, at: this.#instantOf(record['time'], 'time') });
     else this.#pass(this.#timed(record), line);
   }
 
   /**
-   * Converts only the time of a record, for a reader that takes the usual lines of the file by itself.
+   * Converts only the time of a record, for the fast reader, which parses the other lines itself.
    *
    * @param isTimed whether an earlier line had a time
    */
   withTime(record: unknown, isTimed: boolean): unknown {
-    // Times that never came here count nanoseconds from 0.
-    if (isTimed) this.#first ??= this.#clock.read(0);
+    // The fast reader only handles times that count nanoseconds from the start.
+    if (isTimed) this.#first ??= 0;
     return isPlainObject(record) ? this.#timed(record) : record;
   }
 
   /** Passes on the events that had to be sorted. */
   finish(): void {
-    this.#etcd.finish();
+    for (const { record, line } of this.#etcd.finish()) this.#splitCall(record, line);
     const events = orderEvents(this.#events, this.#isClientIrrelevant);
     this.#first = events[0]?.at ?? this.#first;
-    for (const { record, line, at } of events) this.#pass({ ...record, time: nanosBetween(this.#first!, at) }, line);
+    const isReordered = events.some(
+      ({ record }, i) => Number(record['index']) <= Number(events[i - 1]?.record['index']),
+    );
+    for (const { record, line, at } of events) {
+      const time = nanosBetween(this.#first!, at);
+      // Indices that no longer ascend are replaced by positions.
+      this.#pass(isReordered ? { ...record, time, index: undefined } : { ...record, time }, line);
+    }
   }
 
   #rename(record: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
-    const { fields, words } = this.#names;
-    const known = fields ?? ('ClientId' in record && 'Call' in record ? PORCUPINE : undefined);
+    const { words } = this.#names;
+    const known = fieldNamesOf(record, this.#names);
     const renamed = known === undefined ? { ...record } : renameFields(record, known);
     if (words === undefined && known === undefined) return renamed;
     for (const name of ['type', 'f']) {
@@ -136,26 +136,30 @@ export class ForeignRecords {
     const { value } = renamed;
     if (words !== undefined && Array.isArray(value) && value.every(Array.isArray))
       renamed['value'] = value.map(([f, ...rest]: unknown[]) => [words.get(String(f)) ?? f, ...rest]);
-    // An error means that there is no result, and the effect is unknown.
-    if (renamed['type'] === 'ok' && !isNothing(renamed['error'])) renamed['type'] = 'info';
-    return renamed;
+    if (renamed['type'] === 'ok') renamed['type'] = this.#outcomeOf(renamed['error']);
+    return known === PORCUPINE_FIELDS ? interpretKeyValue(renamed) : renamed;
   }
 
-  #takeApart(record: Readonly<Record<string, unknown>>, line: number): void {
+  /** An error means that there is no result. Unless it is definite, the effect is unknown. */
+  #outcomeOf(error: unknown): string {
+    if (isNothing(error)) return 'ok';
+    return errorNames(error).some((name) => this.#definiteErrors.includes(name)) ? 'fail' : 'info';
+  }
+
+  #splitCall(record: Readonly<Record<string, unknown>>, line: number): void {
     const { call, return: end, result, type, value = null, ...rest } = record;
-    const failed = isNothing(rest['error']) ? 'ok' : 'info';
-    const outcome = type === undefined ? failed : type;
+    const outcome = type === undefined ? this.#outcomeOf(rest['error']) : type;
     const from = this.#instantOf(call, 'call');
-    const isOpen = isNothing(end) || end === -1 || (typeof end === 'bigint' && end >= NEVER);
+    const isOpen = !isTime(end);
     const to = isOpen ? from : this.#instantOf(end, 'return');
     if (to < from)
       throw new HistoryError(`${show(end)} is before the call at ${show(call)}; expected null if it never returned`, {
         field: 'return',
       });
-    const answer = result === undefined || result === null ? value : valueIn(result);
+    const returned = result === undefined || result === null ? value : valueIn(result);
     this.#events.push(
       { record: { ...rest, type: 'invoke', value }, line, at: from },
-      { record: { ...rest, type: isOpen ? 'info' : outcome, value: answer }, line, at: to },
+      { record: { ...rest, type: isOpen ? 'info' : outcome, value: returned }, line, at: to },
     );
   }
 
@@ -164,16 +168,16 @@ export class ForeignRecords {
     if (isNothing(time) || time === -1) return record;
     const at = this.#instantOf(time, 'time');
     // Times that count from the start of the run stay unchanged.
-    this.#first ??= typeof at === 'number' ? 0 : at;
+    this.#first ??= isNearStart(at) ? 0 : at;
     if (this.#first === 0 && typeof at === 'number' && at >= 0) return record;
     return { ...record, time: nanosBetween(this.#first, at) };
   }
 
   #instantOf(time: unknown, field: string): Instant {
-    const instant = this.#clock.read(time);
+    const instant = parseTime(time, this.#timeUnit);
     if (instant !== undefined) return instant;
     throw new HistoryError(
-      `${show(time)} is not a time; expected a number, or a text such as "2024-05-03T10:15:30.123Z"`,
+      `${show(time)} is not a time; expected a number, or a date such as "2024-05-03T10:15:30.123Z"`,
       {
         field,
       },
@@ -182,7 +186,7 @@ export class ForeignRecords {
 
   /** Passes a record on. Adds the invocation if the file has none. */
   #pass(record: Readonly<Record<string, unknown>>, line: number): void {
-    // A large integer is a name, as for the intake.
+    // A large integer is a client name, as in `Intake`.
     const isNamed = typeof record['process'] === 'string' || typeof record['process'] === 'bigint';
     const isClient = !isNamed || record['type'] !== 'info';
     if (!this.#started && isClient) {
@@ -191,7 +195,7 @@ export class ForeignRecords {
     }
     if (!this.hasRealTime && record['type'] === 'invoke')
       throw new HistoryError(
-        'is an invocation, but the history begins with a completion that has none; leave out completions of what began earlier',
+        'unexpected invocation in a history that begins with a completion; remove the completions of operations that were invoked before the recording began',
         { field: 'type' },
       );
     if (this.hasRealTime || !isClient || !COMPLETIONS.includes(record['type'])) return this.#sink(record, line);
@@ -201,6 +205,15 @@ export class ForeignRecords {
     this.#sink({ ...named, type: 'invoke' }, line);
     this.#sink(named, line);
   }
+}
+
+/** Whether a record contains both the invocation and the completion of an operation. */
+function isCompleteCall(record: object): boolean {
+  return 'call' in record && ('return' in record || !('type' in record));
+}
+
+function fieldNamesOf(record: object, { fields }: Names): ReadonlyMap<string, string> | undefined {
+  return fields ?? ('ClientId' in record && 'Call' in record ? PORCUPINE_FIELDS : undefined);
 }
 
 function renameFields(
@@ -227,33 +240,27 @@ function isNothing(value: unknown): boolean {
   return value === undefined || value === null || value === false || value === '';
 }
 
-const TIMES: readonly string[] = ['time', 'call', 'return'];
-
-/** Whether some time at the beginning of a file has a fraction, as seconds have. */
-function hasFractions(head: Buffer, { fields = new Map() }: Names): boolean {
-  const theirs = [...fields].filter(([, ours]) => TIMES.includes(ours)).map(([name]) => name.split('.').at(-1)!);
-  const names = [...TIMES, ...theirs].map((name) => name.replaceAll(/\W/g, String.raw`\$&`));
-  return new RegExp(`[":](?:${names.join('|')})"?[\\s:]+\\d+\\.\\d`).test(head.toString('latin1'));
+/** Whether a field holds a time, and not one of the placeholders for a missing one. */
+function isTime(field: unknown): boolean {
+  return !isNothing(field) && field !== -1 && !(typeof field === 'bigint' && field >= NEVER);
 }
 
-/** Whether the first lines of a file need conversion, which the fast reader can't do. */
-export function isForeign(head: Buffer, parse: (text: string) => unknown): boolean {
-  if (hasFractions(head, {})) return true;
-  let isFirst = true;
-  for (const line of head.toString('utf8').split('\n')) {
-    if (line.trim() === '') continue;
-    let record: unknown;
-    try {
-      record = parse(line.trimStart().replace(/^[[(]/, ''));
-    } catch {
-      return false;
-    }
-    if (!isPlainObject(record)) return false;
-    const { process, type, time } = record;
-    if (isFirst && !isNothing(time) && !(typeof time === 'number' && time < MOST_NANOS)) return true;
-    isFirst = false;
-    // A native history can begin with `info` records of servers or the nemesis, but not with a client's completion.
-    if (typeof process !== 'string' || type !== 'info') return type !== 'invoke';
-  }
-  return false;
+/** The unparsed times in a record. */
+export function timesOf(record: unknown, names: Names = {}): readonly unknown[] {
+  if (!isPlainObject(record)) return [];
+  const fields = fieldNamesOf(record, names);
+  const renamed = fields === undefined ? record : renameFields(record, fields);
+  const times = isCompleteCall(renamed) ? ['call', 'return'] : ['time'];
+  return times.map((name) => renamed[name]).filter(isTime);
+}
+
+/** Whether the first records of a file need a conversion other than of their time unit. */
+export function isForeign(records: readonly unknown[]): boolean {
+  const [firstTime] = records.flatMap((record) => timesOf(record));
+  if (firstTime !== undefined && !isNearStart(firstTime)) return true;
+  // A native history can begin with `info` records of servers or the nemesis, but not with a client's completion.
+  const first = records
+    .filter(isPlainObject)
+    .find(({ process, type }) => typeof process !== 'string' || type !== 'info');
+  return first !== undefined && first['type'] !== 'invoke';
 }

@@ -13,6 +13,7 @@ export const FORMATS = [
   'plume',
   'awdit',
   'dbcop',
+  'dbcop-text',
   'dbcop-binary',
 ] as const;
 
@@ -29,6 +30,9 @@ export type RecordReader = (chunks: AsyncIterable<Buffer>, sink: RecordSink) => 
 /** The start of an operation in Jepsen's text files: process and type, each followed by white space. */
 export const OPERATION_START: RegExp = /^(?:-?\d+|:[\w.*+!?/-]+)\s+:(?:invoke|ok|fail|info)(?:\s|$)/;
 
+/** The start of dbcop's text format: comments and separators of sessions, then the first event. */
+const DBCOP_TEXT = /^(?:(?:\/\/[^\n]*|-+[\t\r ]*)\n\s*)*\[\s*[\p{L}\p{N}_]+[:=]=/u;
+
 /** The first bytes of a Jepsen store file. */
 const STORE_MAGIC = 'JEPSEN';
 
@@ -41,8 +45,7 @@ export const DBCOP_PARAMETERS = 5;
  * @throws HistoryError if the format is unknown
  */
 export function detectFormat(head: Uint8Array): Format {
-  if (head[0] === 0x1f && head[1] === 0x8b)
-    throw new HistoryError('is packed by gzip; give it a name that ends in .gz to have it unpacked');
+  if (head[0] === 0x1f && head[1] === 0x8b) throw new HistoryError('is gzip-compressed; rename it to end in .gz');
   if ((head[0] === 0xff && head[1] === 0xfe) || (head[0] === 0xfe && head[1] === 0xff))
     throw new HistoryError('is UTF-16; expected UTF-8');
   if (isDbcopBinary(head)) return 'dbcop-binary';
@@ -55,15 +58,16 @@ export function detectFormat(head: Uint8Array): Format {
   if (/^\{\s*["}]/.test(text))
     return /^.*[^}\s][^\S\n]*\n|^.*"[^\S\n]*\}[^\S\n]*\{|^.*[^{}"]\}[^\S\n]*\{\s*"/.test(text) ? 'json' : 'jsonl';
   if (text.startsWith('{')) return 'edn';
+  if (DBCOP_TEXT.test(text)) return 'dbcop-text';
   if (text.startsWith('[')) return /^\[\s*(?:\{\s*["}]|\]|$)/.test(text) ? 'json' : 'edn';
   if (/^[rw]\(\d/.test(text)) return 'plume';
   if (/^[rw] \d+ \d+\s/.test(text)) return 'awdit';
   if (OPERATION_START.test(text)) return 'jepsen-text';
   if (/\bjepsen\b/.test(text)) return 'jepsen-log';
-  throw new HistoryError(`the format is not recognised; expected one of ${FORMATS.join(', ')}`);
+  throw new HistoryError(`unknown format; expected one of ${FORMATS.join(', ')}`);
 }
 
-/** Whether a file begins as dbcop's `history.bincode` does: with small integers of eight bytes, the lowest first. */
+/** Whether a file begins as dbcop's `history.bincode` does: with small 64-bit little-endian integers. */
 function isDbcopBinary(head: Uint8Array): boolean {
   const highest = Array.from({ length: DBCOP_PARAMETERS }, (_, i) => head[8 * i + 7]);
   return highest.every((byte) => byte === 0);

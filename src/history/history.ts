@@ -41,6 +41,14 @@ export class History {
     this.invocations = collectInvocations(operations, this.pairs);
   }
 
+  /**
+   * Whether times were recorded. If not, the `time` of each operation is its `index`: it orders operations, but must
+   * never be shown or compared as an instant or a duration. Also correct for a subset of a history's operations.
+   */
+  get hasTimes(): boolean {
+    return this.view(hasRecordedTimes);
+  }
+
   /** The result of `read` for this history, computed once: the checkers of a claim share what they derive from it. */
   view<T>(read: (history: History) => T): T {
     if (!this.#views.has(read)) this.#views.set(read, read(this));
@@ -61,6 +69,10 @@ export class History {
   of(...names: readonly string[]): readonly Invocation[] {
     return this.invocations.filter(({ invoke }) => names.includes(invoke.f));
   }
+}
+
+function hasRecordedTimes({ operations }: History): boolean {
+  return operations.some(({ index, time }) => time !== index);
 }
 
 function observationsByName({ operations }: History): ReadonlyMap<string, readonly Operation[]> {
@@ -84,7 +96,10 @@ function collectInvocations(operations: readonly Operation[], pairs: Int32Array)
 }
 
 interface PairingOptions {
-  /** Allows `time` to go back, because Jepsen takes it before the order of operations is decided. Default: false. */
+  /**
+   * Allows `time` to go backwards, because Jepsen reads the clock before the order of operations is decided. Default:
+   * false.
+   */
   readonly approximateTime?: boolean;
 }
 
@@ -101,7 +116,7 @@ export function pairOperations(operations: readonly Operation[], options: Pairin
   let previous = -Infinity;
   operations.forEach(({ time, process, type }, position) => {
     if (time < previous && options.approximateTime !== true)
-      throw new HistoryError(`time goes back from ${previous} to ${time}`, { operation: position, field: 'time' });
+      throw new HistoryError(`time goes backwards from ${previous} to ${time}`, { operation: position, field: 'time' });
     previous = time;
     const invocation = processes.step(processes.idOf(process), codeOfType(type), position);
     if (invocation < 0) return;
@@ -157,10 +172,14 @@ export class Processes {
     if (id < 0) return -1;
     const open = this.#open[id] ?? IDLE;
     if (open === RETIRED)
-      throw misuse(position, 'process', `process ${this.clients[id]} goes on after info retired it`);
+      throw misuse(position, 'process', `process ${this.clients[id]} continues after an info completion`);
     if (type === INVOKE) {
       if (open !== IDLE)
-        throw misuse(position, 'process', `process ${this.clients[id]} invokes while its operation ${open} is open`);
+        throw misuse(
+          position,
+          'process',
+          `process ${this.clients[id]} invokes an operation while operation ${open} is pending`,
+        );
       this.#open[id] = position;
       return -1;
     }
@@ -168,7 +187,7 @@ export class Processes {
       throw misuse(
         position,
         'type',
-        `process ${this.clients[id]} completes (${OPERATION_TYPES[type]}) what it never invoked`,
+        `process ${this.clients[id]} completes (${OPERATION_TYPES[type]}) without an invocation`,
       );
     this.#open[id] = type === INFO ? RETIRED : IDLE;
     return open;

@@ -31,11 +31,14 @@ export class Intake {
   /** @throws HistoryError without file and line, for a field that violates the schema or the order of the history */
   accept(record: unknown): Operation {
     if (!isPlainObject(record)) return validateOperation(record);
-    const timed = !this.#isAbsent(record['time']);
     const operation = validateOperation(this.#fill(record));
 
-    this.sequence.advance(operation.index, operation.time, timed);
-    const { process, type } = operation;
+    const { index, time, process, type } = operation;
+    this.sequence.advance(
+      this.#isAbsent(record['index']) ? -1 : index,
+      this.#isAbsent(record['time']) ? -1 : time,
+      codeOfType(type),
+    );
     if (typeof process === 'number') {
       operation.process = this.nameClient(process, codeOfType(type));
       if (operation.process !== process) operation['client'] ??= `client ${process}`;
@@ -68,9 +71,10 @@ export class Intake {
     const { type, f, value = null } = record;
     // Large integers, such as hashes, are names of clients.
     const process = typeof record['process'] === 'bigint' ? String(record['process']) : record['process'];
+    const index = this.#isAbsent(record['index']) ? this.sequence.nextIndex : record['index'];
     const operation: Record<string, unknown> = {
-      index: this.#isAbsent(record['index']) ? this.sequence.nextIndex : record['index'],
-      time: this.#isAbsent(record['time']) ? this.sequence.nextTime : record['time'],
+      index,
+      time: this.#isAbsent(record['time']) ? (this.sequence.lastTime ?? index) : record['time'],
       process: this.renumber ? (process ?? this.#anonymousProcess(type)) : process,
       type,
       f: this.renumber && isTransaction(value) ? (f ?? 'txn') : f,
@@ -106,12 +110,12 @@ function isTransaction(value: unknown): boolean {
   return Array.isArray(value) && value.length > 0 && value.every((operation) => Array.isArray(operation));
 }
 
-/** In logs with fewer operations, clock differences between writers may be as long as the log. */
-const FEWEST_IN_LOG = 8;
+/** In shorter logs, the clock skew between writers may exceed the duration of the log. */
+const MIN_LOG_LENGTH = 8;
 
 /**
  * Fills in missing indices and times of successive operations, and checks given ones. Exact mode: indices count from 0
- * without gaps, and time never goes back. Approximate mode: indices ascend, and time may go back a little.
+ * without gaps, and time never goes back. Approximate mode: indices ascend, and time may go back, unless it restarts.
  */
 export class Sequence {
   readonly #approximate: boolean;
@@ -119,6 +123,8 @@ export class Sequence {
   #time = 0;
   #earliest = Infinity;
   #latest = -Infinity;
+  /** The latest time seen before the most recent large backward jump. */
+  #beforeRestart = -Infinity;
   #timed = false;
   #length = 0;
 
@@ -130,9 +136,9 @@ export class Sequence {
     return this.#index + 1;
   }
 
-  /** The last given time; the position, if there is none. */
-  get nextTime(): number {
-    return this.#timed ? this.#time : this.#length;
+  /** The last given time. Without one, an operation's index stands in for its time (see `History.hasTimes`). */
+  get lastTime(): number | undefined {
+    return this.#timed ? this.#time : undefined;
   }
 
   /** Whether operations have given times. */
@@ -140,46 +146,54 @@ export class Sequence {
     return this.#timed;
   }
 
-  /** `advance` for an index and a time that are negative if they are missing. Returns the index. */
-  take(index: number, time: number): number {
-    const here = index < 0 ? this.nextIndex : index;
-    this.advance(here, time < 0 ? this.nextTime : time, time >= 0);
-    return here;
-  }
-
   /**
-   * @param timed whether `time` was given, not taken from `nextTime`
-   * @throws HistoryError for an index out of order or, in exact mode, time that goes back
+   * Takes the next operation, and returns its index.
+   *
+   * @param index negative if it is missing; so is `time`
+   * @param type code of a type
+   * @throws HistoryError for an index or a time that is out of order
    */
-  advance(index: number, time: number, timed: boolean): void {
+  advance(index: number, time: number, type: number): number {
     const next = this.nextIndex;
-    if (index < next)
-      throw new HistoryError(`${index} comes after ${this.#index}; expected ${next}`, { field: 'index' });
-    if (index > next && !this.#approximate)
-      throw new HistoryError(`${index} leaves a gap; expected ${next}`, { field: 'index' });
-    if (time < this.#time) this.#checkReturn(time);
-    this.#earliest = Math.min(this.#earliest, time);
-    this.#latest = Math.max(this.#latest, time);
-    this.#index = index;
-    this.#time = time;
-    this.#timed ||= timed;
+    if (index >= 0 && index !== next) this.#checkIndex(index);
+    if (time >= 0) {
+      if (time < this.#latest) this.#checkEarlyTime(time, type, index >= 0);
+      else this.#latest = time;
+      if (time < this.#earliest) this.#earliest = time;
+      this.#time = time;
+      this.#timed = true;
+    }
     this.#length++;
+    this.#index = index < 0 ? next : index;
+    return this.#index;
+  }
+
+  #checkIndex(index: number): void {
+    const next = this.nextIndex;
+    const hint = index === 0 && this.#approximate && this.#timed ? `. ${SORT_HINT}` : '';
+    if (index < next)
+      throw new HistoryError(`${index} comes after ${this.#index}; expected ${next}${hint}`, { field: 'index' });
+    if (!this.#approximate) throw new HistoryError(`${index} leaves a gap; expected ${next}`, { field: 'index' });
   }
 
   /**
-   * Tolerates small clock differences, but rejects a time near the start, which indicates several concatenated logs.
+   * Rejects concatenated logs, whose order of lines is not real time. Ascending indices rule them out. An early
+   * invocation alone does not prove them, since Jepsen may stamp one seconds before it is recorded; a completion must
+   * also go backwards.
    */
-  #checkReturn(time: number): void {
-    const back = `time goes back from ${this.#time} to ${time}`;
-    if (!this.#approximate) throw new HistoryError(back, { field: 'time' });
-    const isAnew = this.#length >= FEWEST_IN_LOG && this.#latest - time > (this.#latest - this.#earliest) / 2;
-    if (!isAnew) return;
-    throw new HistoryError(
-      `${back}: if these are several logs, one after the other, have them put in order by --sort (\`sorted\`)`,
-      { field: 'time' },
-    );
+  #checkEarlyTime(time: number, type: number, hasIndex: boolean): void {
+    if (!this.#approximate)
+      throw new HistoryError(`time goes backwards from ${this.#time} to ${time}`, { field: 'time' });
+    if (hasIndex || this.#length < MIN_LOG_LENGTH) return;
+    if (this.#latest - time > (this.#latest - this.#earliest) / 2) this.#beforeRestart = this.#latest;
+    if (type !== INVOKE && time < this.#beforeRestart)
+      throw new HistoryError(`time goes backwards from ${this.#beforeRestart} to ${time}. ${SORT_HINT}`, {
+        field: 'time',
+      });
   }
 }
+
+const SORT_HINT = 'If the file consists of several logs, merge them by time with --sort (`sorted`)';
 
 /**
  * Assigns a new process number to a client that continues after `info`, as Jepsen does at run time: histories of older
@@ -246,8 +260,8 @@ const fields: Readonly<Record<string, Field>> = {
     allowed: 'invoke, ok, fail or info',
     fits: (value) => value === 'invoke' || value === 'ok' || value === 'fail' || value === 'info',
   },
-  index: { noun: 'an index', allowed: 'an integer from 0', fits: isCount },
-  time: { noun: 'a time', allowed: 'an integer from 0, in nanoseconds since the start', fits: isCount },
+  index: { noun: 'an index', allowed: 'a non-negative integer', fits: isCount },
+  time: { noun: 'a time', allowed: 'a non-negative integer (nanoseconds since the start)', fits: isCount },
   process: {
     noun: 'a process',
     allowed: 'an integer (a client) or a string (not a client)',
@@ -255,7 +269,7 @@ const fields: Readonly<Record<string, Field>> = {
   },
   f: {
     noun: 'an f',
-    allowed: 'a string that is not empty',
+    allowed: 'a non-empty string',
     fits: (value) => typeof value === 'string' && value !== '',
   },
   value: { noun: 'a value', allowed: 'any value; null for none', fits: (value) => value !== undefined },
@@ -270,7 +284,7 @@ const checks: readonly (readonly [name: string, field: Field])[] = Object.entrie
  */
 export function validateOperation(record: unknown): Operation {
   if (typeof record !== 'object' || record === null || Array.isArray(record))
-    throw new HistoryError(`${show(record)} is not an operation; expected an object with the fields of one`);
+    throw new HistoryError(`${show(record)} is not an operation; expected an object with operation fields`);
   const given = record as Readonly<Record<string, unknown>>;
   for (let at = 0; at < checks.length; at++) {
     const [name, field] = checks[at]!;
@@ -282,16 +296,16 @@ export function validateOperation(record: unknown): Operation {
 function explain(record: Readonly<Record<string, unknown>>, name: string, { noun, allowed }: Field): HistoryError {
   const found = record[name];
   const problem = found === undefined ? 'is missing' : `${show(found)} is not ${noun}`;
-  const size = isTooLarge(found) ? ', and no integer beyond 2^53' : '';
+  const size = isTooLarge(found) ? ', up to 2^53' : '';
   const word =
     (name === 'type' || name === 'f') &&
     found !== '' &&
     (typeof found === 'string' || typeof found === 'number' || typeof found === 'boolean')
-      ? `. If it is another word for one, say so by --rename ${found}=…`
+      ? `. To translate it, use --rename ${found}=…`
       : '';
   const others = found === undefined ? Object.keys(record).filter((other) => !Object.hasOwn(fields, other)) : [];
   const advice =
-    others.length === 0 ? '' : `. The record has ${others.join(', ')}: say which is which by --map (\`names\`)`;
+    others.length === 0 ? '' : `. The record has ${others.join(', ')}: name the fields with --map (\`names\`)`;
   return new HistoryError(`${problem}; expected ${allowed}${size}${word}${advice}`, { field: name });
 }
 

@@ -3,11 +3,11 @@ import { INVOKE, OPERATION_TYPES } from './operation.ts';
 const [NEWLINE, CARRIAGE_RETURN] = [10, 13];
 const [SPACE, QUOTE, MINUS, ZERO, NINE, SEMICOLON] = [32, 34, 45, 48, 57, 59];
 const [OPEN_BRACKET, BACKSLASH, CLOSE_BRACKET, LETTER_N, ASCII_END] = [91, 92, 93, 110, 128];
-/** Integers of so many digits are exact as numbers. */
+/** Integers with at most this many digits are exact as numbers. */
 const DIGIT_LIMIT = 15;
 
-/** The position behind what is not there. */
-export const NOT_THERE = -1;
+/** Returned in place of a position if the bytes do not match. */
+export const NO_MATCH = -1;
 
 /** A value in the bytes of a line. For an integer `integer` holds it; else it is the text from `start` to `end`. */
 export interface ScannedValue {
@@ -18,9 +18,10 @@ export interface ScannedValue {
 }
 
 /**
- * Reads the usual line of a format byte by byte and without objects. It says no to every other line, valid or not, and the parser of the format
- * must read that. Values are null, an integer, a string without escapes, or an array; formats differ in how they write the fields, null, and what is
- * between the items of an array. Each part is read from a position, and answers the one behind it, or NOT_THERE.
+ * Reads a typical line of a format byte by byte and without objects. It rejects every other line, valid or not, and
+ * leaves it to the format's parser. Values are null, an integer, a string without escapes, or an array; formats differ
+ * in how they write the fields, null, and what is between the items of an array. Each method reads from a position and
+ * returns the position after the match, or NO_MATCH.
  */
 export abstract class LineScanner {
   /** -1 when the line has none; so is `time`. */
@@ -31,7 +32,7 @@ export abstract class LineScanner {
   type: number = INVOKE;
   fStart = 0;
   fEnd = 0;
-  /** Whether a value `[key, value]` is taken apart; a line whose value is anything else is then not a usual one. */
+  /** Whether `[key, value]` is split; a line with any other value then does not match. */
   readonly pairs: boolean;
   readonly key: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
   readonly value: ScannedValue = { kind: 'null', integer: 0, start: 0, end: 0 };
@@ -55,26 +56,35 @@ export abstract class LineScanner {
     this.#separator = separator;
   }
 
-  /** Takes the bytes in which the next lines are. */
+  /** Sets the bytes that contain the next lines. */
   open(bytes: Uint8Array): void {
     this.bytes = bytes;
     this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   }
 
-  /** Reads a usual line into the fields, and answers where the next one starts. Finding its end first would take a tenth longer. */
+  /** Reads a usual line into the fields, and returns the start of the next. Finding its end first would be 10 % slower. */
   scan(start: number): number {
     const { bytes } = this;
     let end = this.readOperation(start);
-    if (end === NOT_THERE) return NOT_THERE;
+    if (end === NO_MATCH) return NO_MATCH;
     if (bytes[end] === CARRIAGE_RETURN) end++;
-    return end === bytes.length || bytes[end] === NEWLINE ? end + 1 : NOT_THERE;
+    return end === bytes.length || bytes[end] === NEWLINE ? end + 1 : NO_MATCH;
+  }
+
+  /** The scanned array that starts at a position, if it is two integers, like the argument of a `cas`. */
+  integerPairAt(start: number): readonly [number, number] | undefined {
+    const separator = this.readInteger(start + 1);
+    if (separator === NO_MATCH || this.bytes[separator] !== this.#separator) return undefined;
+    const first = this.integer;
+    const end = this.readInteger(separator + 1);
+    return end !== NO_MATCH && this.bytes[end] === CLOSE_BRACKET ? [first, this.integer] : undefined;
   }
 
   protected abstract readOperation(start: number): number;
 
   protected skip({ length, text }: Literal, position: number): number {
     const { bytes } = this;
-    for (let i = 0; i < length; i++) if (bytes[position + i] !== text[i]) return NOT_THERE;
+    for (let i = 0; i < length; i++) if (bytes[position + i] !== text[i]) return NO_MATCH;
     return position + length;
   }
 
@@ -84,18 +94,18 @@ export abstract class LineScanner {
     const view = this.#view;
     const isThere =
       end <= this.bytes.length && view.getFloat64(position, true) === first && view.getFloat64(end - 8, true) === last;
-    return isThere ? end : NOT_THERE;
+    return isThere ? end : NO_MATCH;
   }
 
   protected readType(position: number): number {
     for (let type = 0; type < this.#types.length; type++) {
       const name = this.#types[type]!;
       const end = name.length < 8 ? this.skip(name, position) : this.skipLong(name, position);
-      if (end === NOT_THERE) continue;
+      if (end === NO_MATCH) continue;
       this.type = type;
       return end;
     }
-    return NOT_THERE;
+    return NO_MATCH;
   }
 
   protected readInteger(position: number): number {
@@ -110,30 +120,30 @@ export abstract class LineScanner {
       integer = integer * 10 + (digit - ZERO);
     }
     const digits = at - start;
-    if (digits === 0 || digits > DIGIT_LIMIT) return NOT_THERE;
-    if (bytes[start] === ZERO && (digits > 1 || isNegative)) return NOT_THERE;
+    if (digits === 0 || digits > DIGIT_LIMIT) return NO_MATCH;
+    if (bytes[start] === ZERO && (digits > 1 || isNegative)) return NO_MATCH;
     this.integer = isNegative ? -integer : integer;
     return at;
   }
 
-  /** Answers the position of the quote that ends a string; a string with escapes, control characters or beyond ASCII is not there. */
+  /** Returns the position of the closing quote. Strings with escapes, control characters or non-ASCII bytes do not match. */
   protected findQuote(position: number): number {
     const { bytes } = this;
     for (let at = position; ; at++) {
       const byte = bytes[at]!;
       if (byte === QUOTE) return at;
-      if (!(byte >= SPACE) || byte >= ASCII_END || byte === BACKSLASH) return NOT_THERE;
+      if (!(byte >= SPACE) || byte >= ASCII_END || byte === BACKSLASH) return NO_MATCH;
     }
   }
 
-  /** The value of a line: a pair where pairs are taken apart. */
+  /** The value of a line: a pair if pairs are split. */
   protected readContent(position: number): number {
     if (!this.pairs) return this.readValue(position, this.value);
-    if (this.bytes[position] !== OPEN_BRACKET) return NOT_THERE;
+    if (this.bytes[position] !== OPEN_BRACKET) return NO_MATCH;
     const separator = this.readValue(position + 1, this.key);
-    if (separator === NOT_THERE || this.bytes[separator] !== this.#separator) return NOT_THERE;
+    if (separator === NO_MATCH || this.bytes[separator] !== this.#separator) return NO_MATCH;
     const end = this.readValue(separator + 1, this.value);
-    return end !== NOT_THERE && this.bytes[end] === CLOSE_BRACKET ? end + 1 : NOT_THERE;
+    return end !== NO_MATCH && this.bytes[end] === CLOSE_BRACKET ? end + 1 : NO_MATCH;
   }
 
   protected readValue(position: number, into: ScannedValue): number {
@@ -146,7 +156,7 @@ export abstract class LineScanner {
       into.kind = 'string';
       into.start = position + 1;
       into.end = this.findQuote(position + 1);
-      return into.end === NOT_THERE ? NOT_THERE : into.end + 1;
+      return into.end === NO_MATCH ? NO_MATCH : into.end + 1;
     }
     if (first === OPEN_BRACKET) {
       into.kind = 'array';
@@ -159,7 +169,7 @@ export abstract class LineScanner {
     return end;
   }
 
-  /** Goes by the brackets alone: the text in between is not checked, and must be parsed. */
+  /** Only counts brackets: the text in between is not checked, and must be parsed. */
   #findArrayEnd(position: number): number {
     const { bytes } = this;
     let at = position;
@@ -170,14 +180,14 @@ export abstract class LineScanner {
       else if (byte === CLOSE_BRACKET) depth--;
       else if (byte === QUOTE) {
         at = this.findQuote(at) + 1;
-        if (at === NOT_THERE + 1) return NOT_THERE;
-      } else if (!(byte >= SPACE) || byte >= ASCII_END || byte === BACKSLASH || byte === SEMICOLON) return NOT_THERE;
+        if (at === NO_MATCH + 1) return NO_MATCH;
+      } else if (!(byte >= SPACE) || byte >= ASCII_END || byte === BACKSLASH || byte === SEMICOLON) return NO_MATCH;
     } while (depth > 0);
     return at;
   }
 }
 
-/** A text that is looked for. */
+/** A string to match. */
 export interface Literal {
   readonly length: number;
   readonly text: Uint8Array;

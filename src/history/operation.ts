@@ -31,14 +31,15 @@ export function orderFields(operation: Operation): readonly (readonly [name: str
 /**
  * Splits the value `[key, value]` of a client operation on independent objects. `undefined` for an operation that
  * already has a key, one that is not a client's, and a `fail` or `info` with any other value, because its invocation
- * has the key.
+ * has the key. A `cas` may also be `[key, old, new]`.
  *
  * @throws HistoryError for a client's invocation or `ok` whose value is not a pair
  */
 export function splitPair(operation: Operation): readonly [key: unknown, value: unknown] | undefined {
   if (typeof operation.process === 'string' || operation['key'] !== undefined) return undefined;
-  const { type, value } = operation;
+  const { type, f, value } = operation;
   if (Array.isArray(value) && value.length === 2) return value as [unknown, unknown];
+  if (f === 'cas' && Array.isArray(value) && value.length === 3) return [value[0], value.slice(1)];
   if (type === 'fail' || type === 'info') return undefined;
   throw new HistoryError(`${show(value)} is not a pair; expected [key, value] of independent objects`, {
     field: 'value',

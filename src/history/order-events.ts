@@ -14,11 +14,11 @@ interface PairedEvent extends TimedEvent {
 }
 
 /**
- * Sorts events by time. Equal times, of which a coarse clock gives many, say nothing of what came first. So an operation that
+ * Sorts events by time. Equal times, which are common with a coarse clock, imply no order. So an operation that
  * begins at the time at which another one ends overlaps it, as in Porcupine.
  *
  * @param events in the order of the file
- * @param isClientIrrelevant whether operations of one client may overlap; each then gets a process that is free
+ * @param isClientIrrelevant whether operations of one client may overlap; each then gets an idle process
  */
 export function orderEvents(events: readonly TimedEvent[], isClientIrrelevant: boolean): readonly TimedEvent[] {
   const latest = new Map<unknown, TimedEvent>();
@@ -41,9 +41,9 @@ function isCall({ record }: TimedEvent): boolean {
 }
 
 /**
- * Orders the events of one instant: calls, then clients that return and call again, then returns. With two such clients, any
- * order of lines would put a return of one before a call of the other, so the operations of all but the first by name overlap
- * if they may.
+ * Orders the events of one instant: calls, then clients that return and call again, then returns. With two such
+ * clients, any order of lines would put a return of one before a call of the other, so, if allowed, the operations of
+ * all clients but the first (by name) are made to overlap.
  */
 function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly PairedEvent[] {
   const clients = [...groupBy(tied, ({ record }) => record['process']).values()];
@@ -59,7 +59,7 @@ function callsFirst(tied: readonly PairedEvent[], mayOverlap: boolean): readonly
   return [...others.filter(isCall), ...between, ...others.filter((event) => !isCall(event))];
 }
 
-/** Gives a client as many processes as it has open operations. The field `client` keeps its name. */
+/** Gives a client as many processes as it has pending operations. The field `client` keeps its name. */
 function onFreeProcesses(events: readonly PairedEvent[]): readonly TimedEvent[] {
   const clients = new Map<unknown, (TimedEvent | null)[]>();
   const places = events.map((event) => {

@@ -1,17 +1,22 @@
 import { statSync } from 'node:fs';
+import { isPlainObject } from './canonical.ts';
+import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './clock.ts';
 import { type Columns, ColumnsBuilder } from './columns.ts';
-import { type Conversion, ForeignRecords, isForeign } from './foreign-records.ts';
+import { type Conversion, ForeignRecords, isForeign, timesOf } from './foreign-records.ts';
 import { detectFormat, type Format, type RecordReader, type RecordSink } from './format.ts';
+import { isNemesis } from './fault-names.ts';
 import { HistoryError, locate } from './history-error.ts';
 import { History, Processes } from './history.ts';
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
 import { codeOfType } from './operation.ts';
-import { type LineFormat, LineSkipper, RowReader } from './rows.ts';
+import { OutcomeLog } from './outcome-log.ts';
+import { type LineFormat, LineSkipper, OperationReader, RowReader } from './rows.ts';
+import { locateInReport } from './run-folder.ts';
 import { nameOf, openSource, type Source } from './source.ts';
 
-const NO_REAL_TIME =
-  'has completions only, so it does not say what came before what; ask it for an isolation level that needs no real time';
+export const NO_REAL_TIME =
+  'the history has no invocations, so it has no real-time order; check an isolation level that does not need one';
 
 export interface ReadOptions extends Conversion {
   /** Default: detected from the content. */
@@ -23,9 +28,15 @@ export interface ReadOptions extends Conversion {
    * little, and indices may have gaps. With false, these are errors. Default: true.
    */
   readonly renumber?: boolean;
+  /** Called if the file has numeric times and `timeUnit` is not given. */
+  readonly onAssumedTimeUnit?: (assumed: AssumedTimeUnit) => void;
+  /** Called with the outcomes of all operations, each time that the whole file has been read. */
+  readonly onOutcomes?: (outcomes: OutcomeLog) => void;
+  /** Returns the bytes of a source that is still being written (see `openSource`), or undefined to read it by name. */
+  readonly live?: () => AsyncIterable<Buffer> | undefined;
 }
 
-/** Only what a file needs is loaded: all of it takes longer than most files. */
+/** Readers are loaded on demand, since loading all of them takes longer than reading most files. */
 const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
   json: async () => (await import('./json/read-json.ts')).readJson,
@@ -36,11 +47,12 @@ const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
   plume: async () => (await import('./sessions.ts')).readPlume,
   awdit: async () => (await import('./sessions.ts')).readAwdit,
   dbcop: async () => (await import('./sessions.ts')).readDbcop,
+  'dbcop-text': async () => (await import('./sessions.ts')).readDbcopText,
   'dbcop-binary': async () => (await import('./sessions.ts')).readDbcopBinary,
 };
 
 /**
- * Reads a history from a file or a stream.
+ * Reads a history from a file, a stream, or the folder of an etcd robustness report.
  *
  * @throws HistoryError with file, line and field, for the first error: bytes that do not match the format, a field that
  * violates the schema, or operations that contradict each other
@@ -56,7 +68,7 @@ export async function readHistory(source: Source, options: ReadOptions = {}): Pr
 export type OperationRecord = Pick<Operation, 'process' | 'type' | 'f'> & Partial<Operation>;
 
 /**
- * A history of records in memory, by the rules for lines of a file: what is missing is filled in, and clients may have names.
+ * Builds a history from records in memory. As in a file, missing fields are filled in, and clients may have names.
  *
  * @throws HistoryError with the position of the first invalid record
  */
@@ -87,10 +99,40 @@ export async function readOperations(
     const input = await open(source, options);
     const processes = new Processes();
     let position = 0;
-    return readRecords(input, options, (operation, line) => {
+    const outcomes = options.onOutcomes && new OutcomeLog();
+    const read = await readRecords(input, (operation, line) => {
       processes.step(processes.idOf(operation.process), codeOfType(operation.type), position++);
+      outcomes?.push(operation);
       visit(operation, line);
     });
+    if (outcomes) options.onOutcomes?.(outcomes);
+    return read;
+  });
+}
+
+/**
+ * `readOperations` for a reader that may stop early: `onOutcomes` is called at the start, with a log that then grows,
+ * and `visit` learns at once whether the file records real time. Like `readColumns`, it reads usual lines without a parser.
+ */
+export async function streamOperations(
+  source: Source,
+  options: ReadOptions,
+  visit: (operation: Operation, line: number, hasRealTime: boolean) => void,
+): Promise<void> {
+  await within(source, async () => {
+    const outcomes = new OutcomeLog();
+    options.onOutcomes?.(outcomes);
+    const input = await open(source, options);
+    const { lines, chunks, intake } = input;
+    const processes = new Processes();
+    let position = 0;
+    const take = (operation: Operation, line: number, hasRealTime = true): void => {
+      processes.step(processes.idOf(operation.process), codeOfType(operation.type), position++);
+      outcomes.push(operation);
+      visit(operation, line, hasRealTime);
+    };
+    if (lines === undefined) await readRecords(input, take);
+    else await lines.read(chunks, unusualLines(input), new OperationReader(intake, lines, take), take);
   });
 }
 
@@ -105,14 +147,18 @@ export async function readColumns(source: Source, options: ReadOptions = {}): Pr
     const input = await open(source, options);
     const { lines, chunks, intake } = input;
     const builder = new ColumnsBuilder(lines === undefined ? 0 : expectedLines(input));
+    const outcomes = options.onOutcomes && new OutcomeLog();
+    const take = (operation: Operation): void => {
+      builder.push(operation);
+      outcomes?.push(operation);
+    };
     if (lines !== undefined)
-      await lines.read(chunks, unusualLines(input), new RowReader(intake, builder, lines), (operation) =>
-        builder.push(operation),
-      );
+      await lines.read(chunks, unusualLines(input), new RowReader(intake, builder, lines, outcomes), take);
     else {
-      const { hasRealTime } = await readRecords(input, options, (operation) => builder.push(operation));
+      const { hasRealTime } = await readRecords(input, take);
       if (!hasRealTime) throw new HistoryError(NO_REAL_TIME);
     }
+    if (outcomes) options.onOutcomes?.(outcomes);
     return builder.finish();
   });
 }
@@ -122,12 +168,9 @@ export interface FoundOperations {
   readonly operations: readonly { readonly operation: Operation; readonly line: number }[];
   /** The operations of the nemesis before the last one found. */
   readonly events: readonly Operation[];
-  /** Whether the file has times. Otherwise `time` is the position. */
+  /** Whether the file has times. Otherwise `time` is the index. */
   readonly isTimed: boolean;
 }
-
-/** Names under which harnesses record their faults. */
-const NEMESIS = /nemesis|chaos|fault/i;
 
 /**
  * Finds operations by their indices in a file that was read before. Other lines are skipped without being parsed, if
@@ -145,13 +188,12 @@ export async function findOperations(
   const input = await open(source, options);
   const { lines, chunks, intake } = input;
   const take = (operation: Operation, line: number): void => {
-    if (typeof operation.process === 'string' && NEMESIS.test(operation.process))
-      events.push({ ...operation, process: 'nemesis' });
+    if (isNemesis(operation.process)) events.push({ ...operation, process: 'nemesis' });
     if (missing.delete(operation.index)) operations.push({ operation, line });
     if (missing.size === 0) throw allFound;
   };
   try {
-    if (lines === undefined) await readRecords(input, options, take);
+    if (lines === undefined) await readRecords(input, take);
     else
       await lines.read(
         chunks,
@@ -167,13 +209,13 @@ export async function findOperations(
 }
 
 /** Lower bound for the length of a usual line in bytes. */
-const SHORTEST_LINE = 40;
+const MIN_LINE_BYTES = 40;
 
 /** Estimates the number of lines in a file from the length of its first lines. */
 function expectedLines({ size = 0, head }: Input): number {
   let lines = 1;
   for (let at = head.indexOf(NEWLINE); at >= 0; at = head.indexOf(NEWLINE, at + 1)) lines++;
-  return Math.ceil(Math.min((1.02 * size * lines) / head.length, size / SHORTEST_LINE));
+  return Math.ceil(Math.min((1.02 * size * lines) / head.length, size / MIN_LINE_BYTES));
 }
 
 const NEWLINE = 10;
@@ -184,56 +226,93 @@ interface Input {
   readonly format: Format;
   readonly chunks: AsyncIterable<Buffer>;
   readonly intake: Intake;
-  /** The fast byte-level reader, if it can be used: one operation on each line, and no renaming. */
+  /** The options of the conversion, with the inferred time unit. */
+  readonly conversion: Conversion;
+  /** The fast byte-level reader, if it can be used: one operation on each line, and no conversion. */
   readonly lines: LineFormat | undefined;
 }
 
-async function open(source: Source, options: ReadOptions): Promise<Input> {
-  const { size, head, chunks, close } = await openSource(source);
-  const format = options.format ?? (await formatOf(head, close));
-  const intake = new Intake({ renumber: options.renumber ?? true, independent: options.independent ?? false });
-  const isRenamed = options.names !== undefined || options.sorted === true;
-  const lines = isRenamed ? undefined : await lineFormat(format, head, options);
-  return { size, head, format, chunks, intake, lines };
-}
+/** Formats that do not define the unit of their times. */
+const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'edn'];
 
-async function formatOf(head: Buffer, close: () => Promise<unknown>): Promise<Format> {
+async function open(source: Source, options: ReadOptions): Promise<Input> {
+  const { size, head, chunks, close } = await openSource(source, options.live?.());
   try {
-    return detectFormat(head);
+    const format = options.format ?? detectFormat(head);
+    const hasFreeUnit = FORMATS_WITHOUT_UNIT.includes(format);
+    if (!hasFreeUnit && options.timeUnit !== undefined)
+      throw new HistoryError(`--time-unit (\`timeUnit\`) does not apply to the format ${format}`);
+    const intake = new Intake({ renumber: options.renumber ?? true, independent: options.independent ?? false });
+    const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head) : [];
+    const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
+    const needsConversion =
+      options.names !== undefined || options.sorted === true || timeUnit !== 'ns' || isForeign(sample);
+    const lines = needsConversion ? undefined : await lineFormat(format, head);
+    return { size, head, format, chunks, intake, conversion: { ...options, timeUnit }, lines };
   } catch (error) {
     await close();
     throw error;
   }
 }
 
-async function lineFormat(format: Format, head: Buffer, { renumber }: ReadOptions): Promise<LineFormat | undefined> {
-  const unlessForeign = (lines: LineFormat) => (renumber !== false && isForeign(head, lines.parse) ? undefined : lines);
-  if (format === 'jsonl') return unlessForeign((await import('./json/read-jsonl.ts')).jsonLines);
-  if (format !== 'edn') return undefined;
-  const { isOneMapALine, ednLines } = await import('./edn/read-edn.ts');
-  return isOneMapALine(head) ? unlessForeign(ednLines) : undefined;
+/** The number of records from which the unit of time is inferred. */
+export const SAMPLE_RECORDS = 32;
+const SAMPLE_CHUNK_BYTES = 4096;
+
+/** The head may be a mebibyte long, and a reader decodes a whole chunk at once. */
+async function* inSmallChunks(head: Buffer): AsyncGenerator<Buffer> {
+  for (let at = 0; at < head.length; at += SAMPLE_CHUNK_BYTES) yield head.subarray(at, at + SAMPLE_CHUNK_BYTES);
 }
 
-/** Takes the lines that the fast reader leaves to the parser, whose times may be spelt as for `readRecords`. */
-function unusualLines({ head, intake }: Input): Pick<Intake, 'accept'> {
+/** The first records in the head of a file. Errors are left to the main pass, since the head may end inside a record. */
+async function firstRecords(format: Format, head: Buffer): Promise<readonly unknown[]> {
+  const records: unknown[] = [];
+  const read = await readers[format]();
+  try {
+    await read(inSmallChunks(head), (record) => {
+      if (records.push(record) === SAMPLE_RECORDS) throw new HistoryError('end of the sample');
+    });
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+  }
+  return records;
+}
+
+function assumeTimeUnit(sample: readonly unknown[], { names, onAssumedTimeUnit }: ReadOptions): TimeUnit {
+  // Times that equal the indices mean that the file has no times (see `History.hasTimes`).
+  if (sample.every((record) => isPlainObject(record) && 'index' in record && record['time'] === record['index']))
+    return 'ns';
+  const assumed = inferTimeUnit(sample.flatMap((record) => timesOf(record, names)));
+  if (assumed !== undefined) onAssumedTimeUnit?.(assumed);
+  return assumed?.unit ?? 'ns';
+}
+
+async function lineFormat(format: Format, head: Buffer): Promise<LineFormat | undefined> {
+  if (format === 'jsonl') return (await import('./json/read-jsonl.ts')).jsonLines;
+  if (format !== 'edn') return undefined;
+  const { isOneMapPerLine, ednLines } = await import('./edn/read-edn.ts');
+  return isOneMapPerLine(head) ? ednLines : undefined;
+}
+
+/** Accepts the lines that the fast reader leaves to the parser. Their times may have any form that `readRecords` accepts. */
+function unusualLines({ intake }: Input): Pick<Intake, 'accept'> {
   if (!intake.renumber) return intake;
-  const records = new ForeignRecords(() => undefined, head, {});
+  const records = new ForeignRecords(() => undefined, {});
   return { accept: (record) => intake.accept(records.withTime(record, intake.sequence.isTimed)) };
 }
 
 async function readRecords(
-  { head, format, chunks, intake }: Input,
-  { renumber = true, ...conversion }: ReadOptions,
-  take: (operation: Operation, line: number) => void,
+  { format, chunks, intake, conversion }: Input,
+  take: (operation: Operation, line: number, hasRealTime: boolean) => void,
 ): Promise<{ readonly hasRealTime: boolean }> {
   const accept: RecordSink = (record, line) => {
     try {
-      take(intake.accept(record), line);
+      take(intake.accept(record), line, records.hasRealTime);
     } catch (error) {
       throw locate(error, { line });
     }
   };
-  const records = new ForeignRecords(accept, head, conversion);
+  const records: ForeignRecords = new ForeignRecords(accept, conversion);
   const convert: RecordSink = (record, line) => {
     try {
       records.push(record, line);
@@ -242,7 +321,7 @@ async function readRecords(
     }
   };
   const read = await readers[format]();
-  await read(chunks, renumber ? convert : accept);
+  await read(chunks, intake.renumber ? convert : accept);
   records.finish();
   return records;
 }
@@ -257,7 +336,7 @@ export async function locateInFile(error: unknown, path: string, options: ReadOp
   if (!(error instanceof HistoryError) || error.place.operation === undefined || error.place.line !== undefined)
     return error;
   if (!statSync(path).isFile()) return error.within({ file: path });
-  const { head, format, chunks } = await open(path, options);
+  const { format, chunks, conversion } = await open(path, options);
   let left = error.place.operation;
   let located = error;
   const stop = (_: unknown, line: number): void => {
@@ -266,7 +345,7 @@ export async function locateInFile(error: unknown, path: string, options: ReadOp
     throw located;
   };
   try {
-    const records = new ForeignRecords(stop, head, options);
+    const records = new ForeignRecords(stop, conversion);
     const read = await readers[format]();
     await read(chunks, (record, line) => records.push(record, line));
     records.finish();
@@ -280,6 +359,6 @@ async function within<Result>(source: Source, read: () => Promise<Result>): Prom
   try {
     return await read();
   } catch (error) {
-    throw locate(error, { file: nameOf(source) });
+    throw locate(typeof source === 'string' ? locateInReport(error, source) : error, { file: nameOf(source) });
   }
 }

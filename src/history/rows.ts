@@ -1,10 +1,12 @@
-import type { ValueTable } from './canonical.ts';
+import { ValueTable } from './canonical.ts';
 import type { ColumnsBuilder } from './columns.ts';
 import { locate } from './history-error.ts';
 import type { Intake } from './intake.ts';
-import { type LineScanner, NOT_THERE, type ScannedValue } from './line-scanner.ts';
+import { type LineScanner, NO_MATCH, type ScannedValue } from './line-scanner.ts';
 import type { Operation } from './operation.generated.ts';
+import type { OutcomeLog } from './outcome-log.ts';
 import { decodeLine, lineBlocks } from './source.ts';
+import { OPERATION_TYPES } from './operation.ts';
 
 const NEWLINE = 10;
 
@@ -14,7 +16,7 @@ export interface LineFormat {
   scanner(pairs: boolean): LineScanner;
   /** Parses an array; may throw any error. */
   parse(text: string): unknown;
-  /** Offers each line to `usual`, and passes the operations of the lines that it refuses to `take`. */
+  /** Offers each line to `usual`, and passes the operations of the lines that it rejects to `take`. */
   read(
     chunks: AsyncIterable<Buffer>,
     intake: Pick<Intake, 'accept'>,
@@ -27,11 +29,11 @@ export interface LineFormat {
 export interface UsualLines {
   /** Takes the bytes of the next lines. */
   open(bytes: Buffer): void;
-  /** Returns the start of the next line; NOT_THERE, without any change, for a line that the parser must read. */
-  readUsual(start: number): number;
+  /** Returns the start of the next line; NO_MATCH, without any change, for a line that the parser must read. */
+  readUsual(start: number, line: number): number;
 }
 
-/** Offers each line to `usual`, and passes the text of those that it refuses to `parse`. */
+/** Offers each line to `usual`, and passes the text of those that it rejects to `parse`. */
 export async function readLines(
   chunks: AsyncIterable<Buffer>,
   usual: UsualLines,
@@ -42,8 +44,8 @@ export async function readLines(
     usual.open(bytes);
     for (let start = 0, next = 0; start < bytes.length; start = next) {
       line++;
-      next = usual.readUsual(start);
-      if (next !== NOT_THERE) continue;
+      next = usual.readUsual(start, line);
+      if (next !== NO_MATCH) continue;
       next = bytes.indexOf(NEWLINE, start) + 1 || bytes.length;
       parse(decodeLine(bytes, start, next, line), line, ended);
     }
@@ -77,10 +79,10 @@ export class LineSkipper implements UsualLines {
   readUsual(start: number): number {
     const scanner = this.#scanner;
     const next = scanner.scan(start);
-    if (next === NOT_THERE) return NOT_THERE;
+    if (next === NO_MATCH) return NO_MATCH;
     const { sequence } = this.#intake;
-    if (this.#wanted.has(scanner.index < 0 ? sequence.nextIndex : scanner.index)) return NOT_THERE;
-    sequence.take(scanner.index, scanner.time);
+    if (this.#wanted.has(scanner.index < 0 ? sequence.nextIndex : scanner.index)) return NO_MATCH;
+    sequence.advance(scanner.index, scanner.time, scanner.type);
     this.#intake.nameClient(scanner.process, scanner.type);
     return next;
   }
@@ -94,9 +96,11 @@ export class RowReader implements UsualLines {
   readonly #values: ScannedIds;
   readonly #keys: ScannedIds;
   readonly #fs: ScannedNames;
+  readonly #outcomes: OutcomeLog | undefined;
   #bytes: Buffer = Buffer.alloc(0);
 
-  constructor(intake: Intake, builder: ColumnsBuilder, { scanner, parse }: LineFormat) {
+  constructor(intake: Intake, builder: ColumnsBuilder, { scanner, parse }: LineFormat, outcomes?: OutcomeLog) {
+    this.#outcomes = outcomes;
     this.#intake = intake;
     this.#builder = builder;
     this.#scanner = scanner(intake.independent);
@@ -113,19 +117,89 @@ export class RowReader implements UsualLines {
   readUsual(start: number): number {
     const scanner = this.#scanner;
     const next = scanner.scan(start);
-    if (next === NOT_THERE) return NOT_THERE;
+    if (next === NO_MATCH) return NO_MATCH;
     const { kind, integer } = scanner.value;
     const isPlain = kind === 'null' || kind === 'integer';
-    if (!isPlain && !this.#values.take(this.#bytes, scanner.value)) return NOT_THERE;
-    if (scanner.pairs && !this.#keys.take(this.#bytes, scanner.key)) return NOT_THERE;
-    const index = this.#intake.sequence.take(scanner.index, scanner.time);
+    if (!isPlain && !this.#values.take(this.#bytes, scanner.value)) return NO_MATCH;
+    if (scanner.pairs && !this.#keys.take(this.#bytes, scanner.key)) return NO_MATCH;
+    const index = this.#intake.sequence.advance(scanner.index, scanner.time, scanner.type);
     const builder = this.#builder;
-    const process = builder.processes.idOf(this.#intake.nameClient(scanner.process, scanner.type));
+    const client = this.#intake.nameClient(scanner.process, scanner.type);
+    const process = builder.processes.idOf(client);
     const f = this.#fs.idOf(this.#bytes, scanner.fStart, scanner.fEnd);
     const key = scanner.pairs ? this.#keys.id() : -1;
     const value = kind === 'null' ? 0 : isPlain ? builder.values.idOf(integer) : this.#values.id();
     builder.pushRow(index, process, scanner.type, f, value, key);
+    const time = this.#intake.sequence.lastTime ?? index;
+    this.#outcomes?.pushRow(index, time, client, scanner.type, builder.fs.values[f] as string);
     return next;
+  }
+}
+
+/** Reads lines of the usual form into the operations that the parser and `Intake.accept` would make of them. */
+export class OperationReader implements UsualLines {
+  readonly #intake: Intake;
+  readonly #parse: LineFormat['parse'];
+  readonly #take: (operation: Operation, line: number) => void;
+  /** A value `[key, value]` needs no parser if it is scanned as a pair, even if the intake does not split it. */
+  readonly #pairs: LineScanner;
+  readonly #plain: LineScanner;
+  #scanner: LineScanner;
+  readonly #names = new ValueTable();
+  readonly #fs = new ScannedNames(this.#names);
+  #bytes: Buffer = Buffer.alloc(0);
+
+  constructor(intake: Intake, { scanner, parse }: LineFormat, take: (operation: Operation, line: number) => void) {
+    this.#intake = intake;
+    this.#parse = parse;
+    this.#take = take;
+    this.#scanner = this.#pairs = scanner(true);
+    this.#plain = scanner(false);
+  }
+
+  open(bytes: Buffer): void {
+    this.#bytes = bytes;
+    this.#pairs.open(bytes);
+    this.#plain.open(bytes);
+    this.#scanner = this.#pairs;
+  }
+
+  readUsual(start: number, line: number): number {
+    const { independent, sequence } = this.#intake;
+    let next = this.#scanner.scan(start);
+    if (next === NO_MATCH && !independent) next = (this.#scanner = this.#plain).scan(start);
+    if (next === NO_MATCH) return NO_MATCH;
+    const scanner = this.#scanner;
+    const key = scanner.pairs ? this.#valueOf(scanner.key) : null;
+    const value = this.#valueOf(scanner.value);
+    if (key === undefined || value === undefined) return NO_MATCH;
+    const index = sequence.advance(scanner.index, scanner.time, scanner.type);
+    const operation: Operation = {
+      index,
+      time: sequence.lastTime ?? index,
+      process: this.#intake.nameClient(scanner.process, scanner.type),
+      type: OPERATION_TYPES[scanner.type]!,
+      f: this.#names.values[this.#fs.idOf(this.#bytes, scanner.fStart, scanner.fEnd)] as string,
+      value: scanner.pairs && !independent ? [key, value] : value,
+    };
+    if (operation.process !== scanner.process) operation['client'] = `client ${scanner.process}`;
+    if (independent) operation['key'] = key;
+    this.#take(operation, line);
+    return next;
+  }
+
+  /** Undefined if the text cannot be parsed. */
+  #valueOf({ kind, integer, start, end }: ScannedValue): unknown {
+    if (kind === 'integer') return integer;
+    if (kind === 'null') return null;
+    const pair = kind === 'array' ? this.#scanner.integerPairAt(start) : undefined;
+    if (pair !== undefined) return pair;
+    const text = this.#bytes.toString('latin1', start, end);
+    try {
+      return kind === 'string' ? text : this.#parse(text);
+    } catch {
+      return undefined;
+    }
   }
 }
 

@@ -17,7 +17,7 @@ interface Transaction {
  * Passes on the transactions of checkers that record sessions but no real time. Each transaction becomes a completion
  * without an invocation. These formats use 0 for the initial value; it becomes null unless some transaction writes 0.
  */
-function handOver(transactions: Iterable<Transaction>, sink: RecordSink): void {
+function emitTransactions(transactions: Iterable<Transaction>, sink: RecordSink): void {
   const all = [...transactions].filter(({ steps }) => steps.length > 0);
   const written = new Set(
     all.flatMap(({ steps }) => steps.filter(([f, , value]) => f === 'w' && value === 0).map(([, key]) => key)),
@@ -45,13 +45,13 @@ export async function readPlume(chunks: AsyncIterable<Buffer>, sink: RecordSink)
   await forEachLine(chunks, (text, line) => {
     const [, f, key, value, session, number] = PLUME.exec(text) ?? [];
     if (f === undefined)
-      throw new HistoryError('is no step; expected r(key,value,session,transaction) or w(…)', { line });
+      throw new HistoryError('invalid line; expected r(key,value,session,transaction) or w(…)', { line });
     const name = `${session} ${number}`;
     const known = transactions.get(name) ?? { session: Number(session), line, steps: [], isCommitted: true };
     transactions.set(name, known);
     known.steps.push([f, integerOf(key!), integerOf(value!)]);
   });
-  handOver(transactions.values(), sink);
+  emitTransactions(transactions.values(), sink);
 }
 
 const AWDIT = /^([rw]) (\d+) (\d+)$/;
@@ -69,9 +69,9 @@ export async function readAwdit(chunks: AsyncIterable<Buffer>, sink: RecordSink)
     else if (/^(?:-{3,}|={3,})$/.test(text)) {
       const session = current.session + (text.startsWith('=') ? 1 : 0);
       transactions.push((current = { session, line: line + 1, steps: [], isCommitted: true }));
-    } else throw new HistoryError('is no step; expected "r key value", "w key value", "-----" or "====="', { line });
+    } else throw new HistoryError('invalid line; expected "r key value", "w key value", "-----" or "====="', { line });
   });
-  handOver(transactions, sink);
+  emitTransactions(transactions, sink);
 }
 
 /** An access in dbcop's JSON: the variable that an event reads or writes, and its version. */
@@ -91,17 +91,18 @@ export async function readDbcop(chunks: AsyncIterable<Buffer>, sink: RecordSink)
     const sessions = isPlainObject(value) ? value['data'] : [value];
     if (!Array.isArray(sessions)) throw new HistoryError(`${show(value)} has no list of sessions`, { line });
     for (const all of sessions) {
-      if (!Array.isArray(all)) throw new HistoryError(`${show(all)} is no list of transactions`, { line });
+      if (!Array.isArray(all)) throw new HistoryError(`${show(all)} is not a list of transactions`, { line });
       for (const transaction of all) {
         const { events, success, committed = success } = isPlainObject(transaction) ? transaction : {};
-        if (!Array.isArray(events)) throw new HistoryError(`${show(transaction)} has no list of events`, { line });
+        if (!Array.isArray(events))
+          throw new HistoryError(`${show(transaction)} is not a transaction with a list of events`, { line });
         const steps = events.map((event) => stepOf(event, line));
         transactions.push({ session, line, steps, isCommitted: committed === true });
       }
       session++;
     }
   });
-  handOver(transactions, sink);
+  emitTransactions(transactions, sink);
 }
 
 function stepOf(event: unknown, line: number): MicroOperation {
@@ -110,16 +111,46 @@ function stepOf(event: unknown, line: number): MicroOperation {
   if (typeof write === 'boolean') return [write ? 'w' : 'r', key, value ?? 0];
   const access = read ?? written;
   if (!isPlainObject(access))
-    throw new HistoryError(`${show(event)} is no event; expected {"Read": …} or {"Write": …}`, { line });
+    throw new HistoryError(`${show(event)} is not a valid event; expected {"Read": …} or {"Write": …}`, { line });
   const { variable, version } = access as unknown as DbcopAccess;
-  return [read === undefined ? 'w' : 'r', variable, version ?? 0];
+  return [read === undefined ? 'w' : 'r', variable, version ?? null];
+}
+
+const DBCOP_TRANSACTIONS = /^(?:\[[^\][]*\]!?\s*)+$/;
+const DBCOP_EVENT = /^([\p{L}\p{N}_]+)(?::=(\d+)|==(\d+|\?))$/u;
+
+/**
+ * Reads dbcop's text format: transactions such as `[x==1 y:=2]`, followed by `!` if they aborted. `x==?` reads the
+ * initial value, a line of dashes separates sessions, and `//` begins a comment.
+ */
+export async function readDbcopText(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+  const transactions: Transaction[] = [];
+  let session = 0;
+  await forEachLine(chunks, (whole, line) => {
+    const text = whole.split('//', 1)[0]!.trimEnd();
+    if (/^-+$/.test(text)) session++;
+    else if (DBCOP_TRANSACTIONS.test(text))
+      for (const [, events, aborted] of text.matchAll(/\[([^\]]*)\](!?)/g)) {
+        const steps = (events!.match(/\S+/g) ?? []).map((event) => parseDbcopEvent(event, line));
+        transactions.push({ session, line, steps, isCommitted: aborted === '' });
+      }
+    else if (text !== '')
+      throw new HistoryError(`invalid line ${show(text)}; expected transactions such as [x==1 y:=2], or ---`, { line });
+  });
+  emitTransactions(transactions, sink);
+}
+
+function parseDbcopEvent(event: string, line: number): MicroOperation {
+  const [, key, written, read] = DBCOP_EVENT.exec(event) ?? [];
+  if (key === undefined) throw new HistoryError(`invalid event ${show(event)}; expected x:=1, x==1 or x==?`, { line });
+  return written === undefined ? ['r', key, read === '?' ? null : integerOf(read!)] : ['w', key, integerOf(written)];
 }
 
 const INTEGER_BYTES = 8;
 
 /**
- * Reads dbcop's binary file, as its runs, PolySI and AWDIT have it: the parameters, three texts (what ran, and when), and sessions of transactions of
- * events. Before a list is its length.
+ * Reads dbcop's binary file, which PolySI and AWDIT also use: the parameters, three strings (a description and
+ * two dates), and sessions of transactions of events. Each list is prefixed with its length.
  */
 export async function readDbcopBinary(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
   const pieces: Buffer[] = [];
@@ -129,9 +160,9 @@ export async function readDbcopBinary(chunks: AsyncIterable<Buffer>, sink: Recor
   try {
     position += DBCOP_PARAMETERS * INTEGER_BYTES;
     for (let text = 0; text < 3; text++) skip(Number(readInteger()));
-    handOver(readList(readSession).flat(), sink);
+    emitTransactions(readList(readSession).flat(), sink);
   } catch (error) {
-    throw error instanceof RangeError ? new HistoryError('the file is cut off or damaged') : error;
+    throw error instanceof RangeError ? new HistoryError('the file is truncated or corrupt') : error;
   }
 
   function skip(length: number): void {
@@ -148,11 +179,11 @@ export async function readDbcopBinary(chunks: AsyncIterable<Buffer>, sink: Recor
     return bytes.readUInt8(position++) === 1;
   }
 
-  function readList<Item>(readItem: (place: number) => Item): Item[] {
+  function readList<Item>(readItem: (index: number) => Item): Item[] {
     const length = Number(readInteger());
-    // Every item takes a byte at least.
+    // Every item takes at least one byte.
     if (length > bytes.length - position) throw new RangeError();
-    return Array.from({ length }, (_, place) => readItem(place));
+    return Array.from({ length }, (_, i) => readItem(i));
   }
 
   function readSession(session: number): Transaction[] {

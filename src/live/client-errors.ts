@@ -1,19 +1,19 @@
 /**
- * Throw this for an operation that certainly has no effect: it is recorded as `fail`. Without a `cause`, it is a normal
- * answer, and the connection stays in use.
+ * Throw this for an operation that definitely had no effect: it is recorded as `fail`. Without a `cause`, it is a normal
+ * response, and the connection stays in use.
  */
 export class Refused extends Error {
   override readonly name = 'Refused';
 }
 
-/** Whether an error is a normal answer, after which the connection can be used again. */
-export function isAnswer(error: unknown): boolean {
+/** Whether an error is a normal response, after which the connection can be reused. */
+export function isRejection(error: unknown): boolean {
   // Checks the name, since a user's store file may import the class from another copy of this package.
   return error instanceof Error && error.name === 'Refused' && error.cause === undefined;
 }
 
 /** Whether an error is a bug in the client's code, and not a failure of the store or the connection. */
-export function isMistake(error: unknown): boolean {
+export function isClientBug(error: unknown): boolean {
   // `fetch` throws a TypeError for lost connections, with the original error as its cause.
   return error instanceof ReferenceError || (error instanceof TypeError && error.cause === undefined);
 }
@@ -21,7 +21,7 @@ export function isMistake(error: unknown): boolean {
 /** The text of an error and, for a bug in the client, the line of code that threw it. */
 export function describeError(error: unknown): string {
   const line =
-    error instanceof Error && isMistake(error)
+    error instanceof Error && isClientBug(error)
       ? error.stack?.split('\n').find((text) => /^ +at /.test(text))
       : undefined;
   return line === undefined ? String(error) : `${String(error)}${line.replace(/^ +/, ' ')}`;
@@ -29,20 +29,20 @@ export function describeError(error: unknown): string {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** A kind of error after which the operation certainly has no effect. */
+/** A kind of error that proves that the operation had no effect. */
 export interface DefiniteFailure {
   readonly library: string;
   readonly error: string;
   matches(error: Fields, className: string, message: string): boolean;
 }
 
-/** Redis replies with these errors before it executes a command. */
-const REDIS_REFUSALS =
-  /^(READONLY|LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|OOM|MISCONF|EXECABORT|NOAUTH|NOPERM|WRONGTYPE)\b/;
+/** Redis sends these errors before it executes a command. */
+const REDIS_REJECTIONS = /^(READONLY|LOADING|MASTERDOWN|CLUSTERDOWN|NOREPLICAS|OOM|MISCONF|EXECABORT|NOAUTH|NOPERM)\b/;
 
 /**
- * SQLSTATE codes of PostgreSQL for a transaction that was rolled back: serialization failure, deadlock, unique and
- * exclusion violations, statement timeout, read-only transaction, and servers that start, stop or recover.
+ * SQLSTATE codes of PostgreSQL for a transaction that was rolled back or never started: serialization failure, deadlock,
+ * unique and exclusion violations, cancelled statement, read-only transaction, and a server that accepts no connections.
+ * 57P01 (terminated connection) is not among them: it can arrive between a commit and its acknowledgement.
  */
 const POSTGRES_ROLLBACKS: ReadonlySet<unknown> = new Set([
   '40001',
@@ -51,33 +51,42 @@ const POSTGRES_ROLLBACKS: ReadonlySet<unknown> = new Set([
   '23P01',
   '57014',
   '25006',
-  '57P01',
   '57P03',
 ]);
 
+/** The errors that abort a DuckDB transaction. Its client reports nothing but the message. */
+const DUCKDB_ROLLBACKS =
+  /^(TransactionContext Error: (Conflict on |Failed to commit: PRIMARY KEY or UNIQUE)|Constraint Error: Duplicate key)/;
+
 /**
- * Errors of client libraries for operations that certainly have no effect. After any other error of a write, the
- * outcome is unknown: the server may have executed it, or may do so later. Each entry was observed with the named
- * version.
+ * Errors of client libraries that prove that an operation had no effect. After any other error, the server may have
+ * executed the operation, or may do so later. Each entry was observed with the named version.
  */
 export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
   {
-    library: 'node:net, and every client that passes its errors on',
-    error: 'the connection was never made (`syscall` is `connect`)',
-    matches: ({ syscall }) => syscall === 'connect',
+    library: 'node:net, and clients that pass on its errors',
+    error: 'the connection was never established (`syscall` is `connect`)',
+    matches: ({ syscall }, className) => className === 'Error' && syscall === 'connect',
   },
   {
-    library: 'fetch (undici)',
-    error: 'the connection was not made in time (`UND_ERR_CONNECT_TIMEOUT`)',
+    library: 'undici',
+    error: 'the connection was not established in time (`UND_ERR_CONNECT_TIMEOUT`)',
     matches: ({ code }) => code === 'UND_ERR_CONNECT_TIMEOUT',
   },
   {
     library: 'ioredis 6.2.0, redis 6.4.0',
-    error: 'the server refused the command: READONLY, LOADING, NOREPLICAS, OOM, EXECABORT …; not from EVAL',
-    matches: ({ command }, className, message) =>
+    error: 'the server rejected a command other than a script: READONLY, LOADING, NOREPLICAS, OOM, EXECABORT …',
+    matches: (error, className, message) =>
       /^(ReplyError|SimpleError|ErrorReply)$/.test(className) &&
-      REDIS_REFUSALS.test(message) &&
-      !/^(eval|evalsha|fcall)$/i.test(String((command as Fields | undefined)?.['name'])),
+      REDIS_REJECTIONS.test(message) &&
+      !isFromScript(error, message),
+  },
+  {
+    // The errors of node-redis do not name their command, and a script may return this one unchanged after a write.
+    library: 'ioredis 6.2.0',
+    error: 'WRONGTYPE of a command other than a script',
+    matches: (error, className, message) =>
+      className === 'ReplyError' && message.startsWith('WRONGTYPE') && !isFromScript(error, message),
   },
   {
     library: 'redis 6.4.0',
@@ -89,14 +98,12 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
   },
   {
     library: 'pg 8.23.1',
-    error: 'the pool found no connection, or the client had lost its own before the statement',
-    matches: (_error, _className, message) =>
-      message === 'timeout exceeded when trying to connect' ||
-      message.endsWith('connection error and is not queryable'),
+    error: 'the pool had no connection in time',
+    matches: (_error, _className, message) => message === 'timeout exceeded when trying to connect',
   },
   {
     library: 'pg 8.23.1, postgres 4.3.0',
-    error: 'the server rolled the transaction back (SQLSTATE 40001, 40P01, 23505, 57014, 57P01 …)',
+    error: 'the server rolled the transaction back (SQLSTATE 40001, 40P01, 23505, 57014 …)',
     matches: ({ code, severity }) => severity !== undefined && POSTGRES_ROLLBACKS.has(code),
   },
   {
@@ -105,21 +112,67 @@ export const DEFINITE_FAILURES: readonly DefiniteFailure[] = [
     matches: ({ code }) => code === 'QUEUE_TIMEOUT',
   },
   {
-    library: '@aws-sdk/client-dynamodb 3.1189.0',
+    library: 'mysql2 3.27.0',
+    error: "a deadlock (1213), or a conflict under MariaDB's `innodb_snapshot_isolation` (1020)",
+    matches: ({ errno, sqlState }) => sqlState !== undefined && (errno === 1213 || errno === 1020),
+  },
+  {
+    library: 'mongodb 7.10.1',
     error:
-      '`ConditionalCheckFailedException` of the first attempt; a later one may be refused for what the first has written',
-    matches: ({ name, $metadata }) =>
-      name === 'ConditionalCheckFailedException' && ($metadata as Fields | undefined)?.['attempts'] === 1,
+      'the server aborted the transaction: `WriteConflict` or `NoSuchTransaction` with the label `TransientTransactionError`',
+    matches: ({ code, errorLabels }, className) =>
+      className === 'MongoServerError' &&
+      (code === 112 || code === 251) &&
+      Array.isArray(errorLabels) &&
+      errorLabels.includes('TransientTransactionError'),
+  },
+  {
+    library: '@duckdb/node-api 2.0.0-r.1',
+    error: '"Conflict on update", "Conflict on tuple deletion", or a duplicate key',
+    matches: (_error, _className, message) => DUCKDB_ROLLBACKS.test(message),
+  },
+  {
+    library: '@tursodatabase/database 0.8.4',
+    error: '"Write-write conflict"',
+    matches: (_error, _className, message) => message === 'step failed: Write-write conflict',
+  },
+  {
+    library: '@aws-sdk/client-dynamodb 3.1189.0',
+    error: '`ConditionalCheckFailedException` of the first attempt',
+    matches: (error) => error['name'] === 'ConditionalCheckFailedException' && awsAttempts(error) === 1,
   },
 ];
 
-/** The outcome of an operation that threw: `fail` if it certainly has no effect, `info` if this is unknown. */
-export function outcomeOf(error: unknown): 'fail' | 'info' {
-  for (let cause = error, depth = 0; cause instanceof Error && depth < 8; cause = cause.cause, depth++) {
-    if (cause.name === 'Refused') return 'fail';
-    const { message, constructor } = cause;
-    const fields = cause as unknown as Fields;
-    if (DEFINITE_FAILURES.some((known) => known.matches(fields, constructor.name, message))) return 'fail';
+/** ioredis names the command in a field; Redis 7 names the script in the message. */
+function isFromScript({ command }: Fields, message: string): boolean {
+  const name = String((command as Fields | undefined)?.['name']);
+  return /^(eval|evalsha|fcall)$/i.test(name) || /@user_(script|function)/.test(message);
+}
+
+/** How often the AWS SDK sent a request; undefined for the errors of other libraries. */
+function awsAttempts({ $metadata }: Fields): unknown {
+  return ($metadata as Fields | undefined)?.['attempts'];
+}
+
+/**
+ * The error inside a wrapper that stands for a single attempt. The `cause` of other errors may be that of the last of
+ * several requests: `fetch` follows redirects, and MongoDB's driver repeats a commit whose reply was lost.
+ */
+function unwrap(error: Error & Fields): unknown {
+  if (error.name.startsWith('Sequelize')) return error['parent'];
+  return ['Error', 'DrizzleQueryError'].includes(error.constructor.name) ? error.cause : undefined;
+}
+
+const MAX_WRAPPERS = 8;
+
+/** The outcome of an operation that threw: `fail` if no attempt can have taken effect, otherwise `info` (unknown). */
+export function outcomeOf(thrown: unknown): 'fail' | 'info' {
+  for (let inner = thrown, depth = 0; inner instanceof Error && depth <= MAX_WRAPPERS; depth++) {
+    const error = inner as Error & Fields;
+    if (error.name === 'Refused') return 'fail';
+    if (Number(awsAttempts(error)) > 1) return 'info';
+    if (DEFINITE_FAILURES.some((known) => known.matches(error, error.constructor.name, error.message))) return 'fail';
+    inner = unwrap(error);
   }
   return 'info';
 }

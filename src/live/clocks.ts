@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findProgram } from './machine.ts';
+import { compileLibrary, DERIVED_CLOCKS } from './preload.ts';
 
 /** Environment variable with the path of a node's offset file. */
 const VARIABLE = 'CAPCHECK_CLOCK';
@@ -39,22 +40,7 @@ int clock_gettime(clockid_t clock, struct timespec *now) {
   now->tv_nsec = nanos % 1000000000;
   return 0;
 }
-
-int gettimeofday(struct timeval *restrict now, void *restrict zone) {
-  struct timespec exact;
-  clock_gettime(CLOCK_REALTIME, &exact);
-  now->tv_sec = exact.tv_sec;
-  now->tv_usec = exact.tv_nsec / 1000;
-  return 0;
-}
-
-time_t time(time_t *seconds) {
-  struct timespec exact;
-  clock_gettime(CLOCK_REALTIME, &exact);
-  if (seconds) *seconds = exact.tv_sec;
-  return exact.tv_sec;
-}
-`;
+${DERIVED_CLOCKS}`;
 
 /**
  * Shifts the wall clocks of servers while they run, separately for each node. Works for programs that read the clock
@@ -66,8 +52,7 @@ export class Clocks {
   /** @param folder a folder that all servers can read */
   constructor(folder: string, nodes: readonly string[]) {
     this.#folder = folder;
-    const compile = ['-shared', '-fPIC', '-O2', '-x', 'c', '-', '-o', this.#shim];
-    execFileSync('cc', compile, { input: SHIM, stdio: ['pipe', 'ignore', 'pipe'] });
+    compileLibrary(SHIM, this.#shim);
     for (const node of nodes) writeFileSync(this.#fileOf(node), Buffer.alloc(8));
   }
 
@@ -94,7 +79,7 @@ export class Clocks {
   }
 }
 
-/** The same for programs in Go, as a file of its package `time`. */
+/** The equivalent for Go programs, as an extra file in package `time`. */
 const GO_SHIM = `package time
 
 import (
@@ -133,17 +118,18 @@ func shiftClock(seconds int64, nanos int32) (int64, int32) {
 const GO_NOW = /^func Now\(\) Time \{\n\tsec, nsec, mono := \w+\(\)\n/m;
 
 /**
- * Writes what `go build -overlay` needs to build a program whose clock can be wrong: Go's own file with a line more in `time.Now`.
+ * Writes the overlay for `go build -overlay` that makes a program's clock adjustable: a copy of Go's source with one
+ * extra line in `time.Now`.
  *
- * @returns the path for `-overlay`
- * @throws Error without Go, or if `time.Now` of this version reads the time in another way
+ * @returns the path to pass to `-overlay`
+ * @throws Error if Go is missing, or this version implements `time.Now` differently
  */
 export function writeGoOverlay(folder: string): string {
   const root = execFileSync('go', ['env', 'GOROOT'], { encoding: 'utf8' }).trim();
   const original = join(root, 'src', 'time', 'time.go');
   const source = readFileSync(original, 'utf8');
   const changed = source.replace(GO_NOW, (beginning) => `${beginning}\tsec, nsec = shiftClock(sec, nsec)\n`);
-  if (changed === source) throw new Error(`time.Now in ${original} is not as expected`);
+  if (changed === source) throw new Error(`cannot patch time.Now in ${original}: unexpected source`);
   const files = { 'time.go': changed, 'capcheck_clock.go': GO_SHIM };
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
@@ -153,8 +139,8 @@ export function writeGoOverlay(folder: string): string {
   return overlay;
 }
 
-/** Whether a program is written in Go and built without that overlay, so that it asks the kernel for the time. */
-export function asksKernel(program: string): boolean {
+/** Whether a program is written in Go and built without the overlay, so that it reads the kernel's clock directly. */
+export function readsKernelClock(program: string): boolean {
   const path = findProgram(program);
   if (path === undefined) return false;
   const content = readFileSync(path);

@@ -5,7 +5,7 @@ import type { Topology } from '../simulation/topology.ts';
 import { Clocks } from './clocks.ts';
 import { DataFolders } from './data-folders.ts';
 import { isInsideNamespaces, NamespaceNetwork } from './namespaces.ts';
-import { isMistake, describeError } from './client-errors.ts';
+import { isClientBug, describeError } from './client-errors.ts';
 import type { Link, Network } from './network.ts';
 import { ProxyNetwork } from './proxies.ts';
 import { ServerProcess } from './server-process.ts';
@@ -16,9 +16,9 @@ import { within } from './within.ts';
 const READY_MILLIS = 60_000;
 const RETRY_MILLIS = 50;
 
-/** The nodes of a store by name. Each is a zone of its own, so that a zone partition isolates one node. */
+/** The nodes of a store by name. Each is its own zone, so that a zone partition isolates one node. */
 export function topologyOf({ nodes = 3 }: Store): Topology {
-  const names = Array.from({ length: nodes }, (_, nth) => `n${nth + 1}`);
+  const names = Array.from({ length: nodes }, (_, i) => `n${i + 1}`);
   return {
     servers: names.map((name) => ({ name, votes: true, rack: name, zone: name, region: 'local' })),
     clients: [],
@@ -31,7 +31,7 @@ export class LiveCluster {
   readonly #setting: string;
   readonly network: Network;
   readonly disks: DataFolders;
-  /** Undefined if clocks can't be shifted. */
+  /** Undefined if clocks cannot be shifted. */
   readonly clocks: Clocks | undefined;
   readonly servers: readonly ServerProcess[];
   readonly topology: Topology;
@@ -71,7 +71,7 @@ export class LiveCluster {
   /**
    * Starts all servers, and waits until clients can connect.
    *
-   * @throws StoreError when a server ends or doesn't answer
+   * @throws StoreError when a server exits or does not respond
    */
   async start(): Promise<void> {
     for (const server of this.servers) this.startServer(server);
@@ -134,9 +134,9 @@ export class LiveCluster {
   }
 
   /**
-   * Connects a client to each node, and retries until the node answers.
+   * Connects a client to each node, and retries until the node responds.
    *
-   * @throws StoreError when a server has ended, or doesn't answer in time
+   * @throws StoreError when a server has exited, or does not respond in time
    */
   connectToAll(): Promise<readonly StoreClient[]> {
     const end = Date.now() + READY_MILLIS;
@@ -147,9 +147,9 @@ export class LiveCluster {
             return await this.connect(node, end - Date.now());
           } catch (error) {
             const ended = this.servers.find((server) => server.node === node.name && !server.isRunning);
-            if (ended !== undefined) throw new StoreError(`a server of ${node.name} has ended:\n${ended.lastWords()}`);
-            if (isMistake(error) || Date.now() >= end)
-              throw new StoreError(`no client can connect to ${node.name}: ${describeError(error)}`, { cause: error });
+            if (ended !== undefined) throw new StoreError(`a server of ${node.name} exited:\n${ended.lastOutput()}`);
+            if (isClientBug(error) || Date.now() >= end)
+              throw new StoreError(`cannot connect to ${node.name}: ${describeError(error)}`, { cause: error });
             await sleep(RETRY_MILLIS);
           }
         }
@@ -164,13 +164,13 @@ export class LiveCluster {
 
   #serversOf(node: LiveNode): readonly ServerProcess[] {
     const commands = [this.#store.command(node, this.#nodes, this.#setting)].flat();
-    return commands.map((given, nth) => {
+    return commands.map((given, i) => {
       const command = { ...given, env: { ...given.env, ...this.clocks?.environmentOf(node.name) } };
       for (const [name, text] of Object.entries(command.files ?? {})) {
         mkdirSync(dirname(join(node.data, name)), { recursive: true });
         writeFileSync(join(node.data, name), text);
       }
-      const log = this.disks.logOf(commands.length === 1 ? node.name : `${node.name}-${nth + 1}`);
+      const log = this.disks.logOf(commands.length === 1 ? node.name : `${node.name}-${i + 1}`);
       return new ServerProcess(node.name, command, node.data, log, this.network.prefixOf(node.name));
     });
   }
@@ -181,6 +181,6 @@ export async function closeQuietly(client: StoreClient | undefined): Promise<voi
   try {
     await client?.close?.();
   } catch {
-    // The connection is lost already.
+    // The connection is already lost.
   }
 }

@@ -105,7 +105,7 @@ export class DataFolders {
 /**
  * Makes a temporary folder. A shell removes it when this process ends for any reason, which closes the shell's input.
  */
-function makeTemporaryFolder(): string {
+export function makeTemporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'capcheck-live-'));
   const remove = 'read -r _; until rm -rf "$0"; do sleep 0.1; done';
   const remover = spawn('sh', ['-c', remove, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });

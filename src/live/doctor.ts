@@ -23,7 +23,7 @@ export function examine(stores: readonly Store[]): readonly string[] {
   const networks =
     reason === undefined
       ? 'network namespaces: yes'
-      : `network namespaces: no, ${reason}; proxies on loopback addresses take their place`;
+      : `network namespaces: no, ${reason}; using loopback proxies instead`;
   const faults = LIVE_FAULTS.flatMap((fault) => {
     const missing = missingFor(fault);
     return missing.length === 0 ? [] : [`fault ${fault.kind}: no, missing ${missing.join(', ')}`];

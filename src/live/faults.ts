@@ -1,14 +1,15 @@
 import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
-import { drawGrudge, type Grudge, type PartitionShape, separate } from '../nemesis/faults/partition.ts';
+import { drawGrudge, separate } from '../nemesis/faults/partition.ts';
 import type { Targets } from '../nemesis/targets.ts';
 import type { Random } from '../workloads/random.ts';
-import { asksKernel } from './clocks.ts';
+import { readsKernelClock } from './clocks.ts';
 import type { LiveCluster } from './cluster.ts';
 import type { Link } from './network.ts';
-import { END_WITH_THIS_PROCESS, type ServerProcess, treeOf } from './server-process.ts';
+import { endWithThisProcess, type ServerProcess, treeOf } from './server-process.ts';
 import type { Requirement } from './store.ts';
+import type { Grudge, PartitionShape } from '../nemesis/partition-shapes.ts';
 
 /** The targets and amounts of a fault, as recorded in the history. */
 export interface FaultValue {
@@ -25,9 +26,9 @@ type Heal = () => void;
 export interface LiveFault {
   readonly kind: string;
   readonly description: string;
-  /** Whether a run can have it only once, since its damage is permanent. */
+  /** Whether it can occur only once per run, since its damage is permanent. */
   readonly isOnce?: true;
-  /** Whether it ends at once, since no server is left that could notice its duration. */
+  /** Whether it ends immediately, since no server is left running to notice its duration. */
   readonly isBrief?: true;
   /** Whether clients of a correct store don't notice the fault. */
   readonly isSilent?: true;
@@ -46,7 +47,7 @@ const CUT_OFF_MILLIS = 700;
 const SLOW_SYNC_MILLIS = 500;
 const STRACE: Requirement = { program: 'strace', install: 'apt-get install strace' };
 
-/** From less than any timeout to more than any lease. */
+/** Ranges from shorter than any timeout to longer than any lease. */
 const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];
 
 const SHAPES: readonly PartitionShape[] = [
@@ -62,7 +63,7 @@ const SHAPES: readonly PartitionShape[] = [
 export const LIVE_FAULTS: readonly LiveFault[] = [
   {
     kind: 'partition',
-    description: 'some nodes no longer hear some others; clients still reach all',
+    description: 'links between some nodes are cut; clients still reach every node',
     async draw(cluster, random) {
       const shape = random.pick(SHAPES);
       const deaf = shape === 'primaries' ? await isolateLeader(cluster) : drawGrudge(random, shape, cluster.topology);
@@ -72,7 +73,7 @@ export const LIVE_FAULTS: readonly LiveFault[] = [
   },
   {
     kind: 'pause',
-    description: 'all processes of a node stand still (SIGSTOP)',
+    description: 'all processes of a node are paused (SIGSTOP)',
     draw: async (cluster, random) => ({ targets: [await drawTarget(cluster, random)] }),
     async begin(cluster, { targets = [] }) {
       const servers = serversOf(cluster, targets);
@@ -82,17 +83,17 @@ export const LIVE_FAULTS: readonly LiveFault[] = [
   },
   {
     kind: 'crash',
-    description: 'all processes of a node are killed (SIGKILL), and started again when it ends',
+    description: 'all processes of a node are killed (SIGKILL), and restarted when the fault ends',
     draw: async (cluster, random) => ({ targets: [await drawTarget(cluster, random)] }),
     begin: (cluster, { targets = [] }) => takeDown(cluster, targets),
   },
   {
     kind: 'power-loss',
-    description: 'all nodes lose power at once, and with it whatever their disks had not been told to keep',
+    description: 'all nodes lose power at once, along with their unsynced writes',
     isBrief: true,
     requires: [{ program: 'mkfs.ext4', install: 'apt-get install e2fsprogs' }],
     whyNot: ({ disks }) =>
-      disks.loseUnsynced === undefined ? 'it needs file systems of its own: run as root, with namespaces' : undefined,
+      disks.loseUnsynced === undefined ? 'requires dedicated file systems: run as root, with namespaces' : undefined,
     draw: async (cluster) => ({ targets: namesOf(cluster) }),
     async begin(cluster, { targets = [] }) {
       const heal = await takeDown(cluster, targets);
@@ -102,46 +103,46 @@ export const LIVE_FAULTS: readonly LiveFault[] = [
   },
   {
     kind: 'full-disk',
-    description: 'the disk of a node has no byte left',
-    whyNot: ({ disks }) => (disks.fill === undefined ? 'it needs a mount namespace' : undefined),
+    description: "a node's disk is full",
+    whyNot: ({ disks }) => (disks.fill === undefined ? 'requires a mount namespace' : undefined),
     draw: async (cluster, random) => ({ targets: [await drawTarget(cluster, random)] }),
     async begin(cluster, { targets = [] }) {
       const frees = targets.map((target) => cluster.disks.fill?.(target));
       return () => {
         for (const free of frees) free?.();
-        // A server may have ended for want of space.
+        // A server may have exited because its disk was full.
         restart(cluster, serversOf(cluster, targets));
       };
     },
   },
   {
     kind: 'slow-disk',
-    description: 'each sync of a node to its disk takes half a second longer',
+    description: 'each disk sync on a node takes half a second longer',
     requires: [STRACE],
     draw: async (cluster, random) => ({ targets: [await drawTarget(cluster, random)] }),
     begin: async (cluster, { targets = [] }) => interceptSyncs(cluster, targets, `delay_enter=${SLOW_SYNC_MILLIS}ms`),
   },
   {
     kind: 'sync-error',
-    description: 'each sync of a node to its disk fails with an I/O error',
+    description: 'each disk sync on a node fails with an I/O error',
     requires: [STRACE],
     draw: async (cluster, random) => ({ targets: [await drawTarget(cluster, random)] }),
     async begin(cluster, { targets = [] }) {
       const stop = interceptSyncs(cluster, targets, 'error=EIO');
       return () => {
         stop();
-        // Most servers end after such an error, since they can't know what is on their disk.
+        // Most servers exit after such an error, since the state of their disk is unknown.
         restart(cluster, serversOf(cluster, targets));
       };
     },
   },
   {
     kind: 'clock-offset',
-    description: 'the time of day is wrong for a node, by a second, a minute or an hour',
+    description: "a node's wall clock is off by a second, a minute or an hour",
     isSilent: true,
     requires: [{ program: 'cc', install: 'apt-get install gcc' }],
     whyNot({ servers }) {
-      const inGo = servers.find(({ program }) => asksKernel(program));
+      const inGo = servers.find(({ program }) => readsKernelClock(program));
       return inGo && `${inGo.program} is written in Go; build it with --go-overlay`;
     },
     draw: async (cluster, random) => ({
@@ -155,15 +156,15 @@ export const LIVE_FAULTS: readonly LiveFault[] = [
   },
   {
     kind: 'fail-over',
-    description: 'the leader is cut off, then its machine is lost for good, and an operator promotes a standby',
+    description: 'the leader is partitioned and then lost permanently, and an operator promotes a standby',
     isOnce: true,
-    whyNot: ({ needsOperator }) => (needsOperator ? undefined : 'the store elects leaders by itself'),
+    whyNot: ({ needsOperator }) => (needsOperator ? undefined : 'the store elects its own leaders'),
     draw: async (cluster) => ({ targets: [await leaderOf(cluster)] }),
     async begin(cluster, { targets = [] }) {
-      const mend = cluster.cut(linksOf(isolate(cluster, targets)));
+      const fix = cluster.cut(linksOf(isolate(cluster, targets)));
       await sleep(CUT_OFF_MILLIS);
       await takeDown(cluster, targets);
-      mend();
+      fix();
       for (const lost of targets) await cluster.replace(lost);
       return () => undefined;
     },
@@ -212,12 +213,12 @@ function serversOf({ servers }: LiveCluster, nodes: readonly string[]): readonly
   return servers.filter(({ node }) => nodes.includes(node));
 }
 
-/** Makes each sync of these nodes behave differently, as `strace --inject` describes it. @returns a function that ends this */
+/** Intercepts each sync on these nodes, using the syntax of `strace --inject`. Returns a function that stops it. */
 function interceptSyncs(cluster: LiveCluster, targets: readonly string[], how: string): Heal {
   const pids = serversOf(cluster, targets).flatMap(({ pid }) => (pid === undefined ? [] : treeOf(pid)));
   const calls = 'fsync,fdatasync';
   const flags = ['-e', `trace=${calls}`, '-e', `inject=${calls}:${how}`];
-  const [program = '', ...args] = [...END_WITH_THIS_PROCESS, 'strace', '--follow-forks', ...flags];
+  const [program = '', ...args] = [...endWithThisProcess(), 'strace', '--follow-forks', ...flags];
   const tracer = spawn(program, [...args, ...pids.map((pid) => `--attach=${pid}`)], { stdio: 'ignore' });
   return () => void tracer.kill();
 }

@@ -18,9 +18,9 @@ export function hasProgram(name: string): boolean {
   return findProgram(name) !== undefined;
 }
 
-/** URL of an npm package's module. Searches the project in the current folder, then this package. */
-export function findPackage(name: string): string | undefined {
-  const project = pathToFileURL(join(process.cwd(), 'package.json')).href;
+/** URL of an npm package's module. Searches the project in `directory`, then this package. */
+export function findPackage(name: string, directory: string = process.cwd()): string | undefined {
+  const project = pathToFileURL(join(directory, 'package.json')).href;
   for (const place of [project, import.meta.url]) {
     const module = createJiti(place).esmResolve(name, { try: true });
     if (module !== undefined) return module;

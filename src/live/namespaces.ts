@@ -2,7 +2,7 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { existsSync, readlinkSync } from 'node:fs';
 import { hasProgram, rights, SEARCH_PATH } from './machine.ts';
 import type { Link, Network } from './network.ts';
-import { END_WITH_THIS_PROCESS } from './server-process.ts';
+import { endWithThisProcess } from './server-process.ts';
 
 const SUBNET = '10.77.0';
 const CONTROL_HOST = 254;
@@ -12,11 +12,11 @@ const EXIT_OF_KILLED = 255;
 
 /** The reason why network namespaces are not available; undefined if they are. */
 export function whyNoNamespaces(): string | undefined {
-  if (process.platform !== 'linux') return 'network namespaces exist on Linux only';
+  if (process.platform !== 'linux') return 'network namespaces require Linux';
   const missing = ['unshare', 'nsenter', 'ip', 'nft'].filter((program) => !hasProgram(program));
   if (missing.length > 0) return `${missing.join(', ')} ${missing.length === 1 ? 'is' : 'are'} not installed`;
   const tried = spawnSync('unshare', [...unshareFlags(), 'true'], { encoding: 'utf8' });
-  return tried.status === 0 ? undefined : `this machine does not allow them: ${tried.stderr.trim()}`;
+  return tried.status === 0 ? undefined : `not permitted on this machine: ${tried.stderr.trim()}`;
 }
 
 function unshareFlags(): readonly string[] {
@@ -32,12 +32,12 @@ export function isInsideNamespaces(): boolean {
  * Runs this command again as the first process of new network, mount and process namespaces. When it or this process
  * ends for any reason, the kernel kills all processes inside, and removes mounts and interfaces.
  *
- * @param signal asks the inner command to end in an orderly way
+ * @param signal requests a graceful shutdown of the inner command
  * @returns its exit code
  */
 export async function runInsideNamespaces(signal: AbortSignal): Promise<number> {
   const command = ['unshare', ...unshareFlags(), process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  const [program = '', ...args] = [...END_WITH_THIS_PROCESS, ...command];
+  const [program = '', ...args] = [...endWithThisProcess(), ...command];
   const child = spawn(program, args, {
     stdio: ['inherit', 'inherit', 'inherit', 'ipc'],
     env: { ...process.env, PATH: SEARCH_PATH, [INSIDE]: '1' },
@@ -50,7 +50,7 @@ export async function runInsideNamespaces(signal: AbortSignal): Promise<number> 
 }
 
 /** The signal of the outer command, inside the namespaces. */
-export function askedFromOutside(): AbortSignal {
+export function signalFromOutside(): AbortSignal {
   const controller = new AbortController();
   process.on('message', () => controller.abort());
   process.channel?.unref();
@@ -68,7 +68,7 @@ export class NamespaceNetwork implements Network {
   readonly #holders = new Map<string, ChildProcess>();
 
   constructor(nodes: readonly string[]) {
-    this.#addresses = new Map(nodes.map((name, nth) => [name, `${SUBNET}.${nth + 1}`]));
+    this.#addresses = new Map(nodes.map((name, i) => [name, `${SUBNET}.${i + 1}`]));
     run('ip', 'link', 'set', 'lo', 'up');
     run('ip', 'link', 'add', 'br0', 'type', 'bridge');
     run('ip', 'addr', 'add', `${SUBNET}.${CONTROL_HOST}/24`, 'dev', 'br0');

@@ -34,7 +34,7 @@ export class ProxyNetwork implements Network {
 
   constructor(nodes: readonly string[]) {
     this.#addresses = new Map(
-      nodes.map((name, nth) => [name, { address: `127.77.0.${nth + 1}`, bind: `127.78.0.${nth + 1}` }]),
+      nodes.map((name, i) => [name, { address: `127.77.0.${i + 1}`, bind: `127.78.0.${i + 1}` }]),
     );
     this.#timer = setInterval(() => this.#findPorts(), 50);
   }
@@ -150,6 +150,6 @@ function ownsSocket(pid: number, inode: string | undefined): boolean {
   try {
     return readdirSync(`/proc/${pid}/fd`).some((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`) === `socket:[${inode}]`);
   } catch {
-    return false; // The process has ended.
+    return false; // The process has exited.
   }
 }

@@ -15,15 +15,15 @@ export interface RecordedCall<T> {
   readonly f: string;
   /** The argument in the format of the checker's workload, such as `['x', 1]` for a write to key x. */
   readonly value: unknown;
-  /** Further fields of the history entries, such as the node. */
+  /** Extra fields of the history entries, such as the node. */
   readonly fields?: Readonly<Record<string, unknown>>;
   /** Whether the operation has no effect, so that every error is a `fail`. */
   readonly isRead?: boolean;
   /** Timeout, after which the outcome is unknown. */
   readonly timeoutMillis?: number;
   perform(): Promise<T>;
-  /** The result for the history; by default, the argument. */
-  resultOf?(answer: T): unknown;
+  /** The value of the completion. Default: the response of a read (`isRead`), and `value` for other operations. */
+  resultOf?(response: T): unknown;
 }
 
 /**
@@ -82,10 +82,10 @@ export class RecordedClient {
     const process = this.#process;
     this.#recorder.add(process, 'invoke', f, value, fields);
     try {
-      const answer = await (timeoutMillis === undefined ? call.perform() : within(timeoutMillis, call.perform()));
-      const result = resultOf === undefined ? value : resultOf(answer);
+      const response = await (timeoutMillis === undefined ? call.perform() : within(timeoutMillis, call.perform()));
+      const result = resultOf !== undefined ? resultOf(response) : isRead === true ? (response ?? null) : value;
       this.#recorder.add(process, 'ok', f, result, fields);
-      return { type: 'ok', value: answer };
+      return { type: 'ok', value: response };
     } catch (error) {
       const type = isRead === true ? 'fail' : outcomeOf(error);
       this.#recorder.add(process, type, f, value, { error: messageOf(error), ...fields });
@@ -95,7 +95,7 @@ export class RecordedClient {
   }
 }
 
-/** A copy of arrays and plain objects, since a client may go on changing what it was given or has returned. */
+/** A copy of arrays and plain objects, since a client may later mutate its arguments and results. */
 function copyOf(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(copyOf);
   if (value === null || typeof value !== 'object' || Object.getPrototypeOf(value) !== Object.prototype) return value;
@@ -107,12 +107,13 @@ export function recorder(): Recorder {
   return new Recorder();
 }
 
-const MOST_CHARACTERS = 200;
+const MAX_MESSAGE_LENGTH = 200;
+const MAX_CAUSES = 4;
 
 /** The messages of an error and its causes. */
 function messageOf(error: unknown): string {
   const messages: string[] = [];
-  for (let cause = error; cause !== undefined && messages.length < 4; cause = (cause as Error).cause)
+  for (let cause = error; cause !== undefined && messages.length < MAX_CAUSES; cause = (cause as Error | null)?.cause)
     messages.push(cause instanceof Error ? cause.message || cause.name : inspect(cause));
-  return messages.join(': ').slice(0, MOST_CHARACTERS);
+  return messages.join(': ').slice(0, MAX_MESSAGE_LENGTH);
 }

@@ -4,16 +4,15 @@ import { asNobody } from './machine.ts';
 import type { ServerCommand } from './store.ts';
 
 /**
- * Prefix of the command line for a program that the kernel must kill when this process ends for any reason. If this
+ * Prefix of the command line for a program that the kernel must signal when this process ends for any reason. If this
  * process has ended already, the program doesn't start.
  */
-export const END_WITH_THIS_PROCESS: readonly string[] = [
-  ...['setpriv', '--pdeathsig', 'KILL', 'sh', '-c', '[ "$PPID" = "$0" ] && exec "$@"'],
-  String(process.pid),
-];
+export function endWithThisProcess(signal: NodeJS.Signals = 'SIGKILL'): readonly string[] {
+  return ['setpriv', '--pdeathsig', signal, 'sh', '-c', '[ "$PPID" = "$0" ] && exec "$@"', String(process.pid)];
+}
 
 /** Enough for a stack trace of Node. */
-const MOST_LINES = 20;
+const MAX_LINES = 20;
 
 /** A server process of a node, which can be restarted. Its output goes to a log file. */
 export class ServerProcess {
@@ -30,7 +29,7 @@ export class ServerProcess {
     this.#command = command;
     this.#folder = folder;
     this.#logPath = logPath;
-    this.#prefix = [...prefix, ...(command.refusesRoot === true ? asNobody() : []), ...END_WITH_THIS_PROCESS];
+    this.#prefix = [...prefix, ...(command.refusesRoot === true ? asNobody() : []), ...endWithThisProcess()];
   }
 
   /** Name or path of its program. */
@@ -47,8 +46,8 @@ export class ServerProcess {
   }
 
   /** The last lines of its output. */
-  lastWords(): string {
-    return readFileSync(this.#logPath, 'utf8').trim().split('\n').slice(-MOST_LINES).join('\n');
+  lastOutput(): string {
+    return readFileSync(this.#logPath, 'utf8').trim().split('\n').slice(-MAX_LINES).join('\n');
   }
 
   start(): void {
@@ -58,7 +57,7 @@ export class ServerProcess {
       cwd: this.#folder,
       env: { ...process.env, ...this.#command.env },
       stdio: ['ignore', log, log],
-      // Otherwise Ctrl-C would kill the server before this process can end the run in an orderly way.
+      // Otherwise Ctrl-C would kill the server before this process can shut down gracefully.
       detached: true,
     });
     closeSync(log);
@@ -79,7 +78,7 @@ export class ServerProcess {
       try {
         process.kill(pid, signal);
       } catch {
-        // The process has ended.
+        // The process has exited.
       }
     }
   }
@@ -96,6 +95,6 @@ export function treeOf(pid: number): readonly number[] {
     const children = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim();
     return [pid, ...(children === '' ? [] : children.split(' ').flatMap((child) => treeOf(Number(child))))];
   } catch {
-    return []; // The process has ended.
+    return []; // The process has exited.
   }
 }

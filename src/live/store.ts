@@ -81,8 +81,6 @@ export interface StoreSetting {
   readonly faults?: readonly string[];
   /** Isolation level that transactions must satisfy; default `strict-serializable`. */
   readonly isolation?: string;
-  /** Variant of the simulated twin with the same weakness; without it the twin is the correct system. */
-  readonly twin?: string;
 }
 
 /** A store for `capcheck live`: its servers, its leader and its clients. */
@@ -92,8 +90,8 @@ export interface Store {
   readonly nodes?: number;
   /** Maximum time in which the cluster replaces a leader, in milliseconds. Faults last twice as long. */
   readonly electionMillis: number;
-  /** The system of `capcheck run` that models this store. */
-  readonly twin?: string;
+  /** The system of `capcheck run` that models this store. Default: the system with the store's name, if any. */
+  readonly counterpart?: string;
   /** Timeout of client operations, in milliseconds; default 1,500. */
   readonly timeoutMillis?: number;
   readonly requires?: readonly Requirement[];
@@ -113,7 +111,7 @@ export interface Store {
   connect(node: LiveNode, nodes: readonly LiveNode[], setting: string): Promise<StoreClient>;
 }
 
-/** A store that can't run. The message has the reason. */
+/** A store that cannot run. The message has the reason. */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
 }

@@ -6,7 +6,7 @@
 export async function within<T>(millis: number, promise: Promise<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
   const timeOut = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => reject(new Error(`no answer in ${millis} ms`)), millis);
+    timer = setTimeout(() => reject(new Error(`no response within ${millis} ms`)), millis);
   });
   try {
     return await Promise.race([promise, timeOut]);

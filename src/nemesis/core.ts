@@ -1,14 +1,14 @@
 import { groupBy } from '../group-by.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
-import type { Effect } from './fault-definition.ts';
 import type { FaultField } from './draw-fault.ts';
 import { definitionOf, type Fault, type FaultKind } from './faults/catalogue.ts';
-import type { Grudge } from './faults/partition.ts';
+import type { Effect } from './targets.ts';
+import type { Grudge } from './partition-shapes.ts';
 
 /**
- * The permanent faults of servers outside the core. Each keeps a server from serving at all: a slow one may stay leader,
- * since nobody has a reason to replace it, and then the core can't keep the times that a claim promises.
+ * The permanent faults for servers outside the core. Each stops a server from serving entirely: a merely slow server
+ * could remain leader, since nothing would replace it, and the core could then miss the claim's deadlines.
  */
 const LASTING = ['crash', 'pause', 'partition'] as const satisfies readonly FaultKind[];
 const FIRST_ID = 900_000;
@@ -42,10 +42,10 @@ export function drawLastingFaults(
   if (allowed.length === 0) return [];
   return names
     .filter((name) => !core.includes(name))
-    .map((name, nth): Fault => {
+    .map((name, i): Fault => {
       const kind = random.pick(allowed);
       const atMicros = random.between(healMicros >> 1, healMicros - 1);
-      const interval = { id: FIRST_ID + nth, atMicros, durationMicros: healMicros };
+      const interval = { id: FIRST_ID + i, atMicros, durationMicros: healMicros };
       const targets = [name];
       switch (kind) {
         case 'crash':
@@ -61,8 +61,8 @@ export function drawLastingFaults(
 }
 
 /**
- * The part of a fault that stays when only the core heals: servers outside the core that are down or paused stay so, and
- * so do all cuts that aren't between two core servers. Undefined if nothing stays.
+ * The part of a fault that persists when only the core heals: servers outside the core that are down or paused stay so,
+ * and so do all cuts that aren't between two core servers. Undefined if nothing persists.
  *
  * @param resolved the targets or links that the fault resolved to when it began
  */
@@ -72,7 +72,7 @@ export function outsideCore(fault: Fault, resolved: Effect['resolved'], core: Re
     const deaf = cutsOutside(resolved['deaf'] as Grudge, core);
     return Object.keys(deaf).length === 0 ? undefined : { ...fault, id, shape: 'halves', deaf };
   }
-  const { serverState } = definitionOf(fault.kind);
+  const serverState = resolved['serverState'] ?? definitionOf(fault.kind).serverState;
   const targets = (resolved['targets'] as readonly string[]).filter((name) => !core.has(name));
   if (targets.length === 0 || (serverState !== 'down' && serverState !== 'paused')) return undefined;
   const { atMicros, durationMicros } = fault;

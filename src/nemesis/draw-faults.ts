@@ -4,15 +4,15 @@ import { definitionOf, type Fault, type FaultKind, isDiskDamage } from './faults
 import { drawSwizzle } from './faults/partition.ts';
 import { followScript } from './follow-script.ts';
 import type { Preset } from './preset.ts';
-import { keepWithinContract } from './within-contract.ts';
+import { keepWithinFaultModel } from './within-contract.ts';
 
 /** Probability of each rare kind to be enabled in a run. */
 const RARE_PERCENT = 8;
 
-/** Share of the swarm runs in which all faults are in one region, if each region is a quorum of its own. */
+/** Share of the swarm runs in which all faults are in one region, if each region is a separate quorum. */
 const ONE_REGION_PERCENT = 25;
 
-/** Draws the faults of a run from a preset, within the contract. */
+/** Draws the faults of a run from a preset, within the fault model. */
 export function drawFaults(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
   if (preset.steps !== undefined) return followScript(random, preset.steps, field);
   const areIndependent = field.topology.servers.every(({ quorum, region }) => quorum === region);
@@ -21,8 +21,8 @@ export function drawFaults(random: Random, preset: Preset, field: FaultField): r
 }
 
 /**
- * Confines faults to one region. With many faults everywhere, no region is ever whole while another one is in trouble.
- * Faults that look for primaries when they begin could find one elsewhere, so they are left out.
+ * Confines faults to one region. With faults everywhere, no region would ever be healthy during another's outage.
+ * Faults that target primaries are omitted, since those could be in another region.
  */
 function inOneRegion(random: Random, preset: Preset, field: FaultField): readonly [Preset, FaultField] {
   const { region } = random.stream('which region').pick(field.topology.servers);
@@ -48,12 +48,12 @@ function drawWithin(random: Random, preset: Preset, field: FaultField): readonly
   const rare = preset.rareKinds.filter(
     (kind) => isAllowed(kind) && random.stream(`rare ${kind}`).percent(RARE_PERCENT),
   );
-  const faults = [...drawn, ...rare].flatMap((kind, nth) =>
-    drawKind(random.stream(kind), kind, 1000 * (nth + 1), preset, field),
+  const faults = [...drawn, ...rare].flatMap((kind, i) =>
+    drawKind(random.stream(kind), kind, 1000 * (i + 1), preset, field),
   );
   const begun = faults.filter((fault) => fault.atMicros < field.healMicros);
   begun.sort((a, b) => a.atMicros - b.atMicros || a.id - b.id);
-  return keepWithinContract(begun, field.contract);
+  return keepWithinFaultModel(begun, field.contract);
 }
 
 function drawSwarm(random: Random, kinds: readonly FaultKind[]): readonly FaultKind[] {
@@ -64,12 +64,12 @@ function drawSwarm(random: Random, kinds: readonly FaultKind[]): readonly FaultK
 function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Preset, field: FaultField): Fault[] {
   const { isOnce, lastsMicros } = definitionOf(kind);
   const faults: Fault[] = [];
-  const most = isDiskDamage(kind) ? field.contract.disksLost : isOnce === true ? 1 : Infinity;
+  const max = isDiskDamage(kind) ? field.contract.disksLost : isOnce === true ? 1 : Infinity;
   const isRecurring = random.stream('recurring').percent(preset.recurringPercent ?? 0);
   const overlapping = preset.overlapping?.[kind];
   const rhythm = overlapping ?? preset;
   let atMicros = random.between(200_000, rhythm.gapMicros);
-  while (atMicros < field.healMicros && faults.length < most) {
+  while (atMicros < field.healMicros && faults.length < max) {
     const durationMicros = lastsMicros ?? drawDuration(random, rhythm);
     const interval = { id: firstId + faults.length, atMicros, durationMicros };
     const [first] = faults;

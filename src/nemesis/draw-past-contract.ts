@@ -9,7 +9,7 @@ const MILLION = 1_000_000;
 const OUTAGE_MICROS = 500_000;
 const SCOPES: Pick<Preset, 'scopes' | 'shapes'> = { scopes: ['all'], shapes: ['halves'] };
 
-/** Draws faults that exceed the contract by one step, and no others. */
+/** Draws a single kind of fault outside the fault model, and no others. */
 export function drawPastContract(random: Random, past: PastContract, field: FaultField): readonly Fault[] {
   if (past.kind === 'clock-jump' && past.pauseMicros === undefined) return drawJumps(random, past.amount, field);
   const servers = random.shuffle(field.targetsOf(past.kind));
@@ -50,11 +50,11 @@ export function drawPastContract(random: Random, past: PastContract, field: Faul
       return [drawFault(random, past.kind, interval, SCOPES, { ...field, contract })];
     }
     default:
-      throw new RangeError(`no run past the contract is known for ${past.kind}`);
+      throw new RangeError(`cannot generate a run outside the fault model for ${past.kind}`);
   }
 }
 
-/** Sets clocks as far apart as the contract allows, and makes the servers under-report this uncertainty. */
+/** Sets clocks as far apart as the fault model allows, and makes the servers under-report this uncertainty. */
 function drawLie(amount: number, field: FaultField): readonly Fault[] {
   const interval = { atMicros: MILLION, durationMicros: field.healMicros - 2 * MILLION };
   const rates = { kind: 'clock-rates', id: 1, ...interval, amount: field.contract.clockDriftPpm } as const;
@@ -65,14 +65,14 @@ function drawLie(amount: number, field: FaultField): readonly Fault[] {
 }
 
 /** Makes one random clock jump each second. */
-function drawJumps(random: Random, most: number, field: FaultField): readonly Fault[] {
+function drawJumps(random: Random, max: number, field: FaultField): readonly Fault[] {
   const servers = random.shuffle(field.targetsOf('clock-jump'));
-  return Array.from({ length: Math.floor(field.healMicros / MILLION) }, (_, nth) => ({
+  return Array.from({ length: Math.floor(field.healMicros / MILLION) }, (_, i) => ({
     kind: 'clock-jump',
-    id: nth + 1,
-    atMicros: nth * MILLION + random.between(100_000, 900_000),
+    id: i + 1,
+    atMicros: i * MILLION + random.between(100_000, 900_000),
     durationMicros: 100_000,
     targets: [random.pick(servers)],
-    amount: (random.percent(50) ? 1 : -1) * random.between(most >> 1, most),
+    amount: (random.percent(50) ? 1 : -1) * random.between(max >> 1, max),
   }));
 }

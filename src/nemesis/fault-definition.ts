@@ -1,9 +1,8 @@
-import type { Contract } from '../claims/vocabulary.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
-import type { Grudge, PartitionShape } from './faults/partition.ts';
-import type { Targets } from './targets.ts';
+import type { Effect, Targets } from './targets.ts';
+import type { Grudge, PartitionShape } from './partition-shapes.ts';
 
 /** An interval of virtual time, part of every fault. All faults end at the heal at the latest. */
 export interface Interval {
@@ -35,26 +34,36 @@ export type Values<F extends FaultFields> = { readonly [Name in keyof F]: FieldT
 /** A fault in a plan. Plain data. */
 export type PlannedFault<Kind extends string, F extends FaultFields> = Interval & { readonly kind: Kind } & Values<F>;
 
-/** Input for drawing a fault: the cluster, the contract's bounds, and the preset's scopes and shapes. */
+/** The limits of the faults that a claim must survive. */
+export interface ContractLimits {
+  /** Maximum clock offset, in microseconds. */
+  readonly clockOffsetMicros: number;
+  /** Maximum clock drift, in parts per million. */
+  readonly clockDriftPpm: number;
+  /**
+   * Maximum number of disks that are lost or damaged in a run, one at a time. Other faults keep a distance of
+   * `settleMicros`; if that is 0, they may overlap with disk faults.
+   */
+  readonly disksLost: number;
+  /** Maximum number of servers that lose power within `settleMicros`. Default: unlimited. */
+  readonly powerLossesAtOnce?: number;
+  /** Time that replication needs to recover from a fault, in microseconds. */
+  readonly settleMicros: number;
+}
+
+/** Input for drawing a fault: the cluster, the fault model's bounds, and the preset's scopes and shapes. */
 export interface Draw {
   readonly random: Random;
-  readonly contract: Contract;
+  readonly contract: ContractLimits;
   readonly topology: Topology;
   readonly durationMicros: number;
   readonly shapes: readonly PartitionShape[];
   /** All servers that faults of this kind may hit. */
-  readonly hittable: readonly string[];
+  readonly eligible: readonly string[];
   /** Draws targets from one of the preset's scopes. */
   targets(): Targets;
   /** Like `targets`, but always names: one server instead of `primaries`. */
   names(): readonly string[];
-}
-
-/** The effect of an active fault. */
-export interface Effect {
-  /** Fields for the history: the actual targets, links and amounts. */
-  readonly resolved: Readonly<Record<string, unknown>>;
-  heal(): void;
 }
 
 /** A recorded fault, with helpers for its description in reports. */
@@ -68,7 +77,7 @@ export interface RecordedFault {
   duration(micros: number): string;
 }
 
-/** Groups of kinds, for contracts and presets. */
+/** Groups of kinds, for fault models and presets. */
 export type FaultFamily = 'message' | 'link' | 'load' | 'process' | 'disk-delay' | 'disk-damage';
 
 /** The definition of a kind of fault. */
@@ -81,8 +90,8 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly end: string;
   readonly family?: FaultFamily;
   /**
-   * Frequency in the preset `everything`. `past-contract` kinds appear only on request, since every contract excludes
-   * them.
+   * Frequency in the preset `everything`. `past-contract` kinds appear only on request, since every fault model
+   * excludes them.
    */
   readonly frequency: 'common' | 'rare' | 'past-contract';
   /** Style on timelines. `waiting` faults have no effect until their condition occurs. */

@@ -1,5 +1,5 @@
 import { drawFault, type FaultField } from './draw-fault.ts';
-import { type Fault, isDiskDamage } from './faults/catalogue.ts';
+import { type Fault, FAULTS, isDiskDamage } from './faults/catalogue.ts';
 import { separate } from './faults/partition.ts';
 import type { Step } from './scenario.generated.ts';
 import { drawTargets, type Scope, type Targets } from './targets.ts';
@@ -11,27 +11,27 @@ const MILLION = 1_000_000;
 const IDS_A_STEP = 1_000;
 
 /**
- * Creates the faults of a script. They may exceed the contract, since a script reproduces an incident.
+ * Creates the faults of a script. They may exceed the fault model, since a script reproduces an incident.
  *
  * @throws StepError for a step that is invalid or impossible in this cluster.
  */
 export function followScript(random: Random, steps: readonly Step[], field: FaultField): readonly Fault[] {
-  const faults = steps.flatMap((step, nth) => {
-    const inStep = (name: string, problem: string): StepError => new StepError(nth, name, problem);
+  const faults = steps.flatMap((step, i) => {
+    const inStep = (name: string, problem: string): StepError => new StepError(i, name, problem);
     const { times = 1 } = step;
-    if (times > 1 && step.every === undefined) throw inStep('times', 'say with "every" how far apart the times are.');
+    if (times > 1 && step.every === undefined) throw inStep('times', 'a repeated step requires "every".');
     const everyMicros = readDuration(step.every ?? '0us', 'every', inStep);
     const firstMicros = readDuration(step.at, 'at', inStep);
     const durationMicros = readDuration(step.for, 'for', inStep);
     if (firstMicros >= field.healMicros)
-      throw inStep('at', `${step.at} is not before the heal, which is at ${field.healMicros / MILLION}s.`);
+      throw inStep('at', `${step.at} must be before the heal at ${field.healMicros / MILLION}s.`);
     return Array.from({ length: times }, (_, time): Fault => {
       const interval = {
-        id: IDS_A_STEP * (nth + 1) + time,
+        id: IDS_A_STEP * (i + 1) + time,
         atMicros: firstMicros + time * everyMicros,
         durationMicros,
       };
-      const fault = drawStep(random.stream(`${nth}/${time}`), step, interval, field, inStep);
+      const fault = drawStep(random.stream(`${i}/${time}`), step, interval, field, inStep);
       return withAmounts(fault, step.with ?? {}, inStep);
     });
   });
@@ -56,7 +56,10 @@ function drawStep(
   field: FaultField,
   inStep: InStep,
 ): Fault {
-  if (shape !== undefined && kind !== 'partition') throw inStep('shape', `only a partition has a shape, not ${kind}.`);
+  const kinds = [...FAULTS, ...(field.customFaults ?? [])].map((known) => known.kind);
+  if (!kinds.includes(kind)) throw inStep('fault', new UnknownNameError('fault', kind, kinds).message);
+  if (shape !== undefined && kind !== 'partition')
+    throw inStep('shape', `only partitions have a shape; ${kind} does not.`);
   const scope: Scope = typeof target === 'string' ? target : 'all';
   const named = typeof target === 'string' ? undefined : serversAt(target, field.topology, inStep);
   if (kind === 'partition' && shape === undefined) {
@@ -66,7 +69,7 @@ function drawStep(
   const drawn = drawFault(random, kind, interval, { scopes: [scope], shapes: [shape ?? 'halves'] }, field);
   if (drawn.kind === 'partition') return drawn;
   if (named !== undefined) return { ...drawn, targets: named };
-  // Drawn disk damage hits one server; in a script, the target decides how many.
+  // Random disk damage affects one server; in a script, the target determines how many.
   if (!isDiskDamage(kind)) return drawn;
   return { ...drawn, targets: drawTargets(random, [scope], field.topology, field.targetsOf(kind)) } as Fault;
 }
@@ -104,15 +107,19 @@ function serversAt(
 /** Sets the amounts that a step gives. */
 function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>, inStep: InStep): Fault {
   const { id: _, atMicros: __, durationMicros: ___, ...others } = fault;
-  const known = Object.entries(others).flatMap(([name, value]) => (typeof value === 'number' ? [name] : []));
+  const isCustom = 'amounts' in fault;
+  const known = Object.entries(isCustom ? fault.amounts : others).flatMap(([name, value]) =>
+    typeof value === 'number' ? [name] : [],
+  );
   for (const [name, value] of Object.entries(amounts)) {
     if (!known.includes(name))
-      throw inStep('with', new UnknownNameError(`amount of ${fault.kind}`, name, known).message);
+      throw inStep('with', new UnknownNameError(`${fault.kind} parameter`, name, known).message);
+    if (isCustom) continue;
     if (name === 'perMillion' && (value < 0 || value > MILLION))
-      throw inStep('with', `perMillion is ${value}, which is not from 0 to ${MILLION}.`);
-    if (name !== 'amount' && value < 0) throw inStep('with', `${name} is ${value}, which is below 0.`);
+      throw inStep('with', `perMillion must be between 0 and ${MILLION}, not ${value}.`);
+    if (name !== 'amount' && value < 0) throw inStep('with', `${name} must not be negative, but is ${value}.`);
   }
-  return { ...fault, ...amounts };
+  return isCustom ? { ...fault, amounts: { ...fault.amounts, ...amounts } } : { ...fault, ...amounts };
 }
 
 /** A step of a script that is invalid or impossible. */
@@ -120,7 +127,7 @@ export class StepError extends Error {
   override readonly name = 'StepError';
   /** Index of the step, from 0. */
   readonly step: number;
-  /** The faulty field. */
+  /** The invalid field. */
   readonly field: string;
   readonly problem: string;
 
@@ -134,8 +141,8 @@ export class StepError extends Error {
 
 const MICROS: Readonly<Record<string, number>> = { us: 1, ms: 1_000, s: 1_000_000, min: 60_000_000 };
 const DURATION = /^(\d+)(?:\.(\d+))?(us|ms|s|min)$/;
-/** About eleven days, far beyond any run: a longer duration is a mistake. */
-const MOST_MICROS = 1_000_000_000_000;
+/** About eleven days, far beyond any run: a longer duration is a bug. */
+const MAX_MICROS = 1_000_000_000_000;
 
 /**
  * Converts a duration such as `250us`, `1.5ms`, `2s` or `1min` to microseconds.
@@ -146,11 +153,11 @@ export function parseDuration(text: string): number {
   const [, whole, fraction = '', unit = ''] = DURATION.exec(text) ?? [];
   const perUnit = MICROS[unit];
   if (whole === undefined || perUnit === undefined)
-    throw new RangeError(`"${text}" is no duration; give a number and us, ms, s or min, as in 1.5s`);
+    throw new RangeError(`invalid duration "${text}": expected a number followed by us, ms, s or min, such as 1.5s`);
   // Computed from the digits, since a floating-point product would make 1.1 ms slightly more than 1,100 µs.
   const scaled = Number(whole + fraction) * perUnit;
   const micros = scaled / 10 ** fraction.length;
-  if (!Number.isSafeInteger(micros) || micros > MOST_MICROS)
-    throw new RangeError(`"${text}" is not a whole number of microseconds below ${MOST_MICROS}`);
+  if (!Number.isSafeInteger(micros) || micros > MAX_MICROS)
+    throw new RangeError(`invalid duration "${text}": expected an integer number of microseconds below ${MAX_MICROS}`);
   return micros;
 }

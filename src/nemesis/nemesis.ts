@@ -2,8 +2,9 @@ import { mix } from '../simulation/hash.ts';
 import { purposeOf } from '../simulation/keyed-random.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import { outsideCore } from './core.ts';
-import type { Effect } from './fault-definition.ts';
-import { definitionOf, type Fault } from './faults/catalogue.ts';
+import { behaviorOf, type Fault } from './faults/catalogue.ts';
+import type { CustomFaultDefinition } from './faults/custom.ts';
+import type { Effect } from './targets.ts';
 
 const BEGIN = purposeOf('begin fault');
 const END = purposeOf('end fault');
@@ -11,10 +12,12 @@ const END = purposeOf('end fault');
 /** Begins and ends the faults of a plan, and records both in the history. All faults end at the heal. */
 export class Nemesis {
   readonly #simulation: Simulation;
+  readonly #custom: readonly CustomFaultDefinition[];
   readonly #active = new Map<Fault, Effect>();
   #isOver = false;
 
-  constructor(simulation: Simulation, faults: readonly Fault[]) {
+  constructor(simulation: Simulation, faults: readonly Fault[], custom: readonly CustomFaultDefinition[] = []) {
+    this.#custom = custom;
     this.#simulation = simulation;
     for (const fault of faults) {
       const { id, atMicros, durationMicros } = fault;
@@ -24,7 +27,7 @@ export class Nemesis {
   }
 
   /**
-   * Ends all active faults and the priorities of links, and prevents later faults. If a core is given,
+   * Ends all active faults and the link priorities, and prevents later faults. If a core is given,
    * the effects on other servers stay permanently.
    */
   heal(core?: readonly string[]): void {
@@ -46,7 +49,7 @@ export class Nemesis {
   }
 
   #begin(fault: Fault): void {
-    const effect = definitionOf(fault.kind).begin(this.#simulation, fault);
+    const effect = behaviorOf(fault.kind, this.#custom).begin(this.#simulation, fault);
     this.#active.set(fault, effect);
     const { coverage } = this.#simulation.kernel;
     coverage.reachable(`fault ${fault.kind}`);

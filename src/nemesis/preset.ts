@@ -1,14 +1,11 @@
-import type { PresetName } from '../claims/vocabulary.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
 import { FAULTS, type FaultKind, faultsOf } from './faults/catalogue.ts';
-import type { PartitionShape } from './faults/partition.ts';
-import type { Step } from './scenario.generated.ts';
-import { presetOf, SCENARIOS } from './scenario.ts';
+import type { Scenario, Step } from './scenario.generated.ts';
 import type { Scope } from './targets.ts';
+import type { PartitionShape } from './partition-shapes.ts';
 
 /** A fault preset: the kinds, targets and frequency of the faults in a run. */
 export interface Preset {
-  readonly name: PresetName;
+  readonly name: string;
   readonly description: string;
   readonly kinds: readonly FaultKind[];
   /** Kinds that are enabled in a few runs only. All of them together would stop every system. */
@@ -19,21 +16,21 @@ export interface Preset {
   readonly isSwarm: boolean;
   /** Mean time between two faults of one kind. */
   readonly gapMicros: number;
-  /** Least and most duration of a fault; by default, faults are short, medium or long. */
-  readonly durationMicros?: readonly [least: number, most: number];
-  /** Kinds with a rhythm of their own: each fault begins a gap after the start of the one before, so they overlap. */
+  /** Minimum and maximum duration of a fault; by default, faults are short, medium or long. */
+  readonly durationMicros?: readonly [min: number, max: number];
+  /** Kinds on an independent schedule: each fault begins one gap after the previous one began, so they overlap. */
   readonly overlapping?: Partial<Record<FaultKind, Pick<Preset, 'gapMicros' | 'durationMicros'>>>;
   /** Whether only a core of the cluster heals, and faults on the other servers become permanent. */
   readonly healsCoreOnly?: true;
-  /** Share of the runs in which all faults of a kind hit the same servers. Some promises hold only if the others are spared. */
+  /**
+   * Share of the runs in which all faults of a kind hit the same servers. Some guarantees hold only if the others are
+   * spared.
+   */
   readonly recurringPercent?: number;
   /** A fixed script, instead of a drawn schedule. */
   readonly steps?: readonly Step[];
-  /** Settings of one system that replace the drawn ones. */
-  readonly fixed?: {
-    readonly system: string | undefined;
-    readonly settings: Readonly<Record<string, number | boolean>>;
-  };
+  /** Settings of the system that replace the drawn ones. */
+  readonly settings?: Readonly<Record<string, number | boolean>>;
 }
 
 const ALL_SHAPES: readonly PartitionShape[] = [
@@ -87,7 +84,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'chaos-gorilla',
-    description: 'a zone loses its power or is cut off',
+    description: 'a zone loses power or is partitioned',
     kinds: ['power-loss', 'partition'],
     rareKinds: [],
     scopes: ['zone'],
@@ -108,7 +105,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'doctor',
-    description: 'one unhealthy server stays in use: it stalls, and its messages are late or lost',
+    description: 'one unhealthy server stays in service: it stalls, and its messages are delayed or lost',
     kinds: ['pause', 'delay', 'loss'],
     rareKinds: [],
     scopes: ['node'],
@@ -118,7 +115,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'janitor',
-    description: 'resources run short: disks are full, slow or stalled, and processors are slow',
+    description: 'resource exhaustion: full, slow or stalled disks, and slow CPUs',
     kinds: ['full-disk', 'stalled-disk', 'slow-disk', 'slow-cpu'],
     rareKinds: [],
     scopes: ['node', 'rack', 'minority'],
@@ -128,7 +125,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'conformity',
-    description: 'servers differ: versions, clock rates, restarts, members that leave and come back',
+    description: 'heterogeneous servers: versions, clock rates, restarts and membership changes',
     kinds: ['rolling-upgrade', 'clock-rates', 'restart-loop', 'membership-change'],
     rareKinds: [],
     scopes: ['node'],
@@ -178,7 +175,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'flapping',
-    description: 'one partition after the other, each about as long as a fail-over',
+    description: 'successive partitions, each about as long as a failover',
     kinds: ['partition'],
     rareKinds: [],
     scopes: [],
@@ -189,7 +186,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'power-flicker',
-    description: 'most servers lose their power for a moment, again and again',
+    description: 'most servers repeatedly lose power for a moment',
     kinds: ['power-loss'],
     rareKinds: [],
     scopes: ['all', 'majority'],
@@ -200,7 +197,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'loose-cables',
-    description: 'single links fail, several at a time, and single servers lose their power for a moment',
+    description: 'individual links fail, several at a time, and individual servers briefly lose power',
     kinds: ['partition', 'power-loss'],
     rareKinds: [],
     scopes: ['node'],
@@ -212,7 +209,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'retry-storm',
-    description: 'overload: retries, crowds and a hot key, while servers are slow and answers malformed',
+    description: 'overload: retry storms, thundering herds and a hot key, with slow servers and malformed responses',
     kinds: ['retry-storm', 'thundering-herd', 'slow-cpu', 'malformed-response', 'slow-dependency', 'hot-key'],
     rareKinds: [],
     scopes: ['node', 'minority', 'all'],
@@ -232,7 +229,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'core-heal',
-    description: 'after the chaos only a quorum of the servers recovers; runs only if selected by name',
+    description: 'after the faults only a quorum of the servers recovers; runs only if selected by name',
     kinds: ['partition', 'crash', 'power-loss', 'pause', 'clock-drift', 'slow-cpu', ...faultsOf('message')],
     rareKinds: [],
     scopes: ['node', 'minority', 'zone', 'primaries'],
@@ -243,7 +240,7 @@ export const PRESETS: readonly Preset[] = [
   },
   {
     name: 'everything',
-    description: 'a random mix of all faults, another one for each seed',
+    description: 'a random mix of all faults, different for each seed',
     kinds: kindsThatAre('common'),
     rareKinds: kindsThatAre('rare'),
     scopes: ['node', 'node', 'minority', 'majority', 'zone', 'region', 'primaries', 'all'],
@@ -253,16 +250,9 @@ export const PRESETS: readonly Preset[] = [
   },
 ];
 
-/**
- * The preset, or the scenario, of this name.
- *
- * @throws UnknownNameError when there is neither.
- */
-export function presetNamed(name: string): Preset {
-  const preset = PRESETS.find((known) => known.name === name);
-  if (preset !== undefined) return preset;
-  const scenario = SCENARIOS.find((known) => known.name === name);
-  if (scenario !== undefined) return presetOf(scenario);
-  const known = PRESETS.map((it) => it.name);
-  throw new UnknownNameError('preset', name, known);
+/** A preset that follows the script of an incident. */
+export function presetOf({ name, description, steps, workload }: Scenario): Preset {
+  const kinds = [...new Set(steps.map(({ fault }) => fault))];
+  const undrawn = { rareKinds: [], scopes: [], shapes: [], isSwarm: false, gapMicros: 1 };
+  return { name, description, kinds, ...undrawn, steps, settings: workload?.settings ?? {} };
 }

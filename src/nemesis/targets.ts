@@ -2,7 +2,13 @@ import type { Node } from '../simulation/node.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import type { PlannedServer, Topology } from '../simulation/topology.ts';
 import type { Random } from '../workloads/random.ts';
-import type { Effect } from './fault-definition.ts';
+
+/** The effect of an active fault. */
+export interface Effect {
+  /** Fields for the history: the actual targets, links and amounts. */
+  readonly resolved: Readonly<Record<string, unknown>>;
+  heal(): void;
+}
 
 /** The number of servers that one fault hits. Correlated failures find bugs that independent ones miss. */
 export const SCOPES = [
@@ -26,10 +32,10 @@ export function drawTargets(
   random: Random,
   scopes: readonly Scope[],
   topology: Topology,
-  hittable: readonly string[],
+  eligible: readonly string[],
 ): Targets {
   const scope = random.pick(scopes);
-  const servers = topology.servers.filter((server) => hittable.includes(server.name));
+  const servers = topology.servers.filter((server) => eligible.includes(server.name));
   const names = servers.map((server) => server.name);
   const inSame = (field: 'rack' | 'zone' | 'region'): readonly string[] => {
     const chosen: PlannedServer = random.pick(servers);
@@ -91,7 +97,7 @@ export function hit(
   };
 }
 
-/** The clients whose home is one of these servers. */
+/** The clients whose local server is one of these. */
 export function clientsOf(simulation: Simulation, servers: readonly Node[]): readonly Node[] {
   const names = namesOf(servers);
   return simulation.nodes.filter(

@@ -2,10 +2,10 @@ import type { Contract } from '../claims/vocabulary.ts';
 import { definitionOf, type Fault, isDiskDamage } from './faults/catalogue.ts';
 
 /**
- * Removes faults that exceed the contract in combination, though each alone is within it. The faults must be sorted by
- * their start, and stay so.
+ * Removes faults that exceed the fault model in combination, though each alone is within it. The faults must be sorted
+ * by their start, and stay so.
  */
-export function keepWithinContract(faults: readonly Fault[], contract: Contract): readonly Fault[] {
+export function keepWithinFaultModel(faults: readonly Fault[], contract: Contract): readonly Fault[] {
   const { clockOffsetMicros, clockDriftPpm } = contract;
   const kept = withFewPowerLosses(awayFromDiskDamage(faults, contract), contract);
   const bounded = withBounded(kept, clockOffsetMicros, 'offset');
@@ -72,8 +72,8 @@ function clockErrorOf(fault: Fault, of: 'offset' | 'rate'): ClockError | undefin
   };
 }
 
-/** Removes faults that would make the total error of a clock exceed the contract, in either direction. */
-function withBounded(faults: readonly Fault[], most: number, of: 'offset' | 'rate'): readonly Fault[] {
+/** Removes faults that would make the total error of a clock exceed the fault model, in either direction. */
+function withBounded(faults: readonly Fault[], max: number, of: 'offset' | 'rate'): readonly Fault[] {
   const kept: { readonly error: ClockError; readonly endMicros: number }[] = [];
   return faults.filter((fault) => {
     const error = clockErrorOf(fault, of);
@@ -84,7 +84,7 @@ function withBounded(faults: readonly Fault[], most: number, of: 'offset' | 'rat
         return isActive && other.error.targets.includes(name);
       });
       const sum = (way: 'ahead' | 'behind') => others.reduce((total, other) => total + other.error[way], error[way]);
-      return (error.ahead === 0 || sum('ahead') <= most) && (error.behind === 0 || sum('behind') <= most);
+      return (error.ahead === 0 || sum('ahead') <= max) && (error.behind === 0 || sum('behind') <= max);
     });
     if (isWithin) kept.push({ error, endMicros: fault.atMicros + fault.durationMicros });
     return isWithin;

@@ -3,11 +3,13 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ComponentChildren, VNode } from 'preact';
 import { renderToStaticMarkup } from 'preact-render-to-string';
+import { packageFile } from '../package-files.ts';
 import { parseJson, stringifyJson } from '../history/json/exact-json.ts';
 import type { Exercised, VerdictKind } from '../checkers/verdict.ts';
-import { chaosName } from '../claims/chaos-name.ts';
+import { faultsName } from '../claims/faults-name.ts';
 import type { GuaranteeScore } from '../claims/scorecard.ts';
 import type { RunResult } from '../search/run-result.ts';
+import { type GuaranteeTerms, termsText } from '../text/guarantee-terms.ts';
 import { STYLESHEET } from './stylesheet.ts';
 import { clipped, countedWords, countOf, countText, printable } from '../text/plain-text.ts';
 
@@ -73,7 +75,7 @@ export function systemPageName(system: string): string {
 /** File name of a failing run's page. Valid on all file systems and in links. */
 export function casePageName(result: RunResult): string {
   const { system, variant, pastContract, seed } = result;
-  const faults = pastContract === null ? chaosName(result) : `past-${pastContract}`;
+  const faults = pastContract === null ? faultsName(result) : `past-${pastContract}`;
   const parts = [system, variant ?? 'correct', faults].map(safePart);
   return `case-${parts.join('-')}-${seed}.html`;
 }
@@ -99,7 +101,7 @@ let known: string | undefined;
 
 /** The script of all pages, as bundled by `npm run build`. */
 function clientScript(): string {
-  known ??= readFileSync(new URL('../../dist/report/client.js', import.meta.url), 'utf8').trim();
+  known ??= readFileSync(packageFile('dist/report/client.js'), 'utf8').trim();
   return known;
 }
 
@@ -201,4 +203,16 @@ export function compress(data: unknown): string {
 /** Reverses `compress`. */
 export function decompress(text: string): unknown {
   return parseJson(inflateRawSync(Buffer.from(text, 'base64')).toString('utf8'));
+}
+
+/** Labels a guarantee black-box or white-box, and shows its parameters. */
+export function Terms({ of }: { readonly of: GuaranteeTerms | undefined }): VNode | null {
+  if (of?.evidence === undefined) return null;
+  const title =
+    of.evidence === 'black-box' ? 'Checked from client operations alone' : 'Needs observations from servers';
+  return (
+    <span class="terms" title={title}>
+      {termsText(of)}
+    </span>
+  );
 }

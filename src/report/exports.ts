@@ -1,8 +1,7 @@
 import { stringifyJson } from '../history/json/exact-json.ts';
 import type { CaseFile } from '../search/case-file.ts';
-import type { TracedMessage } from '../simulation/trace.ts';
+import type { TracedMessage, TracedRun } from '../simulation/trace.ts';
 import type { CaseView } from './case/case-view.ts';
-import type { TraceView } from './page-data.ts';
 import type { FailureCase } from './report-view.ts';
 import { operationText } from '../text/operation-text.ts';
 import { clientOf } from './timeline/layout.ts';
@@ -14,7 +13,7 @@ const ANOMALIES_KEPT = 3;
  * run.
  */
 export function caseText({ result, run, codeVersion }: FailureCase): string {
-  const { digest, checkpoints, events, judgement } = result;
+  const { digest, checkpoints, events, claimResult } = result;
   const content: CaseFile = {
     format: 'capcheck-case/1',
     codeVersion: codeVersion ?? 'unknown',
@@ -22,8 +21,8 @@ export function caseText({ result, run, codeVersion }: FailureCase): string {
     digest,
     checkpoints,
     events,
-    verdict: judgement.verdict,
-    guarantees: judgement.guarantees.map(({ name, verdict }) => ({
+    verdict: claimResult.verdict,
+    guarantees: claimResult.guarantees.map(({ name, verdict }) => ({
       name,
       verdict: verdict.verdict,
       anomalies: (verdict.verdict === 'violated' ? verdict.anomalies : [])
@@ -48,7 +47,7 @@ interface Happening {
  * The messages of a run as a log with vector clocks, two lines for each event, for ShiViz (Beschastnikh et al., CACM
  * 2016). The expression for its parser is `(?<host>\S*) (?<clock>{.*})\n(?<event>.*)`.
  */
-export function shivizLog(trace: TraceView): string {
+export function shivizLog(trace: TracedRun): string {
   const clocks = new Map<string, Map<string, number>>();
   const carried = new Map<number, ReadonlyMap<string, number>>();
   const lines: string[] = [];
@@ -64,7 +63,7 @@ export function shivizLog(trace: TraceView): string {
   return lines.join('');
 }
 
-function happeningsOf({ messages }: TraceView): readonly Happening[] {
+function happeningsOf({ messages }: TracedRun): readonly Happening[] {
   const all = messages.flatMap(({ sentMicros, from, to, kind, arrivals }, message) => [
     { micros: sentMicros, node: from, text: `send ${kind} to ${to}`, message, isSend: true },
     ...arrivals
@@ -121,8 +120,8 @@ export function chromeTrace(view: CaseView): string {
   });
   const messages = (view.trace?.messages ?? []).flatMap((message, id) => messageEvents(message, id, endMicros));
   const names = [
-    ...['clients', 'faults', 'messages'].map((name, nth) => named('process_name', nth + 1, 0, name)),
-    ...(view.topology?.clients ?? []).map(({ name }, nth) => named('thread_name', CLIENTS, nth, name)),
+    ...['clients', 'faults', 'messages'].map((name, i) => named('process_name', i + 1, 0, name)),
+    ...(view.topology?.clients ?? []).map(({ name }, i) => named('thread_name', CLIENTS, i, name)),
   ];
   return `${stringifyJson({ displayTimeUnit: 'ms', traceEvents: [...names, ...operations, ...faults, ...messages] })}\n`;
 }

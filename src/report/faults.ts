@@ -6,105 +6,7 @@ import { findFault } from '../nemesis/faults/catalogue.ts';
 import type { Topology } from '../simulation/topology.ts';
 import { countOf, durationText, listText, words } from '../text/plain-text.ts';
 import { isFields, plainValue, valueText } from '../text/values.ts';
-
-/** A recorded fault. Times are nanoseconds since the start of the run. */
-export interface FaultInterval {
-  /** Number on the page, from 1, by start. */
-  readonly number: number;
-  /** Id in the plan; undefined for a fault of another tool. */
-  readonly id: number | undefined;
-  /** Such as `partition` or `crash`. */
-  readonly kind: string;
-  readonly start: Operation;
-  /** Undefined if the fault lasts until the end of the history. */
-  readonly stop: Operation | undefined;
-  readonly fromNanos: number;
-  readonly toNanos: number;
-  /** The value that the nemesis recorded. For our own faults, an object with targets, links and amounts. */
-  readonly value: unknown;
-}
-
-const BEGINS = 'start-';
-const ENDS = 'stop-';
-/** Kinds of faults in Jepsen whose end has a name of its own. */
-const OWN_ENDS: Readonly<Record<string, string>> = {
-  kill: 'start',
-  pause: 'resume',
-  'bump-clock': 'reset-clock',
-  'strobe-clock': 'reset-clock',
-};
-
-/**
- * All faults of a run, numbered by their start. A start is paired with the next end of the same kind and id; a fault
- * without end lasts until the last entry. Jepsen writes each nemesis entry twice, and only the second one has the
- * result.
- */
-export function faultIntervals(history: History): readonly FaultInterval[] {
-  const lastNanos = history.operations.at(-1)?.time ?? 0;
-  const events = history.nemesis();
-  const kindOf = kindReader(events);
-  const open = new Map<string, Recorded>();
-  const faults: Recorded[] = [];
-  for (const event of events) {
-    const kind = kindOf(event);
-    if (kind !== undefined) {
-      const again = open.get(keyOf(kind, event));
-      if (again !== undefined) again.value = event.value ?? again.value;
-      else {
-        const fault = { start: event, value: event.value, kind };
-        faults.push(fault);
-        open.set(keyOf(kind, event), fault);
-      }
-    } else
-      for (const [key, fault] of open)
-        if (isEndOf(fault.kind, event.f) && key === keyOf(fault.kind, event)) {
-          fault.stop = event;
-          open.delete(key);
-        }
-  }
-  return faults.map(({ start, stop, value, kind }, nth) => {
-    const toNanos = stop?.time ?? lastNanos;
-    return { number: nth + 1, id: idOf(value), kind, start, stop, value, fromNanos: start.time, toNanos };
-  });
-}
-
-interface Recorded {
-  readonly kind: string;
-  readonly start: Operation;
-  value: unknown;
-  stop?: Operation;
-}
-
-/** Names that other tools give to a fault itself; its end is `heal`, or the same name with an ending. */
-const PLAIN_KINDS = /^(partition|isolate|split|disconnect|crash|slow|delay|corrupt|drop|skew|clock)/;
-const PLAIN_ENDS = /^(heal|recover|reconnect|restart|resume|reset|fast|unblock)|[-_](stop|end|heal|off)$/;
-
-/** Returns a function that gives the kind of the fault which an entry begins; undefined for other entries. */
-function kindReader(events: readonly Operation[]): (event: Operation) => string | undefined {
-  // The oldest nemeses write only `start` and `stop`. For later ones, `start` ends a `kill`.
-  const isOfOldest = events.some(({ f }) => f === 'stop') || !events.some(({ f }) => f === 'kill');
-  return ({ f }) => {
-    if (f.startsWith(BEGINS)) return f.slice(BEGINS.length);
-    if (f === 'start' && isOfOldest) return 'fault';
-    if (Object.hasOwn(OWN_ENDS, f)) return f;
-    return PLAIN_KINDS.test(f) && !PLAIN_ENDS.test(f) ? f : undefined;
-  };
-}
-
-function isEndOf(kind: string, f: string): boolean {
-  if (f === `${ENDS}${kind}` || f === (kind === 'fault' ? 'stop' : OWN_ENDS[kind])) return true;
-  return PLAIN_KINDS.test(kind) && PLAIN_ENDS.test(f);
-}
-
-/** Equal for the start and the end of a fault. One planned fault can crash several servers, each for a time of its own. */
-function keyOf(kind: string, { value }: Operation): string {
-  const id = idOf(value);
-  return id === undefined ? kind : `${kind} ${id} ${String(isFields(value) ? value['targets'] : '')}`;
-}
-
-function idOf(value: unknown): number | undefined {
-  return isFields(value) && typeof value['fault'] === 'number' ? value['fault'] : undefined;
-}
+import { type FaultInterval, idOf } from '../history/fault-intervals.ts';
 
 /** The entry of the heal, if there is one. */
 export function healOf(history: History): Operation | undefined {
@@ -128,11 +30,19 @@ export function faultText({ kind, value }: Pick<FaultInterval, 'kind' | 'value'>
 /** Describes a fault of another tool or a later version by its kind and recorded value. */
 function foreignText(kind: string, value: unknown): string {
   const [tag, grudge] = Array.isArray(value) ? (value as readonly unknown[]) : [];
-  if (tag === 'isolated' && isFields(grudge) && Object.keys(grudge).length > 0) return grudgeText(grudge);
+  const cuts = tag === 'isolated' && isFields(grudge) ? grudge : parseGrudge(value);
+  if (Object.keys(cuts).length > 0) return grudgeText(cuts);
   const name = words(kind);
   const { fault: _, ...fields } = isFields(value) ? value : {};
-  const told = typeof value === 'string' ? words(value) : plainValue(isFields(value) ? fields : value);
-  return `${name.charAt(0).toUpperCase()}${name.slice(1)}${told === '' ? '' : ` (${told})`}.`;
+  const reported = typeof value === 'string' ? words(value) : plainValue(isFields(value) ? fields : value);
+  return `${name.charAt(0).toUpperCase()}${name.slice(1)}${reported === '' ? '' : ` (${reported})`}.`;
+}
+
+/** Parses a partition as old versions of Jepsen print it, `Cut off {:n1 #{:n2 :n3}, …}`. Empty for any other value. */
+function parseGrudge(value: unknown): Readonly<Record<string, readonly string[]>> {
+  if (typeof value !== 'string' || !value.startsWith('Cut off ')) return {};
+  const entries = [...value.matchAll(/([\w.-]+)"? #[[{]([^\]}]*)/g)];
+  return Object.fromEntries(entries.map(([, node, unheard]) => [node!, unheard!.match(/[\w.-]+/g) ?? []]));
 }
 
 /** Describes a partition of Jepsen, which lists for each node the nodes that it doesn't hear. */
@@ -165,6 +75,7 @@ export function faultGroupOf(kind: string): FaultGroup {
 }
 
 /** Undefined for a fault whose target servers keep running. */
-export function serverStateOf(kind: string): ServerState | undefined {
-  return findFault(kind)?.serverState;
+export function serverStateOf({ kind, value }: Pick<FaultInterval, 'kind' | 'value'>): ServerState | undefined {
+  const recorded = isFields(value) ? value['serverState'] : undefined;
+  return recorded === 'down' || recorded === 'paused' ? recorded : findFault(kind)?.serverState;
 }

@@ -1,13 +1,13 @@
 import { stringifyJson } from '../history/json/exact-json.ts';
 import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import type { TracedAnnotation, TracedMessage } from '../simulation/trace.ts';
+import type { TracedAnnotation, TracedMessage, TracedRun } from '../simulation/trace.ts';
 import type { Point } from './linearization/linearization.ts';
-import type { FailureCase, JudgedHistory, SystemFacts } from './report-view.ts';
+import type { FailureCase, CheckedHistory, SystemFacts } from './report-view.ts';
 
 /** The data of a case page. The page contains it, so that its script can draw everything again. */
 export interface PageSubject {
-  readonly judged: FailureCase | JudgedHistory;
+  readonly checked: FailureCase | CheckedHistory;
   readonly system: SystemFacts | undefined;
   /** Linearization points, if they were computed. */
   readonly points: readonly Point[];
@@ -16,34 +16,34 @@ export interface PageSubject {
 /** A page's subject as plain data (JSON). */
 export interface PageData {
   readonly format: 'capcheck-page/1';
-  /** The judged run or history, without its entries and trace, which are packed separately. */
-  readonly judged: (Omit<FailureCase, 'run'> & Pick<FailureCase['run'], 'plan'>) | Omit<JudgedHistory, 'history'>;
+  /** The checked run or history, without its entries and trace, which are packed separately. */
+  readonly checked: (Omit<FailureCase, 'run'> & Pick<FailureCase['run'], 'plan'>) | Omit<CheckedHistory, 'history'>;
   readonly system: SystemFacts | null;
   readonly history: HistoryColumns;
   readonly trace: TraceColumns | null;
   readonly points: readonly Point[];
 }
 
-export function packSubject({ judged, system, points }: PageSubject): PageData {
+export function packSubject({ checked, system, points }: PageSubject): PageData {
   const shared = { format: 'capcheck-page/1', system: system === undefined ? null : factsOf(system), points } as const;
-  if (!('run' in judged)) {
-    const { history, ...rest } = judged;
-    return { ...shared, judged: rest, history: packHistory(history), trace: null };
+  if (!('run' in checked)) {
+    const { history, ...rest } = checked;
+    return { ...shared, checked: rest, history: packHistory(history), trace: null };
   }
-  const { run, ...rest } = judged;
+  const { run, ...rest } = checked;
   const { history, plan, trace } = run;
   const packedTrace = trace === undefined ? null : packTrace(trace);
-  return { ...shared, judged: { ...rest, plan }, history: packHistory(history), trace: packedTrace };
+  return { ...shared, checked: { ...rest, plan }, history: packHistory(history), trace: packedTrace };
 }
 
-export function unpackSubject({ judged, system, history: columns, trace, points }: PageData): PageSubject {
+export function unpackSubject({ checked, system, history: columns, trace, points }: PageData): PageSubject {
   const history = unpackHistory(columns);
   const shared = { system: system ?? undefined, points };
-  if (!('plan' in judged)) return { ...shared, judged: { ...judged, history } };
-  const { plan, ...rest } = judged;
+  if (!('plan' in checked)) return { ...shared, checked: { ...checked, history } };
+  const { plan, ...rest } = checked;
   return {
     ...shared,
-    judged: { ...rest, run: { plan, history, trace: trace === null ? undefined : unpackTrace(trace) } },
+    checked: { ...rest, run: { plan, history, trace: trace === null ? undefined : unpackTrace(trace) } },
   };
 }
 
@@ -136,6 +136,9 @@ interface TraceColumns {
   readonly from: readonly number[];
   readonly to: readonly number[];
   readonly kind: readonly number[];
+  /** Index into `names`; -1 for none. */
+  readonly text: readonly number[];
+  readonly source: readonly number[];
   readonly operation: readonly number[];
   readonly copies: readonly number[];
   readonly arrived: readonly number[];
@@ -144,13 +147,7 @@ interface TraceColumns {
   readonly annotations: readonly TracedAnnotation[];
 }
 
-/** The messages and annotations of a run. */
-export interface TraceView {
-  readonly messages: readonly TracedMessage[];
-  readonly annotations: readonly TracedAnnotation[];
-}
-
-function packTrace({ messages, annotations }: TraceView): TraceColumns {
+function packTrace({ messages, annotations }: TracedRun): TraceColumns {
   const names = new Interner<string>();
   let last = 0;
   const sent = messages.map(({ sentMicros }) => {
@@ -163,6 +160,8 @@ function packTrace({ messages, annotations }: TraceView): TraceColumns {
     from: messages.map(({ from }) => names.numberOf(from)),
     to: messages.map(({ to }) => names.numberOf(to)),
     kind: messages.map(({ kind }) => names.numberOf(kind)),
+    text: messages.map(({ text }) => (text === undefined ? -1 : names.numberOf(text))),
+    source: messages.map(({ source }) => (source === undefined ? -1 : names.numberOf(source))),
     operation: messages.map(({ operation }) => operation),
     copies: messages.map(({ copies }) => copies),
     arrived: messages.map(({ arrivals }) => arrivals.length),
@@ -174,7 +173,7 @@ function packTrace({ messages, annotations }: TraceView): TraceColumns {
   };
 }
 
-function unpackTrace(columns: TraceColumns): TraceView {
+function unpackTrace(columns: TraceColumns): TracedRun {
   const { names, delays } = columns;
   let sentMicros = 0;
   let next = 0;
@@ -183,11 +182,14 @@ function unpackTrace(columns: TraceColumns): TraceView {
     const first = next;
     next += columns.arrived[at] ?? 0;
     const now = sentMicros;
+    const [text, source] = [names[columns.text[at] ?? -1], names[columns.source[at] ?? -1]];
     return {
       sentMicros,
       from: names[columns.from[at] ?? 0] ?? '',
       to: names[columns.to[at] ?? 0] ?? '',
       kind: names[columns.kind[at] ?? 0] ?? '',
+      ...(text !== undefined && { text }),
+      ...(source !== undefined && { source }),
       operation: columns.operation[at] ?? -1,
       copies: columns.copies[at] ?? 0,
       arrivals: delays

@@ -1,16 +1,17 @@
 import type { Spec } from '../checkers/linearizability/spec.ts';
 import type { SpecName } from '../checkers/linearizability/specs/catalog.ts';
-import type { GuaranteeJudgement } from '../claims/judgement.ts';
+import type { GuaranteeResult } from '../claims/claim-result.ts';
 import type { Claim } from '../claims/vocabulary.ts';
 import type { History } from '../history/history.ts';
-import type { System } from '../models/system.ts';
+import type { System } from '../system/system.ts';
 import type { BoundaryRow } from '../search/boundary.ts';
 import type { Explanation } from '../search/explain/explanation.ts';
 import type { VariantRecall } from '../search/recall/recall.ts';
 import type { RunResult } from '../search/run-result.ts';
 import type { ShrunkFrom } from '../search/shrink/shrunk-from.ts';
 import type { Run } from '../search/simulate.ts';
-import type { TraceView } from './page-data.ts';
+import type { TracedRun } from '../simulation/trace.ts';
+import type { Progress } from '../checkers/progress/measure-progress.ts';
 
 /** A failing run and the name of its page. */
 export interface CaseLink {
@@ -31,7 +32,7 @@ export interface ReportView {
 }
 
 /** The parts of a system that a report shows. Plain data. */
-export type SystemFacts = Pick<System, 'name' | 'title' | 'claim' | 'variants'>;
+export type SystemFacts = Pick<System, 'name' | 'title' | 'claim' | 'variants' | 'presets' | 'incidents'>;
 
 /** A failing run with the data of its page. */
 export interface FailureCase {
@@ -46,19 +47,21 @@ export interface FailureCase {
   readonly neededKinds?: readonly string[];
   /** Result of `capcheck explain`, if there is one. */
   readonly explanation?: Explanation;
-  readonly run: Pick<Run, 'history' | 'plan'> & { readonly trace: TraceView | undefined };
+  readonly run: Pick<Run, 'history' | 'plan'> & { readonly trace: TracedRun | undefined };
 }
 
-/** A judged history of any origin: from a file, or of a live store. */
-export interface JudgedHistory {
+/** A checked history of any origin: from a file, or of a live store. */
+export interface CheckedHistory {
   /** Name of the file or store. */
   readonly name: string;
   readonly history: History;
-  readonly guarantees: readonly GuaranteeJudgement[];
+  readonly guarantees: readonly GuaranteeResult[];
   /** The sequential specification that was checked. For a violation, the page proves that no linearization exists. */
   readonly spec?: SpecName | Spec;
-  /** The judged claim, if there is one. Its own guarantees define their sentences. */
-  readonly claim?: Pick<Claim, 'guarantees'>;
+  /** The checked claim, if there is one. Its own guarantees define their sentences. */
+  readonly claim?: Pick<Claim, 'guarantees' | 'operations' | 'observations'>;
+  /** Default: measured with the declarations of the history and the claim. */
+  readonly progress?: Progress;
   /** The command that reproduces the verdicts. */
   readonly command?: string;
 }
@@ -96,11 +99,11 @@ export interface Measured {
 
 /** Runs grouped by their expected result. Only the first group counts for the claim. */
 export interface RunGroups {
-  /** Runs of the correct system within its contract, which must violate nothing. */
+  /** Runs of the correct system within its fault model, which must violate nothing. */
   readonly correct: readonly RunResult[];
   /** Runs of variants, which must violate a guarantee. */
   readonly variants: readonly RunResult[];
-  /** Runs of the correct system past its contract, which must violate a guarantee. */
+  /** Runs of the correct system outside its fault model, which must violate a guarantee. */
   readonly pastContract: readonly RunResult[];
 }
 
@@ -112,6 +115,6 @@ export function groupRuns(results: readonly RunResult[]): RunGroups {
   };
 }
 
-export function isViolated({ judgement }: RunResult): boolean {
-  return judgement.verdict === 'violated';
+export function isViolated({ claimResult }: RunResult): boolean {
+  return claimResult.verdict === 'violated';
 }

@@ -66,7 +66,8 @@ button.link { border: 0; padding: 0; background: none; color: var(--link); text-
 .story-steps .verdict-step { border-bottom: 0; color: var(--bad); font-weight: 600; }
 .story-steps .verdict-step .when, .story-steps q { font-weight: 400; color: var(--ink); }
 .downloads { list-style: none; padding: 0; display: flex; flex-wrap: wrap; gap: .6rem 1.5rem; max-width: none; }
-.said { font-size: .875rem; color: var(--good); margin-left: .6rem; }
+.copy-status { font-size: .875rem; color: var(--good); margin-left: .6rem; }
+.terms { display: block; font: 400 .8rem/1.4 system-ui, sans-serif; color: var(--quiet); }
 .cap { font: 600 .8rem/1 system-ui, sans-serif; letter-spacing: .04em; border: 1px solid var(--strong-rule); border-radius: 3px; padding: .1rem .35rem; vertical-align: .15em; }
 summary { cursor: pointer; padding: .35rem 0; color: var(--link); }
 .standing { border-left: 4px solid var(--quiet); background: var(--raised); padding: .6rem .9rem; }
@@ -125,10 +126,10 @@ th.wide { min-width: 15rem; max-width: 24rem; }
 .numbers thead th + th { white-space: normal; min-width: 4.5rem; }
 .numbers thead th.name { text-align: left; }
 .numbers .prose, .numbers thead th.prose { text-align: left; white-space: normal; min-width: 16rem; padding-left: 1.2rem; }
-.price th, .price td { vertical-align: middle; }
-.price th[scope="row"] { white-space: nowrap; }
-.price td .quiet { display: block; white-space: nowrap; }
-.price .share { display: inline-block; width: 12rem; max-width: 45%; height: .8rem; margin-right: .6rem; vertical-align: -.1em; }
+.cost th, .cost td { vertical-align: middle; }
+.cost th[scope="row"] { white-space: nowrap; }
+.cost td .quiet { display: block; white-space: nowrap; }
+.cost .share { display: inline-block; width: 12rem; max-width: 45%; height: .8rem; margin-right: .6rem; vertical-align: -.1em; }
 .share .all { fill: var(--raised); stroke: var(--strong-rule); stroke-width: .5; }
 .share .part { fill: var(--network); }
 .share.available .part { fill: var(--ok); }
@@ -177,6 +178,7 @@ ul.inline b { font-weight: 600; color: var(--ink); font-variant-numeric: tabular
 .operations .cited { background: var(--bad-ground); }
 .operations .nemesis { color: var(--quiet); background: var(--raised); }
 .operations tr > :first-child { padding-left: .5rem; }
+.traffic td.number { white-space: nowrap; }
 .outcome { white-space: nowrap; }
 .outcome.ok { color: var(--ok); }
 .outcome.fail { color: var(--fail); }
@@ -316,7 +318,7 @@ const PLOTS = `
 .side.majority { fill: none; stroke: var(--ok); stroke-width: 2; }
 .side.minority { fill: var(--network); }
 .goodput { fill: none; stroke: var(--ok); stroke-width: 2; }
-.goodput.asked { stroke: var(--quiet); stroke-width: 1; stroke-dasharray: 3 3; }
+.goodput.invoked { stroke: var(--quiet); stroke-width: 1; stroke-dasharray: 3 3; }
 .read { fill: var(--ok); fill-opacity: .6; }
 .read.stale { fill: var(--bad); fill-opacity: .8; }
 .truth { stroke: var(--ink); stroke-dasharray: 4 3; }

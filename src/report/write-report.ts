@@ -1,8 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { knownSystems, SYSTEMS } from '../models/registry.ts';
 import type { RunResult } from '../search/run-result.ts';
-import { writeWhole } from '../write-whole.ts';
+import { writeAtomically } from '../write-atomically.ts';
 import { casePage, historyPage } from './case/case-page.tsx';
 import { casePageName, historyPageName, systemPageName } from './document.tsx';
 import { indexPage } from './overview/index-page.tsx';
@@ -11,7 +10,7 @@ import {
   type CaseLink,
   type FailureCase,
   groupRuns,
-  type JudgedHistory,
+  type CheckedHistory,
   type Measured,
   type ReportView,
   type SystemFacts,
@@ -22,20 +21,18 @@ import {
  * each failing case. Each file is self-contained and written atomically; the index comes last.
  *
  * @returns the path of the index
- * @throws the error of the file system when the directory can't be written to
+ * @throws the error of the file system when the directory cannot be written to
  */
 export async function writeReport(
   directory: string,
+  systems: readonly SystemFacts[],
   results: readonly RunResult[],
   failures: readonly FailureCase[],
   measured: Measured = {},
 ): Promise<{ readonly index: string }> {
   await mkdir(directory, { recursive: true });
-  const shown = knownSystems().filter(
-    (system) => SYSTEMS.includes(system) || results.some((run) => run.system === system.name),
-  );
-  for (const { file, html } of renderReport(shown, results, failures, measured))
-    writeWhole(join(directory, file), html);
+  for (const { file, html } of renderReport(systems, results, failures, measured))
+    writeAtomically(join(directory, file), html);
   return { index: join(directory, 'index.html') };
 }
 
@@ -44,28 +41,27 @@ export async function writeReport(
  * page has no link to an index.
  *
  * @returns the path of the page
- * @throws the error of the file system when it can't be written
+ * @throws the error of the file system when it cannot be written
  */
-export function writeCasePage(besideFile: string, failure: FailureCase): string {
+export function writeCasePage(besideFile: string, failure: FailureCase, system: SystemFacts): string {
   const file = `${besideFile.replace(/(\.(?:case|explain))?\.json$/, '')}.html`;
-  const system = knownSystems().find(({ name }) => name === failure.result.system);
-  writeWhole(file, casePage(failure, system, { isAlone: true }));
+  writeAtomically(file, casePage(failure, system, { isAlone: true }));
   return file;
 }
 
 /**
- * Writes the page of a judged history into a directory, which is created if necessary. For a violation, the page has a
+ * Writes the page of a checked history into a directory, which is created if necessary. For a violation, the page has a
  * summary, a timeline with the faults, a proof that no order explains the history, and the operations around it.
- * Otherwise it has the counts of each guarantee's exercise. Faults are the entries of the process `nemesis`, as in
+ * Otherwise it shows how often each guarantee was exercised. Faults are the entries of the process `nemesis`, as in
  * Jepsen.
  *
  * @returns the path of the page
- * @throws the error of the file system when the directory can't be written to
+ * @throws the error of the file system when the directory cannot be written to
  */
-export async function writeHistoryPage(directory: string, judged: JudgedHistory): Promise<string> {
+export async function writeHistoryPage(directory: string, checked: CheckedHistory): Promise<string> {
   await mkdir(directory, { recursive: true });
-  const file = join(directory, historyPageName(judged.name));
-  writeWhole(file, historyPage(judged));
+  const file = join(directory, historyPageName(checked.name));
+  writeAtomically(file, historyPage(checked));
   return file;
 }
 
@@ -139,7 +135,7 @@ function sortResults<T>(
 }
 
 function compareTexts(a: readonly string[], b: readonly string[]): number {
-  const differing = a.findIndex((text, nth) => text !== b[nth]);
+  const differing = a.findIndex((text, i) => text !== b[i]);
   if (differing < 0) return 0;
   return (a[differing] ?? '') < (b[differing] ?? '') ? -1 : 1;
 }

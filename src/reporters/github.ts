@@ -24,16 +24,16 @@ export function reportToGithub(summary: CampaignSummary): string {
   for (const { request, message } of broken)
     errors.push({
       level: 'error',
-      title: `${nameSetting(request)}, seed ${request.seed}: the run could not be judged`,
+      title: `${nameSetting(request)}, seed ${request.seed}: the run could not be checked`,
       message: `${message}\nreproduce: ${replayCommand(request)}`,
     });
   if (canary !== null && canary.caseFile === null)
     errors.push({
       level: 'error',
-      title: `canary ${nameSetting(canary.setting)} was not reported`,
-      message: `${canary.guarantee} was not seen broken in ${count(canary.runs, 'run')}.`,
+      title: `canary ${nameSetting(canary.setting)} was not detected`,
+      message: `${canary.guarantee} was not violated in ${count(canary.runs, 'run')}.`,
     });
-  const closing: Annotation = { level: 'notice', title: 'capcheck', message: describeWhole(summary) };
+  const closing: Annotation = { level: 'notice', title: 'capcheck', message: describeCampaign(summary) };
   return [...limit(errors), ...limit(settings.flatMap(annotateDoubts)), closing].map(formatCommand).join('');
 }
 
@@ -54,8 +54,8 @@ function annotateDoubts({ setting, score }: SettingScore): readonly Annotation[]
   );
 }
 
-function describeWhole({ verdict, asked, finished, failures }: CampaignSummary): string {
-  return `${verdict}: ${finished} of ${count(asked, 'run')} done, ${count(failures.length, 'kind')} of failures`;
+function describeCampaign({ verdict, planned, finished, failures }: CampaignSummary): string {
+  return `${verdict}: ${finished} of ${count(planned, 'run')} done, ${count(failures.length, 'kind')} of failure`;
 }
 
 function limit(annotations: readonly Annotation[]): readonly Annotation[] {

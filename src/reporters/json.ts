@@ -31,7 +31,7 @@ export interface RunDocument {
   readonly ended: StopReason;
   /** Whether the user ended it early. */
   readonly interrupted: boolean;
-  readonly runs: { readonly asked: number; readonly finished: number };
+  readonly runs: { readonly planned: number; readonly finished: number };
   readonly results: readonly ResultEntry[];
   readonly failures: readonly GroupEntry[];
   /** Runs in which the code under test or the harness failed. */
@@ -47,13 +47,13 @@ export function reportAsJson(summary: CampaignSummary): string {
 }
 
 function composeDocument(summary: CampaignSummary): RunDocument {
-  const { verdict, codeVersion, ended, asked, finished, settings, failures, broken, canary, report } = summary;
+  const { verdict, codeVersion, ended, planned, finished, settings, failures, broken, canary, report } = summary;
   return {
     verdict,
     codeVersion,
     ended,
     interrupted: ended === 'interrupted',
-    runs: { asked, finished },
+    runs: { planned, finished },
     results: settings.map(({ setting, seeds, score, marks, failures: failing }) => {
       const { operations: _, ...what } = setting;
       return { ...what, seeds, ...score, marks, failures: failing };

@@ -44,7 +44,7 @@ export function reportAsJunit(summary: CampaignSummary): string {
 
 function composeSuites({ settings, failures, broken, canary }: CampaignSummary): readonly Suite[] {
   const brokenRuns = groupBy(broken, ({ request }) => settingKey(settingOf(request)));
-  const judged = settings.map((scored): Suite => {
+  const checked = settings.map((scored): Suite => {
     const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
     brokenRuns.delete(settingKey(scored.setting));
     const guarantees = scored.score.guarantees.map((guarantee) => composeCase(guarantee, scored, failures));
@@ -54,7 +54,7 @@ function composeSuites({ settings, failures, broken, canary }: CampaignSummary):
     name: runs.slice(0, 1).map(nameOfBroken).join(''),
     cases: runs.map(composeBroken),
   }));
-  return [...judged, ...unjudged, ...(canary === null ? [] : [composeCanary(canary)])];
+  return [...checked, ...unjudged, ...(canary === null ? [] : [composeCanary(canary)])];
 }
 
 function nameOfBroken({ request }: BrokenRun): string {
@@ -93,15 +93,15 @@ function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {
 
 function composeBroken({ request, message }: BrokenRun): Case {
   const text = `${message}\nreproduce: ${replayCommand(request)}`;
-  return { name: `seed ${request.seed}`, outcome: 'error', title: 'the run could not be judged', text };
+  return { name: `seed ${request.seed}`, outcome: 'error', title: 'the run could not be checked', text };
 }
 
 function composeCanary({ setting, guarantee, runs, caught, caseFile }: CanaryReport): Suite {
-  const title = `${guarantee} was not seen broken in ${count(runs, 'run')}`;
+  const title = `${guarantee} was not violated in ${count(runs, 'run')}`;
   const isCaught = caseFile !== null;
   const reported: Case = isCaught
-    ? { name: 'is reported', outcome: 'passed', text: `in ${caught} of ${count(runs, 'run')}: ${caseFile}` }
-    : { name: 'is reported', outcome: 'error', title };
+    ? { name: 'is detected', outcome: 'passed', text: `in ${caught} of ${count(runs, 'run')}: ${caseFile}` }
+    : { name: 'is detected', outcome: 'error', title };
   return { name: `canary ${nameSetting(setting)}`, cases: [reported] };
 }
 

@@ -1,23 +1,22 @@
-import { guaranteesOf } from '../claims/guarantees.ts';
-import type { System } from '../models/system.ts';
-import type { PlanRequest } from './plan.ts';
+import type { System } from '../system/system.ts';
+import { completeRequest, type PlanRequest } from './plan.ts';
 import { runBatch } from './run-batch.ts';
 import type { RunResult } from './run-result.ts';
 
-/** Results of one system with one fault that exceeds its contract, over a range of seeds. */
+/** Results of one system with one fault outside its fault model, over a range of seeds. */
 export interface BoundaryRow {
   readonly system: string;
-  /** Name of the fault beyond the contract; null for the row of runs within the contract. */
+  /** Name of the fault outside the fault model; null for the row of runs within the fault model. */
   readonly fault: string | null;
   readonly description: string;
-  /** The guarantee that must break, according to the claim; null within the contract, where none may break. */
+  /** The guarantee that must break, according to the claim; null within the fault model, where none may break. */
   readonly expected: string | null;
   readonly runs: number;
   /** Number of runs that violated each guarantee of the claim. */
   readonly violated: Readonly<Record<string, number>>;
 }
 
-/** Runs each system within its contract, and with each fault beyond it, to find the guarantees that break. */
+/** Runs each system within its fault model, and with each fault beyond it, to find the guarantees that break. */
 export function measureBoundary(
   systems: readonly System[],
   seeds: { readonly first: number; readonly last: number },
@@ -25,20 +24,19 @@ export function measureBoundary(
 ): readonly BoundaryRow[] {
   const requests = systems.flatMap(({ name: system, claim }) =>
     [null, ...claim.pastContract.map(({ name }) => name)].flatMap((pastContract) =>
-      Array.from({ length: seeds.last - seeds.first + 1 }, (_, nth): PlanRequest => {
-        const preset = pastContract === null ? 'everything' : 'none';
-        return { system, variant: null, seed: seeds.first + nth, preset, pastContract, operations };
+      Array.from({ length: seeds.last - seeds.first + 1 }, (_, i): PlanRequest => {
+        return completeRequest({ system, seed: seeds.first + i, pastContract, operations });
       }),
     ),
   );
-  const results = runBatch(requests).map((outcome) => {
+  const results = runBatch(systems, requests).map((outcome) => {
     if ('result' in outcome) return outcome.result;
     const { request, message } = outcome.broken;
     throw new Error(`${request.system}, seed ${request.seed}: ${message}`);
   });
   return systems.flatMap((system) => {
     const own = results.filter((result) => result.system === system.name);
-    const inside = rowOf(system, own, null, 'any fault inside the contract', null);
+    const inside = rowOf(system, own, null, 'any fault within the fault model', null);
     const past = system.claim.pastContract.map(({ name, description, breaks }) =>
       rowOf(system, own, name, description, breaks),
     );
@@ -54,9 +52,9 @@ function rowOf(
   expected: string | null,
 ): BoundaryRow {
   const own = results.filter(({ pastContract }) => pastContract === fault);
-  const violated = guaranteesOf(claim).map(({ name: guarantee }) => {
-    const breaking = own.filter(({ judgement }) =>
-      judgement.guarantees.some((it) => it.name === guarantee && it.verdict.verdict === 'violated'),
+  const violated = claim.guarantees.map(({ name: guarantee }) => {
+    const breaking = own.filter(({ claimResult }) =>
+      claimResult.guarantees.some((it) => it.name === guarantee && it.verdict.verdict === 'violated'),
     );
     return [guarantee, breaking.length] as const;
   });
@@ -64,7 +62,7 @@ function rowOf(
 }
 
 /**
- * Whether a row agrees with the claim: within the contract no guarantee breaks, and beyond it the expected one does.
+ * Whether a row agrees with the claim: within the fault model no guarantee breaks, and beyond it the expected one does.
  */
 export function isAsClaimed({ expected, violated }: BoundaryRow): boolean {
   if (expected === null) return Object.values(violated).every((count) => count === 0);

@@ -4,16 +4,17 @@ import type { ErrorObject, ValidateFunction } from 'ajv';
 import { compileSchema } from './schemas.ts';
 import type { VerdictKind } from '../checkers/verdict.ts';
 import { show } from '../history/history-error.ts';
-import { systemNamed, variantNamed } from '../models/registry.ts';
-import { FAULTS } from '../nemesis/faults/catalogue.ts';
-import { presetNamed } from '../nemesis/preset.ts';
+import { behaviorOf, FAULTS } from '../nemesis/faults/catalogue.ts';
 import { Simulation } from '../simulation/simulation.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { codeVersion } from './code-version.ts';
 import type { Plan } from './plan.ts';
-import type { JudgedRun } from './run-plan.ts';
+import type { CheckedRun } from './run-plan.ts';
 import type { ShrunkFrom } from './shrink/shrunk-from.ts';
-import { writeWhole } from '../write-whole.ts';
+import type { Signature } from './shrink/signature.ts';
+import { writeAtomically } from '../write-atomically.ts';
+import type { System } from '../system/system.ts';
+import { presetNamed, systemNamed, variantNamed } from '../system/look-up.ts';
 
 /** The verdict on one guarantee when the case was written. */
 export interface CaseGuarantee {
@@ -26,33 +27,50 @@ export interface CaseGuarantee {
   }[];
 }
 
-/** A saved run as JSON (histories/schema/case.schema.json). */
-export interface CaseFile {
-  readonly format: 'capcheck-case/1';
+/** The results of a plan under one version of the code. */
+interface Recording {
   readonly codeVersion: string;
-  readonly plan: Plan;
-  /** Of the plan as it was recorded. */
+  /** Hash of the plan as it was recorded. */
   readonly planHash?: string;
+  /** For a test of services: name and version of the software behind each store, by role. */
+  readonly engines?: Readonly<Record<string, string>>;
   readonly digest: string;
   readonly checkpoints: readonly string[];
   readonly events: number;
   readonly verdict: VerdictKind;
   readonly guarantees: readonly CaseGuarantee[];
+}
+
+/**
+ * A saved run as JSON (histories/schema/case.schema.json). The commands write a recording into it. A case that is kept
+ * as a regression test has none, only the expected anomaly, so its file does not change with the code.
+ */
+export interface CaseFile extends Partial<Recording> {
+  readonly format: 'capcheck-case/1';
+  readonly plan: Plan;
+  /** The anomaly that the plan should cause. */
+  readonly expected?: Signature;
   /** Record of how the case was shrunk. */
   readonly shrunk?: ShrunkFrom;
+}
+
+/** Whether a case has a recording. The schema ensures that it is complete. */
+export function hasRecording(content: CaseFile): content is CaseFile & Recording {
+  return content.digest !== undefined;
 }
 
 /** Number of saved witnesses for each guarantee. A replay finds the others again. */
 const ANOMALIES_KEPT = 3;
 
 /** The case of a run under the current code. */
-export function caseOf({ run, result }: JudgedRun): CaseFile {
-  const { verdict, guarantees } = result.judgement;
+export function caseOf({ run, result }: CheckedRun): CaseFile & Recording {
+  const { verdict, guarantees } = result.claimResult;
   return {
     format: 'capcheck-case/1',
     codeVersion: codeVersion(),
     plan: run.plan,
     planHash: hashOf(run.plan),
+    ...(run.engines && { engines: run.engines }),
     digest: run.digest,
     checkpoints: run.checkpoints,
     events: run.events,
@@ -71,23 +89,23 @@ function hashOf(plan: Plan): string {
   return createHash('sha256').update(JSON.stringify(plan)).digest('hex').slice(0, 16);
 }
 
-/** Whether the plan has been changed since it was recorded; undefined for a case that doesn't tell. */
+/** Whether the plan has been changed since it was recorded; undefined if the case has no plan hash. */
 export function isEdited({ plan, planHash }: CaseFile): boolean | undefined {
   return planHash === undefined ? undefined : planHash !== hashOf(plan);
 }
 
 /** Writes a case file atomically. */
 export function writeCase(path: string, content: CaseFile): void {
-  writeWhole(path, `${JSON.stringify(content, undefined, 1)}\n`);
+  writeAtomically(path, `${JSON.stringify(content, undefined, 1)}\n`);
 }
 
 /**
- * Reads a case file.
+ * Reads a case file of one of the given systems. The file only names its system; it never loads code.
  *
- * @throws CaseError for a file that can't be read, is cut off, or is not a valid case
+ * @throws CaseError for a file that cannot be read, is cut off, or is not a valid case
  */
-export function readCase(path: string): CaseFile {
-  return validateCase(path, parseJson(path, readText(path)));
+export function readCase(systems: readonly System[], path: string): CaseFile {
+  return validateCase(systems, path, parseJson(path, readText(path)));
 }
 
 function readText(path: string): string {
@@ -96,11 +114,11 @@ function readText(path: string): string {
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     const reasons: Readonly<Record<string, string>> = {
-      ENOENT: 'there is no such file.',
-      EISDIR: 'this is a folder; expected a case file.',
-      EACCES: 'the file may not be read.',
+      ENOENT: 'file not found.',
+      EISDIR: 'this is a directory; expected a case file.',
+      EACCES: 'permission denied.',
     };
-    throw new CaseError(path, reasons[code ?? ''] ?? `the file can't be read (${code ?? String(error)}).`);
+    throw new CaseError(path, reasons[code ?? ''] ?? `cannot read the file (${code ?? String(error)}).`);
   }
 }
 
@@ -113,13 +131,13 @@ export function parseJson(path: string, text: string, expected = 'a case file'):
     const isCutOff = text.trimStart().startsWith('{') && !text.trimEnd().endsWith('}');
     throw new CaseError(
       path,
-      isCutOff ? 'the file is cut off: its JSON never ends.' : `the file is no JSON; expected ${expected}.`,
+      isCutOff ? 'the file is truncated: unexpected end of JSON.' : `the file is not valid JSON; expected ${expected}.`,
     );
   }
 }
 
 /**
- * A case file that can't be read or used. The message has the file, the position, the value found and the allowed
+ * A case file that cannot be read or used. The message has the file, the position, the value found and the allowed
  * values.
  */
 export class CaseError extends Error {
@@ -137,15 +155,21 @@ let compiled: ValidateFunction<CaseFile> | undefined;
  *
  * @throws CaseError for the first invalid field
  */
-export function validateCase(path: string, content: unknown): CaseFile {
+export function validateCase(systems: readonly System[], path: string, content: unknown): CaseFile {
   compiled ??= compileSchema<CaseFile>('case', 'scenario');
   if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
   const { plan } = content;
   const { variant } = plan;
-  // The name of a system in a case is hardly ever a typing error.
-  const system = lookUp(path, 'system', () => systemNamed(plan.system), ' A system of your own needs --module FILE.');
+  // An unknown system in a case is rarely a typo; a module is probably missing.
+  const system = lookUp(
+    path,
+    'system',
+    () => systemNamed(systems, plan.system),
+    ' Custom systems require --module FILE.',
+  );
   if (variant !== null) lookUp(path, 'variant', () => variantNamed(system, variant));
-  lookUp(path, 'preset', () => presetNamed(plan.preset));
+  lookUp(path, 'preset', () => presetNamed(system, plan.preset));
+  for (const { kind } of plan.faults) lookUp(path, 'faults', () => behaviorOf(kind, system.faults));
   checkReferences(path, plan);
   try {
     system.build(new Simulation(plan.seed), plan);
@@ -159,7 +183,7 @@ export function validateCase(path: string, content: unknown): CaseFile {
 function describe(content: unknown, error: ErrorObject | undefined): string {
   const format: unknown = typeof content === 'object' && content !== null ? Reflect.get(content, 'format') : undefined;
   if (format !== 'capcheck-case/1')
-    return `this is no case file: its format is ${show(format)}, not "capcheck-case/1".`;
+    return `not a case file: its format is ${show(format)}, expected "capcheck-case/1".`;
   return describeField(error);
 }
 
@@ -171,10 +195,7 @@ function describe(content: unknown, error: ErrorObject | undefined): string {
  */
 export function validateFile<T>(path: string, content: unknown, isValid: ValidateFunction<T>, expected: string): T {
   if (isValid(content)) return content;
-  throw new CaseError(
-    path,
-    `it is not ${expected}: ${describeField(isValid.errors?.[0])} Write it anew, or take it away.`,
-  );
+  throw new CaseError(path, `it is not ${expected}: ${describeField(isValid.errors?.[0])} Regenerate or remove it.`);
 }
 
 function describeField(error: ErrorObject | undefined): string {
@@ -187,7 +208,7 @@ function describeField(error: ErrorObject | undefined): string {
     error?.keyword === 'required' || error?.keyword === 'additionalProperties' ? '' : `is ${show(value)}, but `;
   const { additionalProperty }: { additionalProperty?: string } = error?.params ?? {};
   const extra = additionalProperty === undefined ? '' : ` ("${additionalProperty}")`;
-  return `${field}${found}${error?.message ?? 'breaks the schema'}${extra}.`;
+  return `${field}${found}${error?.message ?? 'does not match the schema'}${extra}.`;
 }
 
 /**
@@ -210,13 +231,16 @@ function checkReferences(path: string, { topology, faults, core = [], priorities
   const servers = topology.servers.map(({ name }) => name);
   const expect = (what: string, name: string, known: readonly string[]): void => {
     if (!known.includes(name))
-      throw new CaseError(path, `${what} names "${name}", which is not in the plan; there are ${known.join(', ')}.`);
+      throw new CaseError(
+        path,
+        `${what} refers to "${name}", which is not in the plan. Available: ${known.join(', ')}.`,
+      );
   };
-  for (const { name, home } of topology.clients) expect(`the home of ${name}`, home, servers);
+  for (const { name, home } of topology.clients) expect(`the local server of ${name}`, home, servers);
   for (const name of core) expect('the core', name, servers);
   const nodes = [...servers, ...topology.clients.map(({ name }) => name)];
   for (const { from, to } of priorities?.changes ?? [])
-    for (const name of [from, to]) expect('a change of priorities', name, nodes);
+    for (const name of [from, to]) expect('a priority change', name, nodes);
   for (const fault of faults) {
     const named = fault.kind === 'partition' ? Object.entries(fault.deaf).flat(2) : fault.targets;
     // A clock can jump at a client, too.

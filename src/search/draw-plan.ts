@@ -1,35 +1,39 @@
-import { systemNamed } from '../models/registry.ts';
-import type { Settings, System } from '../models/system.ts';
+import type { Settings, System } from '../system/system.ts';
 import { drawLastingFaults, drawMajority } from '../nemesis/core.ts';
 import type { FaultField } from '../nemesis/draw-fault.ts';
 import { drawFaults } from '../nemesis/draw-faults.ts';
 import { drawPastContract } from '../nemesis/draw-past-contract.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import { followScript } from '../nemesis/follow-script.ts';
-import { presetNamed } from '../nemesis/preset.ts';
 import type { PriorityChange, PriorityPlan } from '../simulation/link-priorities.ts';
 import type { Topology } from '../simulation/topology.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
 import { Random } from '../workloads/random.ts';
-import type { Plan, PlanRequest } from './plan.ts';
+import { completeRequest, type PartialRequest, type Plan, type PlanRequest } from './plan.ts';
+import { findNamed, presetNamed, variantNamed } from '../system/look-up.ts';
 
 /** Share of runs with link priorities. The other runs find bugs that permanently slow links would hide. */
 const PRIORITIES_PERCENT = 75;
-/** From a reordering of simultaneous messages to delays longer than timeouts. */
+/** Ranges from reordering simultaneous messages to delays longer than timeouts. */
 const STEP_MICROS: readonly number[] = [500, 2_000, 8_000];
-const MOST_CHANGES = 3;
+const MAX_CHANGES = 3;
+
+/** Options of `drawPlan`. Defaults: the correct system, 200 operations, and the preset `everything`. */
+export type DrawOptions = Omit<PartialRequest, 'system'>;
 
 /**
  * Draws the whole plan from the seed, including which fault kinds are enabled and whether links have priorities (swarm
  * testing, Groce et al., ISSTA 2012). The variant doesn't influence the plan, so the correct system and its variants
  * run the same plans.
  *
- * @throws UnknownNameError for an unknown system, preset, setting or step past the contract; StepError for a scenario
- * that is impossible in this cluster
+ * @throws UnknownNameError for an unknown variant, preset, setting or `pastContract` fault; StepError for a scenario
+ *   that is impossible in this cluster
  */
-export function drawPlan(request: PlanRequest, system: System = systemNamed(request.system)): Plan {
-  const random = new Random(`${request.system}/${request.seed}`);
+export function drawPlan(system: System, options: DrawOptions): Plan {
+  const request = completeRequest({ ...options, system: system.name });
+  if (request.variant !== null) variantNamed(system, request.variant);
+  const random = new Random(`${system.name}/${request.seed}`);
   const topology = system.drawTopology(random.stream('topology'));
   const settings = chooseSettings(system, system.drawSettings(random.stream('settings')), request);
   const operations = system.drawOperations(random.stream('operations'), topology, settings, request.operations);
@@ -67,25 +71,30 @@ function drawFaultsFor(
     contract: system.claim.contract,
     topology,
     healMicros: system.phases.healMicros,
+    customFaults: system.faults,
     targetsOf: (kind) => system.faultTargets?.(kind, topology) ?? everyServer,
   };
   if (scenario !== undefined) return followScript(random, scenario.steps, field);
-  if (pastContract !== null) return drawPastContract(random, pastContractNamed(system, pastContract), field);
-  const faults = drawFaults(random, presetNamed(preset), field);
+  if (pastContract !== null) {
+    const past = findNamed('pastContract fault', system.claim.pastContract, pastContract);
+    return drawPastContract(random, past, field);
+  }
+  const faults = drawFaults(random, presetNamed(system, preset), field);
   return core === undefined ? faults : [...faults, ...drawLastingFaults(random.stream('lasting'), core, field)];
 }
 
 /**
- * Draws link priorities, if the preset draws faults and the contract allows delays. Scripts have none, since they
+ * Draws link priorities, if the preset draws faults and the fault model allows delays. Scripts have none, since they
  * define their faults exactly.
  */
 function drawPriorities(
-  { claim, phases }: System,
+  system: System,
   { servers, clients }: Topology,
   random: Random,
   { scenario, preset, pastContract }: PlanRequest,
 ): PriorityPlan | undefined {
-  const { kinds, steps } = presetNamed(preset);
+  const { claim, phases } = system;
+  const { kinds, steps } = presetNamed(system, preset);
   const isDrawn = scenario === undefined && pastContract === null && steps === undefined && kinds.length > 0;
   if (!isDrawn || !claim.contract.faults.includes('delay') || !random.percent(PRIORITIES_PERCENT)) return undefined;
   const names = servers.map(({ name }) => name);
@@ -93,7 +102,7 @@ function drawPriorities(
     ...names.flatMap((from) => names.filter((to) => to !== from).map((to) => [from, to] as const)),
     ...clients.flatMap(({ name, home }) => [[name, home] as const, [home, name] as const]),
   ];
-  const changes = Array.from({ length: random.below(MOST_CHANGES + 1) }, (): PriorityChange => {
+  const changes = Array.from({ length: random.below(MAX_CHANGES + 1) }, (): PriorityChange => {
     const [from, to] = random.pick(links);
     return { atMicros: random.between(1, phases.healMicros - 1), from, to };
   });
@@ -101,21 +110,19 @@ function drawPriorities(
 }
 
 /** The drawn settings, replaced by those that the scenario gives. */
-function chooseSettings({ name: system }: System, drawn: Settings, { scenario, preset }: PlanRequest): Settings {
-  const { fixed } = presetNamed(preset);
-  const ofPreset = fixed?.system === system ? fixed.settings : {};
-  const given = Object.entries(scenario?.workload?.settings ?? ofPreset);
+function chooseSettings(system: System, drawn: Settings, { scenario, preset }: PlanRequest): Settings {
+  const given = Object.entries(scenario?.workload?.settings ?? presetNamed(system, preset).settings ?? {});
   const known = Object.keys(drawn);
   for (const [name, value] of given) {
-    if (!known.includes(name)) throw new UnknownNameError(`setting of ${system}`, name, known);
+    if (!known.includes(name)) throw new UnknownNameError(`${system.name} setting`, name, known);
     if (typeof value !== typeof drawn[name])
-      throw new TypeError(`the setting ${name} of ${system} is a ${typeof drawn[name]}, not ${String(value)}.`);
+      throw new TypeError(`setting ${name} of ${system.name} must be a ${typeof drawn[name]}, not ${String(value)}.`);
   }
   return given.length === 0 ? drawn : { ...drawn, ...Object.fromEntries(given) };
 }
 
 /**
- * The servers that heal, for a preset that heals only a core. The home server of a client with final operations is
+ * The servers that heal, for a preset that heals only a core. The local server of a client with final operations is
  * among them.
  */
 function drawCoreFor(
@@ -125,17 +132,10 @@ function drawCoreFor(
   random: Random,
   { preset, pastContract }: PlanRequest,
 ): readonly string[] | undefined {
-  if (pastContract !== null || presetNamed(preset).healsCoreOnly !== true) return undefined;
+  if (pastContract !== null || presetNamed(system, preset).healsCoreOnly !== true) return undefined;
   if (system.drawCore !== undefined) return system.drawCore(random, topology);
-  const asking = topology.clients.filter(({ name }) =>
+  const finalClients = topology.clients.filter(({ name }) =>
     operations.some(({ client, phase }) => client === name && phase === 'final'),
   );
-  return drawMajority(random, topology, asking.length === 0 ? undefined : random.pick(asking).home);
-}
-
-function pastContractNamed(system: System, name: string): System['claim']['pastContract'][number] {
-  const past = system.claim.pastContract.find((step) => step.name === name);
-  if (past !== undefined) return past;
-  const known = system.claim.pastContract.map((step) => step.name);
-  throw new UnknownNameError(`step past the contract of ${system.name}`, name, known);
+  return drawMajority(random, topology, finalClients.length === 0 ? undefined : random.pick(finalClients).home);
 }

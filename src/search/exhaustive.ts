@@ -1,7 +1,7 @@
 import { overallVerdict, type Exercised, type VerdictKind } from '../checkers/verdict.ts';
-import { judge } from '../claims/judge.ts';
-import type { Judgement } from '../claims/judgement.ts';
-import type { SmallWorkload, System } from '../models/system.ts';
+import { checkClaim } from '../claims/check-claim.ts';
+import type { ClaimResult } from '../claims/claim-result.ts';
+import type { SmallWorkload, System } from '../system/system.ts';
 import type { TimeWindow } from '../simulation/deviations.ts';
 import { drawPlan } from './draw-plan.ts';
 import type { Plan } from './plan.ts';
@@ -18,7 +18,7 @@ export interface SmallScope {
 /** A schedule with its verdict. */
 export interface Schedule {
   readonly plan: Plan;
-  readonly judgement: Judgement;
+  readonly claimResult: ClaimResult;
   /** Index of its workload, from 0, and the number of workloads; number of its deviations. */
   readonly workload: number;
   readonly workloads: number;
@@ -35,9 +35,9 @@ export class NotSmallError extends Error {
   constructor(system: System, scope: SmallScope) {
     const { choices, schedules } = estimate(system, scope);
     super(
-      `${system.name} is too large for all its schedules to be run: one run of ${scope.operations} operations has ` +
-        `${choices} places where it could go otherwise, so there are about ${Number(schedules.toPrecision(2))} schedules of ` +
-        `at most ${scope.deviations} faults for each workload.`,
+      `${system.name} is too large for an exhaustive search: one run of ${scope.operations} operations has ` +
+        `${choices} choice points, which gives about ${Number(schedules.toPrecision(2))} schedules with at most ` +
+        `${scope.deviations} faults per workload.`,
     );
     this.name = 'NotSmallError';
   }
@@ -54,31 +54,31 @@ export function* runEverySchedule(system: System, variant: string | null, scope:
   const workloads = system.smallWorkloads?.(scope.servers, scope.operations);
   if (workloads === undefined) throw new NotSmallError(system, scope);
   for (let depth = 0; depth <= scope.deviations; depth++)
-    for (const [nth, workload] of workloads.entries())
-      for (const { plan, history } of schedules(planOf(system, variant, workload), depth, optionsOf(system, workload)))
+    for (const [i, workload] of workloads.entries())
+      for (const { plan, history } of schedules(system, planOf(system, variant, workload), depth, optionsOf(workload)))
         yield {
           plan,
-          judgement: judge(history, system.claim),
+          claimResult: checkClaim(history, system.claim),
           deviations: depth,
           deviable: workload.deviable,
-          workload: nth,
+          workload: i,
           workloads: workloads.length,
         };
 }
 
 /** All schedules that extend a plan by exactly `more` deviations. */
-function* schedules(plan: Plan, more: number, options: SimulateOptions): Generator<Run> {
-  const run = simulate(plan, options);
+function* schedules(system: System, plan: Plan, more: number, options: SimulateOptions): Generator<Run> {
+  const run = simulate(system, plan, options);
   if (more === 0) {
     yield run;
     return;
   }
   for (const choice of run.choices)
-    yield* schedules({ ...plan, deviations: [...(plan.deviations ?? []), choice] }, more - 1, options);
+    yield* schedules(system, { ...plan, deviations: [...(plan.deviations ?? []), choice] }, more - 1, options);
 }
 
-function optionsOf(system: System, { deviable }: SmallWorkload): SimulateOptions {
-  return { system, ...(deviable !== undefined && { deviable }) };
+function optionsOf({ deviable }: SmallWorkload): SimulateOptions {
+  return deviable === undefined ? {} : { deviable };
 }
 
 function planOf(system: System, variant: string | null, { topology, settings, operations }: SmallWorkload): Plan {
@@ -88,9 +88,8 @@ function planOf(system: System, variant: string | null, { topology, settings, op
 
 /** Estimates the number of schedules from the possible deviations in an undisturbed run of a usual plan. */
 function estimate(system: System, { operations, deviations }: SmallScope): { choices: number; schedules: number } {
-  const drawn = { system: system.name, variant: null, seed: SEED, preset: 'none', pastContract: null } as const;
-  const plan = drawPlan({ ...drawn, operations }, system);
-  const choices = simulate({ ...plan, deviations: [] }, { system }).choices.length;
+  const plan = drawPlan(system, { seed: SEED, preset: 'none', operations });
+  const choices = simulate(system, { ...plan, deviations: [] }).choices.length;
   let schedules = 1;
   let ofThisSize = 1;
   for (let size = 1; size <= deviations; size++) {
@@ -119,13 +118,13 @@ export class ExhaustiveTally {
   violation: Schedule | undefined = undefined;
 
   add(schedule: Schedule): void {
-    const { deviations, judgement, workloads, deviable } = schedule;
+    const { deviations, claimResult, workloads, deviable } = schedule;
     this.schedules++;
     this.workloads = workloads;
     this.deviable = deviable;
     this.byDeviations[deviations] = (this.byDeviations[deviations] ?? 0) + 1;
-    for (const { name, verdict } of judgement.guarantees) this.#count(name, verdict.verdict, verdict.exercised);
-    if (judgement.verdict === 'violated') this.violation ??= schedule;
+    for (const { name, verdict } of claimResult.guarantees) this.#count(name, verdict.verdict, verdict.exercised);
+    if (claimResult.verdict === 'violated') this.violation ??= schedule;
   }
 
   get verdict(): VerdictKind {

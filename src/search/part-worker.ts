@@ -1,7 +1,8 @@
-import { type LinearizabilityResult, judgeColumns } from '../checkers/linearizability/check-linearizability.ts';
+import { checkColumns } from '../checkers/linearizability/check-linearizability.ts';
 import type { PartRequest } from './part-request.ts';
+import type { LinearizabilityResult } from '../checkers/linearizability/result.ts';
 
 /** Entry point of a worker thread. */
-export default function work({ columns, options }: PartRequest): LinearizabilityResult {
-  return judgeColumns(columns, options);
+export default function work({ columns, options, share }: PartRequest): LinearizabilityResult {
+  return checkColumns(columns, options, share);
 }

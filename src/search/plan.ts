@@ -1,5 +1,4 @@
-import type { PresetName } from '../claims/vocabulary.ts';
-import type { Settings } from '../models/system.ts';
+import type { Settings } from '../system/system.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
 import type { Deviation } from '../simulation/deviations.ts';
@@ -14,8 +13,8 @@ export interface Plan {
   readonly variant: string | null;
   readonly seed: number;
   /** The preset from which the faults were drawn. For information only: a replay uses `faults`. */
-  readonly preset: PresetName;
-  /** The step past the contract for which the faults were drawn. */
+  readonly preset: string;
+  /** The fault outside the fault model for which the plan was drawn. */
   readonly pastContract: string | null;
   /** The user's scenario that the faults follow. `preset` is then `none`. */
   readonly scenario?: Scenario;
@@ -51,12 +50,25 @@ export interface PlanRequest {
   readonly system: string;
   readonly variant: string | null;
   readonly seed: number;
-  readonly preset: PresetName;
+  readonly preset: string;
   readonly pastContract: string | null;
   /** A script that replaces the preset. */
   readonly scenario?: Scenario;
   /** Approximate number of client operations before the heal. */
   readonly operations: number;
+}
+
+/** Approximate number of client operations in a plan. */
+export const DEFAULT_OPERATIONS = 200;
+
+/** A request in which all but the system and the seed are optional. */
+export type PartialRequest = Pick<PlanRequest, 'system' | 'seed'> & Partial<PlanRequest>;
+
+/** Applies the defaults: the correct system, 200 operations, and the preset `everything` unless other faults are given. */
+export function completeRequest(request: PartialRequest): PlanRequest {
+  const { variant = null, pastContract = null, operations = DEFAULT_OPERATIONS } = request;
+  const { preset = pastContract === null && request.scenario === undefined ? 'everything' : 'none' } = request;
+  return { ...request, variant, preset, pastContract, operations };
 }
 
 /** Picks the fields of a `PlanRequest`. */

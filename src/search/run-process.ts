@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 
-/** The result of an ended process. */
+/** The result of a process that has exited. */
 export interface EndedProcess {
-  /** Null for a process that was ended by a signal. */
+  /** Null if the process was killed by a signal. */
   readonly code: number | null;
   readonly out: string;
   readonly err: string;
@@ -17,7 +17,7 @@ export interface ProcessOptions {
 /**
  * Runs a program until it ends.
  *
- * @throws Error when it can't be started
+ * @throws Error when it cannot be started
  */
 export function runProcess(
   program: string,
@@ -34,7 +34,7 @@ export function runProcess(
     child.on('close', (code) => {
       resolve({ code, out: Buffer.concat(out).toString(), err: Buffer.concat(err).toString() });
     });
-    // A process that ends early closes its input. Its standard error has the reason.
+    // A process that exits early closes its input; the reason is on its standard error.
     child.stdin.on('error', () => undefined);
     child.stdin.end(input);
   });

@@ -1,13 +1,12 @@
-import type { Judgement } from '../claims/judgement.ts';
-import type { PresetName } from '../claims/vocabulary.ts';
+import type { ClaimResult } from '../claims/claim-result.ts';
 import type { FaultKind } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
 
-/** The result of one judged run. The plan reproduces the run itself. */
+/** The result of one checked run. The plan reproduces the run itself. */
 export interface RunResult {
   readonly system: string;
   readonly variant: string | null;
-  readonly preset: PresetName;
+  readonly preset: string;
   readonly pastContract: string | null;
   readonly seed: number;
   /** The user's scenario that the run followed. */
@@ -19,5 +18,5 @@ export interface RunResult {
   /** The kinds of faults in the plan, sorted. */
   readonly faults: readonly FaultKind[];
   readonly coverage: Readonly<Record<string, number>>;
-  readonly judgement: Judgement;
+  readonly claimResult: ClaimResult;
 }

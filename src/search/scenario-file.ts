@@ -1,12 +1,13 @@
 import { readFileSync } from 'node:fs';
 import type { ErrorObject, ValidateFunction } from 'ajv';
-import { compileSchema } from './schemas.ts';
+import { compileSchema, isJson } from './schemas.ts';
 import { show } from '../history/history-error.ts';
-import { systemNamed, variantNamed } from '../models/registry.ts';
 import { StepError } from '../nemesis/follow-script.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
 import { SCOPES } from '../nemesis/targets.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
+import type { System } from '../system/system.ts';
+import { systemNamed, variantNamed } from '../system/look-up.ts';
 
 let compiled: ValidateFunction<Scenario> | undefined;
 
@@ -27,7 +28,7 @@ export class ScenarioFile {
    *
    * @throws ScenarioError for the first invalid field; errors of the file system
    */
-  static read(path: string): ScenarioFile {
+  static read(systems: readonly System[], path: string): ScenarioFile {
     const text = readFileSync(path, 'utf8');
     const content = parse(path, text);
     const lines = linesOfJson(text);
@@ -37,7 +38,7 @@ export class ScenarioFile {
       throw new ScenarioError(path, lineOf(lines, pointer), fieldOf(pointer), problem);
     }
     const file = new ScenarioFile(path, lines, content);
-    file.#checkNames();
+    file.#checkNames(systems);
     return file;
   }
 
@@ -45,21 +46,21 @@ export class ScenarioFile {
   locate(error: unknown): unknown {
     if (error instanceof StepError) return this.#errorAt(`/steps/${error.step}/${error.field}`, error.problem);
     const isAboutSetting =
-      error instanceof TypeError || (error instanceof UnknownNameError && error.what.startsWith('setting of'));
+      error instanceof TypeError || (error instanceof UnknownNameError && error.what.endsWith(' setting'));
     return isAboutSetting ? this.#errorAt('/workload/settings', error.message) : error;
   }
 
-  #checkNames(): void {
+  #checkNames(systems: readonly System[]): void {
     const { system, variant } = this.scenario;
     if (variant !== undefined && system === undefined)
-      throw this.#errorAt('/variant', 'a variant needs the system that has it, in the field "system".');
+      throw this.#errorAt('/variant', 'a variant requires the field "system".');
     try {
-      if (system !== undefined) systemNamed(system);
+      if (system !== undefined) systemNamed(systems, system);
     } catch (error) {
       throw error instanceof UnknownNameError ? this.#errorAt('/system', error.message) : error;
     }
     try {
-      if (system !== undefined && variant !== undefined) variantNamed(systemNamed(system), variant);
+      if (system !== undefined && variant !== undefined) variantNamed(systemNamed(systems, system), variant);
     } catch (error) {
       throw error instanceof UnknownNameError ? this.#errorAt('/variant', error.message) : error;
     }
@@ -73,17 +74,12 @@ export class ScenarioFile {
 function parse(path: string, text: string): unknown {
   const line = brokenJsonLine(text);
   if (line === undefined) return JSON.parse(text);
-  throw new ScenarioError(
-    path,
-    line,
-    undefined,
-    `this is no JSON: ${show((text.split('\n')[line - 1] ?? '').trim())}.`,
-  );
+  throw new ScenarioError(path, line, undefined, `invalid JSON: ${show((text.split('\n')[line - 1] ?? '').trim())}.`);
 }
 
 /** The field that violates the schema, and the problem in one sentence. */
 function explain(content: unknown, errors: readonly ErrorObject[]): { pointer: string; problem: string } {
-  const inTarget = errors.find(({ keyword }) => keyword === 'anyOf');
+  const inTarget = errors.find(({ keyword, instancePath }) => keyword === 'anyOf' && instancePath.endsWith('/target'));
   if (inTarget !== undefined) return { pointer: inTarget.instancePath, problem: explainTarget(inTarget.data) };
   const [error] = errors;
   const {
@@ -92,7 +88,7 @@ function explain(content: unknown, errors: readonly ErrorObject[]): { pointer: s
     data,
     parentSchema,
     params = {},
-    message = 'breaks the schema',
+    message = 'does not match the schema',
   } = error ?? {};
   const name = pointer.split('/').at(-1) ?? '';
   if (keyword === 'additionalProperties') {
@@ -110,16 +106,19 @@ function explain(content: unknown, errors: readonly ErrorObject[]): { pointer: s
   if (keyword === 'const')
     return {
       pointer,
-      problem: `this is ${show(data)}, not ${show((params as { allowedValue: unknown }).allowedValue)}.`,
+      problem: `expected ${show((params as { allowedValue: unknown }).allowedValue)}, found ${show(data)}.`,
     };
   if (keyword === 'pattern' && name !== 'name')
-    return { pointer, problem: `${show(data)} is no duration; give a number and us, ms, s or min, as in "1.5s".` };
-  return { pointer, problem: `this is ${show(content === undefined ? content : data)}, but ${message}.` };
+    return {
+      pointer,
+      problem: `invalid duration ${show(data)}: expected a number followed by us, ms, s or min, such as "1.5s".`,
+    };
+  return { pointer, problem: `invalid value ${show(content === undefined ? content : data)}: ${message}.` };
 }
 
 function explainTarget(given: unknown): string {
   if (typeof given === 'string') return new UnknownNameError('target', given, SCOPES).message;
-  return `this is ${show(given)}; give one of ${SCOPES.join(', ')}, or { "servers": ["n1"] }, { "rack": … }, { "zone": … } or { "region": … }.`;
+  return `invalid scope ${show(given)}: expected one of ${SCOPES.join(', ')}, or { "servers": ["n1"] }, { "rack": … }, { "zone": … } or { "region": … }.`;
 }
 
 function fieldOf(pointer: string): string {
@@ -135,7 +134,7 @@ function lineOf(lines: ReadonlyMap<string, number>, pointer: string): number | u
 }
 
 /**
- * A scenario file that can't be read or used. The message has the file, the line, the field, the value found and the
+ * A scenario file that cannot be read or used. The message has the file, the line, the field, the value found and the
  * allowed values.
  */
 export class ScenarioError extends Error {
@@ -194,7 +193,7 @@ export function linesOfJson(text: string): ReadonlyMap<string, number> {
 export function brokenJsonLine(text: string): number | undefined {
   const lines = text.split('\n');
   // With the line feed, since no JSON token continues in the next line.
-  const found = lines.findIndex((_, nth) => isBrokenBeforeEnd(`${lines.slice(0, nth + 1).join('\n')}\n`));
+  const found = lines.findIndex((_, i) => isBrokenBeforeEnd(`${lines.slice(0, i + 1).join('\n')}\n`));
   if (found >= 0) return found + 1;
   return isJson(text) ? undefined : lines.length;
 }
@@ -208,14 +207,5 @@ function isBrokenBeforeEnd(prefix: string): boolean {
     const position = /position (\d+)/.exec(message)?.[1];
     if (position !== undefined) return Number(position) < prefix.length;
     return !message.includes('end of JSON');
-  }
-}
-
-function isJson(text: string): boolean {
-  try {
-    JSON.parse(text);
-    return true;
-  } catch {
-    return false;
   }
 }

@@ -1,19 +1,21 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Ajv, ValidateFunction } from 'ajv';
+import { packageFile } from '../package-files.ts';
 
 /**
- * Compiles a schema, given or of `histories/schema`, with others to which it refers. Ajv is loaded only now: most commands
- * validate nothing, and it takes as long as several runs.
+ * Compiles a schema, inline or from `histories/schema`, with the schemas it references. Ajv is loaded lazily: most
+ * commands validate nothing, and loading it costs as much as several runs.
  */
 export function compileSchema<T>(schema: string | object, ...referred: readonly string[]): ValidateFunction<T> {
   const library = createRequire(import.meta.url)('ajv') as { readonly Ajv: typeof Ajv };
   const ajv = new library.Ajv({ discriminator: true, strictRequired: false, allowUnionTypes: true, verbose: true });
-  ajv.addFormat('json', isJson);
+  // `tsType` is an annotation for the generator of types.
+  ajv.addFormat('json', isJson).addKeyword('tsType');
   return ajv.addSchema(referred.map(readSchema)).compile<T>(typeof schema === 'string' ? readSchema(schema) : schema);
 }
 
-function isJson(text: string): boolean {
+export function isJson(text: string): boolean {
   try {
     JSON.parse(text);
     return true;
@@ -23,7 +25,7 @@ function isJson(text: string): boolean {
 }
 
 function readSchema(name: string): object {
-  const file = new URL(`../../histories/schema/${name}.schema.json`, import.meta.url);
+  const file = packageFile(`histories/schema/${name}.schema.json`);
   return JSON.parse(readFileSync(file, 'utf8')) as object;
 }
 

@@ -3,17 +3,17 @@ import type { PlanRequest } from './plan.ts';
 /** A request without its seed. */
 export type Setting = Omit<PlanRequest, 'seed'>;
 
-/** A range of seeds, both ends included. */
+/** A range of seeds, inclusive. */
 export interface SeedRange {
   readonly first: number;
   readonly last: number;
 }
 
 /** Maximum number of seeds in a range. */
-export const MOST_SEEDS = 1_000_000;
+export const MAX_SEEDS = 1_000_000;
 
-/** Maximum number of operations that a run may be asked for. */
-export const MOST_OPERATIONS = 100_000;
+/** Maximum number of operations per run. */
+export const MAX_OPERATIONS = 100_000;
 
 /** A key that is equal for equal settings, in any order of their fields. */
 export function settingKey(setting: Setting): string {

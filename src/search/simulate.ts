@@ -1,16 +1,18 @@
 import { History } from '../history/history.ts';
-import { ALL_SYSTEMS, systemNamed } from '../models/registry.ts';
-import type { System } from '../models/system.ts';
+import type { System } from '../system/system.ts';
 import { Nemesis } from '../nemesis/nemesis.ts';
 import type { EventLog } from '../simulation/digest.ts';
 import { type Deviation, Deviations, type TimeWindow } from '../simulation/deviations.ts';
 import { withGuards } from '../simulation/guards.ts';
 import { LinkPriorities } from '../simulation/link-priorities.ts';
 import { Simulation } from '../simulation/simulation.ts';
-import type { Trace } from '../simulation/trace.ts';
+import type { TracedRun } from '../simulation/trace.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
+import { type Breakpoint, setBreakpoint } from './breakpoint.ts';
 import type { Plan } from './plan.ts';
-import { placeInOwnCode } from './own-code.ts';
+import { placeInModel } from './user-code.ts';
+import { declarationsFor } from '../claims/declare.ts';
+import { withDeclarations } from '../history/declarations.ts';
 
 /** The result of a run. */
 export interface Run {
@@ -24,7 +26,9 @@ export interface Run {
   readonly coverage: Readonly<Record<string, number>>;
   /** Maxima of recorded values, by name. */
   readonly maxima: Readonly<Record<string, number>>;
-  readonly trace: Trace | undefined;
+  readonly trace: TracedRun | undefined;
+  /** For a test of services: name and version of the software behind each store, by role. */
+  readonly engines?: Readonly<Record<string, string>>;
   /**
    * Index of each operation's invocation in the history, by its id in the plan. Operations that were not invoked are
    * missing.
@@ -39,7 +43,7 @@ export class SimulationError extends Error {
   constructor(plan: Plan, simulation: Simulation, cause: unknown) {
     const { kernel, nodes } = simulation;
     const names = nodes.map((node) => node.name);
-    const what = cause instanceof Error ? cause.message + placeInOwnCode(cause) : String(cause);
+    const what = cause instanceof Error ? cause.message + placeInModel(cause) : String(cause);
     const where = `${plan.system} seed ${plan.seed}, event ${kernel.digest.events}, ${kernel.nowMicros} µs`;
     super(`${what}\n  in ${where}; last events:\n    ${kernel.describeRecentEvents(names, 8).join('\n    ')}`, {
       cause,
@@ -48,7 +52,7 @@ export class SimulationError extends Error {
   }
 }
 
-/** Time that a run continues after its last operation, so that messages on their way arrive. */
+/** Time that a run continues after its last operation, so that messages in flight arrive. */
 const SETTLE_MICROS = 1_000_000;
 
 /** Options of a run. */
@@ -59,13 +63,18 @@ export interface SimulateOptions {
   readonly log?: EventLog;
   /** Time window for `Run.choices`; default: until the heal. Doesn't influence the run. */
   readonly deviable?: TimeWindow;
-  /**
-   * For one of many runs in a search. The values of a reference implementation are then not frozen, which is faster; its
-   * tests and replays show that it changes none. Those of other systems always are. Doesn't influence the run.
-   */
-  readonly isSearch?: boolean;
-  /** The system; by default, the reference implementation that the plan names. */
-  readonly system?: System;
+  /** Stops the run in a debugger. Doesn't influence the run. */
+  readonly breakpoint?: Breakpoint;
+}
+
+/** A system whose nodes cannot run in the caller's thread under the guards, such as real Node services. */
+export interface HostedSystem extends System {
+  /** Runs a plan elsewhere, with `runPhases`. */
+  simulate(plan: Plan, options: SimulateOptions): Run;
+}
+
+export function isHosted(system: System): system is HostedSystem {
+  return 'simulate' in system;
 }
 
 /**
@@ -73,11 +82,30 @@ export interface SimulateOptions {
  *
  * @throws SimulationError when the code under test failed. A NondeterminismError is its cause.
  */
-export function simulate(plan: Plan, options: SimulateOptions = {}): Run {
-  const system = options.system ?? systemNamed(plan.system);
+export function simulate(system: System, plan: Plan, options: SimulateOptions = {}): Run {
+  if (isHosted(system)) return system.simulate(plan, options);
+  return runPhases(system, plan, options, (simulation, phases) => {
+    const run = (): void => {
+      system.build(simulation, plan);
+      phases();
+    };
+    withGuards(run, () => simulation.kernel.digest.events);
+  });
+}
+
+/**
+ * Like `simulate`, in an environment of the caller's choice.
+ *
+ * @param enclose adds the nodes to the simulation, and calls `phases` once
+ */
+export function runPhases(
+  system: System,
+  plan: Plan,
+  options: SimulateOptions,
+  enclose: (simulation: Simulation, phases: () => void) => void,
+): Run {
   const simulation = new Simulation(plan.seed, options);
   const { kernel, recorder } = simulation;
-  kernel.isFreezing = options.isSearch !== true || !ALL_SYSTEMS.includes(system);
   // If a run changed its plan, the next run of this plan would differ.
   kernel.share(plan);
   kernel.network.hasSteadyLatency = plan.steadyLatency === true;
@@ -94,51 +122,52 @@ export function simulate(plan: Plan, options: SimulateOptions = {}): Run {
     }
     kernel.runUntil(micros);
   };
-  if (plan.deviations !== undefined) kernel.deviations = new Deviations(simulation, plan.deviations, options.deviable);
+  const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
+  kernel.hooks = deviations;
+  const closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
   try {
-    withGuards(
-      () => {
-        system.build(simulation, plan);
-        recorder.observe('nemesis', 'topology', plan.topology);
-        const nemesis = new Nemesis(simulation, plan.faults);
-        simulation.start();
-        runUntil(system.phases.healMicros);
-        nemesis.heal(plan.core);
-        kernel.deviations?.end();
-        runUntil(system.phases.finalMicros);
-        if (plan.core !== undefined) {
-          recordLastCopies(simulation, plan.core);
-          recordWaits(simulation);
-        }
-        recorder.observe('nemesis', 'final', null);
-        simulation.report(plan.core);
-        const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
-        if (hasFinalOperations && system.phases.isEndFixed !== true) runUntilDone(simulation, system.phases.endMicros);
-        else runUntil(system.phases.endMicros);
+    enclose(simulation, () => {
+      recorder.observe('nemesis', 'topology', plan.topology);
+      const nemesis = new Nemesis(simulation, plan.faults, system.faults);
+      simulation.start();
+      runUntil(system.phases.healMicros);
+      nemesis.heal(plan.core);
+      deviations?.end();
+      runUntil(system.phases.finalMicros);
+      if (plan.core !== undefined) {
+        recordLastCopies(simulation, plan.core);
         recordWaits(simulation);
-      },
-      () => kernel.digest.events,
-    );
+      }
+      recorder.observe('nemesis', 'final', null);
+      simulation.report(plan.core);
+      const hasFinalOperations = plan.operations.some(({ phase }) => phase === 'final');
+      if (hasFinalOperations && system.phases.isEndFixed !== true) runUntilDone(simulation, system.phases.endMicros);
+      else runUntil(system.phases.endMicros);
+      recordWaits(simulation);
+    });
   } catch (cause) {
     throw new SimulationError(plan, simulation, cause);
+  } finally {
+    closeInspector?.();
   }
   return {
     plan,
-    history: new History(recorder.operations),
+    history: new History(withDeclarations(recorder.operations, declarationsFor(system.claim))),
     digest: kernel.digest.text(),
     checkpoints: kernel.digest.checkpoints,
     events: kernel.digest.events,
     coverage: kernel.coverage.counts(),
     maxima: kernel.coverage.maxima(),
-    trace: kernel.trace,
+    trace: kernel.trace && { messages: kernel.trace.messages, annotations: kernel.trace.annotations },
     invokedAt: recorder.invokedAt,
-    choices: kernel.deviations?.choices ?? [],
+    choices: deviations?.choices ?? [],
   };
 }
 
 /**
- * Runs until the clients are done and what they caused has settled, or until the given time. Only for plans with final
- * operations: without them, as `shrink` may leave a plan, what breaks can be what servers do by themselves later.
+ * Runs until the clients are done and their effects have settled, or until the given time. Only for plans with final
+ * operations: without them (`shrink` may remove them), the violation may come from later background work of the
+ * servers.
  */
 function runUntilDone({ kernel, nodes }: Simulation, endMicros: number): void {
   const isBusy = (): boolean => nodes.some(({ program }) => program?.isBusy?.() === true);
@@ -150,7 +179,10 @@ function runUntilDone({ kernel, nodes }: Simulation, endMicros: number): void {
   kernel.runUntil(Math.min(kernel.nowMicros + SETTLE_MICROS, endMicros));
 }
 
-/** Records which tasks are still blocked, and on whom, so that the liveness checker can tell whether each wait is justified. */
+/**
+ * Records which tasks are still blocked, and on whom, so that the liveness checker can decide whether each wait is
+ * justified.
+ */
 function recordWaits(simulation: Simulation): void {
   const tasks = waitGraph(simulation);
   if (tasks.length > 0) simulation.recorder.observe('nemesis', 'wait-for', { tasks });

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { validateResultsLine } from './campaign/results-line.ts';
 import { CaseError } from './case-file.ts';
 import type { RunResult } from './run-result.ts';
-import { writeWhole } from '../write-whole.ts';
+import { writeAtomically } from '../write-atomically.ts';
 
 /** Name of the results file beside a report. */
 export const RESULTS_FILE = 'results.jsonl';
@@ -14,7 +14,7 @@ interface StoredLine extends RunResult {
 
 /** Writes the results of all runs beside a report, one per line, so that the report can be generated again. */
 export function writeResults(path: string, results: readonly RunResult[]): void {
-  writeWhole(path, results.map((result) => `${JSON.stringify({ kind: 'result', ...result })}\n`).join(''));
+  writeAtomically(path, results.map((result) => `${JSON.stringify({ kind: 'result', ...result })}\n`).join(''));
 }
 
 /**
@@ -25,7 +25,7 @@ export function writeResults(path: string, results: readonly RunResult[]): void 
 export function readResults(path: string): readonly RunResult[] {
   return readFileSync(path, 'utf8')
     .split('\n')
-    .flatMap((line, nth) => (line === '' ? [] : parseResult(path, line, nth + 1)));
+    .flatMap((line, i) => (line === '' ? [] : parseResult(path, line, i + 1)));
 }
 
 function parseResult(path: string, line: string, number: number): readonly RunResult[] {
@@ -33,12 +33,12 @@ function parseResult(path: string, line: string, number: number): readonly RunRe
   try {
     parsed = JSON.parse(line);
   } catch {
-    throw new CaseError(path, `line ${number} is no JSON; expected the result of a run.`);
+    throw new CaseError(path, `line ${number} is not valid JSON; expected the result of a run.`);
   }
   const { kind, ...result } = (typeof parsed === 'object' && parsed !== null ? parsed : {}) as Partial<StoredLine>;
   if (kind === 'campaign' || kind === 'broken') return [];
-  // Only a campaign needs to know how many operations were asked for.
+  // Only campaigns need the requested number of operations.
   const checked = validateResultsLine({ kind, operations: 1, ...result });
-  if ('problem' in checked) throw new CaseError(path, `line ${number} is no result of a run: ${checked.problem}.`);
+  if ('problem' in checked) throw new CaseError(path, `line ${number} is not a valid run result: ${checked.problem}.`);
   return [result as RunResult];
 }

@@ -28,9 +28,9 @@ export function measureVariety({ invocations }: History): Variety {
     shapes.set(invoke.f, (shapes.get(invoke.f) ?? 0) + 1);
     const keys = keysOf(invocation);
     for (const key of keys) uses.set(key, (uses.get(key) ?? 0) + 1);
-    for (let nth = open.length - 1; nth >= 0; nth--) {
-      const other = open[nth]!;
-      if (other.until < invoke.index) open.splice(nth, 1);
+    for (let i = open.length - 1; i >= 0; i--) {
+      const other = open[i]!;
+      if (other.until < invoke.index) open.splice(i, 1);
       else if (other.keys.some((key) => keys.includes(key))) contended.add(other.at).add(at);
     }
     open.push({ until: completion?.index ?? Infinity, keys, at });

@@ -5,13 +5,14 @@ export const CLOCK_START_MICROS = 1_000_000_000;
 
 /**
  * A node's clock, which faults can shift (offset), speed up or slow down (drift), or freeze. Times are integer
- * microseconds; `trueMicros` is the simulation's time, which programs can't read.
+ * microseconds; `trueMicros` is the simulation's time, which programs cannot read.
  */
 export class Clock {
   /** Whether a leap second is applied at once or spread over the day before. */
   leapSecond: 'step' | 'smear' = 'smear';
   #anchorTrueMicros = 0;
   #anchorShownMicros: number;
+  #shiftedMicros = 0;
   #driftPpm = 0;
   #understatedPpm = 0;
   #freezes = 0;
@@ -24,6 +25,11 @@ export class Clock {
   /** The clock's reading at a true time. */
   read(trueMicros: number): number {
     return this.#freezes > 0 ? this.#frozenShownMicros : this.#running(trueMicros);
+  }
+
+  /** The count of the oscillator at a true time. It drifts, but neither jumps nor freezes. */
+  readMonotonic(trueMicros: number): number {
+    return this.#running(trueMicros) - this.#shiftedMicros;
   }
 
   #running(trueMicros: number): number {
@@ -51,6 +57,7 @@ export class Clock {
   /** Moves the reading forwards or backwards. */
   shift(micros: number): void {
     this.#anchorShownMicros += micros;
+    this.#shiftedMicros += micros;
   }
 
   /** Makes the clock under-report its uncertainty by this many millionths, in addition to other faults. */

@@ -6,7 +6,7 @@ import type { Wait } from './task.ts';
 export class Condition {
   readonly #host: Host;
   readonly #name: string;
-  /** Undefined while nobody waits. */
+  /** Undefined while no task is waiting. */
   #next: Future<true> | undefined = undefined;
   #selective: { readonly isMet: () => boolean; readonly met: Future<true> }[] = [];
 
@@ -15,7 +15,7 @@ export class Condition {
     this.#name = name;
   }
 
-  /** Wakes all tasks in `wait`, and those in `waitFor` whose state has come. */
+  /** Wakes all tasks in `wait`, and those in `waitFor` whose predicate is now true. */
   notify(): void {
     const woken = this.#next;
     this.#next = undefined;
@@ -31,7 +31,7 @@ export class Condition {
     return this.#host.wait(this.#next, timeoutMicros, this.#name);
   }
 
-  /** Like `wait`, but sleeps through each `notify` at which `isMet` is false. */
+  /** Like `wait`, but ignores each `notify` at which `isMet` is false. */
   waitFor(isMet: () => boolean, timeoutMicros: number): Wait<true | undefined> {
     const met = this.#host.future<true>();
     this.#selective.push({ isMet, met });

@@ -20,7 +20,7 @@ export interface ObservedDeviation extends Deviation {
   readonly from?: string;
 }
 
-/** An interval of virtual time, both ends included. */
+/** An interval of virtual time, inclusive. */
 export interface TimeWindow {
   readonly fromMicros: number;
   readonly untilMicros: number;

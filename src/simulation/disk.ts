@@ -1,7 +1,15 @@
 import { Future } from './future.ts';
 import { mix } from './hash.ts';
-import type { Kernel } from './kernel.ts';
 import { type KeyedRandom, purposeOf } from './keyed-random.ts';
+import type { Scheduler } from './task.ts';
+
+/** The part of the kernel that a disk uses. */
+interface DiskKernel extends Scheduler {
+  readonly random: KeyedRandom;
+  share<T>(value: T): T;
+  nextLabel(): number;
+  scheduleAction(delayMicros: number, label: number, action: () => void): void;
+}
 
 const UNSYNCED = purposeOf('unsynced write');
 const SYNC = purposeOf('sync latency');
@@ -27,16 +35,16 @@ interface Log {
 export type DiskSnapshot = ReadonlyMap<string, readonly unknown[]>;
 
 /**
- * A node's disk: named logs of records. A write is volatile until a sync of its log that began after it ends. A process crash
- * loses nothing, since the operating system keeps its cache. A power loss keeps, loses or tears each unsynced record,
- * and a reader stops at the first record that is not whole.
+ * A node's disk: named logs of records. A write is volatile until a sync of its log that began after it ends. A process
+ * crash loses nothing, since the operating system keeps its cache. A power loss keeps, loses or tears each unsynced
+ * record, and a reader stops at the first record that is incomplete.
  */
 export class Disk {
   /** Extra latency of each sync, set by faults. */
   slowMicros = 0;
   /** Number of active faults that make syncs report success without making anything durable. */
   lyingSyncFaults = 0;
-  /** Called for each refused write. The disk is full, and refuses all writes, while there is a listener. */
+  /** Called for each rejected write. The disk is full, and rejects all writes, while there is a listener. */
   readonly fullListeners: Set<() => void> = new Set();
   /**
    * Number of appended records by kind, and listeners called for each append, before a sync. Faults use both to choose
@@ -44,7 +52,7 @@ export class Disk {
    */
   readonly writes: Map<string, number> = new Map();
   readonly writeListeners: Set<(kind: string) => void> = new Set();
-  readonly #kernel: Kernel;
+  readonly #kernel: DiskKernel;
   readonly #random: KeyedRandom;
   #logs = new Map<string, Log>();
   /** Number of power losses and wipes. A sync that was running during one never completes. */
@@ -56,7 +64,7 @@ export class Disk {
   #stalled: (() => void)[] = [];
   readonly #label: number;
 
-  constructor(kernel: Kernel, label: number) {
+  constructor(kernel: DiskKernel, label: number) {
     this.#kernel = kernel;
     this.#random = kernel.random;
     this.#label = label;
@@ -111,6 +119,11 @@ export class Disk {
     };
     this.#kernel.scheduleAction(latency, label, finish);
     return done;
+  }
+
+  /** Like `sync`, for a caller that blocks: it takes no time, even on a slow or stalled disk. */
+  syncNow(...names: readonly string[]): void {
+    if (this.lyingSyncFaults === 0) for (const name of names) markDurable(extentOf(this.#open(name)));
   }
 
   /**

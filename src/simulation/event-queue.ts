@@ -2,15 +2,15 @@ const INITIAL_CAPACITY = 256;
 
 /**
  * A priority queue of payloads by (time, insertion order): a 4-ary heap on typed arrays. Determinism needs the second
- * key. Times are integer microseconds. A payload stays in its slot while the heap moves slot numbers, which spares the
- * garbage collector.
+ * key. Times are integer microseconds. A payload stays in its slot while the heap moves slot numbers, which reduces
+ * garbage collection.
  */
 export class EventQueue<T> {
-  /** Number of entries in the heap, with a spent root. */
+  /** Number of entries in the heap, including a popped root. */
   #length = 0;
   /**
-   * Whether the root's payload was popped. An event mostly schedules one that is due soon, which then takes its place and
-   * hardly has to move.
+   * Whether the root's payload was popped. Most events schedule another that is due soon, which then replaces the root
+   * with little sifting.
    */
   #isRootSpent = false;
   /** By heap position. */
@@ -79,7 +79,7 @@ export class EventQueue<T> {
     this.#isRootSpent = false;
   }
 
-  /** Puts the entry at position `from` into a hole, or as far below or above it as it belongs. */
+  /** Inserts the entry at position `from` into a hole, and sifts it up or down. */
   #place(start: number, from: number): void {
     const times = this.#times;
     const slots = this.#slots;
@@ -91,18 +91,18 @@ export class EventQueue<T> {
     let hole = start;
     for (let first = 4 * hole + 1; first < length; first = 4 * hole + 1) {
       const end = Math.min(first + 4, length);
-      let least = first;
-      let leastTime = times[first]!;
+      let min = first;
+      let minTime = times[first]!;
       for (let child = first + 1; child < end; child++) {
         const due = times[child]!;
-        if (due > leastTime || (due === leastTime && sequences[slots[child]!]! > sequences[slots[least]!]!)) continue;
-        least = child;
-        leastTime = due;
+        if (due > minTime || (due === minTime && sequences[slots[child]!]! > sequences[slots[min]!]!)) continue;
+        min = child;
+        minTime = due;
       }
-      if (time < leastTime) break;
-      times[hole] = leastTime;
-      positions[(slots[hole] = slots[least]!)] = hole;
-      hole = least;
+      if (time < minTime) break;
+      times[hole] = minTime;
+      positions[(slots[hole] = slots[min]!)] = hole;
+      hole = min;
     }
     while (hole > 0) {
       const parent = (hole - 1) >> 2;

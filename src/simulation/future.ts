@@ -1,6 +1,4 @@
-import type { Kernel } from './kernel.ts';
-import { type Need, type TaskRunner, Wait } from './task.ts';
-import type { Node } from './node.ts';
+import { type Need, type Scheduler, type TaskRunner, Wait } from './task.ts';
 
 /** Listener of a future. `isLast` is true if the current event does nothing after the call. */
 type Listener<T> = (value: T, isLast: boolean) => void;
@@ -14,11 +12,11 @@ interface Waiter {
 export class Future<T> {
   isDone = false;
   value: T | undefined = undefined;
-  readonly #kernel: Kernel;
+  readonly #kernel: Scheduler;
   #waiters: Waiter[] | undefined = undefined;
   #listener: Listener<T> | undefined = undefined;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: Scheduler) {
     this.#kernel = kernel;
   }
 
@@ -69,12 +67,12 @@ export class Future<T> {
 
 /** A wait for a future. Its result is the value, or undefined after the timeout. */
 export class FutureWait<T> extends Wait<T | undefined> {
-  readonly #kernel: Kernel;
+  readonly #kernel: Scheduler;
   readonly #future: Future<T>;
   readonly #timeoutMicros: number;
   readonly #description: string;
 
-  constructor(kernel: Kernel, future: Future<T>, timeoutMicros: number, description: string) {
+  constructor(kernel: Scheduler, future: Future<T>, timeoutMicros: number, description: string) {
     super(kernel.tally);
     this.#kernel = kernel;
     this.#future = future;
@@ -97,16 +95,16 @@ export class FutureWait<T> extends Wait<T | undefined> {
   }
 
   need(): Need {
-    return { from: [this.#future as Future<unknown>], count: 1, timeoutMicros: this.#timeoutMicros };
+    return { from: [this.#future], count: 1, timeoutMicros: this.#timeoutMicros };
   }
 }
 
 /** A wait for a duration on the node's own oscillator. */
 export class SleepWait extends Wait<void> {
-  readonly #kernel: Kernel;
+  readonly #kernel: Scheduler;
   readonly #micros: number;
 
-  constructor(kernel: Kernel, micros: number) {
+  constructor(kernel: Scheduler, micros: number) {
     super(kernel.tally);
     this.#kernel = kernel;
     this.#micros = micros;
@@ -123,19 +121,5 @@ export class SleepWait extends Wait<void> {
 
   need(): Need {
     return { from: [], count: 0, timeoutMicros: this.#micros };
-  }
-}
-
-/** A request to another node and its future reply. A crash of the caller drops it. */
-export class Call extends Future<unknown> {
-  readonly caller: Node;
-  readonly callee: Node;
-  readonly epoch: number;
-
-  constructor(kernel: Kernel, caller: Node, callee: Node) {
-    super(kernel);
-    this.caller = caller;
-    this.callee = callee;
-    this.epoch = caller.epoch;
   }
 }

@@ -6,7 +6,7 @@ export class NondeterminismError extends Error {
   readonly event: number | undefined;
 
   constructor(what: string, event?: number) {
-    super(`${what} inside a run: time, chance and concurrency must come from the simulation`);
+    super(`${what} inside a run: time, randomness and concurrency must come from the simulation`);
     this.name = 'NondeterminismError';
     this.event = event;
   }
@@ -33,8 +33,8 @@ const FORBIDDEN_OF_PROCESS = ['hrtime', 'uptime', 'cpuUsage', 'memoryUsage', 'ne
  * Runs `simulate` with real clocks, timers, randomness and garbage collector hooks replaced by ones that throw.
  *
  * @param eventNow the number of the current event
- * @throws NondeterminismError when the run used one of them, or made a promise. Promises are reported at the end of the
- * run.
+ * @throws NondeterminismError when the run used one of them, or created a promise. Promises are reported at the end of
+ *   the run.
  */
 export function withGuards<T>(simulate: () => T, eventNow?: () => number): T {
   let promises = 0;
@@ -51,7 +51,7 @@ export function withGuards<T>(simulate: () => T, eventNow?: () => number): T {
     undos.push(forbid(Math, 'random'));
     hook.enable();
     const result = simulate();
-    if (promises > 0) throw new NondeterminismError(`${promises} promise(s) made`, firstIn);
+    if (promises > 0) throw new NondeterminismError(`${promises} promise(s) created`, firstIn);
     return result;
   } finally {
     hook.disable();

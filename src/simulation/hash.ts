@@ -31,7 +31,7 @@ function hashList(list: readonly unknown[]): number {
 
 function hashFields(fields: Readonly<Record<string, unknown>>): number {
   let h = 0x4f6cdd1d;
-  // With `for … in`, Node 26 compiled this and discarded the code again a hundred times a second.
+  // With `for … in`, Node 26 optimized and deoptimized this function a hundred times a second.
   for (const key of Object.keys(fields)) h = mix(h ^ hashText(key), hashData(fields[key]));
   return h;
 }

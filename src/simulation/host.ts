@@ -1,21 +1,40 @@
-import { Call, Future, FutureWait, SleepWait } from './future.ts';
+import { Call } from './call.ts';
+import { Future, FutureWait, SleepWait } from './future.ts';
 import { CLOCK_START_MICROS } from './clock.ts';
 import { hashText, mix } from './hash.ts';
-import type { Node } from './node.ts';
+import type { Kernel } from './kernel.ts';
+import type { Node, Program } from './node.ts';
 import { type QuorumResult, QuorumWait } from './quorum.ts';
-import type { Message } from './request.ts';
-import type { Simulation } from './simulation.ts';
+import type { Recorder } from './recorder.ts';
+import type { Message, MessageOf, ReplyTo, Responder } from './request.ts';
 import type { Task, Wait } from './task.ts';
+import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/broken-invariant.ts';
 
-/** A program's access to its node: name, clock, disk and network. Valid for one incarnation. */
-export class Host {
+/** The part of a `Simulation` that a host uses. */
+interface World {
+  readonly kernel: Kernel;
+  readonly recorder: Recorder;
+  nodeNamed(name: string): Node;
+}
+
+/** Creates a node's program, at the first start and after each crash. */
+export type ProgramFactory = (host: Host<Message>) => Program;
+
+/**
+ * A program's access to its node: name, clock, disk and network. Valid for one incarnation.
+ *
+ * `P` is the protocol that the program may send; a plain `Host` sends nothing. A host can be passed to code that needs
+ * only a part of its protocol. Factories of programs get a `Host<Message>`, which fits every protocol.
+ */
+export class Host<in P extends Message = never> {
   readonly name: string;
   /** Version of the running program: 1, or 2 after a rolling upgrade. */
   readonly version: number;
-  readonly #simulation: Simulation;
+  readonly #simulation: World;
   readonly #node: Node;
+  readonly #broken = new Set<string>();
 
-  constructor(simulation: Simulation, node: Node, version: number) {
+  constructor(simulation: World, node: Node, version: number) {
     this.name = node.name;
     this.version = version;
     this.#simulation = simulation;
@@ -51,51 +70,57 @@ export class Host {
   }
 
   /** Sends a one-way message. */
-  send(to: string, message: Message): void {
+  send(to: string, message: P): void {
     this.#simulation.kernel.network.send(this.#node, this.#simulation.nodeNamed(to), message);
   }
 
-  /**
-   * Sends a request to one node and waits for the reply; undefined after the timeout. `R` is the protocol's type of the
-   * reply.
-   */
-  call<R>(to: string, message: Message, timeoutMicros: number): Wait<R | undefined> {
-    return this.wait(this.ask<R>(to, message), timeoutMicros, `${to} to answer ${message.kind}`);
+  /** Sends a request to one node and waits for the reply; undefined after the timeout. */
+  call<K extends P['kind']>(
+    to: string,
+    message: MessageOf<P, K>,
+    timeoutMicros: number,
+  ): Wait<ReplyTo<P, K> | undefined> {
+    return this.wait(this.ask<K>(to, message), timeoutMicros, `${to} to answer ${message.kind}`);
   }
 
   /** Sends a request to one node without waiting. The future resolves with the reply, if one arrives. */
-  ask<R>(to: string, message: Message): Future<R> {
+  ask<K extends P['kind']>(to: string, message: MessageOf<P, K>): Future<ReplyTo<P, K>> {
     const { kernel } = this.#simulation;
     const callee = this.#simulation.nodeNamed(to);
     const call = new Call(kernel, this.#node, callee);
     kernel.network.send(this.#node, callee, message, call);
-    return call as Future<unknown> as Future<R>;
+    return call as Future<unknown> as Future<ReplyTo<P, K>>;
   }
 
   /**
    * Sends a request to several nodes, and waits until `accepts` is true for `need` replies, until that has become
    * impossible, or for the timeout.
    */
-  quorum<R>(
+  quorum<K extends P['kind']>(
     to: readonly string[],
-    message: Message,
+    message: MessageOf<P, K>,
     need: number,
     timeoutMicros: number,
-    accepts: (reply: R) => boolean,
-  ): Wait<QuorumResult<R>> {
-    const asked = to.map((name) => [name, this.ask<R>(name, message)] as const);
-    return this.collect(asked, need, timeoutMicros, accepts, message.kind);
+    accepts: (reply: ReplyTo<P, K>) => boolean,
+  ): Wait<QuorumResult<ReplyTo<P, K>>> {
+    const requests = to.map((name) => [name, this.ask<K>(name, message)] as const);
+    return this.collect(requests, need, timeoutMicros, accepts, message.kind);
   }
 
   /** Like `quorum`, for requests that were sent already, and may differ from node to node. */
   collect<R>(
-    asked: readonly (readonly [string, Future<R>])[],
+    requests: readonly (readonly [string, Future<R>])[],
     need: number,
     timeoutMicros: number,
     accepts: (reply: R) => boolean,
     what: string,
   ): Wait<QuorumResult<R>> {
-    return new QuorumWait(this.#simulation.kernel, asked, need, timeoutMicros, accepts, what);
+    return new QuorumWait(this.#simulation.kernel, requests, need, timeoutMicros, accepts, what);
+  }
+
+  /** Starts a task, by default named after the request's kind, and replies with its result. */
+  serve<R>(request: Responder<R>, task: Task<R>, name: string = request.kind): void {
+    this.spawn(name, task).onResolved((reply) => request.reply(reply));
   }
 
   /** Waits for a duration on the node's own oscillator. */
@@ -108,7 +133,10 @@ export class Host {
     return this.wait(this.#node.disk.sync(...logs), Infinity, 'the disk to sync');
   }
 
-  /** Has the operating system sync all logs at this interval until the power is lost, whatever becomes of the process. */
+  /**
+   * Has the operating system sync all logs at this interval until the power is lost, even if the process is paused or
+   * dead.
+   */
   beginWriteBack(everyMicros: number): void {
     this.#node.disk.beginWriteBack(everyMicros);
   }
@@ -166,6 +194,20 @@ export class Host {
     const { trace, nowMicros } = this.#simulation.kernel;
     if (trace === undefined) return;
     trace.annotate(nowMicros, this.name, name, this.now() - CLOCK_START_MICROS - nowMicros, valueOf());
+  }
+
+  /**
+   * Asserts an invariant. If `condition` is false, the history records it, once for each incarnation of the node, and the run
+   * violates the guarantee `invariants`. The program continues. While the condition holds, the call doesn't influence the run.
+   *
+   * @param invariant a constant statement, such as `the commit index never decreases`; it identifies the failure
+   * @param details plain data for the report, computed only on failure
+   */
+  always(condition: boolean, invariant: string, details?: () => object): void {
+    if (condition || this.#broken.has(invariant)) return;
+    this.#broken.add(invariant);
+    const value: BrokenInvariant = { invariant, ...(details && { details: structuredClone(details()) }) };
+    this.observe(BROKEN_INVARIANT, value);
   }
 
   sometimes(name: string, condition: boolean): void {

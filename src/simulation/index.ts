@@ -1,11 +1,82 @@
-// The package's entry for authors of simulated systems.
+// The `capcheck/simulation` entry point: the API for writing a simulated system.
+export { EVERYDAY_FAULTS, type Fault, type FaultKind, faultsOf, isDiskDamage } from '../nemesis/faults/catalogue.ts';
+export type { Configurable } from '../nemesis/faults/process.ts';
+export type { CustomFaultDefinition } from '../nemesis/faults/custom.ts';
+export { type Preset, PRESETS } from '../nemesis/preset.ts';
+export type { Scenario } from '../nemesis/scenario.generated.ts';
+export type {
+  ClaimDefinition,
+  DefinedSystem,
+  NodeContext,
+  PresetDefinition,
+  SystemDefinition,
+  VariantDefinition,
+} from '../system/definition.ts';
+export { defineSystem } from '../system/define-system.ts';
+export {
+  positiveSettings,
+  type Settings,
+  type SmallWorkload,
+  type System,
+  type SystemPlan,
+  type Variant,
+} from '../system/system.ts';
+export {
+  bank,
+  type BankWorkloadOptions,
+  causalReverse,
+  g2,
+  type LevelOptions,
+  longFork,
+} from '../workloads/catalogue/anomalies.ts';
+export {
+  CATALOGUE,
+  type CatalogueEntry,
+  catalogueEntry,
+  type WorkloadOptions,
+} from '../workloads/catalogue/catalogue.ts';
+export { kafka, queue, type QueueOptions, stream } from '../workloads/catalogue/messaging.ts';
+export { counter, type CounterOptions, lock, set, uniqueIds } from '../workloads/catalogue/objects.ts';
+export { type Charge, payments, type PaymentsOptions } from '../workloads/catalogue/payments.ts';
+export {
+  casRegister,
+  register,
+  type RegisterOptions,
+  type ReplicaReadOptions,
+  sessions,
+  staleness,
+  type StalenessWorkloadOptions,
+} from '../workloads/catalogue/registers.ts';
+export { keyValue, listAppend, rwRegister, type TransactionOptions } from '../workloads/catalogue/transactions.ts';
+export { addClients, type Client, ClientProgram, type Phases, phasesOf } from '../workloads/client-program.ts';
+export { mix, type Share } from '../workloads/mix.ts';
+export { hasShortTimeout, timeoutOf } from '../workloads/timeouts.ts';
+export type { Completion, DrawnOperation, PlannedOperation } from '../workloads/planned-operation.ts';
+export { Random } from '../workloads/random.ts';
+export { reserve, type Reservation } from '../workloads/reserve.ts';
+export { type Pace, stagger } from '../workloads/stagger.ts';
+export { untilOk } from '../workloads/until-ok.ts';
+export type { OperationGenerator, Workload } from '../workloads/workload.ts';
+export { zipf } from '../workloads/zipf.ts';
+export { CLOCK_START_MICROS } from './clock.ts';
 export { Condition } from './condition.ts';
+export type { TimeWindow } from './deviations.ts';
 export type { Future } from './future.ts';
 export { NondeterminismError } from './guards.ts';
-export type { Host } from './host.ts';
+export { hashText, mix as mixHashes } from './hash.ts';
+export type { Host, ProgramFactory } from './host.ts';
+export type { Node, Place, Program, Role } from './node.ts';
 export type { QuorumReply, QuorumResult } from './quorum.ts';
-export type { Place, Program, ProgramFactory, Role } from './node.ts';
-export type { Message, Request } from './request.ts';
+export type { Message, MessageOf, ReplyTo, Request, Responder } from './request.ts';
 export { Simulation } from './simulation.ts';
 export type { Task, Wait } from './task.ts';
-export type { PlannedClient, PlannedNode, PlannedServer, Topology } from './topology.ts';
+export {
+  buildTopology,
+  type ClientPlacement,
+  type PlannedClient,
+  type PlannedNode,
+  type PlannedServer,
+  serverRow,
+  type Topology,
+  zonePlace,
+} from './topology.ts';

@@ -1,6 +1,5 @@
-import { type Call, Future } from './future.ts';
+import { Future } from './future.ts';
 import { Coverage } from './coverage.ts';
-import type { Deviations } from './deviations.ts';
 import { Digest, type EventLog, EventRing } from './digest.ts';
 import { EventQueue } from './event-queue.ts';
 import { hashText, mix } from './hash.ts';
@@ -10,18 +9,25 @@ import type { Node } from './node.ts';
 import { freezePlainData } from './plain-data.ts';
 import { describeEvent, EVENT_NAMES, EventKind, QueuedEvent } from './queued-event.ts';
 import type { Message } from './request.ts';
-import { NO_TIMEOUT, type Task, TaskRunner, type WaitTally } from './task.ts';
+import { NO_TIMEOUT, type Pending, type Scheduler, type Task, TaskRunner, type WaitTally } from './task.ts';
+import { Timer } from './timer.ts';
 import type { Trace } from './trace.ts';
 
 const REMEMBERED_EVENTS = 256;
 const NO_NODE = 0xffff;
+
+/** Called around each event. `before` returns false to keep the event from happening now. */
+interface EventHooks {
+  before(event: QueuedEvent): boolean;
+  after(event: QueuedEvent): void;
+}
 
 /**
  * The event loop of a run. It takes events from a queue ordered by (time, order of scheduling), adds each to the
  * digest, and runs it to completion: it delivers a message (see `Network`), resumes a task or calls an action. Times
  * are integer microseconds of virtual time.
  */
-export class Kernel {
+export class Kernel implements Scheduler {
   nowMicros = 0;
   readonly random: KeyedRandom;
   readonly network: Network;
@@ -30,18 +36,18 @@ export class Kernel {
   readonly coverage: Coverage = new Coverage();
   readonly tally: WaitTally = { unstarted: 0 };
   readonly trace: Trace | undefined;
-  /** Set before the run, if it has planned deviations. */
-  deviations: Deviations | undefined = undefined;
+  /** Set before the run, to apply planned deviations or to watch its progress. */
+  hooks: EventHooks | undefined = undefined;
   readonly log: EventLog | undefined;
-  /** Whether values are frozen when they leave a node's memory. Doesn't influence the run. */
-  isFreezing = true;
   readonly #queue = new EventQueue<QueuedEvent>();
+  /** Events that were due while their node was paused, in order. */
+  readonly #backlogs = new Map<Node, QueuedEvent[]>();
   readonly #kindHashes = new Map<string, number>();
   /** Identity of the current event. With the number of its effects so far, it gives each effect an identity. */
   #cause = 0;
   #effects = 0;
   /** The call that the current event handles. Tasks spawned by the event serve it. */
-  #serving: Call | undefined = undefined;
+  #serving: Pending | undefined = undefined;
 
   constructor(seed: number, trace: Trace | undefined, log?: EventLog) {
     this.random = new KeyedRandom(seed);
@@ -61,7 +67,19 @@ export class Kernel {
    * @throws as `freezePlainData` does
    */
   share<T>(value: T): T {
-    return this.isFreezing ? freezePlainData(value) : value;
+    return freezePlainData(value);
+  }
+
+  /** Calls `action` before each event, in addition to the present hooks. */
+  watch(action: () => void): void {
+    const { hooks } = this;
+    this.hooks = {
+      before(event) {
+        action();
+        return hooks?.before(event) ?? true;
+      },
+      after: (event) => hooks?.after(event),
+    };
   }
 
   /** A new label for the next effect of the current event. */
@@ -87,7 +105,7 @@ export class Kernel {
    */
   runUntil(micros: number): void {
     if (micros < this.nowMicros)
-      throw new RangeError(`cannot run until ${micros} µs: it is ${this.nowMicros} µs already`);
+      throw new RangeError(`cannot run until ${micros} µs: the time is already ${this.nowMicros} µs`);
     const queue = this.#queue;
     for (;;) {
       const time = queue.nextTime;
@@ -98,15 +116,27 @@ export class Kernel {
       this.#dispatch(event);
     }
     this.nowMicros = micros;
-    this.#checkWaits('outside of all events');
+    this.#checkWaits('outside any event');
   }
 
   scheduleAction(delayMicros: number, label: number, action: () => void): void {
     this.#queue.push(this.#timeIn(delayMicros), new QueuedEvent(EventKind.Action, undefined, label, action));
   }
 
+  /**
+   * Schedules an action that can be cancelled. With a node, the delay counts on its oscillator, a pause holds the action
+   * back, and a crash drops it.
+   */
+  scheduleTimer(node: Node | undefined, delayMicros: number, label: number, action: () => void): Timer {
+    const timer = new Timer(this.#queue, node, action);
+    const event = new QueuedEvent(EventKind.Timer, node, label, timer);
+    timer.slot = this.#queue.push(this.#timeIn(node?.clock.trueDuration(delayMicros) ?? delayMicros), event);
+    this.trace?.scheduled(timer);
+    return timer;
+  }
+
   /** Schedules a task to resume in an event of its own at the current time, if it is still in this wait. */
-  scheduleResume(runner: TaskRunner, waitNumber: number, value: unknown): void {
+  scheduleResume(runner: TaskRunner<Node>, waitNumber: number, value: unknown): void {
     if (!runner.isWaiting(waitNumber)) return;
     const { node, label } = runner;
     const event = new QueuedEvent(EventKind.Resume, node, label, runner, undefined, value, waitNumber);
@@ -117,7 +147,7 @@ export class Kernel {
    * Schedules a task to resume after a duration on its node's own oscillator. Negative durations count as 0; infinity
    * schedules nothing.
    */
-  scheduleTimeout(runner: TaskRunner, waitNumber: number, micros: number): void {
+  scheduleTimeout(runner: TaskRunner<Node>, waitNumber: number, micros: number): void {
     if (micros === Infinity) return;
     const { node, label } = runner;
     const event = new QueuedEvent(EventKind.Timeout, node, label, runner, undefined, undefined, waitNumber);
@@ -125,9 +155,9 @@ export class Kernel {
   }
 
   /** Resumes a task as the last action of the current event, if it is still in this wait. */
-  resume(runner: TaskRunner, waitNumber: number, value: unknown): void {
+  resume(runner: TaskRunner<Node>, waitNumber: number, value: unknown): void {
     if (!runner.isWaiting(waitNumber)) return;
-    // Few timeouts expire. Left in the queue, the others would be most of it, and keep finished tasks in memory.
+    // Few timeouts expire. If left in the queue, the rest would dominate it and keep finished tasks in memory.
     if (runner.timeoutSlot !== NO_TIMEOUT) this.#queue.remove(runner.timeoutSlot);
     runner.timeoutSlot = NO_TIMEOUT;
     runner.label = mix(runner.label, waitNumber);
@@ -142,7 +172,7 @@ export class Kernel {
   /** Starts a task on a node, within the current event. Returns the future of its result. `label` is its identity. */
   spawn<T>(node: Node, name: string, task: Task<T>, label: number = mix(this.nextLabel(), hashText(name))): Future<T> {
     const result = new Future<T>(this);
-    const runner = new TaskRunner(name, node, label, task, result as Future<unknown>, this.#serving);
+    const runner = new TaskRunner(name, node, label, task, result, this.#serving);
     runner.sinceMicros = this.nowMicros;
     node.tasks.add(runner);
     const cause = this.#cause;
@@ -158,6 +188,13 @@ export class Kernel {
 
   schedule(delayMicros: number, event: QueuedEvent): void {
     this.#queue.push(this.#timeIn(delayMicros), event);
+  }
+
+  /** Removes and returns the events that a node has missed while it was paused. */
+  takeBacklog(node: Node): readonly QueuedEvent[] {
+    const missed = this.#backlogs.get(node) ?? [];
+    this.#backlogs.delete(node);
+    return missed;
   }
 
   /** All scheduled events, in no particular order. */
@@ -182,21 +219,28 @@ export class Kernel {
     const isOfTask = kind === EventKind.Resume || kind === EventKind.Timeout;
     if (isOfTask && !(event.subject as TaskRunner).isWaiting(event.waitNumber)) return;
     if (kind === EventKind.Timeout) (event.subject as TaskRunner).timeoutSlot = NO_TIMEOUT;
+    else if (kind === EventKind.Timer && !(event.subject as Timer).dequeue()) return;
     if (node !== undefined && node.delayingFaults > 0 && node.isRunning && this.#defer(event, node)) return;
-    if (this.deviations !== undefined && !this.deviations.before(event)) return;
+    if (this.hooks !== undefined && !this.hooks.before(event)) return;
     const nodeId = node === undefined ? NO_NODE : node.id;
     this.digest.add(this.nowMicros, nodeId, kind, mix(label, this.#detailOf(event)));
     this.ring.add(this.nowMicros, nodeId, kind, label);
     this.log?.add(this.digest, `${this.nowMicros} µs  ${describeEvent(event)}`);
     this.#cause = mix(label, kind);
     this.#effects = 0;
-    this.#serving = kind === EventKind.Deliver ? (event.value as Call | undefined) : undefined;
+    this.#serving = kind === EventKind.Deliver ? (event.value as Pending | undefined) : undefined;
     this.trace?.beginEvent();
     if (isMessage) this.network.deliver(event);
     else if (kind === EventKind.Action) (event.subject as () => void)();
-    else this.resume(event.subject as TaskRunner, event.waitNumber, event.value);
-    this.deviations?.after(event);
+    else if (kind === EventKind.Timer) this.#fire(event.subject as Timer);
+    else this.resume(event.subject as TaskRunner<Node>, event.waitNumber, event.value);
+    this.hooks?.after(event);
     if (this.tally.unstarted !== 0) this.#checkWaits(`in a ${EVENT_NAMES[kind]} event`);
+  }
+
+  #fire(timer: Timer): void {
+    this.trace?.fired(timer);
+    timer.action();
   }
 
   /**
@@ -204,9 +248,11 @@ export class Kernel {
    * processor has time for it. Returns false if the event can happen now.
    */
   #defer(event: QueuedEvent, node: Node): boolean {
+    if (event.from !== undefined && node.os !== undefined) return false;
     if (event.from !== undefined && !this.network.receive(event, event.from, node)) return true;
     if (node.activePauses > 0) {
-      node.backlog.push(event);
+      if (!this.#backlogs.has(node)) this.#backlogs.set(node, []);
+      this.#backlogs.get(node)!.push(event);
       return true;
     }
     if (event.isProcessed) {
@@ -231,16 +277,16 @@ export class Kernel {
     return hash;
   }
 
-  /** @throws RangeError for a delay that is negative or not a whole number of microseconds. */
+  /** @throws RangeError for a delay that is negative or not an integer number of microseconds. */
   #timeIn(delayMicros: number): number {
     if (!Number.isSafeInteger(delayMicros) || delayMicros < 0)
-      throw new RangeError(`a delay is a whole number of microseconds from 0 on, not ${delayMicros}`);
+      throw new RangeError(`a delay must be a non-negative integer number of microseconds, not ${delayMicros}`);
     return this.nowMicros + delayMicros;
   }
 
   #checkWaits(where: string): void {
     const { unstarted } = this.tally;
-    if (unstarted > 0) throw new Error(`${unstarted} wait(s) made without yield*, ${where}`);
+    if (unstarted > 0) throw new Error(`${unstarted} wait(s) created without yield*, ${where}`);
     if (unstarted < 0) throw new Error(`a wait was used twice, ${where}`);
   }
 }

@@ -12,7 +12,7 @@ export interface PriorityChange {
   readonly to: string;
 }
 
-/** The priorities of links in a run. Plain data. */
+/** The link priorities in a run. Plain data. */
 export interface PriorityPlan {
   /** Extra delay of a message for each level of lower priority. */
   readonly stepMicros: number;

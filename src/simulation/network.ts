@@ -1,15 +1,28 @@
-import type { Call } from './future.ts';
+import type { Call } from './call.ts';
 import { type Disturbance, disturbedArrivals } from './disturbance.ts';
 import { mix } from './hash.ts';
-import type { Kernel } from './kernel.ts';
-import { purposeOf } from './keyed-random.ts';
+import { type KeyedRandom, purposeOf } from './keyed-random.ts';
 import type { LinkPriorities } from './link-priorities.ts';
 import type { Node } from './node.ts';
+import type { Segment } from './operating-system.ts';
 import { EventKind, QueuedEvent } from './queued-event.ts';
-import { type Message, Request } from './request.ts';
+import { Incoming, type Message } from './request.ts';
+import type { Trace } from './trace.ts';
+
+/** The part of the kernel that the network uses. */
+interface NetworkKernel {
+  readonly nowMicros: number;
+  readonly random: KeyedRandom;
+  readonly trace: Trace | undefined;
+  share<T>(value: T): T;
+  nextLabel(): number;
+  schedule(delayMicros: number, event: QueuedEvent): void;
+  scheduledEvents(): readonly QueuedEvent[];
+}
 
 const DELAY = purposeOf('delay');
 const TAIL = purposeOf('tail');
+const DROPPED_REPLY = purposeOf('dropped reply');
 
 /** Latency of an undisturbed link: a floor plus an exponential part. */
 interface Latency {
@@ -60,8 +73,10 @@ interface Route {
  * The network between all nodes. A message passes, in this order:
  *
  * 1. `send` or `reply`: the sender puts it on its link.
- * 2. `arrivals`: it is lost (its link is cut, or a disturbance loses it), held back by a clog, or given one arrival time a copy.
- * 3. `deliver`, at each arrival time: it is lost if its link is cut by then, its connection was reset, or its process has died;
+ * 2. `arrivals`: it is lost (its link is cut, or a disturbance loses it), held back by a clog, or given one arrival
+ * time per copy.
+ * 3. `deliver`, at each arrival time: it is lost if its link is cut by then, its connection was reset, or its process
+ * has died;
  *    otherwise the receiver gets it.
  *
  * Faults change links between `begin…` and `end…`. They stack, and end in any order.
@@ -78,11 +93,14 @@ export class Network {
   /** Set while links have different priorities. */
   priorities: LinkPriorities | undefined = undefined;
   /**
-   * Time at which heavy tails and narrow links release the messages that they still hold. Such delays can outlast their
-   * fault by many seconds, and a request that arrives in the time to recover leaves the system too little of it.
+   * Time at which heavy-tail and bandwidth faults release the messages that they still hold. Such delays can outlast
+   * their fault by many seconds, and a request that arrives during the recovery period would leave the system too
+   * little time.
    */
   releaseMicros: number = Infinity;
-  readonly #kernel: Kernel;
+  /** Called at each `reset`, for connections that are kept outside the network. */
+  onReset: ((isOnLink: (from: string, to: string) => boolean) => void) | undefined = undefined;
+  readonly #kernel: NetworkKernel;
   readonly #disturbances: Set<Disturbance> = new Set();
   readonly #links: Map<string, LinkState> = new Map();
   /** Messages held back by clogs, in the order in which they were sent. */
@@ -92,7 +110,7 @@ export class Network {
   /** The arrival of an undisturbed message: one array for all, since nearly all messages are undisturbed. */
   readonly #undisturbed: [number] = [0];
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: NetworkKernel) {
     this.#kernel = kernel;
   }
 
@@ -103,7 +121,7 @@ export class Network {
   }
 
   /** Sends the reply to a call. */
-  reply(from: Node, call: Call, value: unknown): void {
+  #reply(from: Node, call: Call, value: unknown): void {
     this.#kernel.share(value);
     this.#transmit(EventKind.Reply, from, call.caller, value, call);
   }
@@ -116,12 +134,21 @@ export class Network {
   /** Schedules the arrival of each copy. `identity` keys the random decisions about the message. */
   #carry(kind: EventKind, from: Node, to: Node, content: unknown, call: Call | undefined, identity: number): void {
     const kernel = this.#kernel;
-    const arrivals = this.arrivals(from, to, identity, kernel.nowMicros, kind === EventKind.Reply);
+    const segment = to.os === undefined ? undefined : (content as Segment);
+    const isReply = segment === undefined ? kind === EventKind.Reply : segment.isFromServer && segment.kind === 'data';
+    const arrivals = this.arrivals(from, to, identity, kernel.nowMicros, isReply);
     if (arrivals === CLOGGED) {
       this.#clogged.push(new QueuedEvent(kind, to, identity, content, from, call));
       return;
     }
-    const traced = kernel.trace?.sent(kernel.nowMicros, from.name, to.name, kindOf(kind, content), arrivals.length);
+    const traced = kernel.trace?.sent(
+      kernel.nowMicros,
+      from.name,
+      to.name,
+      kindOf(kind, content),
+      arrivals.length,
+      segment,
+    );
     const sentBy = from === to && kind === EventKind.Deliver ? from.epoch : 0;
     let label = identity;
     for (let copy = 0; copy < arrivals.length; copy++) {
@@ -157,6 +184,18 @@ export class Network {
     return this.#undisturbed;
   }
 
+  /** Decides whether a fault that drops replies hits one that is sent now. */
+  dropsReply(from: Node, to: Node): boolean {
+    const kernel = this.#kernel;
+    return (
+      from !== to &&
+      this.#route(from, to).link.disturbances.some(
+        ({ hitsRepliesOnly, lossPerMillion = 0 }) =>
+          hitsRepliesOnly === true && kernel.random.chance(lossPerMillion, kernel.nextLabel(), DROPPED_REPLY),
+      )
+    );
+  }
+
   /** On an ordered link, a message arrives once and after all earlier ones. */
   #inOrder(link: LinkState, nowMicros: number, arrivals: Arrivals, undisturbedMicros: number): Arrivals {
     if (!this.isOrdered) return arrivals;
@@ -173,11 +212,15 @@ export class Network {
     const { program } = to;
     const call = event.value as Call | undefined;
     const isLostInFlight = event.receivedBy < 0 && this.#isLostInFlight(event, from, to);
-    const isLost = isLostInFlight || program === undefined || !isForIncarnation(event, from, to);
+    const isLost = isLostInFlight || (program ?? to.os) === undefined || !isForIncarnation(event, from, to);
     kernel.trace?.arrived(kernel.nowMicros, event, isLost);
     if (isLost) return;
     if (kind === EventKind.Reply) call?.resolveLast(event.subject);
-    else program.receive(new Request(this, from, to, event.subject as Message, call));
+    else if (to.os !== undefined) to.os.receive(from.name, event.subject as Segment);
+    else
+      program?.receive(
+        new Incoming(from.name, event.subject as Message, call && ((value) => this.#reply(to, call, value))),
+      );
   }
 
   /**
@@ -214,6 +257,7 @@ export class Network {
       event.isReset = true;
       this.#route(from, to).link.lastArrivalMicros = 0;
     }
+    this.onReset?.(isOnLink);
   }
 
   /** Breaks the connections of a crashed process: on ordered links, messages in flight to it are lost. */

@@ -1,8 +1,7 @@
 import type { Clock } from './clock.ts';
 import type { Disk } from './disk.ts';
 import { hashText } from './hash.ts';
-import type { Host } from './host.ts';
-import type { QueuedEvent } from './queued-event.ts';
+import type { OperatingSystem } from './operating-system.ts';
 import type { Request } from './request.ts';
 import { TaskList } from './task.ts';
 
@@ -27,6 +26,7 @@ export type Role = 'server' | 'client';
 export interface Program {
   /** Called when the program starts. */
   start?(): void;
+  /** Handles a message. Declare the parameter as `Request<P>`, where `P` is the protocol that the program serves. */
   receive(request: Request): void;
   /** Whether the node is a primary now. The nemesis can target primaries. */
   isPrimary?(): boolean;
@@ -39,7 +39,7 @@ export interface Program {
   orderMembership?(isMember: boolean): boolean;
   /**
    * Orders the node to transfer a leadership to another server, as an operator does. `choice` selects which one, and to
-   * whom. Returns false if the node can't decide that.
+   * whom. Returns false if the node cannot decide that.
    */
   transferLeadership?(choice: number): boolean;
   /** For a client: whether it has planned operations left. The run ends soon after the last one. */
@@ -47,9 +47,6 @@ export interface Program {
   /** Called at the end of the run, to record what the node knows as observations. */
   report?(): void;
 }
-
-/** Makes a node's program, at the first start and after each crash. */
-export type ProgramFactory = (host: Host) => Program;
 
 export class Node {
   readonly id: number;
@@ -60,10 +57,11 @@ export class Node {
   readonly role: Role;
   readonly clock: Clock;
   readonly disk: Disk;
-  readonly factory: ProgramFactory;
   /** Number of the incarnation. Events scheduled for an earlier one are dropped. */
   epoch = 0;
   program: Program | undefined = undefined;
+  /** Set for the hosts of services, which communicate over TCP. */
+  os: OperatingSystem | undefined = undefined;
   /** Numbers of active crashes and pauses. The node runs when both are 0. */
   activeCrashes = 0;
   activePauses = 0;
@@ -78,11 +76,9 @@ export class Node {
   hotKeyFaults = 0;
   /** The installed version of the program. A running program keeps the version with which it started. */
   version = 1;
-  readonly tasks: TaskList = new TaskList();
-  /** Events that were due while the node was paused, in order. They happen when it resumes; a crash drops them. */
-  backlog: QueuedEvent[] = [];
+  readonly tasks: TaskList<Node> = new TaskList();
 
-  constructor(id: number, name: string, place: Place, role: Role, clock: Clock, disk: Disk, factory: ProgramFactory) {
+  constructor(id: number, name: string, place: Place, role: Role, clock: Clock, disk: Disk) {
     this.id = id;
     this.label = hashText(name);
     this.name = name;
@@ -90,7 +86,6 @@ export class Node {
     this.role = role;
     this.clock = clock;
     this.disk = disk;
-    this.factory = factory;
   }
 
   get isRunning(): boolean {

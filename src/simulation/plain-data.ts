@@ -8,7 +8,7 @@
 export function freezePlainData<T>(value: T): T {
   if (typeof value !== 'object' || value === null) {
     if (typeof value === 'function' || typeof value === 'symbol' || typeof value === 'bigint')
-      throw new TypeError(`a ${typeof value} can neither be sent, stored nor recorded`);
+      throw new TypeError(`a ${typeof value} cannot be sent, stored or recorded`);
     return value;
   }
   if (Object.isFrozen(value)) return value;

@@ -3,11 +3,11 @@ import type { Message } from './request.ts';
 import type { TaskRunner } from './task.ts';
 
 /** The kinds of events. */
-export const EventKind = { Deliver: 0, Reply: 1, Resume: 2, Timeout: 3, Action: 4 } as const;
+export const EventKind = { Deliver: 0, Reply: 1, Resume: 2, Timeout: 3, Action: 4, Timer: 5 } as const;
 export type EventKind = (typeof EventKind)[keyof typeof EventKind];
 
 /** The kinds' names, for messages. */
-export const EVENT_NAMES = ['deliver', 'reply', 'resume', 'timeout', 'action'] as const;
+export const EVENT_NAMES = ['deliver', 'reply', 'resume', 'timeout', 'action', 'timer'] as const;
 
 /** One entry of the kernel's queue. All kinds share this shape, which keeps the event loop fast. */
 export class QueuedEvent {
@@ -16,7 +16,7 @@ export class QueuedEvent {
   readonly node: Node | undefined;
   /** Identity of the event, which keys the random decisions that follow from it. */
   readonly label: number;
-  /** The message, the reply, the task or the action. */
+  /** The message, the reply, the task, the action or the timer. */
   readonly subject: unknown;
   /** The sender of a message or reply. */
   readonly from: Node | undefined;
@@ -60,7 +60,7 @@ export function describeEvent({ kind, node, from, subject, label }: QueuedEvent)
 function detailOf(kind: EventKind, subject: unknown): string {
   if (kind === EventKind.Deliver) return `${(subject as Message).kind} ${JSON.stringify(subject)}`;
   if (kind === EventKind.Reply) return JSON.stringify(subject);
-  if (kind === EventKind.Action) return '';
+  if (kind === EventKind.Action || kind === EventKind.Timer) return '';
   const { name, waitNumber } = subject as TaskRunner;
   return `"${name}" at wait ${waitNumber}`;
 }

@@ -1,6 +1,5 @@
 import type { Future } from './future.ts';
-import type { Kernel } from './kernel.ts';
-import { type Need, type TaskRunner, Wait } from './task.ts';
+import { type Need, type Scheduler, type TaskRunner, Wait } from './task.ts';
 
 /** A reply to a quorum request. */
 export interface QuorumReply<R> {
@@ -18,8 +17,8 @@ export interface QuorumResult<R> {
 
 /** A wait for `need` accepted replies. It ends early when they have become impossible, or at the timeout. */
 export class QuorumWait<R> extends Wait<QuorumResult<R>> {
-  readonly #kernel: Kernel;
-  readonly #asked: readonly (readonly [string, Future<R>])[];
+  readonly #kernel: Scheduler;
+  readonly #requests: readonly (readonly [string, Future<R>])[];
   readonly #need: number;
   readonly #timeoutMicros: number;
   readonly #accepts: (reply: R) => boolean;
@@ -31,8 +30,8 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
   #isOver = false;
 
   constructor(
-    kernel: Kernel,
-    asked: readonly (readonly [string, Future<R>])[],
+    kernel: Scheduler,
+    requests: readonly (readonly [string, Future<R>])[],
     need: number,
     timeoutMicros: number,
     accepts: (reply: R) => boolean,
@@ -40,7 +39,7 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
   ) {
     super(kernel.tally);
     this.#kernel = kernel;
-    this.#asked = asked;
+    this.#requests = requests;
     this.#need = need;
     this.#timeoutMicros = timeoutMicros;
     this.#accepts = accepts;
@@ -48,7 +47,7 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
   }
 
   protected arm(runner: TaskRunner): boolean {
-    for (const [from, answer] of this.#asked) answer.onResolved((reply, isLast) => this.#count(from, reply, isLast));
+    for (const [from, answer] of this.#requests) answer.onResolved((reply, isLast) => this.#count(from, reply, isLast));
     if (this.#isDecided()) return true;
     this.#runner = runner;
     this.#waitNumber = runner.waitNumber;
@@ -57,11 +56,11 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
   }
 
   describe(): string {
-    return `${this.#need} of ${this.#asked.length} to answer ${this.#what}`;
+    return `${this.#need} of ${this.#requests.length} to answer ${this.#what}`;
   }
 
   need(): Need {
-    const from = this.#asked.flatMap(([, answer]) => (answer.isDone ? [] : [answer as Future<unknown>]));
+    const from = this.#requests.flatMap(([, answer]) => (answer.isDone ? [] : [answer as Future<unknown>]));
     return { from, count: this.#need - this.#accepted.length, timeoutMicros: this.#timeoutMicros };
   }
 
@@ -81,6 +80,6 @@ export class QuorumWait<R> extends Wait<QuorumResult<R>> {
   }
 
   #isDecided(): boolean {
-    return this.#accepted.length >= this.#need || this.#asked.length - this.#rejected.length < this.#need;
+    return this.#accepted.length >= this.#need || this.#requests.length - this.#rejected.length < this.#need;
   }
 }

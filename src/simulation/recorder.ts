@@ -1,7 +1,6 @@
 import type { Operation } from '../history/operation.generated.ts';
 import type { Kernel } from './kernel.ts';
-
-const NANOS_PER_MICRO = 1000;
+import { NANOS_PER_MICRO } from '../units.ts';
 
 /** Records the history of a run. */
 export class Recorder {

@@ -2,10 +2,11 @@ import { Clock, CLOCK_START_MICROS } from './clock.ts';
 import { Disk } from './disk.ts';
 import type { EventLog } from './digest.ts';
 import { hashText, mix } from './hash.ts';
-import { Host } from './host.ts';
+import { Host, type ProgramFactory } from './host.ts';
 import { Kernel } from './kernel.ts';
-import { Node, type Place, type ProgramFactory, type Role } from './node.ts';
+import { Node, type Place, type Role } from './node.ts';
 import { Recorder } from './recorder.ts';
+import type { Message } from './request.ts';
 import { Trace } from './trace.ts';
 
 /**
@@ -16,6 +17,8 @@ export class Simulation {
   readonly kernel: Kernel;
   readonly recorder: Recorder;
   readonly #nodes: Node[] = [];
+  /** By the id of the node. */
+  readonly #factories: ProgramFactory[] = [];
   readonly #byName = new Map<string, Node>();
 
   constructor(seed: number, options: { readonly trace?: boolean; readonly log?: EventLog } = {}) {
@@ -27,19 +30,20 @@ export class Simulation {
     return this.#nodes;
   }
 
-  /** @throws Error when there is no such node. */
+  /** @throws Error for an unknown node */
   nodeNamed(name: string): Node {
     const node = this.#byName.get(name);
     if (node === undefined)
-      throw new Error(`there is no node "${name}"; there are ${[...this.#byName.keys()].join(', ')}`);
+      throw new Error(`unknown node "${name}". Available: ${[...this.#byName.keys()].join(', ')}`);
     return node;
   }
 
   /** Adds a node, which `start` will start. */
   addNode(name: string, place: Place, role: Role, factory: ProgramFactory): Node {
-    if (this.#byName.has(name)) throw new Error(`there are two nodes "${name}"`);
+    if (this.#byName.has(name)) throw new Error(`duplicate node "${name}"`);
     const disk = new Disk(this.kernel, hashText(name));
-    const node = new Node(this.#nodes.length, name, place, role, new Clock(CLOCK_START_MICROS), disk, factory);
+    const node = new Node(this.#nodes.length, name, place, role, new Clock(CLOCK_START_MICROS), disk);
+    this.#factories.push(factory);
     this.#nodes.push(node);
     this.#byName.set(name, node);
     return node;
@@ -58,12 +62,14 @@ export class Simulation {
 
   /** Crashes the node and loses its unsynced writes at random. Ended by `restart`. */
   losePower(node: Node): void {
+    node.os?.losePower();
     this.crash(node);
     node.disk.losePower(this.kernel.nextLabel());
   }
 
   /** Crashes the node and empties its disk, as when the machine is replaced. Ended by `restart`. */
   loseDisk(node: Node): void {
+    node.os?.losePower();
     this.crash(node);
     node.disk.wipe();
   }
@@ -87,14 +93,11 @@ export class Simulation {
     node.delayingFaults--;
     if (node.activePauses > 0) return;
     if (!node.isRunning) return this.#launch(node);
-    const missed = node.backlog;
-    node.backlog = [];
-    for (const event of missed) this.kernel.schedule(0, event);
+    for (const event of this.kernel.takeBacklog(node)) this.kernel.schedule(0, event);
   }
 
   /**
-   * Delays every event of the node by its processor, one after the other. Each `beginSlowdown` needs its own
-   * `endSlowdown`.
+   * Delays every event of the node by its processor, one at a time. Each `beginSlowdown` needs its own `endSlowdown`.
    */
   beginSlowdown(node: Node, micros: number): void {
     node.slowMicros += micros;
@@ -117,14 +120,15 @@ export class Simulation {
     node.epoch++;
     node.program = undefined;
     node.tasks.clear();
-    node.backlog = [];
+    this.kernel.takeBacklog(node);
+    node.os?.kill();
     this.kernel.network.disconnect(node);
   }
 
   #launch(node: Node): void {
     if (node.activeCrashes > 0 || node.activePauses > 0) return;
     this.kernel.withLabel(mix(node.label, node.epoch), () => {
-      node.program = node.factory(new Host(this, node, node.version));
+      node.program = this.#factories[node.id]!(new Host<Message>(this, node, node.version));
       node.program.start?.();
     });
   }

@@ -1,5 +1,21 @@
-import type { Call, Future } from './future.ts';
-import type { Node } from './node.ts';
+/** A reply or the result of a task, which may not have arrived yet. Tasks need no more of a `Future`. */
+export interface Pending {
+  readonly isDone: boolean;
+  resolve(value: unknown): void;
+}
+
+/** The node of a task. A new epoch ends all tasks of earlier ones. */
+interface Owner {
+  readonly epoch: number;
+}
+
+/** The part of the kernel that waits use. Each method ignores a task that is no longer in the given wait. */
+export interface Scheduler {
+  readonly tally: WaitTally;
+  scheduleResume(runner: TaskRunner, waitNumber: number, value: unknown): void;
+  scheduleTimeout(runner: TaskRunner, waitNumber: number, micros: number): void;
+  resume(runner: TaskRunner, waitNumber: number, value: unknown): void;
+}
 
 /** Number of waits that were created but not yielded, to detect a forgotten `yield*`. */
 export interface WaitTally {
@@ -9,7 +25,7 @@ export interface WaitTally {
 /** The replies or results that a wait still needs, for the report of blocked tasks. */
 export interface Need {
   /** Replies of other nodes and results of other tasks, of which any can end the wait. */
-  readonly from: readonly Future<unknown>[];
+  readonly from: readonly Pending[];
   /** Number of them that must arrive. */
   readonly count: number;
   /** Timeout on the node's own oscillator; `Infinity` for none. */
@@ -18,8 +34,7 @@ export interface Need {
 
 /**
  * Something that blocks a task. A task gets the result with `yield*`. A wait is its own iterator, and its own
- * result of each step, which saves two objects: it yields itself once, then returns the answer of the runner. The
- * bundle relies on that (scripts/lowering.ts).
+ * result of each step, which saves two objects: it yields itself once, then returns the answer of the runner.
  */
 export abstract class Wait<T> implements Iterable<Wait<unknown>, T, unknown> {
   done = false;
@@ -72,9 +87,9 @@ export type Task<T> = Generator<Wait<unknown>, T, unknown>;
 export const NO_TIMEOUT = -1;
 
 /** Runs one task on one incarnation of a node. */
-export class TaskRunner {
+export class TaskRunner<N extends Owner = Owner> {
   readonly name: string;
-  readonly node: Node;
+  readonly node: N;
   readonly epoch: number;
   /** Identity of the task's current step, which keys its random decisions. */
   label: number;
@@ -86,18 +101,11 @@ export class TaskRunner {
   /** Start of the current wait. */
   sinceMicros = 0;
   /** The call that the task serves, inherited from the event or task that spawned it. */
-  readonly serves: Call | undefined;
-  readonly result: Future<unknown>;
+  readonly serves: Pending | undefined;
+  readonly result: Pending;
   readonly #task: Task<unknown>;
 
-  constructor(
-    name: string,
-    node: Node,
-    label: number,
-    task: Task<unknown>,
-    result: Future<unknown>,
-    serves: Call | undefined,
-  ) {
+  constructor(name: string, node: N, label: number, task: Task<unknown>, result: Pending, serves: Pending | undefined) {
     this.name = name;
     this.node = node;
     this.epoch = node.epoch;
@@ -133,20 +141,20 @@ export class TaskRunner {
   }
 }
 
-const FEWEST_TO_SWEEP = 16;
+const MIN_TO_SWEEP = 16;
 
 /** The unfinished tasks of a node, oldest first. Finished ones are swept out in batches, which is cheaper than a set. */
-export class TaskList {
-  #runners: TaskRunner[] = [];
-  #sweepAt = FEWEST_TO_SWEEP;
+export class TaskList<N extends Owner> {
+  #runners: TaskRunner<N>[] = [];
+  #sweepAt = MIN_TO_SWEEP;
 
-  add(runner: TaskRunner): void {
+  add(runner: TaskRunner<N>): void {
     if (this.#runners.push(runner) < this.#sweepAt) return;
     this.#runners = this.unfinished();
-    this.#sweepAt = 2 * this.#runners.length + FEWEST_TO_SWEEP;
+    this.#sweepAt = 2 * this.#runners.length + MIN_TO_SWEEP;
   }
 
-  unfinished(): TaskRunner[] {
+  unfinished(): TaskRunner<N>[] {
     return this.#runners.filter(({ result }) => !result.isDone);
   }
 

@@ -13,7 +13,7 @@ export interface PlannedServer extends PlannedNode {
   readonly quorum?: string;
 }
 
-/** A client of a plan. Partitions cut it off together with its `home` server. */
+/** A client of a plan. Partitions cut it off together with its local server (`home`). */
 export interface PlannedClient extends PlannedNode {
   readonly home: string;
   /** The quorum that serves it, in a system with several. */
@@ -25,4 +25,39 @@ export interface Topology {
   /** The targets of the nemesis. */
   readonly servers: readonly PlannedServer[];
   readonly clients: readonly PlannedClient[];
+}
+
+/** The only rack of the zone with this index, from 0. If `isSpread`, each zone is in a separate region. */
+export function zonePlace(index: number, isSpread = false): Place {
+  const zone = `zone-${index + 1}`;
+  return { rack: `${zone}-rack`, zone, region: `region-${isSpread ? index + 1 : 1}` };
+}
+
+/** One server in each of `count` zones, named by the prefix and a number from 1. By default they vote. */
+export function serverRow(
+  prefix: string,
+  count: number,
+  { votes = true, isSpread = false }: { readonly votes?: boolean; readonly isSpread?: boolean } = {},
+): readonly PlannedServer[] {
+  return Array.from({ length: count }, (_, i) => ({ name: `${prefix}${i + 1}`, votes, ...zonePlace(i, isSpread) }));
+}
+
+/** Options of `buildTopology`. */
+export interface ClientPlacement {
+  /** The servers that have local clients. Default: all. */
+  readonly homes?: readonly PlannedServer[];
+  /** Number of clients. Default: one for each of `homes`. */
+  readonly clients?: number;
+}
+
+/** Adds clients `c1`, `c2` and so on to servers, round-robin. Each shares the place and the quorum of its local server. */
+export function buildTopology(
+  servers: readonly PlannedServer[],
+  { homes = servers, clients = homes.length }: ClientPlacement = {},
+): Topology {
+  const clientAt = (i: number): PlannedClient => {
+    const { name: home, rack, zone, region, quorum } = homes[i % homes.length]!;
+    return { name: `c${i + 1}`, home, rack, zone, region, ...(quorum !== undefined && { quorum }) };
+  };
+  return { servers, clients: Array.from({ length: clients }, (_, i) => clientAt(i)) };
 }

@@ -1,5 +1,7 @@
+import type { Segment } from './operating-system.ts';
 import type { QueuedEvent } from './queued-event.ts';
 import type { TaskRunner } from './task.ts';
+import type { Timer } from './timer.ts';
 
 /** A message in the trace of a replay. Times are microseconds since the start. */
 export interface TracedMessage {
@@ -7,12 +9,17 @@ export interface TracedMessage {
   readonly from: string;
   readonly to: string;
   readonly kind: string;
+  /** For a message of a service: its content in readable form, and the source line that sent it. */
+  readonly text?: string;
+  readonly source?: string;
   /** Index of the invocation that caused it, directly or indirectly; -1 for none. */
   readonly operation: number;
   /** Number of copies that the network made; 0 for a message that was lost at once. */
   readonly copies: number;
   /** Arrival of each copy, and whether it was lost there because the node was down or the link was cut. */
   readonly arrivals: { readonly micros: number; readonly isLost: boolean }[];
+  /** The content, for a message between the hosts of services. */
+  readonly segment?: Segment;
 }
 
 /** An annotation of a node, made with `Host.annotate`. */
@@ -31,6 +38,12 @@ export interface TracedAnnotation {
   readonly value: string;
 }
 
+/** The trace of a finished run. Plain data. */
+export interface TracedRun {
+  readonly messages: readonly TracedMessage[];
+  readonly annotations: readonly TracedAnnotation[];
+}
+
 const NOBODY: Origin = { operation: -1, cause: '' };
 
 /** The cause of an event. */
@@ -47,7 +60,7 @@ export class Trace {
   readonly messages: TracedMessage[] = [];
   readonly annotations: TracedAnnotation[] = [];
   readonly #byArrival = new Map<QueuedEvent, TracedMessage>();
-  readonly #origins = new WeakMap<TaskRunner, Origin>();
+  readonly #origins = new WeakMap<TaskRunner | Timer, Origin>();
   #origin: Origin = NOBODY;
   #runner: TaskRunner | undefined = undefined;
 
@@ -77,15 +90,24 @@ export class Trace {
     this.#origin = this.#origins.get(runner) ?? NOBODY;
   }
 
+  /** A timer inherits the origin of the event that schedules it. */
+  scheduled(timer: Timer): void {
+    this.#origins.set(timer, this.#origin);
+  }
+
+  fired(timer: Timer): void {
+    this.#origin = this.#origins.get(timer) ?? NOBODY;
+  }
+
   /** Makes a new operation the origin of the current task and of everything that it causes. */
   invoked(index: number): void {
     this.#origin = { operation: index, cause: '' };
     if (this.#runner !== undefined) this.#origins.set(this.#runner, this.#origin);
   }
 
-  sent(sentMicros: number, from: string, to: string, kind: string, copies: number): TracedMessage {
+  sent(sentMicros: number, from: string, to: string, kind: string, copies: number, segment?: Segment): TracedMessage {
     const { operation } = this.#origin;
-    const message = { sentMicros, from, to, kind, operation, copies, arrivals: [] };
+    const message = { sentMicros, from, to, kind, operation, copies, arrivals: [], ...(segment && { segment }) };
     this.messages.push(message);
     return message;
   }

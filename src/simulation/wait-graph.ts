@@ -1,7 +1,8 @@
 import type { WaitingTask } from '../history/waiting-task.ts';
-import { Call, type Future } from './future.ts';
+import { Call } from './call.ts';
+import type { Node } from './node.ts';
 import type { Simulation } from './simulation.ts';
-import type { TaskRunner } from './task.ts';
+import type { Pending, TaskRunner } from './task.ts';
 
 const OPERATION = /^operation (\d+)$/;
 
@@ -11,16 +12,16 @@ const OPERATION = /^operation (\d+)$/;
  */
 export function waitGraph({ nodes, recorder }: Simulation): readonly WaitingTask[] {
   const runners = nodes.flatMap((node) => node.tasks.unfinished());
-  const workers = new Map<Future<unknown>, TaskRunner[]>();
+  const workers = new Map<Pending, TaskRunner<Node>[]>();
   for (const runner of runners)
     for (const future of runner.serves === undefined ? [runner.result] : [runner.result, runner.serves])
       workers.set(future, [...(workers.get(future) ?? []), runner]);
-  const operationOf = ({ name, node }: TaskRunner): number | undefined =>
+  const operationOf = ({ name, node }: TaskRunner<Node>): number | undefined =>
     node.role === 'client' ? recorder.invokedAt.get(Number(OPERATION.exec(name)?.[1])) : undefined;
-  const numbers = new Map<TaskRunner, number>();
+  const numbers = new Map<TaskRunner<Node>, number>();
   const open = runners.filter((runner) => operationOf(runner) !== undefined);
   const graph: WaitingTask[] = [];
-  const numberOf = (runner: TaskRunner): number => {
+  const numberOf = (runner: TaskRunner<Node>): number => {
     const number = numbers.get(runner) ?? numbers.size;
     if (!numbers.has(runner)) open.push(runner);
     numbers.set(runner, number);

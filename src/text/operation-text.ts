@@ -1,63 +1,35 @@
 import type { Invocation, Outcome } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import { isLogOperations, type LogOperation, logSentence } from './log-sentence.ts';
+import { isSteps, operationResult, registerCall, type Step, stepsText } from './operation-sentence.ts';
 import { counterWords, listText, stampText } from './plain-text.ts';
-import { type Fields, found, isFields, isMicroOperation, plainValue, shown, valueText } from './values.ts';
+import { isFields, phrase, shown, valueText } from './values.ts';
 
-/** A client operation in short notation, with its result if known: `write 3 = 17`, `r 1 → [5 6], append 2 7`. */
+/**
+ * A client operation in the short notation of timelines and tables, with its result if it succeeded: `write x = 17`,
+ * `r 1 → [5 6], append 2 7`. It shows the recorded values and needs no vocabulary, so it also runs in the browser.
+ */
 export function operationText({ invoke, completion, outcome }: Invocation): string {
-  const { f } = invoke;
-  const isKnown = outcome === 'ok' && completion !== undefined;
-  const value = isKnown ? completion.value : invoke.value;
-  if (Array.isArray(value) && value.length > 0 && value.every(isMicroOperation))
-    return value.map((micro) => microOperationText(micro, isKnown)).join(', ');
-  if (isLogOperations(value)) return logSentence(value, isKnown);
-  if (isFields(value) && 'cart' in value) return cartText(f, value, isKnown);
-  if (isFields(value) && 'amount' in value && 'from' in value)
-    return `${f} ${valueText(value['amount'])} from ${valueText(value['from'])} to ${valueText(value['to'])}`;
-  if (isFields(value) && isFields(invoke.value) && f !== 'balances') return fieldsText(f, invoke.value, value);
-  if (Array.isArray(invoke.value) && Array.isArray(value) && value.length === 2 && f !== 'txn')
-    return registerText(f, value[0], value[1], isKnown);
-  if (!isKnown || f === 'write' || f === 'put' || valueText(value) === valueText(invoke.value))
-    return withArgument(f, invoke.value);
-  return `${f} → ${isFields(value) ? plainValue(value) : valueText(value)}`;
+  const { f, value, key } = invoke;
+  const done = outcome === 'ok' ? completion : undefined;
+  if (isSteps(value)) {
+    const results = isSteps(done?.value) ? done.value : undefined;
+    return (results ?? value).map((step) => stepNotation(step, results !== undefined)).join(', ');
+  }
+  const call = registerCall(invoke);
+  const given = isFields(value) ? Object.values(value) : [call === undefined ? value : call.argument];
+  const texts = given.filter((item) => item !== null && item !== undefined).map(shown);
+  const target = call?.key ?? key;
+  const assigns = call !== undefined && f !== 'cas' && texts.length > 0;
+  const request = [f, ...(target === undefined ? [] : [shown(target), ...(assigns ? ['='] : [])]), ...texts].join(' ');
+  const result = done && operationResult(invoke, done);
+  return result === undefined ? request : `${request} → ${result}`;
 }
 
-/** A request without the names of its fields, and the answer: `locate d1 airport`, `trip t1 → status ended`. */
-function fieldsText(f: string, asked: Fields, answered: Fields): string {
-  const given = Object.values(asked).filter((field) => field !== null && typeof field !== 'object');
-  const results = Object.entries(answered).filter(([name, field]) => field !== null && (asked[name] ?? null) === null);
-  const told = results.length === 0 ? '' : ` → ${plainValue(Object.fromEntries(results))}`;
-  return `${[f, ...given.map(shown)].join(' ')}${told}`;
-}
-
-function microOperationText([f, key, value]: readonly [string, unknown, unknown], isKnown: boolean): string {
-  if (f === 'r') return `r ${valueText(key)}${resultText(value, isKnown)}`;
-  if (f === 'w') return `w ${valueText(key)} = ${valueText(value)}`;
-  return `${f} ${valueText(key)} ${valueText(value)}`;
-}
-
-function cartText(f: string, { cart, item, items }: Readonly<Record<string, unknown>>, isKnown: boolean): string {
-  if (f === 'add') return `add ${valueText(item)} to ${valueText(cart)}`;
-  if (f === 'remove') return `remove ${valueText(item)} from ${valueText(cart)}`;
-  return `${f} ${valueText(cart)}${resultText(items, isKnown)}`;
-}
-
-function registerText(f: string, key: unknown, value: unknown, isKnown: boolean): string {
-  if (f === 'write' || f === 'put') return `${f} ${valueText(key)} = ${valueText(value)}`;
-  if (f === 'cas' && Array.isArray(value) && value.length === 2)
-    return `cas ${valueText(key)} ${valueText(value[0])} → ${valueText(value[1])}`;
-  return `${f} ${valueText(key)}${resultText(value, isKnown)}`;
-}
-
-/** Shows a known result even if it is empty, since this may be the anomaly. */
-function resultText(value: unknown, isKnown: boolean): string {
-  return isKnown ? ` → ${valueText(value)}` : '';
-}
-
-function withArgument(f: string, value: unknown): string {
-  const isBlank = isFields(value) && Object.values(value).every((field) => field === null);
-  return value === null || value === undefined || isBlank ? f : `${f} ${valueText(value)}`;
+function stepNotation(step: Step, isOk: boolean): string {
+  const [name, key, value] = step;
+  if (name === 'poll' || name === 'send') return stepsText([step], isOk);
+  if (name !== 'r' || step.length !== 3) return step.map(shown).join(' ');
+  return `r ${shown(key)}${isOk ? ` → ${valueText(value)}` : ''}`;
 }
 
 /** Signs and words of the outcomes, so that colour is not the only distinction. */
@@ -75,65 +47,28 @@ export function extraFields(operation: Operation): Readonly<Record<string, unkno
   return extra.length === 0 ? undefined : Object.fromEntries(extra);
 }
 
-/** Such fields in words, for example `commit timestamp 5.852162 s, replica n3`. Omits false and empty ones. */
-export function extraText(fields: Readonly<Record<string, unknown>>): string {
+/**
+ * Such fields in words: `commit timestamp 5.852162 s, replica n3`. Omits false and empty ones. The fields that general
+ * checkers read have their own wording.
+ *
+ * @param isSimulated whether timestamps count from the simulated epoch
+ */
+export function extraText(fields: Readonly<Record<string, unknown>>, isSimulated: boolean): string {
   return Object.entries(fields)
-    .filter(([, value]) => value !== false && !(Array.isArray(value) && value.length === 0))
-    .filter(([name, value]) => name !== 'client' && (name !== 'attempts' || value !== 1))
+    .filter(([name, value]) => name !== 'client' && name !== 'key' && value !== false)
+    .filter(([, value]) => !Array.isArray(value) || value.length > 0)
     .map(([name, value]) => {
-      if (name === 'unasked') return 'its client had no connection';
-      if (name === 'node') return `answered by ${shown(value)}`;
-      if (name === 'isDegraded') return 'a degraded answer';
-      if (name === 'attempts') return `after ${shown(value)} attempts`;
+      if (name === 'unasked') return 'no request was sent';
+      if (name === 'node') return phrase`served by ${value}`;
       if (name === 'underLease' && Array.isArray(value)) return `under ${listText(value.map(leaseText))}`;
       if (value === true) return counterWords(name).replace(/\?$/, '');
-      if (name.endsWith('Timestamps') && Array.isArray(value))
-        return `${counterWords(name)} ${listText(value.map(Number).map(stampText))}`;
-      const isStamp = name.endsWith('Timestamp') && typeof value === 'number';
-      return `${counterWords(name)} ${isStamp ? stampText(value) : found(value)}`;
+      if (isSimulated && /Timestamps?$/.test(name) && value !== null)
+        return `${counterWords(name)} ${listText([value].flat().map(Number).map(stampText))}`;
+      return `${counterWords(name)} ${phrase`${value}`}`;
     })
     .join(', ');
 }
 
-/** The lease of a leader's answer, such as `ballot 65 of g1`. */
 function leaseText(lease: unknown): string {
-  return isFields(lease) ? `ballot ${shown(lease['ballot'])} of ${shown(lease['group'])}` : shown(lease);
-}
-
-/**
- * The keys that a client operation reads or writes, as text: registers, carts, accounts, items, partitions, idempotency
- * keys.
- */
-export function keysOf({ invoke, completion }: Invocation): readonly string[] {
-  const value = invoke.value ?? completion?.value;
-  if (isLogOperations(value)) return partitionsOf(isLogOperations(completion?.value) ? completion.value : value);
-  if (Array.isArray(value)) return keysOfList(value);
-  if (typeof value !== 'object' || value === null) return [];
-  for (const name of ['cart', 'item', 'key', 'trip', 'driver', 'cell'] as const)
-    if (name in value) return [nameOf((value as Fields)[name])];
-  if ('from' in value && 'to' in value) return [nameOf(value.from), nameOf(value.to)];
-  return invoke.f === 'balances' ? Object.keys(value) : [];
-}
-
-function partitionsOf(operations: readonly LogOperation[]): readonly string[] {
-  const names = operations.flatMap(([f, what]) =>
-    f === 'poll' ? (isFields(what) ? polledFrom(what) : []) : [nameOf(what)],
-  );
-  return [...new Set(names)];
-}
-
-/** The partitions from which a poll got records. The poll itself names all partitions. */
-function polledFrom(partitions: Fields): readonly string[] {
-  return Object.entries(partitions).flatMap(([name, records]) =>
-    Array.isArray(records) && records.length > 0 ? [name] : [],
-  );
-}
-
-function keysOfList(list: readonly unknown[]): readonly string[] {
-  if (list.every(isMicroOperation)) return [...new Set(list.map(([, key]) => nameOf(key)))];
-  return list.length === 2 && !Array.isArray(list[0]) ? [nameOf(list[0])] : [];
-}
-
-function nameOf(key: unknown): string {
-  return typeof key === 'string' ? key : valueText(key);
+  return isFields(lease) ? phrase`ballot ${lease['ballot']} of ${lease['group']}` : shown(lease);
 }

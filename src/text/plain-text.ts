@@ -1,6 +1,4 @@
-const NANOS_PER_MILLI = 1_000_000;
-const MICROS_PER_MILLI = 1000;
-const MICROS_PER_SECOND = 1_000_000;
+import { MICROS_PER_MILLI, MICROS_PER_SECOND, NANOS_PER_MILLI } from '../units.ts';
 /** The reading of all simulated clocks at the start of a run. */
 export const CLOCKS_BEGIN_MICROS = 1_000_000_000;
 const LONG_MILLIS = 120_000;
@@ -76,10 +74,10 @@ export function listText(items: readonly string[]): string {
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1) ?? ''}`;
 }
 
-/** A text of at most `most` characters. An ellipsis marks a cut. */
-export function clipped(text: string, most: number): string {
-  const characters = Array.from(text.slice(0, 2 * most + 2));
-  return characters.length <= most ? text : `${characters.slice(0, most - 1).join('')}…`;
+/** A text of at most `max` characters. An ellipsis marks a cut. */
+export function clipped(text: string, max: number): string {
+  const characters = Array.from(text.slice(0, 2 * max + 2));
+  return characters.length <= max ? text : `${characters.slice(0, max - 1).join('')}…`;
 }
 
 /** The words of a counter's or field's name: `snapshotReads` and `snapshot-reads` become `snapshot reads`. */

@@ -8,14 +8,10 @@ export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Whether an item is a step of a transaction: `["r", key, value]`. */
-export function isMicroOperation(item: unknown): item is readonly [string, unknown, unknown] {
-  return Array.isArray(item) && item.length === 3 && typeof item[0] === 'string';
-}
-
-/** Texts that need no quotes, since they can't be taken for another value. */
+/** Texts that need no quotes, since they cannot be taken for another value. */
 const PLAIN_WORD = /^(?!-?\d+(?:\.\d+)?$|(?:null|nil|true|false)$)[\w.:-]+$/;
-const MOST_WORDS = 12;
+const NUMBER = /^-?\d+$/;
+const MAX_WORDS = 12;
 
 /** A value in a sentence. Plain names have no quotes. */
 export function shown(value: unknown): string {
@@ -27,12 +23,9 @@ export function shownKey(key: unknown): string {
   return typeof key === 'number' ? `key ${key}` : shown(key);
 }
 
-/** Whether a message names a thing, such as a key. */
-export function isNamedIn(message: string, name: string): boolean {
-  const text = shown(name);
-  return PLAIN_WORD.test(text)
-    ? message.split(/[\s,;:/()]+/).some((word) => word.replace(/\.$/, '') === text)
-    : message.includes(text);
+/** Template tag for descriptions: shows each interpolated value as {@link found} does, or an object by its fields. */
+export function phrase(fixed: TemplateStringsArray, ...values: readonly unknown[]): string {
+  return String.raw({ raw: fixed }, ...values.map((value) => (isFields(value) ? plainValue(value) : found(value))));
 }
 
 /** Like `shown`, for the result of a read. A list of plain names or numbers has no brackets. */
@@ -48,8 +41,8 @@ export function found(value: unknown): string {
 
 /** A list of plain names. A long one ends with the number of remaining names. */
 function wordsText(list: readonly string[]): string {
-  if (list.length <= MOST_WORDS) return listText(list);
-  return `${list.slice(0, MOST_WORDS).join(', ')} and ${list.length - MOST_WORDS} more`;
+  if (list.length <= MAX_WORDS) return listText(list);
+  return `${list.slice(0, MAX_WORDS).join(', ')} and ${list.length - MAX_WORDS} more`;
 }
 
 /**
@@ -64,11 +57,13 @@ export function plainValue(value: unknown): string {
   const entries = Object.entries(value).filter(([, item]) => item !== null);
   const isDeep = entries.some(([, item]) => typeof item === 'object' && item !== null);
   return entries
-    .map(([name, item]) => `${name}${isDeep && typeof item === 'object' ? ':' : ''} ${plainValue(item)}`.trim())
+    .map(([name, item]) =>
+      `${name}${isDeep && typeof item === 'object' ? ':' : NUMBER.test(name) ? ' =' : ''} ${plainValue(item)}`.trim(),
+    )
     .join(isDeep ? '; ' : ', ');
 }
 
-const DEEPEST = 16;
+const MAX_DEPTH = 16;
 const PLAIN_KEY = /^[A-Za-z_][\w-]*$/;
 
 /** A value on one line: JSON with spaces, and without quotes around plain keys. Levels deeper than 16 become `…`. */
@@ -77,7 +72,7 @@ export function valueText(value: unknown, depth = 0): string {
   if (typeof value === 'string') return JSON.stringify(value);
   if (typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean') return String(value);
   if (typeof value !== 'object') return typeof value;
-  if (depth >= DEEPEST) return '…';
+  if (depth >= MAX_DEPTH) return '…';
   if (Array.isArray(value)) return `[${value.map((item) => valueText(item, depth + 1)).join(' ')}]`;
   const fields = Object.entries(value).map(([key, item]) => `${keyText(key)} ${valueText(item, depth + 1)}`);
   return `{${fields.join(', ')}}`;
@@ -85,4 +80,8 @@ export function valueText(value: unknown, depth = 0): string {
 
 function keyText(key: string): string {
   return `${PLAIN_KEY.test(key) ? key : JSON.stringify(key)}:`;
+}
+
+export function isPair(value: unknown): value is readonly [unknown, unknown] {
+  return Array.isArray(value) && value.length === 2;
 }

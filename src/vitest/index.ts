@@ -3,10 +3,12 @@ import { expect } from 'vitest';
 import { type CapcheckMatchers, MATCHERS } from './matchers.ts';
 
 declare module 'vitest' {
-  interface Matchers<T> extends CapcheckMatchers<T> {}
+  // The type parameters differ between the versions of vitest. All have defaults, so they can be left out.
+  interface Matchers extends CapcheckMatchers<void> {}
 }
 
 expect.extend(MATCHERS);
 
 export { type CapcheckMatchers, MATCHERS } from './matchers.ts';
+export { testService, type TestServiceOptions } from './test-service.ts';
 export { simulate } from './simulate.ts';

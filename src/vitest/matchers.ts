@@ -4,8 +4,7 @@ import {
 } from '../checkers/linearizability/check-linearizability.ts';
 import type { Verdict } from '../checkers/verdict.ts';
 import { describeVerdict } from '../claims/assert-holds.ts';
-import { judge } from '../claims/judge.ts';
-import type { Claim } from '../claims/vocabulary.ts';
+import { type CheckedClaim, checkGuarantees } from '../claims/check-claim.ts';
 import { History } from '../history/history.ts';
 import { historyFrom, type OperationRecord } from '../history/read.ts';
 
@@ -13,10 +12,10 @@ type MatcherOptions = Omit<Parameters<typeof checkLinearizability>[1], 'spec'>;
 
 /** Matchers for histories and verdicts. */
 export interface CapcheckMatchers<R> {
-  /** The history is linearizable by a specification. Only `holds` passes. */
+  /** The history is linearizable with respect to a specification. Only `holds` passes. */
   toBeLinearizable(spec: LinearizabilityOptions['spec'], options?: MatcherOptions): R;
   /** Every guarantee of the claim holds in the history. A vacuous verdict fails. */
-  toSatisfyClaim(claim: Pick<Claim, 'guarantees' | 'tradeoffs'>): R;
+  toSatisfyClaim(claim: CheckedClaim): R;
   /** The verdict has an anomaly of this kind. */
   toHaveAnomaly(kind: string): R;
 }
@@ -33,7 +32,7 @@ export const MATCHERS: {
     spec: LinearizabilityOptions['spec'],
     options?: MatcherOptions,
   ) => MatcherResult;
-  readonly toSatisfyClaim: (received: unknown, claim: Pick<Claim, 'guarantees' | 'tradeoffs'>) => MatcherResult;
+  readonly toSatisfyClaim: (received: unknown, claim: CheckedClaim) => MatcherResult;
   readonly toHaveAnomaly: (received: unknown, kind: string) => MatcherResult;
 } = {
   toBeLinearizable(received, spec, options = {}) {
@@ -41,7 +40,7 @@ export const MATCHERS: {
     return resultOf(verdict.verdict === 'holds', 'be linearizable', describeVerdict(verdict));
   },
   toSatisfyClaim(received, claim) {
-    const { guarantees } = judge(historyOf(received), claim);
+    const guarantees = checkGuarantees(historyOf(received), claim);
     const names = guarantees.map(({ name }) => name);
     const broken = guarantees.filter(({ verdict }) => verdict.verdict !== 'holds');
     const found = broken.map(({ name, verdict }) => `${name} ${describeVerdict(verdict)}`).join('\n');
@@ -60,7 +59,7 @@ function anomalyKindsOf(verdict: Verdict): readonly string[] {
 function historyOf(received: unknown): History {
   if (received instanceof History) return received;
   if (Array.isArray(received)) return historyFrom(received as readonly OperationRecord[]);
-  throw new TypeError('expected a History, as `await readHistory(path)` gives it, or an array of operations');
+  throw new TypeError('expected a History (from `await readHistory(path)`) or an array of operations');
 }
 
 function resultOf(pass: boolean, expectation: string, found: string): MatcherResult {

@@ -1,7 +1,7 @@
 import type { Host } from '../simulation/host.ts';
 import type { Program } from '../simulation/node.ts';
 import type { Recorder } from '../simulation/recorder.ts';
-import type { Request } from '../simulation/request.ts';
+import type { Message, Request } from '../simulation/request.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import type { Task } from '../simulation/task.ts';
 import type { PlannedClient, Topology } from '../simulation/topology.ts';
@@ -17,7 +17,7 @@ export interface Client extends Partial<Pick<Program, 'start' | 'receive' | 'rep
   aimAtHotKey?(operation: PlannedOperation): PlannedOperation;
 }
 
-/** Start times of the phases of a run, in microseconds since its start. */
+/** Start times of the phases of a run, in microseconds. */
 export interface Phases {
   /** The nemesis stops and all faults heal. */
   readonly healMicros: number;
@@ -25,10 +25,12 @@ export interface Phases {
   readonly quietMicros: number;
   /** The quiet period ends: servers report their state, then the final operations begin. */
   readonly finalMicros: number;
-  /** The latest end of the run. It ends earlier if all clients are done, unless servers have something left to do. */
+  /** The latest end of the run. It ends earlier if all clients are done, unless `isEndFixed` is set. */
   readonly endMicros: number;
-  /** Whether servers do something after the last operation, such as to forget old keys. */
+  /** Whether servers have background work after the last operation, such as expiring old keys. */
   readonly isEndFixed?: boolean;
+  /** Whether the invocations of final operations get Jepsen's flag `final?`. */
+  readonly marksFinal?: boolean;
 }
 
 /** Lengths of the phases of a run, in microseconds. */
@@ -75,7 +77,7 @@ export class ClientProgram implements Program {
   #isBusy = true;
 
   constructor(
-    host: Host,
+    host: Host<Message>,
     client: Client,
     recorder: Recorder,
     operations: readonly PlannedOperation[],
@@ -99,7 +101,7 @@ export class ClientProgram implements Program {
 
   receive(request: Request): void {
     if (this.#client.receive !== undefined) return this.#client.receive(request);
-    throw new Error(`client ${this.#host.name} was sent a message that it did not ask for`);
+    throw new Error(`client ${this.#host.name} received an unsolicited message`);
   }
 
   report(): void {
@@ -119,7 +121,7 @@ export class ClientProgram implements Program {
       // One microsecond after the servers' reports, which must come first.
       const wait = phase === 'final' ? Math.max(0, this.#phases.finalMicros + 1 - elapsed) : 0;
       yield* this.#host.sleep(wait + thinkMicros);
-      const task = this.#perform(this.#asked(operation));
+      const task = this.#perform(this.#withHotKey(operation));
       yield* this.#host.wait(
         this.#host.spawnNamed(`operation ${operation.id}`, task),
         Infinity,
@@ -129,14 +131,15 @@ export class ClientProgram implements Program {
     this.#isBusy = false;
   }
 
-  #asked(operation: PlannedOperation): PlannedOperation {
+  #withHotKey(operation: PlannedOperation): PlannedOperation {
     return this.#host.hasHotKey ? (this.#client.aimAtHotKey?.(operation) ?? operation) : operation;
   }
 
   *#perform(operation: PlannedOperation): Task<void> {
     const process = this.#process;
     const { f, value } = operation;
-    this.#recorder.invokedAt.set(operation.id, this.#recorder.record(process, 'invoke', f, value));
+    const flags = operation.phase === 'final' && this.#phases.marksFinal === true ? { 'final?': true } : undefined;
+    this.#recorder.invokedAt.set(operation.id, this.#recorder.record(process, 'invoke', f, value, flags));
     const completion = yield* this.#client.perform(operation);
     const { type, error, extra } = completion;
     const cause = error === undefined ? extra : { error, ...extra };
@@ -150,7 +153,7 @@ export function addClients(
   simulation: Simulation,
   { topology, operations }: ClientPlan,
   phases: Phases,
-  makeClient: (host: Host, client: PlannedClient) => Client,
+  makeClient: (host: Host<Message>, client: PlannedClient) => Client,
 ): void {
   const { clients } = topology;
   clients.forEach((client, process) => {

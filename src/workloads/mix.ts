@@ -14,5 +14,5 @@ export function mix<T>(random: Random, shares: readonly Share<T>[]): T {
     if (left < share) return make();
     left -= share;
   }
-  throw new RangeError('nothing to mix');
+  throw new RangeError('cannot mix an empty list of generators');
 }

@@ -13,6 +13,6 @@ export function reserve<T>(
 ): ReadonlyMap<string, T> {
   const roles = reservations.flatMap(([count, role]) => Array.from({ length: count }, () => role));
   if (roles.length > clients.length)
-    throw new RangeError(`${roles.length} clients are reserved, and there are ${clients.length}`);
-  return new Map(clients.map((client, nth) => [client, nth < roles.length ? (roles[nth] as T) : others]));
+    throw new RangeError(`cannot reserve ${roles.length} clients: only ${clients.length} exist`);
+  return new Map(clients.map((client, i) => [client, i < roles.length ? (roles[i] as T) : others]));
 }

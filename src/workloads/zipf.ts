@@ -10,12 +10,12 @@ const SCALE = 720_720;
  * @throws RangeError if there are no items
  */
 export function zipf<T>(random: Random, from: readonly T[]): T {
-  const weights = from.map((_, nth) => Math.floor(SCALE / (nth + 1)));
+  const weights = from.map((_, i) => Math.floor(SCALE / (i + 1)));
   let left = random.below(weights.reduce((sum, weight) => sum + weight, 0));
-  for (const [nth, item] of from.entries()) {
-    const weight = weights[nth] ?? 0;
+  for (const [i, item] of from.entries()) {
+    const weight = weights[i] ?? 0;
     if (left < weight) return item;
     left -= weight;
   }
-  throw new RangeError('nothing to pick from');
+  throw new RangeError('cannot pick from an empty list');
 }

@@ -69,12 +69,12 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
   });
   afterAll(() => browser.close());
 
-  // Layout does not depend on colours, nor colours on the width: two of the four pairs have all there is.
+  // Layout and colours are independent, so two of the four combinations cover everything.
   describe.each([
     ['light', 1280],
     ['dark', 390],
   ] as const)('%s, %d wide', (scheme, width) => {
-    test.each([...KINDS])('%s: axe finds nothing, nothing is said or loaded, nothing sticks out', async (_, file) => {
+    test.each([...KINDS])('%s: no axe findings, console messages, external requests or overflow', async (_, file) => {
       const { page, troubles, close } = await visit(file, scheme, width);
       const { violations } = await new AxeBuilder({ page }).exclude('.history tbody').setLegacyMode().analyze();
       expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
@@ -90,7 +90,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     });
   });
 
-  test('a pinned operation and an open list of messages stand up to axe as well', async () => {
+  test('a pinned operation and an open message list also pass axe', async () => {
     const { page, close } = await visit(CART, 'dark', 390);
     await page.locator('.story a.letter').first().click();
     await page.locator('#pin-place details summary').click();
@@ -105,7 +105,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     const pin = page.locator('#pin-place');
     await pin.locator('h3').waitFor();
     expect(await pin.locator('h3').innerText()).toMatch(/^A\s*\d+: add /);
-    expect(await pin.locator('details summary').innerText()).toMatch(/^\d+ messages on its behalf$/);
+    expect(await pin.locator('details summary').innerText()).toMatch(/^\d+ messages? for this operation$/);
     expect(await page.locator('tr.pinned').count()).toBe(1);
     await page.keyboard.press('Tab');
     await pin.getByRole('button', { name: 'Unpin' }).click();
@@ -139,7 +139,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('a filter cuts the table down and says how much is left', async () => {
+  test('a filter reduces the table and shows the remaining count', async () => {
     const { page, close } = await visit(CART);
     const rows = page.locator('.history tbody tr');
     const all = await rows.count();
@@ -167,7 +167,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('operations are filtered by outcome, and searched by what they say', async () => {
+  test('operations are filtered by outcome, and searched by their text', async () => {
     const { page, close } = await visit(CYCLE);
     const rows = page.locator('.history tbody tr', { has: page.locator('.outcome') });
     await page.getByRole('checkbox', { name: 'ok' }).uncheck();
@@ -179,7 +179,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('a pin shows the full value, what came of it, and its messages; keys go to the next one', async () => {
+  test('a pin shows the full value, the outcome and the messages; keys move to the next one', async () => {
     const { page, troubles, close } = await visit(WHOLE);
     await page.locator('#timeline-place .lanes canvas').focus();
     await page.keyboard.press('n');
@@ -187,7 +187,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await pin.locator('h3').waitFor();
     const first = await pin.locator('h3').innerText();
     const facts = await pin.locator('dl').innerText();
-    for (const name of ['By', 'From', 'To', 'Outcome', 'Asked', 'Result']) expect(facts).toContain(name);
+    for (const name of ['Client', 'From', 'To', 'Outcome', 'Request', 'Result']) expect(facts).toContain(name);
     await pin.locator('summary').click();
     expect(await pin.locator('.messages li').first().innerText()).toMatch(/ms: \S+ → \S+, /);
     await page.locator('#timeline-place .lanes canvas').focus();
@@ -224,7 +224,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('replicas of a run in full differ at some time, which is said in words', async () => {
+  test('replicas in a full run differ at some time, which the text points out', async () => {
     const { page, close } = await visit(WHOLE);
     await page.getByRole('button', { name: 'Whole run' }).click();
     const differing = page.locator('table.replicas tr.cited th');
@@ -235,7 +235,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
       await page.evaluate('new Promise((done) => requestAnimationFrame(done))');
       for (const text of await differing.allInnerTexts()) said.add(text);
     }
-    // They do while a write is on its way, and no more in the end.
+    // They differ while a write is in flight, and agree at the end.
     expect(said.size).toBeGreaterThan(0);
     for (const text of said) expect(text).toContain('≠ differ');
     await scrub.fill('1000');
@@ -243,7 +243,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('the space-time diagram says what is under the pointer: leaders, arrows', async () => {
+  test('the space-time diagram describes what is under the pointer: leaders, arrows', async () => {
     const { page, close } = await visit(LEASES);
     const canvas = page.locator('#space-time-place > canvas');
     const box = await canvas.boundingBox();
@@ -259,7 +259,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('the attempts at an order say what the key can be after each prefix', async () => {
+  test("the attempted orders show the key's possible states after each prefix", async () => {
     const { page, close } = await visit(ORDER);
     const section = page.locator('section[aria-labelledby=linearization]');
     expect(await section.locator('svg.linearization .point').count()).toBeGreaterThan(0);
@@ -326,7 +326,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('from the index to a case; failures can be looked for, and the view passed on', async () => {
+  test('navigates from the index to a case; failures can be filtered, and the view shared', async () => {
     const { page, troubles, close } = await visit('index.html#filter=dynamo');
     const rows = page.locator('tr[data-filter]:visible');
     expect(await rows.count()).toBeGreaterThan(1);
@@ -341,7 +341,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await close();
   });
 
-  test('the cycle is a picture whose arrows say why', async () => {
+  test('the cycle is drawn with a reason on each arrow', async () => {
     const { page, close } = await visit(CYCLE);
     const picture = page.locator('svg.cycle');
     expect(await picture.locator('.transaction').count()).toBe(2);

@@ -29,7 +29,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`a large run in a browser (skipped where 
 
   const scrolled = (): Promise<number> => page.evaluate('document.querySelector("#timeline-place .lanes").scrollTop');
 
-  test('has a lane a client, not one a retired process, and they are scrolled through a canvas no higher than the screen', async () => {
+  test('has one lane per client, not per retired process, scrolled in a canvas no taller than the screen', async () => {
     const lanes = page.locator('#filter-place label', { hasText: 'Lane' }).locator('option');
     expect(await lanes.count()).toBe(CLIENTS + 1);
     const canvas = page.locator('#timeline-place .lanes canvas');

@@ -8,6 +8,7 @@ import { HistoryBuilder } from '../helpers/report/history-builder.ts';
 import { caseOf, SAMPLE_TOPOLOGY } from '../helpers/report/sample-cases.ts';
 import { sampleResult } from '../helpers/report/sample-results.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
+import { prose } from '../helpers/anomalies.ts';
 
 const CHROMIUM = '/usr/bin/chromium';
 
@@ -26,7 +27,7 @@ describe.skipIf(!existsSync(CHROMIUM))(
         .operation(40, 10, 2, 'read', ['x', null], 'ok', ['x', 2])
         .operation(60, 10, 0, 'read', ['x', null], 'ok', ['x', 1])
         .build();
-      const anomaly = { kind: 'not-linearizable', message: 'operation 5 read 1', operations: [1, 3, 4, 6] };
+      const anomaly = { kind: 'not-linearizable', ...prose('operation 5 read 1', [1, 3, 4, 6]) };
       const made = caseOf(sampleResult(), history, 'linearizable-registers', [anomaly], 'by-hand.case.json');
       const file = join(temporaryFolder(afterAll), 'case-by-hand.html');
       writeFileSync(file, casePage(made, undefined));
@@ -39,20 +40,22 @@ describe.skipIf(!existsSync(CHROMIUM))(
 
     const section = (): Locator => page.locator('section[aria-labelledby=linearization]');
 
-    test('after each prefix x is what it can be, until nothing explains what returned', async () => {
+    test('shows the possible states of x after each prefix, until none explains a result', async () => {
       const rows = section().locator('table tbody tr');
-      const told = await rows.evaluateAll((all) => all.map((row) => [...row.children].map((cell) => cell.textContent)));
-      expect(told).toEqual([
+      const reported = await rows.evaluateAll((all) =>
+        all.map((row) => [...row.children].map((cell) => cell.textContent)),
+      );
+      expect(reported).toEqual([
         // Nothing else has begun.
         ['A: c1 writes 1', '1', 'nothing'],
         // The write of 2 is under way, and must have taken effect: it was read.
         ['C: c3 reads 2', '2', 'B: c2 writes 2'],
-        // It can't be undone, so nobody can read 1 again.
-        ['D: c1 reads 1', 'no value at all: before, x could only be 2', 'B: c2 writes 2'],
+        // It cannot be undone, so nobody can read 1 again.
+        ['D: c1 reads 1', 'no possible state: before, x could only be 2', 'B: c2 writes 2'],
       ]);
     });
 
-    test('the longest attempt ends before the second read, for x is 2 then', async () => {
+    test('the longest attempt ends before the second read, since x is 2 by then', async () => {
       const steps = section().locator('details.order').first().locator('ol.steps li');
       expect(await steps.allInnerTexts()).toEqual([
         'A: c1 writes 1; then x is 1',
@@ -62,14 +65,14 @@ describe.skipIf(!existsSync(CHROMIUM))(
       ]);
     });
 
-    test('a shorter attempt that is opened says what can’t come next: what reads another value, and what began later', async () => {
-      const short = section().locator('details.order', { hasText: '1 operation can be ordered' });
+    test('an expanded shorter attempt shows what cannot come next: reads of another value, and operations invoked later', async () => {
+      const short = section().locator('details.order', { hasText: '1 operation can be linearized' });
       await short.locator('summary').click();
       const blocked = short.locator('ol.steps li.bad');
       await blocked.first().waitFor();
       expect(await blocked.allInnerTexts()).toEqual([
         'C: c3 reads 2: impossible, because x is 1',
-        'D: c1 reads 1: not yet, because this had ended before it began and comes first: C: c3 reads 2',
+        'D: c1 reads 1: not yet possible, because it was invoked after this completed: C: c3 reads 2',
       ]);
     });
   },

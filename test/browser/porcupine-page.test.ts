@@ -23,15 +23,15 @@ describe.skipIf(!existsSync(CHROMIUM))(`a timeline of porcupine-ts (skipped wher
     rmSync(folder, { recursive: true });
   });
 
-  test('draws the partial linearizations, tells about a box that is clicked, and is quiet', async () => {
+  test('draws the partial linearizations, describes a clicked box, and logs nothing', async () => {
     const file = join(folder, 'page.html');
     writeFileSync(file, visualize(keyValue, checkOperationsVerbose(keyValue, twoKeys).info));
     const page = await browser.newPage();
-    const troubles: string[] = [];
-    page.on('console', (message) => troubles.push(message.text()));
-    page.on('pageerror', (error) => troubles.push(error.message));
+    const problems: string[] = [];
+    page.on('console', (message) => problems.push(message.text()));
+    page.on('pageerror', (error) => problems.push(error.message));
     page.on('request', (request) => {
-      if (!request.url().startsWith('file:')) troubles.push(request.url());
+      if (!request.url().startsWith('file:')) problems.push(request.url());
     });
     await page.goto(pathToFileURL(file).href);
 
@@ -45,6 +45,6 @@ describe.skipIf(!existsSync(CHROMIUM))(`a timeline of porcupine-ts (skipped wher
     await page.mouse.move(0, 0);
     await page.keyboard.press('Escape');
     expect(await page.locator('#overlay polyline').count()).toBe(2);
-    expect(troubles).toEqual([]);
+    expect(problems).toEqual([]);
   });
 });

@@ -1,12 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import type { IsolationLevel } from '../../src/checkers/isolation/level.ts';
-import type { Workload } from '../../src/checkers/isolation/transactions.ts';
+import type { TransactionKind } from '../../src/checkers/isolation/transactions.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { readHistory } from '../../src/history/read.ts';
 import { findCorpus, readLines } from '../helpers/corpora.ts';
-import { isRemark, kindOfElle, reasonOfExtra, reasonOfOther } from '../helpers/isolation/elle-differences.ts';
+import {
+  isG0OfUnknownOutcome,
+  isRemark,
+  kindOfElle,
+  reasonOfExtra,
+  reasonOfOther,
+} from '../helpers/isolation/elle-differences.ts';
 
 type Verdicts = Readonly<
   Record<string, { readonly valid: boolean | 'unknown'; readonly anomalies: readonly string[] }>
@@ -26,7 +32,7 @@ interface Truth {
 }
 
 interface Difference {
-  /** `+G1c` is told here only, `-G1b` by Elle only. */
+  /** `+G1c` is reported only here, `-G1b` only by Elle. */
   readonly name: string;
   readonly level: string;
   readonly reason: string | undefined;
@@ -35,11 +41,14 @@ interface Difference {
 const { path, missing } = findCorpus('oracle');
 const reason = missing === undefined ? '' : ` (skipped: ${missing})`;
 
-/** Where the two tell different anomalies at one of Elle's levels. `truthOf` says whether a level really is broken, where that is known. */
+/**
+ * Differences between the reported anomalies at one of Elle's levels. `truthOf` returns whether a level is really
+ * violated, if that is known.
+ */
 function compare(
   history: History,
   verdicts: Verdicts,
-  workload: Workload,
+  workload: TransactionKind,
   isBroken: (level: string) => boolean = () => true,
 ): Difference[] {
   return Object.entries(verdicts).flatMap(([level, { valid, anomalies }]) => {
@@ -68,7 +77,7 @@ function summarize(differences: readonly Difference[]): string[] {
 
 describe.skipIf(missing !== undefined)(`anomalies told here and by Elle${reason}`, () => {
   it.each(['list-append', 'rw-register'] as const)(
-    '%s: every difference on the random histories has its reason',
+    '%s: every difference on the random histories is explained',
     (workload) => {
       const truths = readLines(`${path}/fuzz-truth.jsonl`) as Truth[];
       const kind = workload === 'list-append' ? 'la' : 'rw';
@@ -76,7 +85,7 @@ describe.skipIf(missing !== undefined)(`anomalies told here and by Elle${reason}
       const differences = (readLines(`${path}/fuzz-${workload}.jsonl.gz`) as FuzzCase[]).flatMap(
         ({ id, history, verdicts }) => {
           const isBroken = (level: string): boolean =>
-            !truthOf.get(id)![level.startsWith('str') ? 'strict' : 'serializable'];
+            !isG0OfUnknownOutcome(id, level) && !truthOf.get(id)![level.startsWith('str') ? 'strict' : 'serializable'];
           return compare(new History(history), verdicts.default, workload, isBroken).map((one) => ({ id, ...one }));
         },
       );
@@ -85,7 +94,7 @@ describe.skipIf(missing !== undefined)(`anomalies told here and by Elle${reason}
     },
   );
 
-  it('the simulated databases differ as docs/elle.md has it, each difference with its reason', async () => {
+  it('the simulated databases differ exactly as docs/elle.md lists, and each difference is explained', async () => {
     const simulated = readLines(`${path}/simulated-verdicts.jsonl`) as { history: string; verdicts: Verdicts }[];
     expect(simulated).toHaveLength(48);
     const lines: string[] = [];
@@ -99,14 +108,14 @@ describe.skipIf(missing !== undefined)(`anomalies told here and by Elle${reason}
     await expect(`${INTRODUCTION}\n${lines.join('\n')}\n`).toMatchFileSnapshot('../../docs/elle.md');
   });
 
-  it('a remark of Elle is no anomaly', () => {
+  it("Elle's remarks do not count as anomalies", () => {
     expect(['cycle-search-timeout', 'strong-PL-1-cycle-exists', 'G1c'].map(isRemark)).toEqual([true, true, false]);
   });
 });
 
 const INTRODUCTION = `# Differences from Elle
 
-The 48 simulated databases of the oracle corpus were judged by Elle at nine levels. This checker has the same verdicts, valid
+The 48 simulated databases of the oracle corpus were checked by Elle at nine levels. This checker has the same verdicts, valid
 or invalid, without exception. The reported anomalies differ: \`+\` marks those that only this checker reports, \`-\` those that
 only Elle reports. For each of the latter, this checker reports an equal or stronger one: a cycle of the same or a more
 specific kind that needs no more sessions or real time, or an anomaly that is forbidden at all levels that forbid Elle's.
@@ -116,7 +125,8 @@ writes this page.
 On the random histories, there are three more differences: \`+internal-write-order\` (reads show appends of one transaction in
 reverse order, which Elle does not compare); \`+lost-update\` (a later read of a transaction shows the updated version; Elle
 checks only the first read); and cycles in histories that Elle calls valid or empty, from orders of unread appends or blind
-writes that only a search proves, and from writes with unknown outcomes that were read.
+writes that only a search proves, and from writes with unknown outcomes that were read. In three of them, Elle reports
+G0 at read uncommitted through a transaction of unknown outcome; this checker does not, because it may have aborted.
 
 ## Database by database
 `;

@@ -78,7 +78,7 @@ describe.skipIf(reason !== '')(`histories that others made${reason}`, () => {
     },
   );
 
-  test('a key-value history of Porcupine has its keys in a column of their own', async () => {
+  test('a key-value history of Porcupine has its keys in a separate column', async () => {
     const columns = await readColumns(join(corpora, 'porcupine', 'c01-ok.txt'));
     expect(columns.key.every((key) => key >= 0)).toBe(true);
     expect(columns.keys.every((key) => typeof key === 'string' && /^\d$/.test(key))).toBe(true);

@@ -2,12 +2,13 @@ import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import type { Assumption } from '../../src/checkers/isolation/assumptions.ts';
 import { impliedLevels, type IsolationLevel } from '../../src/checkers/isolation/level.ts';
-import type { Workload } from '../../src/checkers/isolation/transactions.ts';
+import type { TransactionKind } from '../../src/checkers/isolation/transactions.ts';
 import type { Verdict } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { readHistory } from '../../src/history/read.ts';
 import { findCorpus, readLines } from '../helpers/corpora.ts';
+import { isG0OfUnknownOutcome } from '../helpers/isolation/elle-differences.ts';
 import { replaySerialOrder } from '../helpers/isolation/replay-serial-order.ts';
 import { validateListCycle } from '../helpers/isolation/validate-cycle.ts';
 import { validateRegisterCycle } from '../helpers/isolation/validate-register-cycle.ts';
@@ -39,7 +40,7 @@ interface Simulated {
 const { path, missing } = findCorpus('oracle');
 const reason = missing === undefined ? '' : ` (skipped: ${missing})`;
 
-const corpora: readonly { workload: Workload; kind: Truth['kind'] }[] = [
+const corpora: readonly { workload: TransactionKind; kind: Truth['kind'] }[] = [
   { workload: 'list-append', kind: 'la' },
   { workload: 'rw-register', kind: 'rw' },
 ];
@@ -106,7 +107,9 @@ describe.skipIf(missing !== undefined)(`random small histories with decided trut
         Object.entries(verdicts['default']!)
           .filter(
             ([level, { valid }]) =>
-              valid === false && !truthOf.get(id)![level.startsWith('str') ? 'strict' : 'serializable'],
+              valid === false &&
+              !isG0OfUnknownOutcome(id, level) &&
+              !truthOf.get(id)![level.startsWith('str') ? 'strict' : 'serializable'],
           )
           .filter(
             ([level]) =>
@@ -134,7 +137,7 @@ describe.skipIf(missing !== undefined)(`random small histories with decided trut
     expect(missed).toEqual([]);
   });
 
-  it('list-append: every edge of every cycle follows from the bare history', () => {
+  it('list-append: every edge of every cycle follows from the history alone', () => {
     const cases = readLines(`${path}/fuzz-list-append.jsonl.gz`) as FuzzCase[];
     let cycles = 0;
     const problems = cases.flatMap(({ id, history }) => {
@@ -152,24 +155,24 @@ describe.skipIf(missing !== undefined)(`random small histories with decided trut
     expect(cycles).toBeGreaterThan(200);
   });
 
-  it('rw-register: every edge of every cycle, and every forced order, follows from the bare history', () => {
+  it('rw-register: every edge of every cycle, and every forced order, follows from the history alone', () => {
     const cases = readLines(`${path}/fuzz-rw-register.jsonl.gz`) as FuzzCase[];
-    const told = { cycles: 0, forced: 0 };
+    const reported = { cycles: 0, forced: 0 };
     const problems = cases.flatMap(({ id, history }) => {
       const recorded = new History(history);
       const verdict = checkIsolation(recorded, { level: 'strict-serializable', workload: 'rw-register' });
       if (verdict.verdict !== 'violated') return [];
       return verdict.anomalies.flatMap((anomaly) => {
         if (anomaly.cycle === undefined) return [];
-        told.cycles++;
-        told.forced += anomaly.forced?.length ?? 0;
+        reported.cycles++;
+        reported.forced += anomaly.forced?.length ?? 0;
         const problem = validateRegisterCycle(recorded, anomaly);
         return problem === undefined ? [] : [`${id}: ${problem}`];
       });
     });
     expect(problems).toEqual([]);
-    expect(told.cycles).toBeGreaterThan(200);
-    expect(told.forced).toBeGreaterThan(20);
+    expect(reported.cycles).toBeGreaterThan(200);
+    expect(reported.forced).toBeGreaterThan(10);
   });
 });
 

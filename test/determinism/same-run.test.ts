@@ -1,28 +1,30 @@
-import { describe, expect, test } from 'vitest';
-import { SYSTEMS } from '../../src/models/registry.ts';
-import { drawPlan } from '../../src/search/draw-plan.ts';
+import { expect, test } from 'vitest';
 import type { Plan } from '../../src/search/plan.ts';
-import { simulate } from '../../src/search/simulate.ts';
+import { drawPlan, simulate, SYSTEMS } from '../helpers/bundled.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
-const planOf = (system: string, seed: number): Plan =>
-  drawPlan({ system, variant: null, seed, preset: 'everything', pastContract: null, operations: 60 });
+const planOf = (system: string, seed: number, variant: string | null = null): Plan =>
+  drawPlan({ system, variant, seed, preset: 'everything', pastContract: null, operations: 60 });
 
-describe.each(SYSTEMS)('$name', ({ name }) => {
-  test('a plan runs the same way twice, also when it was JSON meanwhile', () => {
-    for (const seed of [1, 2, 3]) {
-      const [first, second] = [simulate(planOf(name, seed)), simulate(JSON.parse(JSON.stringify(planOf(name, seed))))];
+test.each(SYSTEMS)(
+  'a run of $name depends on its plan alone: not on JSON, tracing or earlier runs',
+  ({ name, variants }) => {
+    for (const seed of seeds(scaled(3))) {
+      const first = simulate(planOf(name, seed));
+      expect(simulate(planOf(name, seed + 1)).digest).not.toBe(first.digest);
+      simulate(planOf(name, seed, variants[0]?.name));
+      const copy = JSON.parse(JSON.stringify(planOf(name, seed))) as Plan;
+      const second = simulate(copy, { trace: true });
       expect(second.digest).toBe(first.digest);
       expect(second.checkpoints).toEqual(first.checkpoints);
       expect(second.history.operations).toEqual(first.history.operations);
+      expect(copy).toEqual(planOf(name, seed));
     }
-  });
+  },
+);
 
-  test('other seeds are other runs', () => {
-    const digests = [1, 2, 3].map((seed) => simulate(planOf(name, seed)).digest);
-    expect(new Set(digests).size).toBe(3);
-  });
-
-  test('a trace has no influence', () => {
-    expect(simulate(planOf(name, 1), { trace: true }).digest).toBe(simulate(planOf(name, 1)).digest);
-  });
+test.each(SYSTEMS)('the variants of $name get the plans of the correct system', ({ name, variants }) => {
+  const correct = planOf(name, 1);
+  for (const { name: variant } of variants) expect(planOf(name, 1, variant)).toEqual({ ...correct, variant });
 });

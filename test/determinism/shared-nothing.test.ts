@@ -1,15 +1,17 @@
 import { expect, test } from 'vitest';
-import { ALL_SYSTEMS } from '../../src/models/registry.ts';
-import type { System } from '../../src/models/system.ts';
+import type { System } from '../../src/system/system.ts';
 import { drawPlan } from '../../src/search/draw-plan.ts';
 import { simulate } from '../../src/search/simulate.ts';
 import type { Node } from '../../src/simulation/node.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import { REGISTER } from '../helpers/register-system.ts';
+import { ALL_SYSTEMS } from '../helpers/bundled.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
 /**
- * The system with each node taken from a building of its own: whatever nodes share beside messages, each has for itself
- * then. What is added besides the node itself goes to a simulation that never runs.
+ * The system with each node taken from a separate build, so that any state shared outside messages becomes private.
+ * Everything else that a build adds goes to a simulation that never runs.
  */
 function separately(system: System): System {
   return {
@@ -35,21 +37,21 @@ function separately(system: System): System {
 
 function digests(system: System, seed: number): readonly string[] {
   const request = { system: system.name, variant: null, seed, preset: 'everything', pastContract: null } as const;
-  const plan = drawPlan({ ...request, operations: 80 }, system);
-  return [system, separately(system)].map((built) => simulate(plan, { system: built }).digest);
+  const plan = drawPlan(system, { ...request, operations: 80 });
+  return [system, separately(system)].map((built) => simulate(built, plan).digest);
 }
 
 test.each(ALL_SYSTEMS.map((system) => [system.name, system] as const))(
   'nodes of %s share nothing but messages',
   (_, system) => {
-    for (const seed of [1, 2, 3]) {
+    for (const seed of seeds(scaled(3))) {
       const [together, apart] = digests(system, seed);
       expect(apart).toBe(together);
     }
   },
 );
 
-test('a system whose servers share a value is told', () => {
+test('detects state shared between servers', () => {
   const sharing: System = {
     ...REGISTER,
     build(simulation, plan) {

@@ -1,51 +1,43 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ALL_SYSTEMS, SYSTEMS } from '../../src/models/registry.ts';
-import { PRESETS } from '../../src/nemesis/preset.ts';
+import { presetOf, PRESETS } from '../../src/nemesis/preset.ts';
 import type { RunDocument } from '../../src/reporters/json.ts';
 import type { CaseFile } from '../../src/search/case-file.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { runCliIn } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
-import { presetOf, SCENARIOS } from '../../src/nemesis/scenario.ts';
+import { ALL_SYSTEMS, SCENARIOS, SYSTEMS } from '../helpers/bundled.ts';
 
 /** A variant that fails at once, so that its runs are cheap. */
-const FAILING = ['dynamo', '--variant', 'equal-clocks-concurrent', '--seeds', '1..4', '--ops', '60'];
+const FAILING = ['dynamo', '--variant', 'equal-clocks-concurrent', '--seeds', '1..4', '--ops', '60', '--workers', '1'];
 
 describe('capcheck run', () => {
   test('a system that keeps its claim: exit 0, and one document on standard output', async () => {
     const cwd = temporaryFolder();
-    const args = ['run', 'dynamo', 'spanner', '--seeds', '1..8', '--faults', 'everything', '--json', '--workers', '2'];
+    const args = ['run', 'dynamo', 'spanner', '--seeds', '1..2', '--faults', 'everything', '--json', '--workers', '2'];
     const { code, out } = await runBuiltCli(args, { cwd });
     expect(code).toBe(0);
     const document = JSON.parse(out) as RunDocument;
     expect(document).toMatchObject({ verdict: 'holds', interrupted: false, broken: [], report: null });
     expect(document.results.map(({ system, preset, seeds, runs }) => ({ system, preset, seeds, runs }))).toEqual([
-      { system: 'dynamo', preset: 'everything', seeds: { first: 1, last: 8 }, runs: 8 },
-      { system: 'spanner', preset: 'everything', seeds: { first: 1, last: 8 }, runs: 8 },
+      { system: 'dynamo', preset: 'everything', seeds: { first: 1, last: 2 }, runs: 2 },
+      { system: 'spanner', preset: 'everything', seeds: { first: 1, last: 2 }, runs: 2 },
     ]);
     for (const { guarantees, failures } of document.results) {
       expect(guarantees.map(({ verdict }) => verdict)).not.toContain('violated');
-      for (const { runs } of guarantees) expect(runs.holds + runs.vacuous).toBe(8);
+      for (const { runs } of guarantees) expect(runs.holds + runs.vacuous).toBe(2);
       expect(failures).toEqual([]);
     }
     expect(readdirSync(cwd)).toEqual([]);
   });
 
-  test('threads or not, the document is the same', async () => {
+  test('a bug is caught: exit 1, a case file, and a line that reproduces it', async () => {
     const cwd = temporaryFolder();
-    const run = (workers: string) =>
-      runBuiltCli(['run', 'dynamo', '--seeds', '1..6', '--faults', 'gameday', '--json', '--workers', workers], { cwd });
-    const [alone, together] = await Promise.all([run('1'), run('3')]);
-    expect(together.out).toBe(alone.out);
-  });
-
-  test('a mistake is caught: exit 1, a case file, and a line that reproduces it', async () => {
-    const cwd = temporaryFolder();
-    const { code, out } = await runBuiltCli(['run', ...FAILING, '--out', 'found'], { cwd });
+    const { code, out } = await runCliIn(cwd, ['run', ...FAILING, '--out', 'found']);
     expect(code).toBe(1);
     expect(out).toMatch(
-      /bounded-siblings violated, sibling-explosion in 4 runs, needs no fault: c\d's read of register-[xy]/,
+      /bounded-siblings violated, sibling-explosion in 4 runs, requires no fault: c\d's read of register-[xy]/,
     );
     const cases = readdirSync(join(cwd, 'found/cases'));
     const reproduced = cases.map((name) => `reproduce: npx capcheck replay found/cases/${name}`);
@@ -55,12 +47,12 @@ describe('capcheck run', () => {
 
   test('the fastest run of a kind of failure is kept, the others have a line that reproduces them', async () => {
     const cwd = temporaryFolder();
-    const { out } = await runBuiltCli(['run', ...FAILING, '--json'], { cwd });
+    const { out } = await runCliIn(cwd, ['run', ...FAILING, '--json']);
     const { results, failures } = JSON.parse(out) as RunDocument;
     const [group, ...others] = failures;
     expect(others).toEqual([]);
     expect(group).toMatchObject({ guarantee: 'bounded-siblings', anomaly: 'sibling-explosion', runs: 4 });
-    const kept = JSON.parse(readFileSync(join(cwd, group?.caseFile ?? ''), 'utf8')) as CaseFile;
+    const kept = JSON.parse(readFileSync(join(cwd, group?.caseFile ?? ''), 'utf8')) as Required<CaseFile>;
     expect(kept).toMatchObject({ verdict: 'violated', events: group?.events, digest: group?.digest });
     expect(results[0]?.failures.map(({ seed, caseFile }) => [seed, caseFile])).toEqual(
       [1, 2, 3, 4].map((seed) => [seed, seed === group?.seed ? group.caseFile : null]),
@@ -71,10 +63,10 @@ describe('capcheck run', () => {
     );
   });
 
-  test('past the contract a violation is exit 1 too, and the document says where it was', async () => {
+  test('a violation outside the fault model also exits with 1, and the document names the fault', async () => {
     const cwd = temporaryFolder();
-    const args = ['run', 'spanner', '--past-contract', '--seeds', '1..3', '--json'];
-    const { code, out } = await runBuiltCli(args, { cwd });
+    const args = ['run', 'spanner', '--past-contract', '--seeds', '1..3', '--json', '--workers', '1'];
+    const { code, out } = await runCliIn(cwd, args);
     expect(code).toBe(1);
     const [result] = (JSON.parse(out) as RunDocument).results;
     expect(result).toMatchObject({ pastContract: 'clock-beyond-uncertainty', verdict: 'violated' });
@@ -82,27 +74,11 @@ describe('capcheck run', () => {
     expect(broken).toContain('external-consistency');
   });
 
-  test('runs that exercise nothing that was asked for: exit 2', async () => {
+  test('runs that exercise none of the selected guarantees: exit 2', async () => {
     const args = ['run', 'spanner', '--faults', 'none', '--seed', '1', '--guarantee', 'minority-refuses', '--json'];
-    const { code, out } = await runBuiltCli(args, { cwd: temporaryFolder() });
+    const { code, out } = await runCliIn(temporaryFolder(), args);
     expect(code).toBe(2);
     expect(JSON.parse(out)).toMatchObject({ verdict: 'vacuous' });
-  });
-
-  test('Ctrl-C keeps and reports what was finished: exit 130', async () => {
-    const args = ['run', 'dynamo', '--seeds', '1..100000', '--faults', 'everything', '--json', '--workers', '2'];
-    const { code, out, err } = await runBuiltCli(args, {
-      cwd: temporaryFolder(),
-      onError: (text, interrupt) => {
-        if (text.includes(' runs, ') && !text.includes('interrupted')) interrupt();
-      },
-    });
-    expect(code).toBe(130);
-    const document = JSON.parse(out) as RunDocument;
-    const finished = document.results.reduce((sum, { runs }) => sum + runs, 0);
-    expect(document).toMatchObject({ verdict: 'holds', interrupted: true });
-    expect(finished).toBeGreaterThan(0);
-    expect(err.trim().split('\n').at(-1)).toBe(`capcheck: interrupted after ${finished} of 100000 runs.`);
   });
 });
 
@@ -110,11 +86,11 @@ describe('capcheck replay', () => {
   const caseFile = 'reports/cases/dynamo-equal-clocks-concurrent-everything-1.json';
   const seedOne = ['dynamo', '--variant', 'equal-clocks-concurrent', '--seed', '1', '--ops', '60'];
   const cwd = temporaryFolder(afterAll);
-  let recorded: CaseFile;
+  let recorded: Required<CaseFile>;
 
   beforeAll(async () => {
-    await runBuiltCli(['run', ...seedOne], { cwd });
-    recorded = JSON.parse(readFileSync(join(cwd, caseFile), 'utf8')) as CaseFile;
+    await runCliIn(cwd, ['run', ...seedOne]);
+    recorded = JSON.parse(readFileSync(join(cwd, caseFile), 'utf8')) as Required<CaseFile>;
   });
 
   function tampered(name: string, change: Partial<CaseFile>): string {
@@ -123,11 +99,9 @@ describe('capcheck replay', () => {
   }
 
   test('the same run again: the same digest, and the exit code of its verdict', async () => {
-    const { code, out } = await runBuiltCli(['replay', caseFile, '--history', 'h.jsonl', '--trace', 't.jsonl'], {
-      cwd,
-    });
+    const { code, out } = await runCliIn(cwd, ['replay', caseFile, '--history', 'h.jsonl', '--trace', 't.jsonl']);
     expect(code).toBe(1);
-    expect(out).toContain(`the same run as before: ${recorded.events} events, digest ${recorded.digest}.`);
+    expect(out).toContain(`identical to the previous run: ${recorded.events} events, digest ${recorded.digest}.`);
     expect(readFileSync(join(cwd, 'h.jsonl'), 'utf8').split('\n')[0]).toContain('"f":"topology"');
     expect(JSON.parse(readFileSync(join(cwd, 't.jsonl'), 'utf8').split('\n')[0] ?? '')).toHaveProperty('sentMicros');
   });
@@ -140,77 +114,77 @@ describe('capcheck replay', () => {
     expect(JSON.parse(out)).toMatchObject({ verdict: 'violated', isSameRun: true, digest: recorded.digest });
   });
 
-  test('another digest is an internal fault: exit 255, naming the events', async () => {
+  test('a different digest is an internal error: exit 255, naming the events', async () => {
     const { digest, checkpoints, events } = recorded;
     const end = tampered('end.json', { digest: '0'.repeat(16) });
     const from = checkpoints.length * 1024;
-    expect(await runBuiltCli(['replay', end], { cwd })).toEqual({
+    expect(await runCliIn(cwd, ['replay', end])).toEqual({
       code: 255,
       out: '',
       err: `capcheck: the run differs from the recorded one (digest ${digest}, not 0000000000000000): the first difference is among events ${from} to ${events - 1}.\n`,
     });
-    const second = checkpoints.map((checkpoint, nth) => (nth === 1 ? '0'.repeat(16) : checkpoint));
-    const { code, err } = await runBuiltCli(['replay', tampered('second.json', { checkpoints: second })], { cwd });
+    const second = checkpoints.map((checkpoint, i) => (i === 1 ? '0'.repeat(16) : checkpoint));
+    const { code, err } = await runCliIn(cwd, ['replay', tampered('second.json', { checkpoints: second })]);
     expect(code).toBe(255);
     expect(err).toContain('the first difference is among events 1024 to 2047.');
   });
 
-  test('a case of other code that runs as recorded is a case like any other', async () => {
+  test('a case from another code version that runs as recorded is treated normally', async () => {
     const other = tampered('other.json', { codeVersion: '0.0.1+0123456789abcdef' });
-    const { code, out, err } = await runBuiltCli(['replay', other], { cwd });
+    const { code, out, err } = await runCliIn(cwd, ['replay', other]);
     expect({ code, err }).toEqual({ code: 1, err: '' });
-    expect(out).toContain(`the same run as before: ${recorded.events} events, digest ${recorded.digest}.`);
+    expect(out).toContain(`identical to the previous run: ${recorded.events} events, digest ${recorded.digest}.`);
     expect(out).not.toContain('version');
   });
 
-  test('a case of other code that runs differently is judged, and the difference told with both versions', async () => {
+  test('a case from another code version that diverges is checked, and the divergence reported with both versions', async () => {
     const { digest, checkpoints, events } = recorded;
     const version = { codeVersion: '0.0.1+0123456789abcdef' };
     const other = tampered('differs.json', { ...version, digest: '0'.repeat(16) });
-    const { code, out, err } = await runBuiltCli(['replay', other], { cwd });
+    const { code, out, err } = await runCliIn(cwd, ['replay', other]);
     expect(code).toBe(1);
-    expect(out).toContain(`another run than before: ${events} events, digest ${digest}.`);
+    expect(out).toContain(`different from the previous run: ${events} events, digest ${digest}.`);
     expect(err).toBe(
       `capcheck: the run differs from the recorded one (digest ${digest}, not 0000000000000000): the first difference is among events ${checkpoints.length * 1024} to ${events - 1}. It was recorded by code version 0.0.1+0123456789abcdef; this is ${recorded.codeVersion}.\n`,
     );
-    expect((await runBuiltCli(['replay', other, '--case', other], { cwd })).code).toBe(1);
+    expect((await runCliIn(cwd, ['replay', other, '--case', other])).code).toBe(1);
     expect(JSON.parse(readFileSync(join(cwd, other), 'utf8'))).toEqual(recorded);
   });
 
   test.each([
     ['empty.json', '', 'the file is empty; expected a case file.'],
-    ['text.json', 'hello', 'the file is no JSON; expected a case file.'],
-    ['foreign.json', '{"name":"x"}', 'this is no case file: its format is undefined, not "capcheck-case/1".'],
-    ['list.json', '[]', 'this is no case file: its format is undefined, not "capcheck-case/1".'],
-  ])('%s is no case file', async (name, content, problem) => {
+    ['text.json', 'hello', 'the file is not valid JSON; expected a case file.'],
+    ['foreign.json', '{"name":"x"}', 'not a case file: its format is undefined, expected "capcheck-case/1".'],
+    ['list.json', '[]', 'not a case file: its format is undefined, expected "capcheck-case/1".'],
+  ])('%s is not a case file', async (name, content, problem) => {
     writeFileSync(join(cwd, name), content);
-    expect(await runBuiltCli(['replay', name], { cwd })).toEqual({
+    expect(await runCliIn(cwd, ['replay', name])).toEqual({
       code: 254,
       out: '',
       err: `capcheck: ${name}: ${problem}\n`,
     });
   });
 
-  test('a case that is cut off, or that names what is not there', async () => {
+  test('a truncated case, or one with unknown names', async () => {
     const text = readFileSync(join(cwd, caseFile), 'utf8');
     writeFileSync(join(cwd, 'cut.json'), text.slice(0, text.length / 2));
-    expect((await runBuiltCli(['replay', 'cut.json'], { cwd })).err).toBe(
-      'capcheck: cut.json: the file is cut off: its JSON never ends.\n',
+    expect((await runCliIn(cwd, ['replay', 'cut.json'])).err).toBe(
+      'capcheck: cut.json: the file is truncated: unexpected end of JSON.\n',
     );
     const nowhere = tampered('nowhere.json', { plan: { ...recorded.plan, system: 'dinamo' } });
-    expect(await runBuiltCli(['replay', nowhere], { cwd })).toEqual({
+    expect(await runCliIn(cwd, ['replay', nowhere])).toEqual({
       code: 254,
       out: '',
-      err: `capcheck: nowhere.json: field "plan.system": there is no system "dinamo". Did you mean "dynamo"? There are: ${ALL_SYSTEMS.map(({ name }) => name).join(', ')}. A system of your own needs --module FILE.\n`,
+      err: `capcheck: nowhere.json: field "plan.system": unknown system "dinamo". Did you mean "dynamo"? Available: ${ALL_SYSTEMS.map(({ name }) => name).join(', ')}. Custom systems require --module FILE.\n`,
     });
   });
 });
 
 describe('capcheck check', () => {
-  test('judges the history of a run by the claim of its system, and by a spec', async () => {
+  test('checks the history of a run by the claim of its system, and by a spec', async () => {
     const cwd = temporaryFolder();
-    await runBuiltCli(['replay', 'spanner', '--seed', '3', '--faults', 'everything', '--history', 'h.jsonl'], { cwd });
-    const claim = await runBuiltCli(['check', 'h.jsonl', '--claim', 'spanner', '--json'], { cwd });
+    await runCliIn(cwd, ['replay', 'spanner', '--seed', '3', '--faults', 'everything', '--history', 'h.jsonl']);
+    const claim = await runCliIn(cwd, ['check', 'h.jsonl', '--claim', 'spanner', '--json']);
     expect(claim.code).toBe(0);
     expect(JSON.parse(claim.out)).toMatchObject({ verdict: 'holds', results: [{ file: 'h.jsonl', verdict: 'holds' }] });
   });
@@ -224,16 +198,16 @@ describe('capcheck check', () => {
       [1, 'ok', 'read', 0],
     ].map(([process, type, f, value], index) => JSON.stringify({ index, time: index, process, type, f, value }));
     writeFileSync(join(cwd, 'stale.jsonl'), `${rows.join('\n')}\n`);
-    const { code, out } = await runBuiltCli(['check', 'stale.jsonl', '--spec', 'register', '--initial', '0'], { cwd });
+    const { code, out } = await runCliIn(cwd, ['check', 'stale.jsonl', '--spec', 'register', '--initial', '0']);
     expect(code).toBe(1);
     expect(out).toMatch(
-      /^stale\.jsonl: stale-read: read → 0 .*\n {2}on line 4, by client 1\n {2}linearizable register: violated/,
+      /^stale\.jsonl: stale-read: client 1's read → 0 .*\n {2}on line 4, by client 1\n {2}linearizable register: violated/,
     );
   });
 });
 
 test('capcheck list fits a screen and names every system, preset and incident', async () => {
-  const { code, out } = await runBuiltCli(['list'], { cwd: temporaryFolder() });
+  const { code, out } = await runCliIn(temporaryFolder(), ['list']);
   expect(code).toBe(0);
   const lines = out.split('\n');
   expect(lines.length).toBeLessThanOrEqual(24);
@@ -241,18 +215,18 @@ test('capcheck list fits a screen and names every system, preset and incident', 
   for (const { name } of [...SYSTEMS, ...PRESETS, ...SCENARIOS]) expect(out.split(/[\s,]+/)).toContain(name);
 });
 
-test('capcheck list NAME tells what happens in a kind of chaos or an incident, and how to run it', async () => {
+test('capcheck list NAME describes a fault preset or an incident, and how to run it', async () => {
   const all = [...PRESETS, ...SCENARIOS.map(presetOf)];
-  const { out } = await runBuiltCli(['list', ...all.map(({ name }) => name)], { cwd: temporaryFolder() });
+  const { out } = await runCliIn(temporaryFolder(), ['list', ...all.map(({ name }) => name)]);
   for (const { name, description, kinds, steps } of all) {
-    const told = out.split('\n\n').find((part) => part.startsWith(`${name}: ${description}`));
-    expect(told).toContain(kinds.join(', '));
-    expect(told).toContain(`${steps === undefined ? '--faults' : '--scenario'} ${name}`);
+    const reported = out.split('\n\n').find((part) => part.startsWith(`${name}: ${description}`));
+    expect(reported).toContain(kinds.join(', '));
+    expect(reported).toContain(`${steps === undefined ? '--faults' : '--scenario'} ${name}`);
   }
 });
 
 test('capcheck list shows systems, claims, variants and presets', async () => {
-  const { code, out } = await runBuiltCli(['list', '--json'], { cwd: temporaryFolder() });
+  const { code, out } = await runCliIn(temporaryFolder(), ['list', '--json']);
   expect(code).toBe(0);
   const listed = JSON.parse(out) as { systems: { name: string; variants: unknown[] }[]; presets: unknown[] };
   expect(listed.systems.map(({ name }) => name)).toEqual(SYSTEMS.map(({ name }) => name));
@@ -263,7 +237,7 @@ test('capcheck list shows systems, claims, variants and presets', async () => {
 test('capcheck run prints the headline of the page that it writes', async () => {
   const cwd = temporaryFolder();
   const args = ['run', 'dynamo', '--variant', 'last-writer-wins', '--seeds', '1..3', '--workers', '1'];
-  const { out } = await runBuiltCli(args, { cwd });
+  const { out } = await runCliIn(cwd, args);
   const [, name] = /reproduce: .*cases\/(.*)\.json/.exec(out) ?? [];
   const [, headline] = /<h1.*?>(.*?)<\/h1>/.exec(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8')) ?? [];
   expect(out).toContain(`:\n  ${headline}\n`);

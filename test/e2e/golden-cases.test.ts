@@ -1,46 +1,59 @@
-import { existsSync, statSync } from 'node:fs';
+// The cases in histories/. After an intended change of a model, `npm run cases` records them again.
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describe, expect, test } from 'vitest';
-import { SYSTEMS } from '../../src/models/registry.ts';
-import { type CaseFile, readCase } from '../../src/search/case-file.ts';
-import { runPlan } from '../../src/search/run-plan.ts';
+import { expect, test } from 'vitest';
+import { packageFile } from '../../src/package-files.ts';
+import type { CheckedRun } from '../../src/search/run-plan.ts';
+import { findAnomaly } from '../../src/search/shrink/signature.ts';
+import { readCase, runPlan, systemNamed, SYSTEMS } from '../helpers/bundled.ts';
+import { variantNamed } from '../../src/system/look-up.ts';
 
-const BYTES_AT_MOST = 100_000;
-const FOLDER = fileURLToPath(new URL('../../histories/', import.meta.url));
+const FOLDER = fileURLToPath(packageFile('histories/'));
+const SUFFIX = '.case.json';
+const DIGESTS = JSON.parse(readFileSync(`${FOLDER}digests.json`, 'utf8')) as Record<string, string>;
 
-function pathOf(system: string, variant: string): string {
-  return `${FOLDER}${system}/${variant}.case.json`;
+const CASES = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' })
+  .filter((path) => path.endsWith(SUFFIX))
+  .map((path) => ({ name: path.slice(0, -SUFFIX.length), content: readCase(FOLDER + path) }));
+const FAILING = CASES.filter(({ content }) => content.plan.variant !== null);
+
+function violatedIn({ result }: CheckedRun): readonly string[] {
+  return result.claimResult.guarantees.filter(({ verdict }) => verdict.verdict === 'violated').map(({ name }) => name);
 }
 
-/** The first witness that was kept for a guarantee. */
-function witnessKind({ guarantees }: CaseFile, guarantee: string): string | undefined {
-  return guarantees.find(({ name }) => name === guarantee)?.anomalies[0]?.kind;
-}
+test('every variant has a case, and every case a digest', () => {
+  const variants = SYSTEMS.flatMap((system) => system.variants.map(({ name }) => [system.name, name]));
+  const found = new Map(CASES.map(({ name, content: { plan } }) => [name, [plan.system, plan.variant]]));
+  expect(variants.map((variant) => found.get(variant.join('/')))).toEqual(variants);
+  expect(Object.keys(DIGESTS).sort()).toEqual([...found.keys()].sort());
+});
 
-const CASES = SYSTEMS.flatMap(({ name: system, variants }) =>
-  variants.map(({ name: variant, guarantee }) => ({ system, variant, guarantee, path: pathOf(system, variant) })),
+test('no case holds results of a run, which would go stale', () => {
+  const fields = new Set(CASES.flatMap(({ content }) => Object.keys(content)));
+  expect([...fields].sort()).toEqual(['expected', 'format', 'plan', 'shrunk']);
+});
+
+test.each(FAILING)('$name shows its anomaly, in the recorded run', ({ name, content: { plan, expected } }) => {
+  expect(expected?.guarantee).toBe(variantNamed(systemNamed(plan.system), plan.variant!).guarantee);
+  const { run, result } = runPlan(plan);
+  expect(findAnomaly(result.claimResult, expected!), `the anomaly ${expected!.kind}`).toBeDefined();
+  expect(run.digest, `if the change is intended: npm run cases -- ${plan.system}`).toBe(DIGESTS[name]);
+});
+
+test.each(FAILING.filter(({ name }) => !name.startsWith('incidents/')))(
+  'the correct system passes the plan of $name',
+  ({ content: { plan } }) => {
+    expect(violatedIn(runPlan({ ...plan, variant: null }))).toEqual([]);
+  },
 );
 
-describe('golden cases', () => {
-  test.each(CASES)('$system $variant: $guarantee is still violated', ({ system, variant, guarantee, path }) => {
-    expect({ path, isThere: existsSync(path) }).toEqual({ path, isThere: true });
-    expect(statSync(path).size).toBeLessThan(BYTES_AT_MOST);
-    const golden = readCase(path);
-    expect(golden.plan).toMatchObject({ system, variant });
-    const kind = witnessKind(golden, guarantee);
-    expect(kind).toBeDefined();
-    const { run, result } = runPlan(golden.plan);
-    expect(run.digest).toBe(golden.digest);
-    const { judgement } = result;
-    const verdict = judgement.guarantees.find(({ name }) => name === guarantee)?.verdict;
-    expect(verdict?.verdict).toBe('violated');
-    const kinds = verdict?.verdict === 'violated' ? verdict.anomalies.map((anomaly) => anomaly.kind) : [];
-    expect(kinds).toContain(kind);
-  });
-
-  test.each(CASES)('$system $variant: the correct system passes the same plan', ({ path }) => {
-    const { judgement } = runPlan({ ...readCase(path).plan, variant: null }).result;
-    const broken = judgement.guarantees.filter(({ verdict }) => verdict.verdict === 'violated').map(({ name }) => name);
-    expect(broken).toEqual([]);
-  });
-});
+test.each(CASES.filter(({ content }) => content.plan.variant === null))(
+  '$name violates nothing, under the plan of the incident',
+  ({ name, content: { plan } }) => {
+    const incident = FAILING.find((failing) => name.startsWith(`${failing.name}-with-`));
+    expect({ ...incident?.content.plan, variant: null }).toEqual(plan);
+    const checked = runPlan(plan);
+    expect(violatedIn(checked)).toEqual([]);
+    expect(checked.run.digest, `if the change is intended: npm run cases -- ${plan.system}`).toBe(DIGESTS[name]);
+  },
+);

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const GOLDEN = fileURLToPath(new URL('../../histories/spanner/no-read-locks.case.json', import.meta.url));
 
-test('pages are made again from stored results and cases, byte by byte the same', async () => {
+test('regenerates byte-identical pages from stored results and cases', async () => {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'cases'));
   copyFileSync(GOLDEN, join(folder, 'cases', 'golden.json'));
@@ -25,12 +25,12 @@ test('pages are made again from stored results and cases, byte by byte the same'
     expect(readFileSync(join(again, page), 'utf8')).toBe(readFileSync(join(folder, page), 'utf8'));
 });
 
-test('what is stored comes back, and what is none is refused with its line', () => {
+test('stored results round-trip, and an invalid line is rejected with its number', () => {
   const path = join(temporaryFolder(), 'results.jsonl');
   writeResults(path, [sampleResult(), sampleDynamoResult()]);
   expect(readResults(path)).toEqual(JSON.parse(JSON.stringify([sampleResult(), sampleDynamoResult()])));
   writeResults(path, [JSON.parse('{"seed":1}')]);
-  expect(() => readResults(path)).toThrow(/line 1 is no result of a run/);
+  expect(() => readResults(path)).toThrow(/line 1 is not a valid run result/);
 });
 
 const UNWITNESSED = [{ name: 'liveness', verdict: { verdict: 'violated', exercised: {} } }];
@@ -46,9 +46,9 @@ test.each([
   [
     'results.jsonl',
     'anomalies',
-    { kind: 'result', ...sampleResult(), judgement: { ...sampleResult().judgement, guarantees: UNWITNESSED } },
+    { kind: 'result', ...sampleResult(), claimResult: { ...sampleResult().claimResult, guarantees: UNWITNESSED } },
   ],
-])('a damaged %s is refused with its field %s', async (name, field, content) => {
+])('a damaged %s is rejected with its field %s', async (name, field, content) => {
   const folder = temporaryFolder();
   copyFileSync(GOLDEN, join(folder, 'golden.json'));
   writeFileSync(join(folder, name), JSON.stringify(content));
@@ -68,7 +68,7 @@ test.each(['golden.explain.json', 'another.json', 'recall.json', 'boundary.json'
     writeFileSync(join(folder, name), '{"format');
     expect(await runCliHere('report', folder, '--out', rest)).toMatchObject({
       code: 254,
-      err: expect.stringContaining(`the report lacks ${join(folder, name)}.`),
+      err: expect.stringContaining(`the report omits ${join(folder, name)}.`),
     });
     expect(readdirSync(rest)).toContain('index.html');
     expect(readdirSync(rest)).toEqual(readdirSync(whole));
@@ -81,7 +81,7 @@ test('a folder with nothing to show is bad usage', async () => {
   expect(err).toContain('has neither results.jsonl nor case files');
 });
 
-test('what recall and boundary printed, and what another folder stores, is told on the index', async () => {
+test('the index shows the output of recall and boundary, and the results of another directory', async () => {
   const folder = temporaryFolder();
   writeResults(join(folder, 'results.jsonl'), [sampleResult()]);
   writeFileSync(
@@ -107,10 +107,10 @@ test('what recall and boundary printed, and what another folder stores, is told 
 });
 
 test.each([
-  ['recall.json', '{"format":"capcheck-recall/1"}', 'not what `capcheck recall --json` prints'],
-  ['recall.json', '{', 'is no JSON'],
-  ['boundary.json', '[{"system":"spanner"}]', 'not what `capcheck boundary --json` prints: field "0"'],
-])('a file %s of %s is refused', async (name, content, expected) => {
+  ['recall.json', '{"format":"capcheck-recall/1"}', 'not the output of `capcheck recall --json`'],
+  ['recall.json', '{', 'is not valid JSON'],
+  ['boundary.json', '[{"system":"spanner"}]', 'not the output of `capcheck boundary --json`: field "0"'],
+])('a file %s of %s is rejected', async (name, content, expected) => {
   const folder = temporaryFolder();
   writeResults(join(folder, 'results.jsonl'), [sampleResult()]);
   writeFileSync(join(folder, name), content);
@@ -120,10 +120,10 @@ test.each([
   expect(err).toContain(expected);
 });
 
-test('a folder without results is nothing to compare with', async () => {
+test('cannot compare with a directory without results', async () => {
   const folder = temporaryFolder();
   writeResults(join(folder, 'results.jsonl'), [sampleResult()]);
   const { code, err } = await runCliHere('report', folder, '--compare', temporaryFolder());
   expect(code).toBe(254);
-  expect(err).toContain('there is neither results.jsonl nor campaign.jsonl');
+  expect(err).toContain('found neither results.jsonl nor campaign.jsonl');
 });

@@ -1,4 +1,5 @@
 import type { Verdict } from '../../src/checkers/verdict.ts';
+import { type Sentence, sentenceOf } from '../../src/text/sentence.ts';
 
 /** The verdict in a word, followed by the kinds of its anomalies, in order. */
 export function summaryOf(verdict: Verdict): string {
@@ -9,4 +10,9 @@ export function summaryOf(verdict: Verdict): string {
 /** What the first anomaly says; undefined when there is none. */
 export function messageOf(verdict: Verdict): string | undefined {
   return verdict.verdict === 'violated' ? verdict.anomalies[0].message : undefined;
+}
+
+/** A sentence of fixed text, with these entries as its evidence. */
+export function prose(text: string, operations: readonly number[] = []): Sentence {
+  return sentenceOf([{ kind: 'text', text }], operations);
 }

@@ -16,7 +16,7 @@ export function linesOf(...operations: readonly string[]): string {
 /** A write that completed, on two lines. */
 export const written: string = linesOf('0 invoke write 1', '0 ok write 1');
 
-/** A write and a read of it: the least that a register can be judged by. */
+/** A write and a read of it: the smallest history that exercises a register. */
 export const readBack: string = written + linesOf('1 invoke read', '1 ok read 1');
 
 /** Runs `capcheck check` on a file of that name and content. */

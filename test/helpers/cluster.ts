@@ -1,15 +1,15 @@
 import type { Host } from '../../src/simulation/host.ts';
 import type { Place, Program, Role } from '../../src/simulation/node.ts';
-import type { Request } from '../../src/simulation/request.ts';
+import type { Message, Request } from '../../src/simulation/request.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import type { Task } from '../../src/simulation/task.ts';
 
-/** What a node of a test does; what is left out, it doesn't. */
+/** The handlers of a test node; all are optional. */
 export interface Behaviour {
-  start?(host: Host): void;
-  receive?(request: Request, host: Host): void;
-  isPrimary?(host: Host): boolean;
-  report?(host: Host): void;
+  start?(host: Host<Message>): void;
+  receive?(request: Request, host: Host<Message>): void;
+  isPrimary?(host: Host<Message>): boolean;
+  report?(host: Host<Message>): void;
 }
 
 export interface ClusterOptions {
@@ -22,7 +22,7 @@ export interface ClusterOptions {
 
 const ONE_PLACE: Place = { rack: 'r1', zone: 'z1', region: 'eu' };
 
-/** A cluster of nodes that all behave alike (tell them apart by `host.name`); it has not started. */
+/** An unstarted cluster of nodes with the same handlers (distinguish them by `host.name`). */
 export function clusterOf(behaviour: Behaviour, options: ClusterOptions = {}): Simulation {
   const { seed = 1, names = ['n1', 'n2', 'n3'], trace = false } = options;
   const simulation = new Simulation(seed, { trace });
@@ -33,7 +33,7 @@ export function clusterOf(behaviour: Behaviour, options: ClusterOptions = {}): S
   return simulation;
 }
 
-function programOf(behaviour: Behaviour, host: Host): Program {
+function programOf(behaviour: Behaviour, host: Host<Message>): Program {
   return {
     start: () => behaviour.start?.(host),
     receive: (request) => behaviour.receive?.(request, host),
@@ -42,13 +42,13 @@ function programOf(behaviour: Behaviour, host: Host): Program {
   };
 }
 
-/** A started cluster in which node n1 runs one task, and nodes do with messages what `receive` says. */
+/** A started cluster in which node n1 runs one task, and `receive` handles messages. */
 export function clusterWithTask(
-  task: (host: Host) => Task<void>,
-  receive: (request: Request, host: Host) => void = () => undefined,
+  task: (host: Host<Message>) => Task<void>,
+  receive: NonNullable<Behaviour['receive']> = () => undefined,
   options: ClusterOptions = {},
 ): Simulation {
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name === 'n1') host.spawn('task', task(host));
   };
   const simulation = clusterOf({ start, receive }, options);

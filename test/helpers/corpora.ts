@@ -1,10 +1,10 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
+import { packageFile } from '../../src/package-files.ts';
 
 /** Where histories with known verdicts are: CAPCHECK_CORPORA, or `../shared/corpora` from the project's root. */
-const corpora: string =
-  process.env['CAPCHECK_CORPORA'] ?? fileURLToPath(new URL('../../../shared/corpora', import.meta.url));
+const corpora: string = process.env['CAPCHECK_CORPORA'] ?? fileURLToPath(packageFile('../shared/corpora'));
 
 /** The path of a corpus, or why it can't be used. */
 export function findCorpus(name: string): { readonly path: string; readonly missing?: string } {

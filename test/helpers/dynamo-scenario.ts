@@ -2,14 +2,15 @@ import type { Operation } from '../../src/history/operation.generated.ts';
 import { DYNAMO } from '../../src/models/dynamo/dynamo.ts';
 import { DEFAULT_CONFIG } from '../../src/models/dynamo/config.ts';
 import { HashRing } from '../../src/models/parts/hash-ring.ts';
-import type { Settings } from '../../src/models/system.ts';
+import type { Settings } from '../../src/system/system.ts';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import type { Plan } from '../../src/search/plan.ts';
-import { type Run, simulate } from '../../src/search/simulate.ts';
+import type { Run } from '../../src/search/simulate.ts';
 import { hashText } from '../../src/simulation/hash.ts';
 import type { Topology } from '../../src/simulation/topology.ts';
 import type { PlannedOperation } from '../../src/workloads/planned-operation.ts';
 import { Random } from '../../src/workloads/random.ts';
+import { simulate } from './bundled.ts';
 
 export const TOPOLOGY: Topology = DYNAMO.drawTopology(new Random('scenario'));
 
@@ -46,26 +47,26 @@ export function preferenceList(key: string): readonly string[] {
 
 /** A key that a server owns, or one that it doesn't. */
 export function keyOwnedBy(server: string, isOwned: boolean): string {
-  for (let nth = 0; ; nth++) {
-    const key = `key-${nth}`;
+  for (let i = 0; ; i++) {
+    const key = `key-${i}`;
     if (preferenceList(key).slice(0, DEFAULT_CONFIG.replicas).includes(server) === isOwned) return key;
   }
 }
 
-interface StatedKey {
+interface ReportedKey {
   readonly owners: readonly string[];
   readonly siblings: readonly unknown[];
   readonly clock: string;
 }
 
 /** What each server said at the end that it holds of a key; servers that hold nothing of it are left out. */
-export function statedBy(run: Run, key: string): ReadonlyMap<string, StatedKey> {
-  const stated = new Map<string, StatedKey>();
+export function reportedBy(run: Run, key: string): ReadonlyMap<string, ReportedKey> {
+  const reported = new Map<string, ReportedKey>();
   for (const { process, value } of run.history.observations('replica-state')) {
-    const held = (value as { keys: Record<string, StatedKey> }).keys[key];
-    if (held !== undefined) stated.set(String(process), held);
+    const held = (value as { keys: Record<string, ReportedKey> }).keys[key];
+    if (held !== undefined) reported.set(String(process), held);
   }
-  return stated;
+  return reported;
 }
 
 /** The completions of operations of one name, in order. */

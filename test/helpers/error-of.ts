@@ -1,4 +1,4 @@
-/** The message of what a function throws, or of what a promise is rejected with; `undefined` when all goes well. */
+/** The message of a function's exception or a promise's rejection; undefined on success. */
 export function errorOf(run: () => unknown): string | undefined {
   try {
     run();

@@ -3,9 +3,10 @@ import { expect } from 'vitest';
 import type { Verdict } from '../../src/checkers/verdict.ts';
 import type { History } from '../../src/history/history.ts';
 import { summaryOf } from './anomalies.ts';
+import { scaled } from './scale.ts';
 
 /** So many histories, at least, must be wrong, and as many right: else an agreement says little. */
-const LEAST_OF_EACH = 20;
+const MIN_OF_EACH = 20;
 
 /** Checks that a checker agrees with the definition, written out, on many histories. */
 export function expectAgreement(
@@ -14,16 +15,12 @@ export function expectAgreement(
   isWrong: (history: History) => boolean,
   runs: number,
 ): void {
-  const seen = { wrong: 0, right: 0 };
-  fc.assert(
-    fc.property(histories, (history) => {
-      const expected = isWrong(history);
-      seen[expected ? 'wrong' : 'right']++;
-      expect(check(history).verdict === 'violated', linesOf(history)).toBe(expected);
-    }),
-    { numRuns: runs },
-  );
-  expect(Math.min(seen.wrong, seen.right)).toBeGreaterThan(LEAST_OF_EACH);
+  expectBothOutcomes(histories, runs, (history) => {
+    const expected = isWrong(history);
+    if ((check(history).verdict === 'violated') !== expected)
+      expect.fail(`expected ${expected ? 'a' : 'no'} violation in:\n${linesOf(history)}`);
+    return expected;
+  });
 }
 
 function linesOf({ operations }: History): string {
@@ -37,14 +34,30 @@ export function expectSameAnomaly<Story>(
   check: (story: Story) => Verdict,
   isWrong: (story: Story) => boolean,
 ): void {
-  const seen = { wrong: 0, right: 0 };
-  fc.assert(
-    fc.property(stories, (story) => {
-      const expected = isWrong(story);
-      seen[expected ? 'wrong' : 'right']++;
-      expect(summaryOf(check(story)).split(' ').includes(kind)).toBe(expected);
-    }),
-    { numRuns: 500 },
-  );
-  expect(Math.min(seen.wrong, seen.right)).toBeGreaterThan(LEAST_OF_EACH);
+  expectBothOutcomes(stories, 500, (story) => {
+    const expected = isWrong(story);
+    expect(summaryOf(check(story)).split(' ').includes(kind)).toBe(expected);
+    return expected;
+  });
+}
+
+/** Runs a property that returns whether its input was wrong, and requires enough inputs of either outcome. */
+function expectBothOutcomes<Input>(
+  inputs: fc.Arbitrary<Input>,
+  runs: number,
+  property: (input: Input) => boolean,
+): void {
+  const countRarerOutcome = (numRuns: number): number => {
+    let wrong = 0;
+    fc.assert(
+      fc.property(inputs, (input) => {
+        if (property(input)) wrong++;
+      }),
+      { numRuns },
+    );
+    return Math.min(wrong, numRuns - wrong);
+  };
+  // A reduced sample can miss a rare outcome by chance; then the full one decides.
+  if (countRarerOutcome(scaled(runs)) <= scaled(MIN_OF_EACH))
+    expect(countRarerOutcome(runs)).toBeGreaterThan(MIN_OF_EACH);
 }

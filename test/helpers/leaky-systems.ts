@@ -1,22 +1,23 @@
-import { defineSystem } from '../../src/models/registry.ts';
-import type { System } from '../../src/models/system.ts';
+import type { System } from '../../src/system/system.ts';
 import type { Host } from '../../src/simulation/host.ts';
+import type { Message } from '../../src/simulation/request.ts';
 import type { Task } from '../../src/simulation/task.ts';
 import { REGISTER } from './register-system.ts';
+import { defineSystem } from '../../src/system/define-system.ts';
 
-// Taken before a run begins, so that the guards of a run are gone round: only a second process can tell.
+// Captured before a run begins, to bypass its guards: only a second process can detect the leak.
 const readHighResolutionTime = process.hrtime.bigint;
 const drawAnything = Math.random;
 const LEAK_MICROS = 1_000_000;
-/** Outlives the run: whoever ran before in this process is in it. */
+/** Outlives the run: contains the nodes of all earlier runs in this process. */
 const everyoneSeen = new Set<string>();
 
 const PLACE = { rack: 'r', zone: 'z', region: 'eu' };
 
-/** The register system with one more node, which after a second does what no run may do. */
-function leaky(name: string, leak: (host: Host, seed: string) => void): System {
+/** The register system with one more node, which after a second does something forbidden. */
+function leaky(name: string, leak: (host: Host<Message>, seed: string) => void): System {
   return defineSystem({
-    ...REGISTER,
+    ...REGISTER.definition,
     name,
     build(simulation, plan) {
       REGISTER.build(simulation, plan);
@@ -33,7 +34,7 @@ function leaky(name: string, leak: (host: Host, seed: string) => void): System {
   });
 }
 
-function* later(host: Host, leak: () => void): Task<void> {
+function* later(host: Host<Message>, leak: () => void): Task<void> {
   yield* host.sleep(LEAK_MICROS);
   leak();
 }

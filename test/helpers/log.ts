@@ -1,3 +1,5 @@
+import type { Guarantee } from '../../src/checkers/guarantee.ts';
+import { LOG_GUARANTEES } from '../../src/models/kafka/checks/log-guarantees.ts';
 import type { Recording } from './recording.ts';
 
 type Records = readonly (readonly [offset: number, value: number])[];
@@ -27,3 +29,15 @@ export function begins(recording: Recording, start: number, retained = 1): Recor
 export function assign(recording: Recording, process: number, isFromStart: boolean): Recording {
   return recording.perform(process, 'assign', ['p'], ['p'], { 'seek-to-beginning?': isFromStart });
 }
+
+function checkOf(name: string): Guarantee['check'] {
+  return LOG_GUARANTEES.find((guarantee) => guarantee.name === name)!.check;
+}
+
+// The general checks, in the dialect of the kafka system.
+export const checkNoLostRecord: Guarantee['check'] = checkOf('no-lost-record');
+export const checkNoDuplicateRecord: Guarantee['check'] = checkOf('no-duplicate-record');
+export const checkNoPhantomRecord: Guarantee['check'] = checkOf('no-phantom-record');
+export const checkOffsetAgreement: Guarantee['check'] = checkOf('offset-agreement');
+export const checkRecordOrder: Guarantee['check'] = checkOf('record-order');
+export const checkAtomicTransactions: Guarantee['check'] = checkOf('atomic-transactions');

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
-import { judge } from '../../src/claims/judge.ts';
-import type { PresetName } from '../../src/claims/vocabulary.ts';
+import { checkClaim } from '../../src/claims/check-claim.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
-import { drawPlan } from '../../src/search/draw-plan.ts';
-import { simulate } from '../../src/search/simulate.ts';
+import { drawPlan, simulate } from './bundled.ts';
+import { scaled } from './scale.ts';
+import { guaranteesNamed } from './bundled-guarantees.ts';
 
 type Lines = readonly Operation[];
 export type Fields = Readonly<Record<string, unknown>>;
@@ -21,23 +21,23 @@ export interface Mutation {
 }
 
 /** The history of the correct system. */
-export function cleanHistory(system: string, preset: PresetName, seed: number): History {
+export function cleanHistory(system: string, preset: string, seed: number): History {
   return simulate(drawPlan({ system, variant: null, seed, preset, pastContract: null, operations: 120 })).history;
 }
 
 /** Tries a mutation on many of the lines that it fits. */
-export function expectJudged(history: History, { guarantee, isAnomaly, at, apply }: Mutation): void {
+export function expectDetection(history: History, { guarantee, isAnomaly, at, apply }: Mutation): void {
   const positions = at(history);
   expect(positions.length).toBeGreaterThan(2);
-  const clean = judge(history, { guarantees: [guarantee], tradeoffs: [] });
+  const clean = checkClaim(history, { guarantees: guaranteesNamed(guarantee), tradeoffs: [] });
   expect(clean.verdict).not.toBe('violated');
   fc.assert(
     fc.property(fc.constantFrom(...positions), (position) => {
       const lines = apply(history.operations, position).map((line, index) => ({ ...line, index }));
-      const { verdict } = judge(new History(lines), { guarantees: [guarantee], tradeoffs: [] });
+      const { verdict } = checkClaim(new History(lines), { guarantees: guaranteesNamed(guarantee), tradeoffs: [] });
       expect({ position, isViolated: verdict === 'violated' }).toEqual({ position, isViolated: isAnomaly });
     }),
-    { numRuns: 40 },
+    { numRuns: scaled(40) },
   );
 }
 
@@ -50,24 +50,23 @@ export function linesOf(history: History, f: string, holds: (line: Operation) =>
   return history.operations.flatMap((line, at) => (line.f === f && holds(line) ? [at] : []));
 }
 
-export const drop = (lines: Lines, at: number): Lines => lines.filter((_, nth) => nth !== at);
+export const drop = (lines: Lines, at: number): Lines => lines.filter((_, i) => i !== at);
 
 /** The line once more, right after itself, with some fields changed. */
 export function repeat(change: Fields = {}): Mutation['apply'] {
-  return (lines, at) =>
-    lines.flatMap((line, nth) => (nth === at ? [line, { ...line, ...valueWith(line, change) }] : line));
+  return (lines, at) => lines.flatMap((line, i) => (i === at ? [line, { ...line, ...valueWith(line, change) }] : line));
 }
 
 /** The line with some fields of its value changed. */
 export function withFields(change: (value: Fields) => Fields): Mutation['apply'] {
   return (lines, at) =>
-    lines.map((line, nth) => (nth === at ? { ...line, ...valueWith(line, change(line.value as Fields)) } : line));
+    lines.map((line, i) => (i === at ? { ...line, ...valueWith(line, change(line.value as Fields)) } : line));
 }
 
 /** The values of two lines of one name exchanged: of the line, and of the next one that fits it. */
 export function swapWithNext(fits: (a: Operation, b: Operation) => boolean): Pick<Mutation, 'at' | 'apply'> {
   const nextOf = (lines: Lines, at: number): number =>
-    lines.findIndex((line, nth) => nth > at && line.f === lines[at]?.f && fits(lines[at], line));
+    lines.findIndex((line, i) => i > at && line.f === lines[at]?.f && fits(lines[at], line));
   return {
     at: ({ operations }) => operations.flatMap((_, at) => (nextOf(operations, at) >= 0 ? [at] : [])),
     apply: (lines, at) => {
@@ -76,7 +75,7 @@ export function swapWithNext(fits: (a: Operation, b: Operation) => boolean): Pic
         const { process, value } = lines[from] ?? line;
         return { ...line, process, value };
       };
-      return lines.map((line, nth) => (nth === at ? put(line, other) : nth === other ? put(line, at) : line));
+      return lines.map((line, i) => (i === at ? put(line, other) : i === other ? put(line, at) : line));
     },
   };
 }

@@ -2,18 +2,19 @@ import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import type { Host } from '../../src/simulation/host.ts';
+import type { Message } from '../../src/simulation/request.ts';
 import { Simulation } from '../../src/simulation/simulation.ts';
 import type { Task } from '../../src/simulation/task.ts';
 import { topologyOf } from './topology.ts';
 
-/** Servers that answer, and a client at home on each that may ask them. */
+/** Servers that respond to requests, each with a local client. */
 export interface Field {
   readonly simulation: Simulation;
   readonly nemesis: Nemesis;
-  /** Faults as the history tells them: time in microseconds, name, value. */
+  /** Faults as recorded in the history: time in microseconds, name, value. */
   faultLines(): readonly (readonly [micros: number, f: string, value: unknown])[];
-  hostNamed(name: string): Host;
-  /** Whether a question from one node to another is answered now; takes a tenth of a second of virtual time. */
+  hostNamed(name: string): Host<Message>;
+  /** Whether a request from one node to another is answered now; takes a tenth of a second of virtual time. */
   isAnswered(from: string, to: string): boolean;
 }
 
@@ -32,7 +33,7 @@ export function fieldUnder(faults: readonly Fault[], options: FieldOptions = {})
   const { servers = 5, seed = 1 } = options;
   const simulation = new Simulation(seed);
   const topology = topologyOf(servers);
-  const hosts = new Map<string, Host>();
+  const hosts = new Map<string, Host<Message>>();
   for (const { name, votes: _, ...place } of topology.servers)
     simulation.addNode(name, place, 'server', (host) => {
       hosts.set(name, host);
@@ -54,9 +55,9 @@ export function fieldUnder(faults: readonly Fault[], options: FieldOptions = {})
         },
       };
     });
-  const hostNamed = (name: string): Host => {
+  const hostNamed = (name: string): Host<Message> => {
     const host = hosts.get(name);
-    if (host === undefined) throw new Error(`there is no node "${name}"`);
+    if (host === undefined) throw new Error(`unknown node "${name}"`);
     return host;
   };
   const nemesis = new Nemesis(simulation, faults);
@@ -79,7 +80,7 @@ export function fieldUnder(faults: readonly Fault[], options: FieldOptions = {})
   };
 }
 
-function* ask(host: Host, to: string, note: (reply: unknown) => void): Task<void> {
+function* ask(host: Host<Message>, to: string, note: (reply: unknown) => void): Task<void> {
   note(yield* host.call(to, { kind: 'question' }, ANSWER_MICROS));
 }
 
@@ -87,7 +88,7 @@ function lineOf({ time, f, value }: Operation): readonly [number, string, unknow
   return [time / 1_000, f, value];
 }
 
-/** All that a fault can change and must put back, of every node or some, and what the network does between these. */
+/** The state that a fault can change and must restore, for all or some nodes and the links between them. */
 export function stateOf({ simulation }: Field, names?: readonly string[]): unknown {
   const { kernel } = simulation;
   const nodes = simulation.nodes.filter(({ name }) => names?.includes(name) !== false);

@@ -1,7 +1,21 @@
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
+import { type Declarations, withDeclarations } from '../../src/history/declarations.ts';
 
 type Extra = Readonly<Record<string, unknown>>;
+
+/** `read`, `write` and `txn` are operations of a CP store; `get` and `put` are those of an AP store; the last three, of a log. */
+const DECLARATIONS: Declarations = {
+  read: { access: 'read', requires: 'quorum' },
+  write: { access: 'write', requires: 'quorum' },
+  txn: { access: 'write', requires: 'quorum', readSteps: ['r'] },
+  snapshot: { access: 'read', requires: 'dependency' },
+  get: { access: 'read', requires: 'any-server' },
+  put: { access: 'write', requires: 'any-server' },
+  send: { access: 'write', requires: 'quorum' },
+  poll: { access: 'read', requires: 'dependency' },
+  assign: { access: 'local', requires: 'any-server' },
+};
 
 /** Records a history of a run by hand, line by line; each line is a millisecond after the one before unless `wait` says more. */
 export class Recording {
@@ -9,9 +23,10 @@ export class Recording {
   readonly #open = new Map<number, readonly [f: string, value: unknown]>();
   /** The faults that began, by kind and id. */
   readonly #faults = new Map<string, Extra>();
+  #declarations = DECLARATIONS;
   #millis = 0;
 
-  /** Servers `s1` … vote; client `i` is at home on `homes[i]`. */
+  /** Servers `s1` … vote; client `i` has the local server `homes[i]`. */
   constructor(
     servers = ['s1', 's2', 's3'],
     homes: readonly string[] = servers,
@@ -21,6 +36,12 @@ export class Recording {
       servers: described,
       clients: homes.map((home, i) => ({ name: `c${i}`, home })),
     });
+  }
+
+  /** Declares further operations, or overrides the default ones. */
+  declare(declarations: Declarations): this {
+    this.#declarations = { ...this.#declarations, ...declarations };
+    return this;
   }
 
   wait(millis: number): this {
@@ -60,7 +81,7 @@ export class Recording {
     return this.#push('nemesis', 'info', 'heal', core === undefined ? null : { core });
   }
 
-  /** What the nemesis states beside faults. */
+  /** Records a nemesis observation other than a fault. */
   nemesis(f: string, value: unknown): this {
     return this.#push('nemesis', 'info', f, value);
   }
@@ -73,20 +94,20 @@ export class Recording {
     return this.#push(server, 'info', f, value);
   }
 
-  /** What a server states at the end: for each key its owners and siblings, all at version `v1` unless given. */
+  /** A server's final report: the owners and siblings of each key, at version `v1` by default. */
   state(
     server: string,
     keys: Readonly<Record<string, readonly [owners: string[], siblings: unknown[], clock?: string]>>,
   ): this {
-    const stated = Object.entries(keys).map(([key, [owners, siblings, clock = 'v1']]) => [
+    const reported = Object.entries(keys).map(([key, [owners, siblings, clock = 'v1']]) => [
       key,
       { owners, siblings, clock },
     ]);
-    return this.observe(server, 'replica-state', { keys: Object.fromEntries(stated) as unknown });
+    return this.observe(server, 'replica-state', { keys: Object.fromEntries(reported) as unknown });
   }
 
   history(): History {
-    return new History(this.#operations);
+    return new History(withDeclarations(this.#operations, this.#declarations));
   }
 
   #push(process: number | string, type: Operation['type'], f: string, value: unknown, extra: Extra = {}): this {

@@ -1,5 +1,4 @@
-import { defineSystem } from '../../src/models/registry.ts';
-import type { System, SystemPlan } from '../../src/models/system.ts';
+import type { SystemPlan } from '../../src/system/system.ts';
 import type { Host } from '../../src/simulation/host.ts';
 import type { Program } from '../../src/simulation/node.ts';
 import type { Message, Request } from '../../src/simulation/request.ts';
@@ -8,25 +7,27 @@ import type { Task } from '../../src/simulation/task.ts';
 import { type Client, ClientProgram, type Phases } from '../../src/workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../src/workloads/planned-operation.ts';
 import { topologyOf } from './topology.ts';
+import { defineSystem } from '../../src/system/define-system.ts';
+import { LINEARIZABLE_REGISTERS } from '../../src/checkers/linearizability/linearizable-registers.ts';
 
-type RegisterMessage = (Message & { readonly kind: 'read' }) | (Message & { readonly kind: 'write'; value: number });
+type RegisterMessage = Message<'read', number | null> | (Message<'write', number | null> & { value: number | null });
 
-/** The system of docs/writing-a-system.md: one register on one server. */
+/** One register on one server. */
 class RegisterServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<RegisterMessage>;
   readonly #isSynced: boolean;
 
-  constructor(host: Host, isSynced: boolean) {
+  constructor(host: Host<RegisterMessage>, isSynced: boolean) {
     this.#host = host;
     this.#isSynced = isSynced;
   }
 
-  receive(request: Request): void {
+  receive(request: Request<RegisterMessage>): void {
     this.#host.spawn('answer', this.#answer(request));
   }
 
-  *#answer(request: Request): Task<void> {
-    const message = request.message as RegisterMessage;
+  *#answer(request: Request<RegisterMessage>): Task<void> {
+    const { message } = request;
     if (message.kind === 'write') this.#host.append('values', message.value);
     const value = this.#host.read<number>('values').at(-1) ?? null;
     if (this.#isSynced) yield* this.#host.sync();
@@ -35,16 +36,16 @@ class RegisterServer implements Program {
 }
 
 class RegisterClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<RegisterMessage>;
 
-  constructor(host: Host) {
+  constructor(host: Host<RegisterMessage>) {
     this.#host = host;
   }
 
   *perform({ f, value }: PlannedOperation): Task<Completion> {
     const [key, argument] = value as [string, number | null];
-    const message = f === 'read' ? { kind: 'read' } : { kind: 'write', value: argument };
-    const reply = yield* this.#host.call<number | null>('s1', message, 100_000);
+    const message: RegisterMessage = f === 'read' ? { kind: 'read' } : { kind: 'write', value: argument };
+    const reply = yield* this.#host.call('s1', message, 100_000);
     if (reply !== undefined) return { type: 'ok', value: [key, f === 'read' ? reply : argument] };
     return { type: f === 'read' ? 'fail' : 'info', value, error: 'timeout' };
   }
@@ -52,25 +53,26 @@ class RegisterClient implements Client {
 
 const PHASES: Phases = { healMicros: 6e6, quietMicros: 7e6, finalMicros: 8e6, endMicros: 9e6 };
 
-function build(simulation: Simulation, plan: SystemPlan): void {
+function build(simulation: Simulation, plan: SystemPlan, { isSynced }: { isSynced: boolean }): void {
   const { servers, clients } = plan.topology;
   for (const { name, ...place } of servers)
-    simulation.addNode(name, place, 'server', (host) => new RegisterServer(host, plan.variant !== 'unsynced-write'));
-  clients.forEach(({ name, ...place }, nth) => {
+    simulation.addNode(name, place, 'server', (host) => new RegisterServer(host, isSynced));
+  clients.forEach(({ name, ...place }, i) => {
     const { recorder } = simulation;
-    const make = (host: Host): Program =>
-      new ClientProgram(host, new RegisterClient(host), recorder, plan.operations, PHASES, nth, clients.length);
+    const make = (host: Host<Message>): Program =>
+      new ClientProgram(host, new RegisterClient(host), recorder, plan.operations, PHASES, i, clients.length);
     simulation.addNode(name, place, 'client', make);
   });
 }
 
-export const REGISTER: System = defineSystem({
+export const REGISTER = defineSystem({
   name: 'register',
   title: 'one register on one server',
   claim: {
     cap: 'CP',
     statement: 'A register on one server is linearizable, and refuses whom it cannot hear.',
-    guarantees: ['linearizable-registers'],
+    operations: { read: { access: 'read' }, write: { access: 'write' } },
+    guarantees: [LINEARIZABLE_REGISTERS],
     tradeoffs: [],
     contract: {
       faults: ['partition', 'crash', 'power-loss', 'pause'],
@@ -82,26 +84,28 @@ export const REGISTER: System = defineSystem({
     pastContract: [],
     recoveryMicros: 1_000_000,
   },
+  mechanisms: { isSynced: true },
   variants: [
     {
       name: 'unsynced-write',
-      mistake: 'A write is acknowledged before it is on disk.',
+      bug: 'A write is acknowledged before it is on disk.',
       anomaly: 'lost write',
       guarantee: 'linearizable-registers',
       preset: 'chaos-monkey',
+      mechanisms: { isSynced: false },
     },
   ],
   phases: PHASES,
   drawTopology: () => topologyOf(3),
   drawSettings: () => ({}),
   drawOperations: (random, topology, _settings, count) =>
-    Array.from({ length: count }, (_, nth) => ({
-      id: nth + 1,
+    Array.from({ length: count }, (_, i) => ({
+      id: i + 1,
       client: random.pick(topology.clients).name,
-      phase: nth < count - 10 ? 'chaos' : 'final',
+      phase: i < count - 10 ? 'chaos' : 'final',
       thinkMicros: random.between(1_000, 200_000),
       f: random.percent(50) ? 'read' : 'write',
-      value: ['x', nth + 1],
+      value: ['x', i + 1],
     })).map((operation) =>
       operation.f === 'read' ? { ...operation, value: ['x', null] } : operation,
     ) as PlannedOperation[],

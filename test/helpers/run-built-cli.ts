@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-/** What a command left behind. */
+/** The exit code and output of a command. */
 export interface Finished {
   readonly code: number | null;
   readonly out: string;
@@ -19,7 +19,7 @@ export function runBuiltCli(
     readonly env?: NodeJS.ProcessEnv;
     /** User and group to run as, for a test that is run by root. */
     readonly uid?: number;
-    /** Kills it, as when the time of a test is over. */
+    /** Kills it, for example when a test times out. */
     readonly signal?: AbortSignal;
     readonly onOutput?: (out: string, interrupt: () => void) => void;
     readonly onError?: (err: string, interrupt: () => void) => void;
@@ -32,15 +32,17 @@ export function runBuiltCli(
       ...(options.signal === undefined ? {} : { signal: options.signal, killSignal: 'SIGKILL' }),
       ...(options.uid === undefined ? {} : { uid: options.uid, gid: options.uid }),
     });
+    // A second Ctrl-C would end the command before it has reported.
+    const interrupt = (): void => void (child.killed || child.kill('SIGINT'));
     let out = '';
     let err = '';
     child.stdout.on('data', (chunk: Buffer) => {
       out += chunk.toString();
-      options.onOutput?.(out, () => child.kill('SIGINT'));
+      options.onOutput?.(out, interrupt);
     });
     child.stderr.on('data', (chunk: Buffer) => {
       err += chunk.toString();
-      options.onError?.(err, () => child.kill('SIGINT'));
+      options.onError?.(err, interrupt);
     });
     child.on('error', reject);
     child.on('close', (code) => {

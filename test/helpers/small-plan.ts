@@ -26,7 +26,7 @@ export function smallPlan(operations: readonly PlannedOperation[], faults: reado
     pastContract: null,
     topology: {
       servers: ['n1', 'n2', 'n3', 'n4'].map((name) => ({ name, votes: true, ...PLACE })),
-      clients: ['c1', 'c2'].map((name, nth) => ({ name, home: `n${nth + 3}`, ...PLACE })),
+      clients: ['c1', 'c2'].map((name, i) => ({ name, home: `n${i + 3}`, ...PLACE })),
     },
     settings: {},
     operations,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 
-/** A folder that is gone when the test is over, or when what `onEnd` waits for is. */
+/** A directory that is removed when the test ends, or when `onEnd` fires. */
 export function temporaryFolder(onEnd: (remove: () => void) => void = onTestFinished): string {
   const folder = mkdtempSync(join(tmpdir(), 'capcheck-'));
   onEnd(() => {

@@ -1,12 +1,14 @@
 import type { Place } from '../../src/simulation/node.ts';
 import type { Topology } from '../../src/simulation/topology.ts';
 
-/** So many servers s1, s2 … spread over three zones of one region and two racks a zone, each with a client c1, c2 … at home. */
+/**
+ * Servers s1, s2 … spread over three zones of one region, with two racks per zone, each with a local client c1, c2 ….
+ */
 export function topologyOf(servers: number): Topology {
-  const nth = Array.from({ length: servers }, (_, i) => i);
+  const index = Array.from({ length: servers }, (_, i) => i);
   return {
-    servers: nth.map((i) => ({ name: `s${i + 1}`, votes: true, ...placeOf(i) })),
-    clients: nth.map((i) => ({ name: `c${i + 1}`, home: `s${i + 1}`, ...placeOf(i) })),
+    servers: index.map((i) => ({ name: `s${i + 1}`, votes: true, ...placeOf(i) })),
+    clients: index.map((i) => ({ name: `c${i + 1}`, home: `s${i + 1}`, ...placeOf(i) })),
   };
 }
 

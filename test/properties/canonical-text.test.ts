@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { isDeepStrictEqual } from 'node:util';
 import { expect, test } from 'vitest';
 import { canonicalText, ValueTable } from '../../src/history/canonical.ts';
+import { scaled } from '../helpers/scale.ts';
 
 /** Few different values, so that equal ones and near misses are frequent. */
 const { value } = fc.letrec((tie) => ({
@@ -14,7 +15,7 @@ const { value } = fc.letrec((tie) => ({
   }),
 }));
 
-test('canonical texts and numbers of values are the same exactly for values that are deeply equal', () => {
+test('canonical texts and value numbers are equal exactly for deeply equal values', () => {
   fc.assert(
     fc.property(value, value, (a, b) => {
       const table = new ValueTable();
@@ -22,6 +23,6 @@ test('canonical texts and numbers of values are the same exactly for values that
       expect(canonicalText(a) === canonicalText(b)).toBe(equal);
       expect(table.idOf(a) === table.idOf(b)).toBe(equal);
     }),
-    { numRuns: 2_000 },
+    { numRuns: scaled(2_000) },
   );
 });

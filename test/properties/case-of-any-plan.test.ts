@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { SYSTEMS } from '../../src/models/registry.ts';
 import { PRESETS } from '../../src/nemesis/preset.ts';
 import { type CaseFile, validateCase } from '../../src/search/case-file.ts';
-import { drawPlan } from '../../src/search/draw-plan.ts';
 import type { Plan } from '../../src/search/plan.ts';
+import { ALL_SYSTEMS, drawPlan, SYSTEMS } from '../helpers/bundled.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
-const SEEDS = [1, 2, 3, 4, 5];
+const SEEDS = scaled(5);
 
 function caseAround(plan: Plan): CaseFile {
   const digest = '0123456789abcdef';
@@ -23,9 +24,9 @@ function caseAround(plan: Plan): CaseFile {
 
 describe.each(SYSTEMS)('a case of $name', ({ name: system }) => {
   test.each(PRESETS)('can be read back, whatever is drawn from $name', ({ name: preset }) => {
-    for (const seed of SEEDS) {
+    for (const seed of seeds(SEEDS)) {
       const kept = caseAround(drawPlan({ system, variant: null, seed, preset, pastContract: null, operations: 20 }));
-      expect(validateCase('a.case.json', JSON.parse(JSON.stringify(kept)))).toEqual(kept);
+      expect(validateCase(ALL_SYSTEMS, 'a.case.json', JSON.parse(JSON.stringify(kept)))).toEqual(kept);
     }
   });
 });

@@ -9,17 +9,19 @@ import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { callsOf, faultOf } from '../helpers/linearizability/validate-certificate.ts';
 import type { Holds, Violated } from '../../src/checkers/verdict.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
-const HISTORIES = 200;
-const FEWEST_MUTANTS = 100;
+const HISTORIES = scaled(200);
+const MIN_MUTANTS = scaled(100);
 
 type Mutant = readonly [what: string, verdict: Holds | Violated];
 
-describe('the validator refuses a certificate that was changed, so no part of a core can be left out', () => {
+describe('the validator rejects a modified certificate, so every part of a core is necessary', () => {
   test.each(subjects)('$name', ({ spec: name, subject }) => {
     const spec = specOf(name);
     let mutants = 0;
-    for (let seed = 0; seed < HISTORIES; seed++) {
+    for (const seed of seeds(HISTORIES, 0)) {
       const history = randomHistory(subject, shapeOf(seed), seed);
       const verdict = checkLinearizability(history, { spec });
       if (verdict.verdict !== 'holds' && verdict.verdict !== 'violated') continue;
@@ -36,7 +38,7 @@ describe('the validator refuses a certificate that was changed, so no part of a 
         expect(faultOf(history, spec, mutant), `seed ${seed}: ${what} of ${JSON.stringify(verdict)}`).toBeDefined();
       }
     }
-    expect(mutants).toBeGreaterThan(FEWEST_MUTANTS);
+    expect(mutants).toBeGreaterThan(MIN_MUTANTS);
   });
 });
 

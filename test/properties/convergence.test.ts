@@ -1,10 +1,14 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
-import { checkCoherentZones } from '../../src/checkers/caches/coherent-zones.ts';
-import { checkConvergence } from '../../src/checkers/convergence/convergence.ts';
-import { checkReplicaAgreement } from '../../src/checkers/convergence/replica-agreement.ts';
+import { CONVERGENCE } from '../../src/models/dynamo/checks/agreement.ts';
+import { replicaAgreement } from '../../src/models/parts/checks/replica-agreement.ts';
+import { COHERENT_ZONES } from '../../src/models/evcache/checks/coherent-zones.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
+
+const checkCoherentZones = COHERENT_ZONES.check;
+const checkReplicaAgreement = replicaAgreement('replica-state').check;
+const checkConvergence = CONVERGENCE.check;
 
 const SERVERS = ['s1', 's2', 's3'];
 const KEYS = ['x', 'y'] as const;
@@ -45,17 +49,17 @@ test.each([
   ['incoherent-copies', checkCoherentZones, differ],
   ['diverged-replicas', checkConvergence, (a: Held, b: Held) => a !== b],
   ['missing-replica', checkReplicaAgreement, (a: Held, b: Held) => a === undefined && b !== undefined],
-  ['version-dispute', checkReplicaAgreement, (a: Held, b: Held, all: Held[]) => a !== b && !all.includes(undefined)],
-])('%s: against the first copy as by all pairs of copies', (kind, check, isWrongPair) => {
+  ['version-dispute', checkReplicaAgreement, differ],
+])('%s: comparing with the first copy agrees with all pairs of copies', (kind, check, isWrongPair) => {
   const isWrong = ({ reports, core = SERVERS }: Story): boolean =>
     KEYS.some((key) => {
       const all = core.map((name) => reports.findLast(({ server }) => server === name)?.[key]);
-      return all.some((a) => all.some((b) => isWrongPair(a, b, all)));
+      return all.some((a) => all.some((b) => isWrongPair(a, b)));
     });
   expectSameAnomaly(kind, stories, (story) => check(recordingOf(story).history()), isWrong);
 });
 
-test('diverged-reads: against the first read as by all pairs of reads', () => {
+test('diverged-reads: comparing with the first read agrees with all pairs of reads', () => {
   const step = fc.record({
     f: fc.constantFrom('get', 'get', 'get', 'get', 'put'),
     key: fc.constantFrom(...KEYS),

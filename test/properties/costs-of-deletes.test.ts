@@ -1,9 +1,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { STALE_HITS } from '../../src/models/evcache/checks/stale-entries.ts';
+import { REGISTER_OPERATIONS } from '../../src/checkers/accesses.ts';
+import { resurrectedEntries } from '../../src/models/parts/checks/resurrected-entries.ts';
 import type { Tradeoff } from '../../src/checkers/guarantee.ts';
-import { RESURRECTED_ENTRIES, STALE_HITS } from '../../src/checkers/staleness/bounded-staleness.ts';
-import { RESURRECTED_TWEETS } from '../../src/checkers/timelines/stale-timelines.ts';
+import { RESURRECTED_TWEETS } from '../../src/models/twitter/checks/stale-timelines.ts';
 import { Recording } from '../helpers/recording.ts';
+import { scaled } from '../helpers/scale.ts';
+
+const RESURRECTED_ENTRIES = resurrectedEntries(REGISTER_OPERATIONS);
 
 /** An operation on an item, from one step of a story to another. A read finds `value`, or nothing if that is negative. */
 interface Told {
@@ -29,11 +34,11 @@ const STORIES = fc
   .map((steps) => {
     const story: Told[] = [];
     const open = new Map<number, Told>();
-    steps.forEach(([client, does, item, pick], nth) => {
+    steps.forEach(([client, does, item, pick], i) => {
       const begun = open.get(client);
-      if (open.delete(client)) return void Object.assign(begun!, { until: nth, isOk: pick > 0 });
+      if (open.delete(client)) return void Object.assign(begun!, { until: i, isOk: pick > 0 });
       const found = story.filter((it) => it.does === 'write' && it.item === item)[pick >> 1]?.value ?? -1;
-      story.push({ does, item, value: does === 'read' ? found : nth, from: nth, until: Infinity, isOk: false });
+      story.push({ does, item, value: does === 'read' ? found : i, from: i, until: Infinity, isOk: false });
       open.set(client, story.at(-1)!);
     });
     return story;
@@ -51,7 +56,7 @@ function undoes(story: readonly Told[], read: Told, update: Told): boolean {
 
 function expectSameMeasure(
   tradeoff: Tradeoff,
-  lineOf: (told: Told) => readonly [f: string, value: unknown],
+  lineOf: (reported: Told) => readonly [f: string, value: unknown],
   count: (story: readonly Told[]) => readonly boolean[],
 ): void {
   let total = 0;
@@ -59,24 +64,24 @@ function expectSameMeasure(
     fc.property(STORIES, (story) => {
       const recording = new Recording();
       for (let step = 0; step < 50; step++)
-        for (const told of story) {
-          if (told.from === step) recording.invoke(step, ...lineOf(told));
-          if (told.until === step) recording.complete(told.from, told.isOk ? 'ok' : 'info');
+        for (const reported of story) {
+          if (reported.from === step) recording.invoke(step, ...lineOf(reported));
+          if (reported.until === step) recording.complete(reported.from, reported.isOk ? 'ok' : 'info');
         }
       const cases = count(story);
       const observed = cases.filter(Boolean).length;
       total += observed;
       expect(tradeoff.measure(recording.history())).toMatchObject({ observed, of: cases.length });
     }),
-    { numRuns: 1_000 },
+    { numRuns: scaled(1_000) },
   );
-  expect(total).toBeGreaterThan(20);
+  expect(total).toBeGreaterThan(scaled(20));
 }
 
 function cacheLineOf({ does, item, value }: Told): readonly [string, unknown] {
   if (does === 'read') return ['get', [item, value < 0 ? [] : [value]]];
   if (does === 'delete') return ['delete', [item, null]];
-  return value % 3 === 0 ? ['cas', [item, [null, value]]] : [value % 3 === 1 ? 'put' : 'write', [item, value]];
+  return ['put', [item, value]];
 }
 
 test('stale-hits agrees with a comparison of all triples of operations', () => {

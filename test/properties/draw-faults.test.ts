@@ -5,9 +5,11 @@ import type { FaultField } from '../../src/nemesis/draw-fault.ts';
 import { drawFaults } from '../../src/nemesis/draw-faults.ts';
 import { drawPastContract } from '../../src/nemesis/draw-past-contract.ts';
 import type { Fault, FaultKind } from '../../src/nemesis/faults/catalogue.ts';
-import { PRESETS, presetNamed } from '../../src/nemesis/preset.ts';
+import { PRESETS } from '../../src/nemesis/preset.ts';
 import { Random } from '../../src/workloads/random.ts';
 import { topologyOf } from '../helpers/topology.ts';
+import { presetNamed } from '../helpers/bundled.ts';
+import { scaled } from '../helpers/scale.ts';
 
 const KINDS = presetNamed('everything').kinds;
 const HEAL_MICROS = 20_000_000;
@@ -68,11 +70,11 @@ describe('drawFaults', () => {
         }
         expect(new Set(faults.map(({ id }) => id)).size).toBe(faults.length);
       }),
-      { numRuns: 300 },
+      { numRuns: scaled(300) },
     );
   });
 
-  test('no clock is ever further off than the contract says, whatever adds up', () => {
+  test("no clock ever exceeds the fault model's bound, however faults add up", () => {
     fc.assert(
       fc.property(anyDraw, ({ contract, preset, servers, seed }) => {
         const faults = drawFaults(new Random(`${seed}`), preset, fieldOf(contract, servers));
@@ -89,7 +91,7 @@ describe('drawFaults', () => {
             expect(Math.abs(off.get(name) ?? 0)).toBeLessThanOrEqual(contract.clockOffsetMicros);
           }
       }),
-      { numRuns: 300 },
+      { numRuns: scaled(300) },
     );
   });
 
@@ -108,11 +110,11 @@ describe('drawFaults', () => {
           }
         }
       }),
-      { numRuns: 300 },
+      { numRuns: scaled(300) },
     );
   });
 
-  test('the same seed draws the same faults, another one others', () => {
+  test('equal seeds draw equal faults, and different seeds different ones', () => {
     expect(drawn(1)).toEqual(drawn(1));
     expect(drawn(2)).not.toEqual(drawn(1));
   });
@@ -156,7 +158,7 @@ describe('drawFaults', () => {
     expect(shareOf('eu', 'us')).toBeLessThan(0.4);
   });
 
-  test('what is drawn for one kind does not depend on what the contract says of the others', () => {
+  test('the faults of one kind do not depend on which other kinds the fault model allows', () => {
     const only = (faults: readonly Fault[]): unknown[] =>
       faults.flatMap((fault) => (fault.kind === 'pause' ? [{ ...fault, id: 0 }] : []));
     const all = { ...EVERYTHING, faults: ['pause', 'crash', 'loss'] as const };
@@ -186,17 +188,17 @@ describe('drawPastContract', () => {
     expect(new Set(jumps.map(({ amount }) => Math.sign(amount)))).toEqual(new Set([-1, 1]));
   });
 
-  test('loses so many disks at once', () => {
+  test('loses the given number of disks at once', () => {
     const step = { ...past, kind: 'disk-loss', amount: 3 } as const;
     const faults = drawPastContract(new Random('1'), step, fieldOf(EVERYTHING, 5));
     expect(faults).toHaveLength(1);
     expect(faults[0]).toHaveProperty('targets.length', 3);
   });
 
-  test('refuses a kind that it knows no step for', () => {
+  test('rejects an unsupported kind', () => {
     const step = { ...past, kind: 'loss', amount: 1 } as const;
     expect(() => drawPastContract(new Random('1'), step, fieldOf(EVERYTHING, 5))).toThrow(
-      'no run past the contract is known for loss',
+      'cannot generate a run outside the fault model for loss',
     );
   });
 });

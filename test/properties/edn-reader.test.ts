@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readEdn } from '../../src/history/edn/read-edn.ts';
 import { streamText } from '../helpers/text-stream.ts';
+import { scaled } from '../helpers/scale.ts';
 
 const symbol = fc.stringMatching(/^[a-z][a-z0-9-]{0,5}$/);
 const string = fc.string({ unit: 'grapheme', maxLength: 8 });
@@ -45,6 +46,6 @@ test('reads what edn-data reads, wherever chunks end', async () => {
         expect(read).toEqual(expected);
       },
     ),
-    { numRuns: 300 },
+    { numRuns: scaled(300) },
   );
 });

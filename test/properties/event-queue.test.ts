@@ -5,7 +5,7 @@ import { EventQueue } from '../../src/simulation/event-queue.ts';
 /** A number pushes an entry at that time; null takes the earliest out. Few times, so that there are many ties. */
 const anySteps = fc.array(fc.option(fc.nat({ max: 20 }), { freq: 2 }), { maxLength: 400 });
 
-test('gives what a list kept sorted by (time, insertion) gives', () => {
+test('matches a list sorted by (time, insertion)', () => {
   fc.assert(
     fc.property(anySteps, (steps) => {
       const queue = new EventQueue<number>();

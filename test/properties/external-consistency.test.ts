@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { checkExternalConsistency } from '../../src/checkers/external-consistency/check-external-consistency.ts';
 import { timeline, type Step } from '../helpers/timeline.ts';
+import { scaled } from '../helpers/scale.ts';
 
 type Access = readonly [f: string, key: string, value: unknown];
 
@@ -10,7 +11,7 @@ interface Draft {
   readonly length: number;
   readonly timestamp: number;
   readonly kind: 'commit' | 'strong' | 'stale' | 'unknown';
-  readonly accesses: readonly { readonly isRead: boolean; readonly key: 'x' | 'y'; readonly mistake: number }[];
+  readonly accesses: readonly { readonly isRead: boolean; readonly key: 'x' | 'y'; readonly bug: number }[];
 }
 
 /** What a draft became: `at` is its timestamp, for an unknown one a guess or undefined for never. */
@@ -24,7 +25,7 @@ function drafts(kinds: readonly Draft['kind'][]): fc.Arbitrary<Draft[]> {
   const access = fc.record({
     isRead: fc.boolean(),
     key: fc.constantFrom('x' as const, 'y' as const),
-    mistake: fc.nat(11),
+    bug: fc.nat(11),
   });
   const draft = fc.record({
     from: fc.nat(8),
@@ -50,10 +51,10 @@ function place(all: readonly Draft[], isList: boolean, guesses: readonly (number
     accesses: one.accesses.map(([f, key], i): Access => {
       if (f !== 'r') return one.accesses[i]!;
       const right = expected(written, one, i, isList);
-      const { mistake } = one.draft.accesses[i]!;
-      if (mistake > 1) return ['r', key, right];
-      if (isList) return ['r', key, mistake === 0 ? (right as unknown[]).slice(0, -1) : right];
-      return ['r', key, mistake === 0 ? null : right];
+      const { bug } = one.draft.accesses[i]!;
+      if (bug > 1) return ['r', key, right];
+      if (isList) return ['r', key, bug === 0 ? (right as unknown[]).slice(0, -1) : right];
+      return ['r', key, bug === 0 ? null : right];
     }),
   }));
 }
@@ -73,7 +74,7 @@ function expected(all: readonly Placed[], one: Placed, place: number, isList: bo
   return isList ? values : (values.at(-1) ?? null);
 }
 
-/** Whether some placement of the unknown ones obeys all rules; the slow twin. */
+/** Whether some placement of the unknown ones obeys all rules; the reference implementation. */
 function isConsistent(placed: readonly Placed[], isList: boolean): boolean {
   const inPlace = placed.filter(({ at }) => at !== undefined);
   const commits = inPlace.filter(({ draft }) => draft.kind === 'commit' || draft.kind === 'unknown');
@@ -130,18 +131,18 @@ function judge(placed: readonly Placed[]): string {
 }
 
 describe('external consistency', () => {
-  it.each([true, false])('of acknowledged operations is what its definition says (lists: %s)', (isList) => {
+  it.each([true, false])('of acknowledged operations matches its definition (lists: %s)', (isList) => {
     fc.assert(
       fc.property(drafts(['commit', 'commit', 'strong', 'stale']), (all) => {
         const placed = place(all, isList, []);
         expect(judge(placed)).toBe(isConsistent(placed, isList) ? 'holds' : 'violated');
       }),
-      { numRuns: 3000 },
+      { numRuns: scaled(3000) },
     );
   });
 
   it.each([true, false])(
-    'is never denied where some fate of the unknown outcomes explains everything (lists: %s)',
+    'is never refuted if some resolution of the unknown outcomes explains everything (lists: %s)',
     (isList) => {
       const guess = fc.option(
         fc.integer({ min: 0, max: 9 }).map((n) => n + 0.5),
@@ -156,7 +157,7 @@ describe('external consistency', () => {
             if (isConsistent(placed, isList)) expect(judge(placed)).not.toBe('violated');
           },
         ),
-        { numRuns: 3000 },
+        { numRuns: scaled(3000) },
       );
     },
   );

@@ -10,8 +10,9 @@ import { readColumns, readHistory } from '../../src/history/read.ts';
 import { anyHistory } from '../helpers/arbitrary-history.ts';
 import { errorOf, rejectionOf } from '../helpers/error-of.ts';
 import { streamText } from '../helpers/text-stream.ts';
+import { scaled } from '../helpers/scale.ts';
 
-/** The slow twin of the byte scanner: every line through JSON.parse and an operation object. */
+/** The reference implementation of the byte scanner: every line through JSON.parse and an operation object. */
 function readSlowly(text: string, independent: boolean): Columns {
   const builder = new ColumnsBuilder();
   const intake = new Intake({ renumber: false, independent });
@@ -20,7 +21,7 @@ function readSlowly(text: string, independent: boolean): Columns {
   return builder.finish();
 }
 
-test('columns of a history are its operations', () => {
+test('the columns of a history match its operations', () => {
   fc.assert(
     fc.property(anyHistory, (history) => {
       const columns = columnsOf(history);
@@ -143,27 +144,29 @@ test('the byte scanner and JSON.parse give the same columns, or the same error',
       else expect(await rejectionOf(fast)).toContain(slow.replace(/^HistoryError: (operation \d+, )?/, ''));
       if (slow === undefined && lines.length > 2) whole++;
     }),
-    { numRuns: 500 },
+    { numRuns: scaled(500) },
   );
-  expect(whole).toBeGreaterThan(100);
+  expect(whole).toBeGreaterThan(scaled(100));
 });
 
 function isWhole(history: History): boolean {
   return history.operations.length > 0;
 }
 
-test('a history of which any line is cut short is refused, never read as a shorter one', async () => {
+test('a history of which any line is cut short is rejected, never read as a shorter one', async () => {
   await fc.assert(
     fc.asyncProperty(anyHistory.filter(isWhole), fc.nat(), async (history, at) => {
       const text = history.operations.map((operation) => `${formatOperation(operation)}\n`).join('');
       const lastLine = text.lastIndexOf('\n', text.length - 2) + 1;
       const cut = text.slice(0, lastLine + 1 + (at % (text.length - lastLine - 2)));
-      expect(await rejectionOf(readColumns(streamText(cut)))).toMatch(/the last line is cut off|the file ends before/);
+      expect(await rejectionOf(readColumns(streamText(cut)))).toMatch(
+        /the last line is truncated|unexpected end of file; expected/,
+      );
     }),
   );
 });
 
-test('EDN is read into columns alike by its bytes and by the parser, also where a map goes over several lines', async () => {
+test('the EDN scanner and parser give the same columns, even for multi-line maps', async () => {
   await fc.assert(
     fc.asyncProperty(
       anyHistory,
@@ -200,7 +203,7 @@ test.each([
   '{:process 0, :type :ok, :f :read, :value #{2 1}}',
   '#jepsen.history.Op{:process 0, :type :ok, :f :read, :value 1}',
   '{:process 0, :type :ok, :f :read, :value [1 2}',
-])('a line is read or refused as by the parser: %s', async (line) => {
+])('a line is read or rejected as by the parser: %s', async (line) => {
   const text = `{:process 0, :type :invoke, :f :read, :value nil}\n${line}\n`;
   const outcome = async (read: () => Promise<Columns>): Promise<unknown> => {
     const error = await rejectionOf(read());

@@ -10,6 +10,7 @@ import { readHistory } from '../../src/history/read.ts';
 import { writeEdnHistory, writeHistory } from '../../src/history/write.ts';
 import { anyHistory } from '../helpers/arbitrary-history.ts';
 import { streamText } from '../helpers/text-stream.ts';
+import { scaled } from '../helpers/scale.ts';
 
 let folder = '';
 beforeAll(async () => {
@@ -34,13 +35,13 @@ test.each([
       await write(path, history);
       expectSame(await readHistory(path), history);
     }),
-    { numRuns: 150 },
+    { numRuns: scaled(150) },
   );
 });
 
 const chunkBytes = fc.integer({ min: 1, max: 200 });
 
-test('where chunks end does not matter: JSON lines', async () => {
+test('chunk boundaries do not matter: JSON lines', async () => {
   await fc.assert(
     fc.asyncProperty(anyHistory, chunkBytes, fc.boolean(), async (history, size, ended) => {
       const text = history.operations.map(formatOperation).join('\n') + (ended ? '\n' : '');
@@ -49,7 +50,7 @@ test('where chunks end does not matter: JSON lines', async () => {
   );
 });
 
-test('where chunks end does not matter: a JSON array', async () => {
+test('chunk boundaries do not matter: a JSON array', async () => {
   await fc.assert(
     fc.asyncProperty(anyHistory, chunkBytes, async (history, size) => {
       const text = `[${history.operations.map(formatOperation).join(' ,\n')}]`;
@@ -58,7 +59,7 @@ test('where chunks end does not matter: a JSON array', async () => {
   );
 });
 
-test('where chunks end does not matter: EDN, as a stream or inside brackets', async () => {
+test('chunk boundaries do not matter: EDN, as a stream or inside brackets', async () => {
   await fc.assert(
     fc.asyncProperty(anyHistory, chunkBytes, fc.constantFrom('', '[]', '()'), async (history, size, brackets) => {
       fc.pre(brackets !== '' || history.operations.length > 0);

@@ -2,10 +2,11 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { checkIsolation } from '../../src/checkers/isolation/check-isolation.ts';
 import { isolationLevels } from '../../src/checkers/isolation/level.ts';
-import type { Workload } from '../../src/checkers/isolation/transactions.ts';
+import type { TransactionKind } from '../../src/checkers/isolation/transactions.ts';
 import type { Verdict } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
-import { sloppyTransactions } from '../helpers/isolation/random-transactions.ts';
+import { randomStoreHistory } from '../helpers/isolation/random-stores.ts';
+import { scaled } from '../helpers/scale.ts';
 
 const OFFSET = 2n ** 60n;
 
@@ -21,16 +22,17 @@ function textOf(verdict: Verdict): string {
   return text.replaceAll(/"\d{19}"|\d{19}/g, (digits) => String(BigInt(digits.replaceAll('"', '')) - OFFSET));
 }
 
-it.each<Workload>(['list-append', 'rw-register'])(
+it.each<TransactionKind>(['list-append', 'rw-register'])(
   '%s histories with integers beyond 2^53 have the verdicts, anomalies and messages of those with small ones',
   (workload) => {
     fc.assert(
-      fc.property(sloppyTransactions(workload), fc.constantFrom(...isolationLevels), (history, level) => {
+      fc.property(fc.nat(), fc.constantFrom(...isolationLevels), (seed, level) => {
+        const history = new History(randomStoreHistory(workload, seed));
         const operations = history.operations.map((operation) => ({ ...operation, value: enlarge(operation.value) }));
         const large = checkIsolation(new History(operations), { level, workload });
         expect(textOf(large)).toBe(textOf(checkIsolation(history, { level, workload })));
       }),
-      { numRuns: 300 },
+      { numRuns: scaled(300) },
     );
   },
 );

@@ -3,9 +3,11 @@ import { expect, test } from 'vitest';
 import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../src/nemesis/nemesis.ts';
 import type { Host } from '../../src/simulation/host.ts';
+import type { Message } from '../../src/simulation/request.ts';
 import type { Task } from '../../src/simulation/task.ts';
 import type { TracedMessage } from '../../src/simulation/trace.ts';
 import { clusterOf } from '../helpers/cluster.ts';
+import { scaled } from '../helpers/scale.ts';
 
 const NAMES = ['n1', 'n2', 'n3', 'n4', 'n5'];
 const END_MICROS = 60_000;
@@ -33,7 +35,7 @@ const anyFault: fc.Arbitrary<Omit<Fault, 'id'>> = fc.oneof(
 type TargetedFault = Fault & { readonly targets: readonly string[] };
 
 /** Every node writes a record and sends a message to each other one, each millisecond; each twelfth record is a rare one. */
-function* chatter(host: Host): Task<void> {
+function* chatter(host: Host<Message>): Task<void> {
   for (let beat = 1; ; beat++) {
     yield* host.sleep(1_000);
     host.append('log', { type: beat % 12 === 0 ? 'rare' : 'usual' });
@@ -76,6 +78,6 @@ test('without one of its faults, a run treats every message that the fault did n
       const rest = faults.filter((fault) => fault !== removed);
       expect(messagesUnder(rest, seed).filter(isUntouched)).toEqual(before);
     }),
-    { numRuns: 60 },
+    { numRuns: scaled(60) },
   );
 });

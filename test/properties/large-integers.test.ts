@@ -6,8 +6,10 @@ import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts'
 import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { SHIFT, withLargeIntegers } from '../helpers/linearizability/with-large-integers.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
-const HISTORIES = 300;
+const HISTORIES = scaled(300);
 
 /** Specs that neither add integers nor begin with one. */
 const specs: ReadonlySet<SpecName> = new Set([
@@ -31,9 +33,9 @@ function summaryOf(verdict: Verdict): unknown {
 }
 
 test.each(subjects.filter(({ spec }) => specs.has(spec)))(
-  'a history of a $name is judged alike when its integers are beyond 2^53',
+  'a history of a $name gets the same verdict when its integers are beyond 2^53',
   ({ spec, subject }) => {
-    for (let seed = 0; seed < HISTORIES; seed++) {
+    for (const seed of seeds(HISTORIES, 0)) {
       const history = randomHistory(subject, shapeOf(seed), seed);
       const verdict = checkLinearizability(history, { spec });
       const large = checkLinearizability(withLargeIntegers(history), { spec });
@@ -45,7 +47,7 @@ test.each(subjects.filter(({ spec }) => specs.has(spec)))(
 test.each(subjects.filter(({ spec }) => spec === 'counter' || spec === 'versioned-register'))(
   'and of a $name that begins with such an integer',
   ({ spec, subject }) => {
-    for (let seed = 0; seed < HISTORIES; seed++) {
+    for (const seed of seeds(HISTORIES, 0)) {
       const history = randomHistory(subject, shapeOf(seed), seed);
       const large = withLargeIntegers(history, ({ f }) => f !== 'add');
       const initial = spec === 'counter' ? SHIFT : [SHIFT, null];

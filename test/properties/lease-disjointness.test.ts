@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { checkLeaseDisjointness } from '../../src/checkers/leases/lease-disjointness.ts';
 import { type ClaimedLease, twoLeadAtOnce } from '../helpers/slow/lease-overlap.ts';
 import { Recording } from '../helpers/recording.ts';
+import { scaled } from '../helpers/scale.ts';
 
 const END = 40;
 
@@ -38,7 +39,7 @@ function releasesAreLast(drawn: readonly ClaimedLease[]): boolean {
   );
 }
 
-test('the sweep over leases agrees with asking of every microsecond who leads', () => {
+test('the lease sweep agrees with checking every microsecond', () => {
   const verdicts = { violated: 0, other: 0 };
   fc.assert(
     fc.property(claims, (drawn) => {
@@ -55,7 +56,7 @@ test('the sweep over leases agrees with asking of every microsecond who leads', 
       verdicts[isViolated ? 'violated' : 'other']++;
       expect(isViolated).toBe(twoLeadAtOnce(drawn, END));
     }),
-    { numRuns: 2000 },
+    { numRuns: scaled(2000) },
   );
-  expect(Math.min(verdicts.violated, verdicts.other)).toBeGreaterThan(100);
+  expect(Math.min(verdicts.violated, verdicts.other)).toBeGreaterThan(scaled(100));
 });

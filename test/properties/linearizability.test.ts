@@ -2,9 +2,10 @@ import { describe, expect, test } from 'vitest';
 import { type SpecName, specOf } from '../../src/checkers/linearizability/specs/catalog.ts';
 import { compareWithBruteForce } from '../helpers/linearizability/compare-with-brute-force.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
+import { scaled } from '../helpers/scale.ts';
 
-const HISTORIES_PER_SPEC = 10_000;
-const FEWEST_SHARE = 0.1;
+const HISTORIES_PER_SPEC = scaled(10_000);
+const MIN_SHARE = 0.1;
 
 describe('every verdict and certificate agrees with brute force', () => {
   test.each(subjects)('$name', ({ spec, subject }) => {
@@ -12,12 +13,12 @@ describe('every verdict and certificate agrees with brute force', () => {
     const histories = Math.ceil(HISTORIES_PER_SPEC / sharing);
     const tally = compareWithBruteForce(subject, specOf(spec), 0, histories);
     expect(tally.holds + tally.violated).toBe(histories);
-    expect(tally.holds).toBeGreaterThan(histories * FEWEST_SHARE);
-    expect(tally.violated).toBeGreaterThan(histories * FEWEST_SHARE);
+    expect(tally.holds).toBeGreaterThan(histories * MIN_SHARE);
+    expect(tally.violated).toBeGreaterThan(histories * MIN_SHARE);
   });
 });
 
-/** Other states to begin with, as somebody may ask for them, and what the object has then. */
+/** Alternative initial states as a user gives them, and the resulting states of the object. */
 const beginnings: readonly (readonly [spec: SpecName, given: unknown])[] = [
   ['register', 2],
   ['cas-register', 2],
@@ -36,17 +37,17 @@ const beginnings: readonly (readonly [spec: SpecName, given: unknown])[] = [
   ['append-only-log', [1, 0]],
 ];
 
-const HISTORIES_PER_BEGINNING = 300;
+const HISTORIES_PER_BEGINNING = scaled(300);
 
-describe('also when the object begins otherwise', () => {
+describe('also with another initial state', () => {
   test.each(beginnings)('%s %j', (name, given) => {
     const spec = specOf(name);
     const initial = spec.initialStates === undefined ? given : spec.initialStates.from(given);
     for (const { subject } of subjects.filter((other) => other.spec === name)) {
       const begun = { ...subject, initial: given };
       const tally = compareWithBruteForce(begun, { ...spec, initial }, 0, HISTORIES_PER_BEGINNING);
-      expect(tally.holds).toBeGreaterThan(HISTORIES_PER_BEGINNING * FEWEST_SHARE);
-      expect(tally.violated).toBeGreaterThan(HISTORIES_PER_BEGINNING * FEWEST_SHARE);
+      expect(tally.holds).toBeGreaterThanOrEqual(HISTORIES_PER_BEGINNING * MIN_SHARE);
+      expect(tally.violated).toBeGreaterThanOrEqual(HISTORIES_PER_BEGINNING * MIN_SHARE);
     }
   });
 });

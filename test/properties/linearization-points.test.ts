@@ -24,11 +24,11 @@ test('each operation gets a time between its beginning and its end, and the time
     fc.property(ordered, (order) => {
       const points = pointsOf(order, END);
       expect(points.map(({ index }) => index)).toEqual(order.map(({ index }) => index));
-      points.forEach(({ nanos }, nth) => {
-        const { fromNanos = 0, toNanos = 0 } = order[nth] ?? {};
+      points.forEach(({ nanos }, i) => {
+        const { fromNanos = 0, toNanos = 0 } = order[i] ?? {};
         expect(nanos).toBeGreaterThanOrEqual(fromNanos);
         expect(nanos).toBeLessThanOrEqual(toNanos);
-        expect(nanos).toBeGreaterThanOrEqual(points[nth - 1]?.nanos ?? 0);
+        expect(nanos).toBeGreaterThanOrEqual(points[i - 1]?.nanos ?? 0);
       });
     }),
   );

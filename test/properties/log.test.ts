@@ -1,12 +1,14 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
-import { checkNoDuplicateRecord } from '../../src/checkers/log/no-duplicate-record.ts';
-import { checkNoLostRecord } from '../../src/checkers/log/no-lost-record.ts';
-import { checkNoPhantomRecord } from '../../src/checkers/log/no-phantom-record.ts';
-import { checkOffsetAgreement } from '../../src/checkers/log/offset-agreement.ts';
-import { checkRecordOrder } from '../../src/checkers/log/record-order.ts';
 import type { History } from '../../src/history/history.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
+import {
+  checkNoDuplicateRecord,
+  checkNoLostRecord,
+  checkNoPhantomRecord,
+  checkOffsetAgreement,
+  checkRecordOrder,
+} from '../helpers/log.ts';
 import { Recording } from '../helpers/recording.ts';
 import { breaksOrder, duplicatesRecord, losesRecord, makesUpRecord, reusesOffset } from '../helpers/slow/log.ts';
 
@@ -60,7 +62,7 @@ class SlipperyLog {
     const from = Math.max(start, (this.#positions.get(name) ?? 0) + (slip === 5 ? 1 : slip === 6 ? -1 : 0));
     const found = (this.#logs.get(partition) ?? []).slice(from, from + count);
     this.#positions.set(name, from + found.length);
-    return found.map((value, nth) => [from + nth, value]);
+    return found.map((value, i) => [from + i, value]);
   }
 }
 
@@ -69,16 +71,16 @@ function record(turns: readonly Turn[]): History {
   const log = new SlipperyLog();
   const processes = Array.from({ length: CLIENTS }, (_, client) => client);
   const assignments = new Map<number, number>();
-  for (const [nth, { client, kind, partition, count, outcome, slip }] of turns.entries()) {
-    if (nth === Math.floor((3 * turns.length) / 4)) recording.final();
+  for (const [i, { client, kind, partition, count, outcome, slip }] of turns.entries()) {
+    if (i === Math.floor((3 * turns.length) / 4)) recording.final();
     const process = processes[client] ?? 0;
     if (kind === 'assign') {
-      assignments.set(process, nth);
+      assignments.set(process, i);
       recording.perform(process, 'assign', PARTITIONS, PARTITIONS, { 'seek-to-beginning?': true });
     } else if (kind === 'retain') {
       recording.observe('s1', 'log-start', { partition, start: log.retain(partition, count, slip), retained: 0 });
     } else if (kind === 'send') {
-      const values = Array.from({ length: count }, (_, at) => 2 * nth + at);
+      const values = Array.from({ length: count }, (_, at) => 2 * i + at);
       recording.invoke(
         process,
         'send',
@@ -109,6 +111,6 @@ test.each([
   ['made-up and aborted records', checkNoPhantomRecord, makesUpRecord],
   ['offsets used twice', checkOffsetAgreement, reusesOffset],
   ['order of sends and polls', checkRecordOrder, breaksOrder],
-] as const)('%s: by maps as by the definition', (_, check, isWrong) => {
+] as const)('%s: agrees with the definition', (_, check, isWrong) => {
   expectAgreement(HISTORIES, check, isWrong, 1_200);
 });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
-import { checkNoLostAddition } from '../../src/checkers/carts/no-lost-addition.ts';
-import { checkExactlyOnceViews } from '../../src/checkers/exactly-once/exactly-once-views.ts';
+import { checkNoLostAddition } from '../../src/models/dynamo/checks/no-lost-addition.ts';
+import { checkExactlyOnceViews } from '../../src/models/netflix/checks/exactly-once-views.ts';
 import { checkNoLostCommit } from '../../src/checkers/commits/no-lost-commit.ts';
 import type { History } from '../../src/history/history.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
@@ -32,22 +32,22 @@ function numbersBelow(end: number): number[] {
   return Array.from({ length: end }, (_, number) => number);
 }
 
-/** What an operation asks for, and what it finds when it succeeds. */
+/** An operation's request, and its result if it succeeds. */
 type Asked = readonly [f: string, value: unknown, found?: unknown];
 
 function record<Drawn>(drawn: readonly Turn<Drawn>[], ask: (drawn: Drawn, unique: number) => Asked): History {
   const recording = new Recording(['s1', 's2', 's3']);
   const open = new Map<number, unknown>();
   const processes = Array.from({ length: CLIENTS }, (_, client) => client);
-  for (const [nth, turn] of drawn.entries()) {
-    if (nth === Math.floor(drawn.length / 2)) recording.final();
+  for (const [i, turn] of drawn.entries()) {
+    if (i === Math.floor(drawn.length / 2)) recording.final();
     const process = processes[turn.client] ?? 0;
     if (open.has(turn.client)) {
       recording.complete(process, turn.outcome, turn.outcome === 'ok' ? open.get(turn.client) : undefined);
       open.delete(turn.client);
       if (turn.outcome === 'info') processes[turn.client] = process + CLIENTS;
     } else {
-      const [f, value, found = value] = ask(turn.drawn, nth);
+      const [f, value, found = value] = ask(turn.drawn, i);
       recording.invoke(process, f, value);
       open.set(turn.client, found);
     }
@@ -55,7 +55,7 @@ function record<Drawn>(drawn: readonly Turn<Drawn>[], ask: (drawn: Drawn, unique
   return recording.history();
 }
 
-test('lost items: by maps as by the definition', () => {
+test('lost items: agrees with the definition', () => {
   const drawn = fc.record({
     kind: fc.constantFrom('add', 'add', 'remove', 'cart', 'cart'),
     nth: fc.nat({ max: 23 }),
@@ -69,7 +69,7 @@ test('lost items: by maps as by the definition', () => {
   expectAgreement(histories(drawn, ask), checkNoLostAddition, losesItem, RUNS);
 });
 
-test('lost puts: by maps as by the definition', () => {
+test('lost puts: agrees with the definition', () => {
   const drawn = fc.record({
     isPut: fc.boolean(),
     key: fc.constantFrom('x', 'y'),
@@ -80,7 +80,7 @@ test('lost puts: by maps as by the definition', () => {
   expectAgreement(histories(drawn, ask), checkNoLostAddition, losesPut, RUNS);
 });
 
-test('lost and half-committed appends: by maps as by the definition', () => {
+test('lost and half-committed appends: agrees with the definition', () => {
   const micro = fc.record({
     isAppend: fc.boolean(),
     key: fc.constantFrom('x', 'y'),
@@ -88,8 +88,8 @@ test('lost and half-committed appends: by maps as by the definition', () => {
   });
   const ask = (micros: readonly { isAppend: boolean; key: string; seen: number[] }[], unique: number): Asked => [
     'txn',
-    micros.map(({ isAppend, key }, nth) => (isAppend ? ['append', key, 3 * unique + nth] : ['r', key, null])),
-    micros.map(({ isAppend, key, seen }, nth) => (isAppend ? ['append', key, 3 * unique + nth] : ['r', key, seen])),
+    micros.map(({ isAppend, key }, i) => (isAppend ? ['append', key, 3 * unique + i] : ['r', key, null])),
+    micros.map(({ isAppend, key, seen }, i) => (isAppend ? ['append', key, 3 * unique + i] : ['r', key, seen])),
   ];
   expectAgreement(
     histories(fc.array(micro, { minLength: 1, maxLength: 3 }), ask),
@@ -103,22 +103,22 @@ test('lost and half-committed appends: by maps as by the definition', () => {
 const viewing = fc.record({
   profile: fc.constantFrom('ada', 'ben'),
   outcome,
-  isStrayed: fc.nat({ max: 30 }).map((nth) => nth === 0),
+  isStrayed: fc.nat({ max: 30 }).map((i) => i === 0),
   times: fc.constantFrom(0, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 2),
   isReadAtOnce: fc.boolean(),
 });
 
-test('lost, repeated and phantom views: by maps as by the definition', () => {
+test('lost, repeated and phantom views: agrees with the definition', () => {
   const recorded = fc.array(viewing, { minLength: 2, maxLength: 8 }).map((viewings) => {
     const recording = new Recording();
     const listed: Record<string, string[]> = { ada: [], ben: [] };
     const read = (profile: string): void =>
       void recording.perform(0, 'activity', { profile }, { profile, views: [...(listed[profile] ?? [])] });
-    for (const [nth, { profile, outcome: type, isStrayed, times, isReadAtOnce }] of viewings.entries()) {
-      const view = `v${nth}`;
-      recording.invoke(nth + 1, 'play', { profile, view });
+    for (const [i, { profile, outcome: type, isStrayed, times, isReadAtOnce }] of viewings.entries()) {
+      const view = `v${i}`;
+      recording.invoke(i + 1, 'play', { profile, view });
       if (isReadAtOnce) read(profile);
-      recording.complete(nth + 1, type);
+      recording.complete(i + 1, type);
       const found = isStrayed ? 'ben' : profile;
       if (type !== 'fail' || isStrayed) listed[found]?.push(...Array.from({ length: times }, () => view));
     }

@@ -4,7 +4,7 @@ import type { Operation } from '../../src/history/operation.generated.ts';
 import {
   cleanHistory,
   drop,
-  expectJudged,
+  expectDetection,
   type Fields,
   linesOf,
   type Mutation,
@@ -62,7 +62,7 @@ const repeated = (history: History): number[] => {
 
 const isOfCharge = (a: Operation, b: Operation): boolean =>
   valueOf(a)['charge'] === valueOf(b)['charge'] && valueOf(a)['sequence'] !== valueOf(b)['sequence'];
-/** Numbers stay where they are: an application that is stated under a known number is no new one. */
+/** Numbers stay in place: an application reported under a known number is not a new one. */
 const swapEvents = (fits: (a: Operation, b: Operation) => boolean): Pick<Mutation, 'at' | 'apply'> =>
   swapWithNext((a, b) => a.f === 'event-applied' && fits(a, b));
 
@@ -96,7 +96,7 @@ const MUTATIONS: readonly Mutation[] = [
     guarantee: 'exactly-once-charge',
     ...ANOMALY,
     at: captures,
-    // Some orders are asked for again with a cent more, by mistake, so a whole unit.
+    // Some orders are accidentally repeated with one more cent, so this adds a whole unit.
     apply: withFields(({ amount }) => ({ amount: Number(amount) + 100 })),
   },
   {
@@ -128,7 +128,7 @@ const MUTATIONS: readonly Mutation[] = [
     guarantee: 'ledger-agreement',
     ...ANOMALY,
     at: readings,
-    apply: withFields(({ entries }) => ({ entries: (entries as Entries).filter((_, nth) => nth !== 1) })),
+    apply: withFields(({ entries }) => ({ entries: (entries as Entries).filter((_, i) => i !== 1) })),
   },
   {
     name: 'two entries change places in a reading',
@@ -165,7 +165,7 @@ const MUTATIONS: readonly Mutation[] = [
     apply: withFields(() => ({ charge: 'ch_other' })),
   },
   {
-    name: 'an answer names another amount than was asked for',
+    name: 'an answer names a different amount than was requested',
     guarantee: 'idempotent-replies',
     ...ANOMALY,
     at: successes,
@@ -176,6 +176,6 @@ const MUTATIONS: readonly Mutation[] = [
 describe('a charge history with one change', () => {
   test.each(MUTATIONS)('$name', (mutation) => {
     expect.hasAssertions();
-    expectJudged(HISTORY, mutation);
+    expectDetection(HISTORY, mutation);
   });
 });

@@ -4,7 +4,7 @@ import type { Operation } from '../../src/history/operation.generated.ts';
 import {
   cleanHistory,
   drop,
-  expectJudged,
+  expectDetection,
   type Fields,
   fieldsAt,
   linesOf,
@@ -113,7 +113,7 @@ const MUTATIONS: readonly Mutation[] = [
     ...ANOMALY,
     ...swapWithNext((a, b) => a.f === 'send' && a.type === 'ok' && b.type === 'ok'),
     apply: (lines, at) => {
-      const other = lines.find(({ f, type }, nth) => nth > at && f === 'send' && type === 'ok');
+      const other = lines.find(({ f, type }, i) => i > at && f === 'send' && type === 'ok');
       const [id] = ((other?.value ?? {}) as { ids?: readonly string[] }).ids ?? [];
       return withFields(({ ids }) => ({ ids: [id, ...(ids as readonly string[]).slice(1)] }))(lines, at);
     },
@@ -123,6 +123,6 @@ const MUTATIONS: readonly Mutation[] = [
 describe('a history of messages with one change', () => {
   test.each(MUTATIONS)('$name', (mutation) => {
     expect.hasAssertions();
-    expectJudged(HISTORY, mutation);
+    expectDetection(HISTORY, mutation);
   });
 });

@@ -4,7 +4,7 @@ import type { Operation } from '../../src/history/operation.generated.ts';
 import {
   cleanHistory,
   drop,
-  expectJudged,
+  expectDetection,
   type Fields,
   fieldsAt,
   linesOf,
@@ -118,13 +118,13 @@ const MUTATIONS: readonly Mutation[] = [
         line.type === 'fail' && /^reservation is (sold|cancelled|expired)/.test(String(line['error']));
       return [...linesOf(history, 'confirm', isOver), ...linesOf(history, 'cancel', isOver)];
     },
-    apply: (lines, at) => lines.map((line, nth) => (nth === at ? { ...line, type: 'ok' as const } : line)),
+    apply: (lines, at) => lines.map((line, i) => (i === at ? { ...line, type: 'ok' as const } : line)),
   },
 ];
 
 describe('a history of reservations with one change', () => {
   test.each(MUTATIONS)('$name', (mutation) => {
     expect.hasAssertions();
-    expectJudged(HISTORY, mutation);
+    expectDetection(HISTORY, mutation);
   });
 });

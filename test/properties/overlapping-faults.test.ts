@@ -2,13 +2,14 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { drawFault, type FaultField } from '../../src/nemesis/draw-fault.ts';
 import type { Fault, FaultKind } from '../../src/nemesis/faults/catalogue.ts';
-import { presetNamed } from '../../src/nemesis/preset.ts';
 import { Random } from '../../src/workloads/random.ts';
 import { type Field, fieldUnder, stateOf } from '../helpers/nemesis.ts';
 import { topologyOf } from '../helpers/topology.ts';
+import { presetNamed } from '../helpers/bundled.ts';
+import { scaled } from '../helpers/scale.ts';
 
 const { kinds, rareKinds } = presetNamed('everything');
-/** What these do to a clock stays by design: nobody but its own time service takes it back. */
+/** The effect of these on a clock is permanent by design: only its time service corrects it. */
 const LASTING: readonly FaultKind[] = ['clock-jump', 'leap-second'];
 const ALL: readonly FaultKind[] = [...kinds, ...rareKinds, 'clock-uncertainty'];
 const KINDS = ALL.filter((kind) => !LASTING.includes(kind));
@@ -33,8 +34,8 @@ const anyFault = fc.record({
 const anyFaults: fc.Arbitrary<readonly Fault[]> = fc
   .array(anyFault, { minLength: 2, maxLength: 8 })
   .map((drawn) =>
-    drawn.map(({ kind, seed, ...interval }, nth) =>
-      drawFault(new Random(String(seed)), kind, { id: nth + 1, ...interval }, SCOPES, field),
+    drawn.map(({ kind, seed, ...interval }, i) =>
+      drawFault(new Random(String(seed)), kind, { id: i + 1, ...interval }, SCOPES, field),
     ),
   );
 
@@ -62,7 +63,7 @@ test('faults that overlap leave nothing behind, in whatever order they end', () 
       healed.simulation.kernel.runUntil(healed.simulation.kernel.nowMicros + 10_000);
       expect(isSynced).toBe(true);
     }),
-    { numRuns: 150 },
+    { numRuns: scaled(150) },
   );
 });
 
@@ -76,6 +77,6 @@ test('where only a core heals, overlapping faults leave nothing behind on it', (
       expect(stateOf(healed, whole)).toEqual(untouched);
       for (const server of core) expect(healed.isAnswered('c1', server)).toBe(true);
     }),
-    { numRuns: 60 },
+    { numRuns: scaled(60) },
   );
 });

@@ -10,20 +10,22 @@ import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { callsOf } from '../helpers/linearizability/validate-certificate.ts';
 import { columnsOf } from '../../src/history/columns.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
-const HISTORIES = 1_000;
-const FEWEST_VIOLATIONS = 25;
+const HISTORIES = scaled(1_000);
+const MIN_VIOLATIONS = scaled(25);
 
-/** Texts that are appended twice: reads that are not named may tell them apart. */
+/** Strings that are appended twice may be distinguished by reads that the witness omits. */
 const blurred: ReadonlySet<string> = new Set(['key-value, repeated texts', 'key-value, confusable texts']);
 
 const decidable = subjects.filter(({ spec, name }) => specOf(spec).fast !== undefined && !blurred.has(name));
 
-describe('what a polynomial checker names of a violation has no order by itself', () => {
+describe('the calls that a polynomial checker cites are not linearizable by themselves', () => {
   test.each(decidable)('$name', ({ spec: name, subject }) => {
     const spec = specOf(name);
     let violations = 0;
-    for (let seed = 0; seed < HISTORIES; seed++) {
+    for (const seed of seeds(HISTORIES, 0)) {
       const history = randomHistory(subject, shapeOf(seed), seed);
       const columns = columnsOf(history);
       const [partition] = partitionCalls(columns, spec, undefined).partitions;
@@ -42,6 +44,6 @@ describe('what a polynomial checker names of a violation has no order by itself'
       });
       expect(hasOrder(spec, [{ state: spec.initial, left }]), `seed ${seed}: ${JSON.stringify(found)}`).toBe(false);
     }
-    expect(violations).toBeGreaterThan(FEWEST_VIOLATIONS);
+    expect(violations).toBeGreaterThan(MIN_VIOLATIONS);
   });
 });

@@ -6,13 +6,15 @@ import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts'
 import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { faultOf } from '../helpers/linearizability/validate-certificate.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
-const HISTORIES = 400;
+const HISTORIES = scaled(400);
 
-describe('the second opinion is the first one, and its order is possible', () => {
+describe('Porcupine agrees with the built-in checker, and its order is valid', () => {
   test.each(subjects)('$name', ({ spec, subject }) => {
     const seen = { holds: 0, violated: 0 };
-    for (let seed = 0; seed < HISTORIES; seed++) {
+    for (const seed of seeds(HISTORIES, 0)) {
       const history = randomHistory(subject, shapeOf(seed), seed);
       const { verdict } = checkWithPorcupine(history, { spec });
       if (verdict.verdict === 'unknown') throw new Error(`seed ${seed}: ${verdict.reason}`);

@@ -7,9 +7,11 @@ import { shapeOf } from '../helpers/linearizability/compare-with-brute-force.ts'
 import { randomHistory } from '../helpers/linearizability/random-history.ts';
 import { subjects } from '../helpers/linearizability/subjects.ts';
 import { callsOf } from '../helpers/linearizability/validate-certificate.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
-const HISTORIES = 400;
-const FEWEST_LEFT_OUT = 100;
+const HISTORIES = scaled(400);
+const MIN_LEFT_OUT = scaled(100);
 
 const separable = subjects.filter(({ spec: name }) => {
   const spec = specOf(name);
@@ -20,7 +22,7 @@ describe('an allowed sequence without one of its values stays allowed', () => {
   test.each(separable)('$name', ({ spec: name, subject }) => {
     const spec = specOf(name);
     let leftOut = 0;
-    for (let seed = 0; seed < HISTORIES; seed++) {
+    for (const seed of seeds(HISTORIES, 0)) {
       const history = randomHistory(subject, shapeOf(seed), seed);
       const verdict = checkLinearizability(history, { spec });
       if (verdict.verdict !== 'holds' || verdict.certificate?.kind !== 'linearization') continue;
@@ -35,7 +37,7 @@ describe('an allowed sequence without one of its values stays allowed', () => {
         expect(isAllowedWithout(spec, values, sequence, value), `seed ${seed}, ${canonicalText(value)}`).toBe(true);
       }
     }
-    expect(leftOut).toBeGreaterThan(FEWEST_LEFT_OUT);
+    expect(leftOut).toBeGreaterThan(MIN_LEFT_OUT);
   });
 });
 

@@ -8,7 +8,7 @@ import {
 import type { History } from '../../src/history/history.ts';
 import { expectAgreement } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
-import { checkStaleness, type StalenessBound } from '../../src/checkers/staleness/check-staleness.ts';
+import { checkStaleness } from '../../src/checkers/staleness/check-staleness.ts';
 
 /**
  * Each event begins an operation of its process, or ends it. A read returns any value whose write has begun, or none.
@@ -26,10 +26,10 @@ const histories = fc
     const recording = new Recording();
     const values: Record<string, unknown[]> = { x: [], y: [] };
     const open = new Map<number, readonly [f: string, key: string]>();
-    events.forEach(([process, f, key, age], nth) => {
+    events.forEach(([process, f, key, age], i) => {
       const begun = open.get(process);
       if (begun === undefined) {
-        const value = isRead(f) || f === 'delete' ? null : nth;
+        const value = isRead(f) || f === 'delete' ? null : i;
         open.set(process, [f, key]);
         if (!isRead(f)) values[key]!.unshift(value);
         recording.invoke(process, f, [key, f === 'cas' ? [values[key]![1] ?? null, value] : value]);
@@ -103,7 +103,7 @@ function isBroken(guarantee: SessionGuarantee, history: History): boolean {
     );
 }
 
-test.each(SESSION_GUARANTEES)('%s: in one pass as by all pairs and triples of operations', (guarantee) => {
+test.each(SESSION_GUARANTEES)('%s: one pass agrees with comparing all pairs and triples of operations', (guarantee) => {
   expectAgreement(
     histories,
     (history) => checkSessionGuarantees(history)[guarantee],
@@ -112,8 +112,8 @@ test.each(SESSION_GUARANTEES)('%s: in one pass as by all pairs and triples of op
   );
 });
 
-test.each<StalenessBound>([{ versions: 0 }, { versions: 1 }, { micros: 5_000 }])(
-  'staleness within %j: in one pass as by all pairs of operations',
+test.each<{ versions: number } | { micros: number }>([{ versions: 0 }, { versions: 1 }, { micros: 5_000 }])(
+  'staleness within %j: one pass agrees with comparing all pairs of operations',
   (bound) => {
     // Lines are a millisecond apart.
     const [versions, lines] = 'versions' in bound ? [bound.versions, 0] : [0, bound.micros / 1000];
@@ -135,6 +135,6 @@ test.each<StalenessBound>([{ versions: 0 }, { versions: 1 }, { micros: 5_000 }])
             )),
       );
     };
-    expectAgreement(histories, (history) => checkStaleness(history, bound), isWrong, 2_000);
+    expectAgreement(histories, (history) => checkStaleness(history, { bound }), isWrong, 2_000);
   },
 );

@@ -1,10 +1,10 @@
 // Checks of what servers state about their own steps, each against its definition written out.
 import fc from 'fast-check';
 import { test } from 'vitest';
-import { checkTwoPhaseCommit } from '../../src/checkers/commits/two-phase-commit.ts';
-import { checkConfiguredReplication } from '../../src/checkers/convergence/configured-replication.ts';
-import { checkSessionIsolation } from '../../src/checkers/delivery/session-isolation.ts';
-import { EXTERNAL_CONSISTENCY } from '../../src/checkers/external-consistency/external-consistency.ts';
+import { checkTwoPhaseCommit } from '../../src/models/spanner/checks/two-phase-commit.ts';
+import { checkConfiguredReplication } from '../../src/models/dynamo/checks/configured-replication.ts';
+import { checkSessionIsolation } from '../../src/models/whatsapp/checks/session-isolation.ts';
+import { externalConsistency } from '../../src/checkers/external-consistency/external-consistency.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
 
@@ -33,8 +33,8 @@ function withoutRepetitions<T extends { group: string; id: string; step: string 
 }
 
 test('broken-lock: two undecided transactions share a key that one writes, and the earlier one is prepared', () => {
-  expectSameAnomaly('broken-lock', commitSteps, checkSteps, (stated) =>
-    withoutRepetitions(stated).some((later, at, steps) => {
+  expectSameAnomaly('broken-lock', commitSteps, checkSteps, (reported) =>
+    withoutRepetitions(reported).some((later, at, steps) => {
       const before = steps.slice(0, at);
       return before.some((holder) => {
         const both = [holder, later];
@@ -48,8 +48,8 @@ test('broken-lock: two undecided transactions share a key that one writes, and t
 });
 
 test('unfounded-outcome: an ending is not that of the first decision before it', () => {
-  expectSameAnomaly('unfounded-outcome', commitSteps, checkSteps, (stated) =>
-    withoutRepetitions(stated).some((end, at, steps) => {
+  expectSameAnomaly('unfounded-outcome', commitSteps, checkSteps, (reported) =>
+    withoutRepetitions(reported).some((end, at, steps) => {
       const decision = steps.slice(0, at).find(({ step, id }) => step === 'decide' && id === end.id);
       return end.step === 'end' && (decision === undefined || decision.timestamp !== end.timestamp);
     }),
@@ -96,14 +96,12 @@ test('commit-below-prepare: a successful commit is below one of its prepares', (
     fc.array(commit, { maxLength: 5 }),
     (commits) => {
       const recording = new Recording();
-      commits.forEach(({ outcome, offsets }, nth) => {
-        const commitTimestamp = 10 * (nth + 1);
+      commits.forEach(({ outcome, offsets }, i) => {
+        const commitTimestamp = 10 * (i + 1);
         const prepareTimestamps = offsets.map((offset) => commitTimestamp + offset);
-        recording
-          .invoke(nth, 'write', ['x', nth])
-          .complete(nth, outcome, undefined, { commitTimestamp, prepareTimestamps });
+        recording.invoke(i, 'write', ['x', i]).complete(i, outcome, undefined, { commitTimestamp, prepareTimestamps });
       });
-      return EXTERNAL_CONSISTENCY.check(recording.history());
+      return externalConsistency({ read: 'read', write: 'write' }).check(recording.history());
     },
     (commits) => commits.some(({ outcome, offsets }) => outcome === 'ok' && offsets.some((offset) => offset > 0)),
   );

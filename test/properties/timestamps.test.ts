@@ -7,6 +7,7 @@ import type { Verdict } from '../../src/checkers/verdict.ts';
 import { History } from '../../src/history/history.ts';
 import type { Operation } from '../../src/history/operation.generated.ts';
 import { timeline, type Step } from '../helpers/timeline.ts';
+import { scaled } from '../helpers/scale.ts';
 
 type Access = readonly [f: string, key: string, value: unknown];
 type Level = 'serializable' | 'strict-serializable' | 'snapshot-isolation' | 'strong-snapshot-isolation';
@@ -17,7 +18,7 @@ interface Draft {
   readonly start: number;
   readonly duration: number;
   readonly fate: 'ok' | 'info' | 'fail';
-  readonly accesses: readonly { readonly isRead: boolean; readonly key: 'x' | 'y'; readonly mistake: number }[];
+  readonly accesses: readonly { readonly isRead: boolean; readonly key: 'x' | 'y'; readonly bug: number }[];
 }
 
 interface Placed {
@@ -38,7 +39,7 @@ function drafts(...fates: readonly Draft['fate'][]): fc.Arbitrary<readonly Draft
   const access = fc.record({
     isRead: fc.boolean(),
     key: fc.constantFrom('x' as const, 'y' as const),
-    mistake: fc.nat(14),
+    bug: fc.nat(14),
   });
   return fc.array(
     fc.record({
@@ -53,7 +54,7 @@ function drafts(...fates: readonly Draft['fate'][]): fc.Arbitrary<readonly Draft
   );
 }
 
-/** Starts at even timestamps and commits at odd ones of its own; every write is unique, and every read right but for mistakes. */
+/** Starts at even timestamps and commits at odd ones of its own; every write is unique, and every read right but for bugs. */
 function place(all: readonly Draft[], base: 'serializable' | 'snapshot-isolation', isList: boolean): Placed[] {
   const bare = all.map((draft, t): Placed => {
     const start = 20 * draft.start;
@@ -67,9 +68,9 @@ function place(all: readonly Draft[], base: 'serializable' | 'snapshot-isolation
     accesses: one.accesses.map((access, i): Access => {
       if (access[0] !== 'r') return access;
       const right = expected(bare, one, i, base, isList);
-      const { mistake } = one.draft.accesses[i]!;
-      if (mistake > 1) return ['r', access[1], right];
-      const near = isList ? (right as unknown[]).slice(0, -1) : mistake === 0 ? null : 11;
+      const { bug } = one.draft.accesses[i]!;
+      if (bug > 1) return ['r', access[1], right];
+      const near = isList ? (right as unknown[]).slice(0, -1) : bug === 0 ? null : 11;
       return ['r', access[1], near];
     }),
   }));
@@ -89,7 +90,7 @@ function expected(all: readonly Placed[], one: Placed, place: number, base: stri
   return isList ? values : (values.at(-1) ?? null);
 }
 
-/** The slow twin, for acknowledged transactions only. */
+/** The reference implementation, for acknowledged transactions only. */
 function isAllowed(all: readonly Placed[], level: Level, isList: boolean): boolean {
   const base = level.endsWith('serializable') ? 'serializable' : 'snapshot-isolation';
   const right = all.every((one) =>
@@ -139,18 +140,18 @@ function watch({ operations }: History, level: Level, lags: readonly number[]): 
 }
 
 describe.each([true, false])('levels by timestamps (lists: %s)', (isList) => {
-  it('are decided as their definitions say', () => {
+  it('agree with their definitions', () => {
     fc.assert(
       fc.property(drafts('ok'), fc.constantFrom(...LEVELS), (all, level) => {
         const placed = place(all, level.endsWith('serializable') ? 'serializable' : 'snapshot-isolation', isList);
         const { verdict } = checkTimestamps(toHistory(placed), { level });
         expect({ level, verdict }).toEqual({ level, verdict: isAllowed(placed, level, isList) ? 'holds' : 'violated' });
       }),
-      { numRuns: 1500 },
+      { numRuns: scaled(1500) },
     );
   });
 
-  it('are decided alike while the history grows, whatever the watermark', () => {
+  it('get the same verdict online, whatever the watermark', () => {
     const lags = fc.array(fc.nat(3), { minLength: 1, maxLength: 4 });
     fc.assert(
       fc.property(drafts('ok', 'ok', 'ok', 'info', 'fail'), fc.constantFrom(...LEVELS), lags, (all, level, lag) => {
@@ -161,11 +162,11 @@ describe.each([true, false])('levels by timestamps (lists: %s)', (isList) => {
         if (verdict !== 'vacuous')
           expect({ level, holds: watch(history, level, lag) }).toEqual({ level, holds: verdict === 'holds' });
       }),
-      { numRuns: 1500 },
+      { numRuns: scaled(1500) },
     );
   });
 
-  it('say the same when timestamps are beyond 2^53', () => {
+  it('give the same verdicts for timestamps beyond 2^53', () => {
     fc.assert(
       fc.property(drafts('ok', 'ok', 'ok', 'info', 'fail'), fc.constantFrom(...LEVELS), (all, level) => {
         const base = level.endsWith('serializable') ? 'serializable' : 'snapshot-isolation';
@@ -174,7 +175,7 @@ describe.each([true, false])('levels by timestamps (lists: %s)', (isList) => {
         expect(textOf(checkTimestamps(late, { level }))).toBe(textOf(checkTimestamps(history, { level })));
         expect(textOf(checkExternalConsistency(late))).toBe(textOf(checkExternalConsistency(history)));
       }),
-      { numRuns: 500 },
+      { numRuns: scaled(500) },
     );
   });
 });
@@ -192,5 +193,6 @@ function delay(operation: Operation): Operation {
 
 /** What a verdict says, with late timestamps as early ones. */
 function textOf(verdict: Verdict): string {
-  return JSON.stringify(verdict).replaceAll(/\d{19}/g, (digits) => String(BigInt(digits) - DELAY));
+  const text = JSON.stringify(verdict, (name, value: unknown) => (name === 'parts' ? undefined : value));
+  return text.replaceAll(/\d{19}/g, (digits) => `${BigInt(digits) - DELAY} µs`);
 }

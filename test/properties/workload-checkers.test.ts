@@ -18,7 +18,7 @@ function during({ from, length }: { from: number; length: number }): { from: num
 }
 
 describe('workload checkers', () => {
-  it('a long fork is what comparing all pairs of reads finds, and what prefix consistency forbids', () => {
+  it('long forks agree with a comparison of all pairs of reads, and with prefix consistency', () => {
     const read = fc.array(fc.boolean(), { minLength: 3, maxLength: 3 });
     fc.assert(
       fc.property(fc.array(read, { minLength: 2, maxLength: 5 }), (reads) => {
@@ -32,14 +32,14 @@ describe('workload checkers', () => {
           a.every((saw, k) => !saw || b[k] === true);
         const forked = reads.some((a) => reads.some((b) => !within(a, b) && !within(b, a)));
         expect(checkLongFork(history).verdict === 'violated').toBe(forked);
-        const prefix = checkIsolation(history, { level: 'prefix', workload: 'rw-register', onlyAsked: true });
+        const prefix = checkIsolation(history, { level: 'prefix', workload: 'rw-register', onlyRequested: true });
         expect(prefix.verdict === 'violated').toBe(forked);
       }),
       { numRuns: 150 },
     );
   });
 
-  it('a causal reverse is what comparing all pairs of rows finds', () => {
+  it('causal reverses agree with a comparison of all pairs of rows', () => {
     const row = fc.record({
       span,
       outcome: fc.constantFrom('ok' as const, 'ok' as const, 'info' as const),
@@ -65,7 +65,7 @@ describe('workload checkers', () => {
     );
   });
 
-  it('a balance is explained exactly when some choice of transfers makes it', () => {
+  it('a balance is explained exactly when some choice of transfers produces it', () => {
     const transfer = fc.record({ span, amount: fc.integer({ min: 1, max: 4 }), isKnown: fc.boolean() });
     fc.assert(
       fc.property(
@@ -101,7 +101,7 @@ describe('workload checkers', () => {
               })
             );
           });
-          if (verdict.verdict === 'vacuous') expect(transfers).toEqual([]);
+          if (verdict.verdict === 'vacuous') expect(transfers.filter(({ isKnown }) => isKnown)).toEqual([]);
           else if (moved >= 0) expect(verdict.verdict === 'violated').toBe(!explained);
         },
       ),
@@ -109,7 +109,7 @@ describe('workload checkers', () => {
     );
   });
 
-  it('balances beyond 2^53 are judged as those of small accounts', () => {
+  it('balances beyond 2^53 are checked like small ones', () => {
     const reading = fc.record({
       from: fc.nat(12),
       a: fc.integer({ min: -2, max: 9 }),

@@ -1,6 +1,6 @@
 import type { Reporter, TestCase, TestModule, Vitest } from 'vitest/node';
 
-/** Lists the tests that were skipped, each with its reason: what was not tested must not look as if it had passed. */
+/** Lists skipped tests with their reasons, so that they are not mistaken for passes. */
 export default class SkipReporter implements Reporter {
   #isFiltered = false;
 

@@ -7,7 +7,7 @@ import { History } from '../../../src/history/history.ts';
 import type { Operation as Line } from '../../../src/history/operation.generated.ts';
 import type { ModelHistory } from './history-line.ts';
 
-/** Porcupine's register, in which a `cas` that found another value says so. */
+/** Porcupine's register, in which a `cas` reports whether it found the expected value. */
 const observedCas: Spec<number | null> = {
   name: 'observed-cas',
   operations: ['read', 'write', 'cas'],
@@ -21,7 +21,7 @@ const observedCas: Spec<number | null> = {
   },
 };
 
-/** The verdict of capcheck's own checkers, in Porcupine's words. */
+/** The verdict of capcheck's own checkers, in Porcupine's terms. */
 export function checkByEngine(history: ModelHistory, stepBudget: number): 'Ok' | 'Illegal' | 'Unknown' {
   const { verdict } = checkLinearizability(linesOf(history), { ...optionsFor(history), stepBudget, explain: false });
   if (verdict === 'unknown') return 'Unknown';
@@ -33,7 +33,7 @@ function optionsFor({ model }: ModelHistory): Parameters<typeof checkLinearizabi
   return model === 'kv' ? { spec: 'key-value', initial: '', independent: true } : { spec: observedCas };
 }
 
-/** Calls and returns in the order of their times; of one time, calls first, for Porcupine's intervals are closed. */
+/** Calls and returns in time order. On a tie calls come first, because Porcupine's intervals are closed. */
 function linesOf(history: ModelHistory): History {
   const events = history.operations.flatMap((operation: Operation<unknown, unknown>, process) => {
     const values = valuesOf(history.model, operation);
@@ -41,7 +41,7 @@ function linesOf(history: ModelHistory): History {
       {
         time: Number(operation.call),
         isReturn: 0,
-        line: { process, type: 'invoke', f: values.f, value: values.asked },
+        line: { process, type: 'invoke', f: values.f, value: values.requested },
       },
       { time: Number(operation.return), isReturn: 1, line: { process, type: 'ok', f: values.f, value: values.seen } },
     ] as const;
@@ -53,9 +53,11 @@ function linesOf(history: ModelHistory): History {
 function valuesOf(
   model: ModelHistory['model'],
   { input, output }: Operation<unknown, unknown>,
-): { readonly f: string; readonly asked: unknown; readonly seen: unknown } {
+): { readonly f: string; readonly requested: unknown; readonly seen: unknown } {
   const { kind: f, key, value = null } = input as { kind: string; key?: string; value?: unknown };
-  if (model === 'cas-register') return { f, asked: input, seen: output };
-  if (model === 'register') return { f, asked: value, seen: f === 'read' ? output : value };
-  return f === 'get' ? { f, asked: [key, null], seen: [key, output] } : { f, asked: [key, value], seen: [key, value] };
+  if (model === 'cas-register') return { f, requested: input, seen: output };
+  if (model === 'register') return { f, requested: value, seen: f === 'read' ? output : value };
+  return f === 'get'
+    ? { f, requested: [key, null], seen: [key, output] }
+    : { f, requested: [key, value], seen: [key, value] };
 }

@@ -4,7 +4,7 @@ import { parseKeyValueLog } from '../../../vendor/porcupine-ts/test/corpus/key-v
 import { readCorpusFile, readCorpusManifest } from '../../../vendor/porcupine-ts/test/corpus/porcupine-corpus.ts';
 import type { ModelHistory } from './history-line.ts';
 
-/** The histories of the corpus by file name, with places in the file as times. */
+/** The histories of the corpus by file name, with positions in the file as times. */
 export function readCorpusHistories(): Map<string, ModelHistory> {
   return new Map(
     readCorpusManifest().map(({ file, format }): [string, ModelHistory] => {

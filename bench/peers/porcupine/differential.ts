@@ -1,4 +1,5 @@
-// Compares the port, and capcheck's own checkers, with Porcupine: `npx tsx bench/peers/porcupine/differential.ts [random] [mutated] [seed]`.
+// Compares the port, and capcheck's own checkers, with Porcupine.
+// Run: npm run bench -- porcupine-differential [random] [mutated] [seed]
 import seedrandom from 'seedrandom';
 import { hasCorpus } from '../../../vendor/porcupine-ts/test/corpus/porcupine-corpus.ts';
 import { checkByEngine } from './check-by-engine.ts';
@@ -9,7 +10,7 @@ import { mutateHistory } from './mutated-history.ts';
 import { checkWithPorcupine } from './peer.ts';
 import { type Draw, randomHistory } from './random-histories.ts';
 
-/** A history that needs more is counted as undecided: a mutated one may need more memory than there is. */
+/** A history that exceeds this budget counts as undecided: a mutated one could exhaust memory. */
 const STEP_BUDGET = 2_000_000;
 
 const [randomCount = '20000', mutatedCount = '1000', seed = 'porcupine'] = process.argv.slice(2);
@@ -33,7 +34,7 @@ const opinions = {
   port: new Map([...histories].map(([id, history]) => [id, checkHistory(history, { stepBudget: STEP_BUDGET })])),
   engine: new Map([...histories].map(([id, history]) => [id, checkByEngine(history, STEP_BUDGET)])),
 };
-// What the port can't decide, Porcupine may need more memory for than there is.
+// Porcupine could run out of memory on a history that the port cannot decide.
 const decided = new Map([...histories].filter(([id]) => opinions.port.get(id) !== 'Unknown'));
 const counts = { Ok: 0, Illegal: 0, Unknown: 0, differences: 0 };
 for (const { id, result } of checkWithPorcupine(decided)) {

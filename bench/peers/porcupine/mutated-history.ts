@@ -3,10 +3,10 @@ import type { ModelHistory } from './history-line.ts';
 import type { Draw } from './random-histories.ts';
 
 const MUTATIONS_MAX = 4;
-/** How far an end of an interval is moved, in places of the file. */
+/** Maximum distance by which an interval's endpoint moves, in file positions. */
 const SHIFT_MAX = 12;
 
-/** The history with one to four small changes, each of which leaves every call its return. */
+/** Applies one to four small mutations to a history. Every call keeps its return. */
 export function mutateHistory(history: ModelHistory, draw: Draw): ModelHistory {
   switch (history.model) {
     case 'register':

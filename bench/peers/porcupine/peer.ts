@@ -3,9 +3,10 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { packageFile } from '../../../src/package-files.ts';
 import { formatHistoryLine, type ModelHistory } from './history-line.ts';
 
-/** What Porcupine says of one history. */
+/** Porcupine's result for one history. */
 export interface PeerVerdict {
   readonly id: string;
   readonly result: 'Ok' | 'Illegal' | 'Unknown';
@@ -16,7 +17,7 @@ export interface PeerVerdict {
   readonly cpuMicros: number;
 }
 
-/** A history as text that comes in pieces, for one may be longer than the longest string. */
+/** A history as chunks of text, since it may exceed the maximum string length. */
 export interface PeerHistory {
   readonly id: string;
   readonly lines: Iterable<string>;
@@ -25,15 +26,15 @@ export interface PeerHistory {
 export interface PeerOptions {
   /** How often each history is checked. */
   readonly repeat: number;
-  /** No check takes longer; its verdict is then `Unknown`. */
+  /** Timeout of each check, after which its verdict is `Unknown`. */
   readonly timeoutSeconds: number;
 }
 
 /**
- * Builds the Go program and lets it check all histories; the verdicts are in the order of the histories.
+ * Builds the Go program and checks all histories with it; the verdicts are in the order of the histories.
  *
  * @param repeat how often each history is checked
- * @throws Error when the program cannot be built, or does not answer for every history
+ * @throws Error when the program cannot be built, or does not return a verdict for every history
  */
 export function checkWithPorcupine(histories: ReadonlyMap<string, ModelHistory>, repeat = 1): PeerVerdict[] {
   const lines = [...histories].map(([id, history]) => ({ id, lines: [formatHistoryLine(id, history), '\n'] }));
@@ -62,7 +63,7 @@ export function runPorcupine(histories: readonly PeerHistory[], options: PeerOpt
 
 const GO = 'go';
 
-/** Whether there is a `go` here to build the program with. */
+/** Whether `go` is available to build the program. */
 export function canRunGo(): boolean {
   return spawnSync(GO, ['version']).status === 0;
 }
@@ -83,12 +84,12 @@ function writePieces(path: string, histories: readonly PeerHistory[]): void {
 
 function run(command: string, options: readonly string[], input: number | 'ignore'): string {
   const { status, stdout, stderr, error } = spawnSync(command, options, {
-    cwd: fileURLToPath(new URL('.', import.meta.url)),
+    cwd: fileURLToPath(packageFile('bench/peers/porcupine/')),
     stdio: [input, 'pipe', 'pipe'],
     encoding: 'utf8',
     maxBuffer: 1 << 30,
   });
   if (error) throw error;
-  if (status !== 0) throw new Error(`${command} ${options.join(' ')} ended with ${status}: ${stderr}`);
+  if (status !== 0) throw new Error(`${command} ${options.join(' ')} exited with ${status}: ${stderr}`);
   return stdout;
 }

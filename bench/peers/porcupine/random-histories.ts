@@ -4,16 +4,15 @@ import type { KeyValueInput } from '../../../vendor/porcupine-ts/test/models/key
 import type { RegisterInput } from '../../../vendor/porcupine-ts/test/models/register.ts';
 import type { ModelHistory } from './history-line.ts';
 
-/** A whole number from 0 up to, not including, `limit`. */
+/** An integer in [0, `limit`). */
 export type Draw = (limit: number) => number;
 
 const OPERATIONS_MAX = 24;
 const CLIENTS_MAX = 6;
 
 /**
- * A history of clients that work one operation after the other on one correct object: each operation takes effect at a
- * random point of its interval. With a chance of one half, one to three outputs are then drawn anew, so that both
- * verdicts are common.
+ * A history of sequential clients on one correct object: each operation takes effect at a random point in its interval.
+ * With probability 1/2, one to three outputs are then redrawn, so that both verdicts are common.
  */
 export function randomHistory(draw: Draw): ModelHistory {
   const corrupt = draw(2) === 0 ? 1 + draw(3) : 0;
@@ -27,7 +26,7 @@ export function randomHistory(draw: Draw): ModelHistory {
   }
 }
 
-/** An object under test: draws inputs, answers them correctly, and draws answers. */
+/** An object under test: draws inputs, computes correct outputs, and draws random outputs. */
 interface TestObject<I, O> {
   drawInput(): I;
   apply(input: I): O;
@@ -43,7 +42,7 @@ function randomOperations<I, O>(draw: Draw, object: TestObject<I, O>, corrupt: n
     const call = free[clientId]! + draw(4);
     const effect = call + draw(6);
     const returned = effect + draw(6);
-    // One more, for a client's operations must not touch: they would be concurrent.
+    // Add one: a client's operations must not touch, or they would be concurrent.
     free[clientId] = returned + 1;
     return { clientId, input: object.drawInput(), call, returned, effect };
   });

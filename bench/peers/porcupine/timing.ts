@@ -1,4 +1,5 @@
-// Check times of the port and of Porcupine on the corpus: `npx tsx bench/peers/porcupine/timing.ts [rounds]`.
+// Check times of the port and of Porcupine on the corpus.
+// Run: npm run bench -- porcupine-timing [rounds]
 import { checkHistory } from './check-history.ts';
 import { readCorpusHistories } from './corpus-histories.ts';
 import { checkWithPorcupine } from './peer.ts';

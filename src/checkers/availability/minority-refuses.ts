@@ -1,56 +1,66 @@
-import type { Guarantee } from '../guarantee.ts';
+import { classOf } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import { sentence } from '../../text/sentence.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { describeInvocation, indicesOf } from '../describe.ts';
+import type { Guarantee } from '../guarantee.ts';
 import { longestLeaseMicros } from '../leases/lease-disjointness.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import { asksServer } from './asking.ts';
+import { type Verdict, verdictOf } from '../verdict.ts';
+import { hasOnlyReads, requestsOf } from './answers.ts';
 import { MinoritySide } from './minority-side.ts';
-import { isStrong } from './strong-operations.ts';
 
-export const MINORITY_REFUSES: Guarantee = {
-  name: 'minority-refuses',
-  promise: 'On a side of a partition without a majority, requests that need one are refused instead of answered.',
-  anomalies: {
-    'answered-in-minority': 'A request was answered on a side of the partition that could not know the answer.',
-  },
-  check: checkMinorityRefuses,
-};
-
-const NANOS_PER_MICRO = 1000;
-/** Safety factor for the lease duration, because server clocks run at different rates. No clock is off by half. */
-const LEASE_MARGIN = 1.5;
+export interface MinorityRefusesOptions {
+  /**
+   * For leaders that serve reads under a lease: reads may succeed for this multiple of the longest `lease` observation
+   * after a partition begins. It must exceed 1 if clocks drift. Default: 0, no leases.
+   */
+  readonly leaseMargin?: number;
+}
 
 /**
- * Checks that a system that prefers consistency does not answer without a majority. An operation that needs a majority
- * must not be `ok` if its client's side of the partition had none from invocation to completion. Servers that are down
- * or paused belong to no side. Two exceptions: a read may rely on a lease from before the partition, so it is judged
- * only once the side has lacked a majority for longer than a lease; and a replica that still receives messages from the
- * majority may serve reads.
+ * The CP side of the CAP theorem: an operation that requires a quorum must not be `ok` if its client's side of a
+ * partition had no majority from invocation to completion. Servers that are down or paused belong to no side. A replica
+ * that still receives messages from the majority may serve reads.
  *
  * Sound but incomplete: a link that worked at any moment of the operation counts as working throughout.
  */
-export function checkMinorityRefuses(history: History): Verdict {
-  const cluster = Cluster.of(history);
-  const strong = history.invocations.filter((invocation) => isStrong(invocation) && asksServer(invocation));
-  if (cluster === undefined)
-    return { verdict: 'vacuous', exercised: { operations: strong.length }, reason: 'the history records no topology' };
-  const leaseNanos = longestLeaseMicros(history) * LEASE_MARGIN * NANOS_PER_MICRO;
-  const side = new MinoritySide(history, cluster);
-  const minority = strong.filter((invocation) => side.has(invocation, leaseNanos));
-  const partitions = history.nemesis().filter(({ f }) => f === 'start-partition').length;
-  const refused = minority.filter(({ outcome }) => outcome !== 'ok').length;
-  const exercised = { partitions, operations: strong.length, minorityOperations: minority.length, refused };
-  if (minority.length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nobody asked a side of the cluster that had no majority' };
-  const anomalies = minority.filter(({ outcome }) => outcome === 'ok').map(describeAnswer);
-  return verdictOf(anomalies, exercised);
+export function minorityRefuses({ leaseMargin = 0 }: MinorityRefusesOptions = {}): Guarantee {
+  return {
+    name: 'minority-refuses',
+    promise: 'The minority side of a partition refuses requests that require a quorum.',
+    evidence: leaseMargin === 0 ? 'black-box' : 'white-box',
+    parameters: { leaseMargin },
+    anomalies: {
+      'answered-in-minority': 'A request that requires a quorum succeeded on the minority side of a partition.',
+    },
+    check: (history) => check(history, leaseMargin),
+  };
 }
 
-function describeAnswer(invocation: Invocation): Anomaly {
-  return {
-    kind: 'answered-in-minority',
-    message: `${describeInvocation(invocation)} succeeded although its client was cut off from every majority of the voters from beginning to end.`,
-    operations: indicesOf(invocation),
-  };
+function check(history: History, leaseMargin: number): Verdict {
+  const cluster = Cluster.of(history);
+  if (cluster === undefined) return verdictOf([], {}, 'the history records no topology');
+  const requests = requestsOf(history).filter((request) => requiresQuorum(history, request));
+  const leaseNanos = leaseMargin === 0 ? 0 : longestLeaseMicros(history) * leaseMargin * 1000;
+  const side = new MinoritySide(history, cluster);
+  const minority = requests.filter((request) => side.has(request, leaseNanos));
+  const succeeded = minority.filter(({ outcome }) => outcome === 'ok');
+  return verdictOf(
+    succeeded.map((request) => ({
+      kind: 'answered-in-minority',
+      ...sentence`${request} succeeded, although its client could not reach a majority at any time during the request.`,
+    })),
+    {
+      partitions: history.nemesis().filter(({ f }) => f === 'start-partition').length,
+      operations: requests.length,
+      minorityOperations: minority.length,
+      refused: minority.length - succeeded.length,
+    },
+    minority.length === 0 ? 'no request that requires a quorum was sent on a minority side' : undefined,
+  );
+}
+
+function requiresQuorum(history: History, request: Invocation): boolean {
+  const { requires, readSteps } = classOf(history, request);
+  if (requires !== 'quorum-to-write') return requires === 'quorum';
+  return request.outcome !== 'ok' || !hasOnlyReads(request.completion?.value, readSteps);
 }

@@ -1,84 +1,61 @@
-import type { Guarantee } from '../guarantee.ts';
+import { classOf } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 import { Cluster } from '../cluster/cluster.ts';
-import { describeInvocation, describeOutcome, indicesOf } from '../describe.ts';
-import { mayBeRefused } from './strong-operations.ts';
+import type { Guarantee } from '../guarantee.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-
-export const TOTAL_AVAILABILITY: Guarantee = {
-  name: 'total-availability',
-  promise: 'Every client that can reach a live server is served, even while other servers are down or cut off.',
-  anomalies: {
-    refused:
-      'A request was refused, although its client could reach a live server and the store promises to answer then.',
-    unanswered:
-      'A request was not answered, although its client could reach a live server and the store promises to answer then.',
-  },
-  check: checkTotalAvailability,
-};
-
-export const AVAILABLE_READS: Guarantee = {
-  name: 'available-reads',
-  promise: 'Every client that can reach a live server can read, though perhaps not the newest value.',
-  anomalies: {
-    refused: 'A read that may be of the past was refused, although its client could reach a live server.',
-    unanswered: 'A read that may be of the past was not answered, although its client could reach a live server.',
-  },
-  check: (history) => checkAvailability(history, history.of('get')),
-};
+import { isAnswered } from './answers.ts';
 
 /**
- * Checks that a system that prefers availability answers every request to a live server that the client can reach. Each
- * operation must end `ok`, unless at some moment every server was down, paused or partitioned from its client, or clogs held
- * back the messages of all others for most of its time. Operations that may be refused are judged by `minority-refuses` and `regional-refusal`, and reports that are
- * refused for their coordinates by `exact-geometry`.
+ * The AP side of the CAP theorem: every operation that requires `any-server` must be answered. It is excused if at some
+ * moment every server was down, paused or partitioned from its client, or if clogs delayed the messages of all other
+ * servers for most of its duration.
  */
-export function checkTotalAvailability(history: History): Verdict {
-  return checkAvailability(
-    history,
-    history.invocations.filter(
-      (invocation) => !mayBeRefused(invocation) && invocation.completion?.['error'] !== 'no such place',
-    ),
-  );
-}
+export const TOTAL_AVAILABILITY: Guarantee = {
+  name: 'total-availability',
+  promise: 'Every client that can reach a live server is served, even while other servers are down or unreachable.',
+  evidence: 'black-box',
+  anomalies: {
+    refused: 'A request was refused, although its client could reach a live server.',
+    unanswered: 'A request was not answered, although its client could reach a live server.',
+  },
+  check: (history) => checkAvailability(history, ['read', 'write']),
+};
 
-function checkAvailability(history: History, invocations: readonly Invocation[]): Verdict {
+/** Like `TOTAL_AVAILABILITY`, for reads only. */
+export const AVAILABLE_READS: Guarantee = {
+  name: 'available-reads',
+  promise: 'Every client that can reach a live server can read, though the value may be stale.',
+  evidence: 'black-box',
+  anomalies: {
+    refused: 'An eventually consistent read was refused, although its client could reach a live server.',
+    unanswered: 'An eventually consistent read was not answered, although its client could reach a live server.',
+  },
+  check: (history) => checkAvailability(history, ['read']),
+};
+
+function checkAvailability(history: History, accesses: readonly string[]): Verdict {
+  const requests = history.invocations.filter((invocation) => {
+    const { access, requires } = classOf(history, invocation);
+    const isRejected = invocation.outcome === 'fail' && isAnswered(history, invocation);
+    return requires === 'any-server' && accesses.includes(access) && !isRejected;
+  });
   const cluster = Cluster.of(history);
-  if (cluster === undefined)
-    return {
-      verdict: 'vacuous',
-      exercised: { operations: invocations.length },
-      reason: 'the history records no topology',
-    };
-  let owed = 0;
-  let duringPartitions = 0;
-  let whileServersDown = 0;
-  const anomalies: Anomaly[] = [];
-  for (const invocation of invocations) {
-    if (!cluster.canReachAnyone(invocation)) continue;
-    const states = cluster.statesDuring(invocation);
-    owed++;
-    if (states.some(({ partitions }) => partitions > 0)) duringPartitions++;
-    if (states.some(({ live }) => live.includes(0))) whileServersDown++;
-    if (invocation.outcome !== 'ok') anomalies.push(describeRefusal(invocation));
-  }
-  const exercised = {
-    operations: owed,
-    duringPartitions,
-    whileServersDown,
-    excused: invocations.length - owed,
-  };
+  if (cluster === undefined) return verdictOf([], { operations: requests.length }, 'the history records no topology');
+  const reachable = requests.filter((request) => cluster.canReachAnyone(request));
+  const states = reachable.map((request) => cluster.statesDuring(request));
+  const duringPartitions = states.filter((during) => during.some(({ partitions }) => partitions > 0)).length;
+  const whileServersDown = states.filter((during) => during.some(({ live }) => live.includes(0))).length;
   return verdictOf(
-    anomalies,
-    exercised,
-    duringPartitions + whileServersDown === 0 ? 'no operation met a partition or a dead server' : undefined,
+    reachable.filter(({ outcome }) => outcome !== 'ok').map(describeRefusal),
+    { operations: reachable.length, duringPartitions, whileServersDown, excused: requests.length - reachable.length },
+    duringPartitions + whileServersDown === 0 ? 'no request overlapped a partition or a server outage' : undefined,
   );
 }
 
-function describeRefusal(invocation: Invocation): Anomaly {
+function describeRefusal(request: Invocation): Anomaly {
   return {
-    kind: invocation.outcome === 'fail' ? 'refused' : 'unanswered',
-    message: `${describeInvocation(invocation)} ${describeOutcome(invocation)}, although its client could reach a live server all the time.`,
-    operations: indicesOf(invocation),
+    kind: request.outcome === 'fail' ? 'refused' : 'unanswered',
+    ...sentence`${request} ${cite.outcome(request)}, although its client could reach a live server throughout.`,
   };
 }

@@ -27,7 +27,7 @@ export interface BalanceRead {
 }
 
 export interface BankHistory {
-  /** In the order of invocations; failed ones are left out. */
+  /** In the order of invocations; failed ones are excluded. */
   readonly transfers: readonly Transfer[];
   /** In the order of completions. */
   readonly reads: readonly BalanceRead[];
@@ -66,9 +66,9 @@ export function toBalances(value: unknown): Balances | undefined {
 }
 
 function balancesOf({ value, index }: Operation): Balances {
-  const balances = toBalances(value);
+  const balances = toBalances(value ?? []);
   if (balances !== undefined) return balances;
-  throw new HistoryError(`${show(value)} are no balances; expected {account: integer, …}${inCents(value)}`, {
+  throw new HistoryError(`invalid balances ${show(value)}; expected {account: integer, …}${inCents(value)}`, {
     operation: index,
     field: 'value',
   });
@@ -79,15 +79,18 @@ function transferOf({ value, index }: Operation): Pick<Transfer, 'from' | 'to' |
   const isName = (name: unknown): name is string | number => typeof name === 'string' || typeof name === 'number';
   if (isName(from) && isName(to) && isInteger(amount)) return { from: String(from), to: String(to), amount };
   const advice = inCents([amount]);
-  throw new HistoryError(`${show(value)} is no transfer; expected {from, to, amount} with a whole amount${advice}`, {
-    operation: index,
-    field: 'value',
-  });
+  throw new HistoryError(
+    `invalid transfer ${show(value)}; expected {from, to, amount} with an integer amount${advice}`,
+    {
+      operation: index,
+      field: 'value',
+    },
+  );
 }
 
 /** A hint for balances that are fractions: sums of floating-point numbers are not exact. */
 function inCents(value: unknown): string {
   const amounts = typeof value === 'object' && value !== null ? Object.values(value) : [];
   const isFraction = (amount: unknown): boolean => typeof amount === 'number' && !Number.isInteger(amount);
-  return amounts.some(isFraction) ? '; count cents in the place of fractions' : '';
+  return amounts.some(isFraction) ? '; use cents instead of fractions' : '';
 }

@@ -1,6 +1,6 @@
 import { type BalanceRead, type Balances, type BankHistory, readBank } from './bank-history.ts';
 import { replayTransfers, type Unexplained } from './replay.ts';
-import { showValue } from '../describe.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { Findings } from '../findings.ts';
 import {
   parseWorkloadLevel,
@@ -68,9 +68,15 @@ export function checkBank(history: History, options: BankOptions = {}): Verdict 
     undecidedBalances: replay?.undecided ?? 0,
   };
   const anomalies = findings.all();
-  // Given opening balances are as good as a read.
+  // Explicit opening balances count as a read.
   const known = bank.reads.length + (options.opening === undefined ? 0 : 1);
-  if (anomalies.length === 0 && (bank.reads.length === 0 || known < 2 || bank.transfers.length === 0))
+  const hasMoved =
+    bank.transfers.some(({ outcome }) => outcome === 'ok') ||
+    (bank.transfers.length > 0 &&
+      bank.reads.some(({ balances }) =>
+        [...balances].some(([account, balance]) => balance !== expected?.get(account)),
+      ));
+  if (anomalies.length === 0 && (bank.reads.length === 0 || known < 2 || !hasMoved))
     return { verdict: 'vacuous', exercised, reason: 'balances were not read twice, or nothing was transferred' };
   const [, refuted] = REFUTES.find(([kind]) => findings.has(kind)) ?? ['', []];
   return workloadVerdict(requested, refuted, anomalies, exercised);
@@ -84,49 +90,45 @@ function openingOf({ reads, transfers }: BankHistory): Balances | undefined {
 
 function compareTotals(read: BalanceRead, expected: Balances, mayBeNegative: boolean, findings: Findings): void {
   const { balances, completion } = read;
-  const operations = [completion.index];
-  const told = `the read of client ${completion.process} (operation ${completion.index})`;
-  const strange = [...balances.keys()].filter((account) => !expected.has(account));
-  const absent = [...expected.keys()].filter((account) => !balances.has(account));
-  const [found, due] = [totalOf(balances), totalOf(expected)];
-  const shown = showValue(Object.fromEntries([...balances].map(([account, held]) => [`account ${account} has`, held])));
-  if (strange.length > 0 || absent.length > 0) {
-    const what = [...strange.map((name) => `unknown ${name}`), ...absent.map((name) => `no ${name}`)].join(', ');
-    findings.add('other-accounts', () => ({ message: `${told} found other accounts: ${what}`, operations }));
-  } else if (found !== due)
-    findings.add('wrong-total', () => ({
-      message: `${told} found a total of ${found}, not ${due} (${signed(add(found, -due))}): ${shown}`,
-      operations,
-    }));
+  const reader = (): Sentence => cite.operation(completion, 'read');
+  const unknown = [...balances.keys()].filter((account) => !expected.has(account));
+  const missing = [...expected.keys()].filter((account) => !balances.has(account));
+  const [found, total] = [totalOf(balances), totalOf(expected)];
+  if (unknown.length > 0 || missing.length > 0)
+    findings.add('other-accounts', () => {
+      const differences = [
+        ...unknown.map((name) => sentence`includes the unknown account ${name}`),
+        ...missing.map((name) => sentence`lacks account ${name}`),
+      ];
+      return sentence`${reader()} ${cite.list(differences)}`;
+    });
+  else if (found !== total)
+    findings.add(
+      'wrong-total',
+      () =>
+        sentence`${reader()} found a total of ${found} instead of ${total} (${signed(add(found, -total))}): ${citeBalances([...balances])}`,
+    );
   const overdrawn = mayBeNegative ? [] : [...balances].filter(([, balance]) => balance < 0);
   if (overdrawn.length > 0)
-    findings.add('negative-balance', () => ({
-      message: `${told} found overdrawn accounts: ${overdrawn.map(([name, balance]) => `${name} has ${balance}`).join(', ')}`,
-      operations,
-    }));
+    findings.add('negative-balance', () => sentence`${reader()} found an overdraft: ${citeBalances(overdrawn)}`);
 }
 
-function describeUnexplained({ read, account, found, certain, open }: Unexplained): {
-  message: string;
-  operations: readonly number[];
-} {
-  const { completion } = read;
-  const might =
+function citeBalances(balances: readonly (readonly [string, Integer])[]): Sentence {
+  return cite.list(balances.map(([account, balance]) => sentence`account ${account} has ${balance}`));
+}
+
+function describeUnexplained({ read, account, found, certain, open }: Unexplained): Sentence {
+  const others =
     open.length === 0
-      ? 'no other transfer was open'
-      : `no choice among the open ones (${open.map(signed).join(', ')}) adds up`;
-  return {
-    message:
-      `the read of client ${completion.process} (operation ${completion.index}) found ${found} in account ${account}; the transfers acknowledged ` +
-      `before it make ${certain} (${signed(add(found, -certain))}), and ${might}`,
-    operations: [completion.index],
-  };
+      ? sentence`no other transfer can have changed the account`
+      : sentence`no subset of the concurrent or indeterminate transfers (${cite.list(open.map(signed))}) explains the difference`;
+  return sentence`${cite.operation(read.completion, 'read')} found ${found} in account ${account}, but the transfers acknowledged before it leave ${certain} (${signed(add(found, -certain))}), and ${others}`;
 }
 
 function totalOf(balances: Balances): Integer {
   return [...balances.values()].reduce(add, 0);
 }
 
-function signed(amount: Integer): string {
-  return amount < 0 ? String(amount) : `+${amount}`;
+function signed(amount: Integer): Sentence {
+  return amount < 0 ? sentence`${amount}` : sentence`+${amount}`;
 }

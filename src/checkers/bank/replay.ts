@@ -1,8 +1,12 @@
+import type { StepBudget } from '../graph/path.ts';
 import { add, type Integer } from '../integer.ts';
 import type { BalanceRead, BankHistory, Balances, Transfer } from './bank-history.ts';
 
 /** Maximum number of subset sums per balance; beyond it the balance is undecided. */
-const MOST_SUMS = 10_000;
+const MAX_SUMS = 10_000;
+/** Maximum number of sums to extend for all balances together. Afterwards, each balance gets only `FEW_SUMS`. */
+const MAX_STEPS = 50_000_000;
+const FEW_SUMS = 64;
 
 /** A balance that no subset of the concurrent transfers explains. */
 export interface Unexplained {
@@ -29,13 +33,18 @@ export interface Replay {
  * read or have an unknown outcome. This finds lost transfers, which leave the total unchanged. One sweep, with a
  * subset-sum search for each balance that the acknowledged transfers alone do not explain.
  */
-export function replayTransfers({ transfers, reads }: BankHistory, opening: Balances): Replay {
+export function replayTransfers(
+  { transfers, reads }: BankHistory,
+  opening: Balances,
+  maxSteps: number = MAX_STEPS,
+): Replay {
   const certain = new Map(opening);
   const unexplained: Unexplained[] = [];
   let replayed = 0;
   let undecided = 0;
   let open: Transfer[] = [];
   let next = 0;
+  const budget = { stepsLeft: maxSteps };
   for (const read of reads.toSorted((a, b) => a.invokedAt - b.invokedAt)) {
     for (; next < transfers.length && transfers[next]!.invokedAt < read.completedAt; next++)
       open.push(transfers[next]!);
@@ -48,7 +57,7 @@ export function replayTransfers({ transfers, reads }: BankHistory, opening: Bala
       replayed++;
       if (found === balance) continue;
       const amounts = during.map((transfer) => effectOn(account, transfer)).filter((amount) => amount !== 0);
-      const canBe = isSumOfSome(amounts, add(found, -balance));
+      const canBe = isSumOfSome(amounts, add(found, -balance), budget);
       if (canBe === undefined) undecided++;
       else if (!canBe) unexplained.push({ read, account, found, certain: balance, open: amounts });
     }
@@ -66,12 +75,13 @@ function effectOn(account: string, { from, to, amount }: Transfer): Integer {
 }
 
 /** Whether some subset of the amounts adds up to `goal`; undefined if there are too many sums. */
-function isSumOfSome(amounts: readonly Integer[], goal: Integer): boolean | undefined {
-  let sums = new Set<Integer>([0]);
+function isSumOfSome(amounts: readonly Integer[], goal: Integer, budget: StepBudget): boolean | undefined {
+  const sums = new Set<Integer>([0]);
   for (const amount of amounts) {
-    sums = new Set([...sums, ...Array.from(sums, (sum) => add(sum, amount))]);
+    budget.stepsLeft -= sums.size;
+    for (const sum of Array.from(sums)) sums.add(add(sum, amount));
     if (sums.has(goal)) return true;
-    if (sums.size > MOST_SUMS) return undefined;
+    if (sums.size > (budget.stepsLeft > 0 ? MAX_SUMS : FEW_SUMS)) return undefined;
   }
   return goal === 0;
 }

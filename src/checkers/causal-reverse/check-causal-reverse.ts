@@ -1,7 +1,8 @@
-import { showValue } from '../describe.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { parseWorkloadLevel, type WorkloadLevels, workloadVerdict } from '../isolation/level.ts';
+import { listOf } from '../values.ts';
 import type { Verdict } from '../verdict.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';
@@ -12,9 +13,9 @@ const LEVELS: WorkloadLevels = { workload: 'causal-reverse', forbiddenBy: ['stro
 /**
  * Checks Jepsen's `causal-reverse` workload (in CockroachDB's tests: "comments"). A causal reverse is a read that
  * contains a row but misses another one whose write was acknowledged before the first one's write began.
- * Serializability allows it, strict serializability does not. Every row has one write (`write` of a value) in a
- * transaction of its own; `read` returns all rows. With `--independent`, each key is checked by itself. O((n + rows
- * returned) log n).
+ * Serializability allows it, strict serializability does not. Every row has one write (`write` of a value) in its own
+ * transaction; `read` returns all rows. With `--independent`, each key is checked separately. O((n + rows returned) log
+ * n).
  *
  * @param level must forbid causal reverses
  * @throws HistoryError if a read returned no list, or a value is written twice
@@ -61,13 +62,10 @@ function checkRead(
   for (const value of read.values) {
     const row = written.get(identityOf(value));
     if (row === undefined)
-      findings.add('thin-air', () => ({
-        message: `${nameRead(read)} returned ${showValue(value)}, which nobody ever wrote`,
-        operations: [read.completion.index],
-      }));
+      findings.add('thin-air', () => sentence`${citeRead(read)} returned ${cite.literal(value)}, which nobody wrote`);
     else if (row.outcome === 'fail')
       findings.add('aborted-read', () => ({
-        message: `${nameRead(read)} returned ${showValue(value)}, whose write failed (operation ${row.cited.index})`,
+        ...sentence`${citeRead(read)} returned ${cite.literal(value)}, whose write failed${cite.entries(row.cited)}`,
         operations: [row.cited.index, read.completion.index],
       }));
     else shown.add(row);
@@ -81,11 +79,9 @@ function checkRead(
   const there = [...shown].filter((row) => row.outcome === 'ok' && row.completedAt < newest.invokedAt).length;
   if (there === due) return;
   const missing = acknowledged.slice(0, due).findLast((row) => !shown.has(row))!;
+  const total = due - there > 1 ? sentence`; it lacks ${cite.count(due - there, 'such row')}` : sentence``;
   findings.add('causal-reverse', () => ({
-    message:
-      `${nameRead(read)} returned ${showValue(newest.value)} but not ${showValue(missing.value)}, whose write was acknowledged ` +
-      `(operation ${missing.cited.index}) before that of ${showValue(newest.value)} began (operation ${newest.invoke.index})` +
-      (due - there > 1 ? `; ${due - there - 1} more such rows are missing` : ''),
+    ...sentence`${citeRead(read)} returned ${cite.literal(newest.value)} but not ${cite.literal(missing.value)}, whose write was acknowledged${cite.entries(missing.cited)} before that of ${cite.literal(newest.value)} began${cite.entries(newest.invoke)}${total}`,
     operations: [missing.cited.index, newest.invoke.index, read.completion.index],
   }));
 }
@@ -102,8 +98,8 @@ function countBefore(acknowledged: readonly Row[], position: number): number {
   return low;
 }
 
-function nameRead({ completion }: { readonly completion: Operation }): string {
-  return `the read of client ${completion.process} (operation ${completion.index})`;
+function citeRead({ completion }: RowRead): Sentence {
+  return cite.operation(completion, 'read');
 }
 
 /** A row and its only write. Positions refer to the history; `Infinity` if there is no known end. */
@@ -141,7 +137,7 @@ function collectRows({ operations, pairs }: History): readonly Rows[] {
     if (invoke.f !== 'write') return;
     const identity = identityOf(invoke.value);
     if (table.written.has(identity))
-      throw new HistoryError(`${showValue(invoke.value)} is written twice; a row has one write`, {
+      throw new HistoryError(`${show(invoke.value)} is written twice; each row must be written once`, {
         operation: invokedAt,
       });
     const completedAt = outcome === 'info' ? Infinity : pairs[invokedAt]!;
@@ -156,12 +152,4 @@ function tableOf(tables: Map<unknown, Rows>, key: unknown): Rows {
   let table = tables.get(identity);
   if (table === undefined) tables.set(identity, (table = { written: new Map(), reads: [] }));
   return table;
-}
-
-function listOf({ value, index }: Operation): readonly unknown[] {
-  if (Array.isArray(value)) return value;
-  throw new HistoryError(`a read of rows must return a list, not ${show(value)}`, {
-    operation: index,
-    field: 'value',
-  });
 }

@@ -1,6 +1,6 @@
 import type { History, Invocation } from '../../history/history.ts';
 import { type FaultState, readFaultStates, statesDuring } from './fault-states.ts';
-import { isMinority, serversHeard, serversInReach, serversToAsk } from './sides.ts';
+import { isMinority, serversHeard, serversInReach, usableServers } from './sides.ts';
 import { clientOf, readTopology, readVoters, type RecordedTopology, type RecordedVoters } from './topology.ts';
 
 /** The connectivity of a cluster over time, as a history records it. */
@@ -8,7 +8,7 @@ export class Cluster {
   readonly topology: RecordedTopology;
   readonly states: readonly FaultState[];
   readonly #voters: readonly RecordedVoters[];
-  /** Answers so far, by client and states. */
+  /** Cached results, by client and states. */
   readonly #cutOff = new Map<string, boolean>();
   readonly #deaf = new Map<string, boolean>();
 
@@ -57,7 +57,10 @@ export class Cluster {
     return answer;
   }
 
-  /** Where replicas move, a side is a minority if it is one of all voters that a group had during these states. */
+  /**
+   * If replicas move, a side is a minority only if it is a minority of every voter set that a group had during these
+   * states.
+   */
   #isMinority(states: readonly FaultState[], side: readonly number[], quorum: string | undefined): boolean {
     const [begin, end] = [states[0]?.from ?? 0, states.at(-1)?.until ?? Infinity];
     const current = this.#voters.filter(({ from, until }) => from < end && until > begin);
@@ -67,8 +70,8 @@ export class Cluster {
   }
 
   /**
-   * Whether the client of an operation could reach at least one server all the time. Clogs lose nothing, so they count only
-   * if they hold back the messages of all these servers for more than half of the time that the client waited.
+   * Whether the client of an operation could reach at least one server throughout. Clogs lose nothing, so they count
+   * only if they delay the messages of all these servers for more than half of the time that the client waited.
    */
   canReachAnyone(invocation: Invocation): boolean {
     const home = this.topology.homes[this.clientOf(invocation)];
@@ -76,7 +79,7 @@ export class Cluster {
     const [begin, end] = [invocation.invoke.time, invocation.completion?.time ?? Infinity];
     let cloggedNanos = 0;
     for (const state of this.statesDuring(invocation)) {
-      const servers = serversToAsk(this.topology, state, home);
+      const servers = usableServers(this.topology, state, home);
       if (servers.length === 0) return false;
       if (servers.every((server) => state.clogged[server] === 1))
         cloggedNanos += Math.min(end, state.untilNanos) - Math.max(begin, state.fromNanos);

@@ -13,7 +13,7 @@ export function readCore(history: History): ReadonlySet<string> | undefined {
   const { core }: { core?: unknown } = heal?.value ?? {};
   if (heal === undefined || core === undefined) return undefined;
   if (!Array.isArray(core) || !core.every((name) => typeof name === 'string'))
-    throw new HistoryError(`${show(heal.value)} is no heal; expected null or { core: [server, …] }`, {
+    throw new HistoryError(`invalid heal ${show(heal.value)}; expected null or { core: [server, …] }`, {
       operation: heal.index,
       field: 'value',
     });

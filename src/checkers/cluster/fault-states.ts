@@ -15,7 +15,7 @@ export interface FaultState {
   readonly live: Uint8Array;
   /** 1 for each server that loses at least half of its messages. */
   readonly lossy: Uint8Array;
-  /** 1 for each server whose messages are held back. */
+  /** 1 for each server whose messages are delayed. */
   readonly clogged: Uint8Array;
   /** 1 at `a * servers + b` if messages from server `a` reach server `b`. */
   readonly links: Uint8Array;
@@ -35,7 +35,7 @@ const DOWN_KINDS: readonly string[] = [
 
 const SEPARATING_KINDS: readonly string[] = ['partition', 'clog', ...DOWN_KINDS];
 
-/** The share of lost messages, in millionths, from which no client can rely on a server. */
+/** The message loss rate, in parts per million, at or above which a server counts as unusable. */
 const HEAVY_LOSS = 500_000;
 
 interface ActiveFault {
@@ -54,9 +54,16 @@ export function readFaultStates(history: History, topology: RecordedTopology): r
   };
   for (const event of history.nemesis()) {
     const fault = faultEventOf(event);
-    const { targets = [], deaf = {}, perMillion } = (event.value ?? {}) as Readonly<Record<string, unknown>>;
+    const {
+      targets = [],
+      deaf = {},
+      perMillion,
+      serverState,
+    } = (event.value ?? {}) as Readonly<Record<string, unknown>>;
     const isHeavyLoss = fault?.kind === 'loss' && Number(perMillion) >= HEAVY_LOSS;
-    if (fault === undefined || !(SEPARATING_KINDS.includes(fault.kind) || isHeavyLoss)) continue;
+    // A fault of any other kind can record that it stops its targets.
+    const isStopping = serverState === 'down' || serverState === 'paused';
+    if (fault === undefined || !(SEPARATING_KINDS.includes(fault.kind) || isHeavyLoss || isStopping)) continue;
     close(event.index, event.time);
     if (fault.isStart) active.set(fault.key, { kind: fault.kind, ...readAim(event, targets, deaf) });
     else active.delete(fault.key);
@@ -71,7 +78,7 @@ function readAim(event: Operation, targets: unknown, deaf: unknown): Pick<Active
   if (isMap && [targets, ...Object.values(deaf)].every((names) => Array.isArray(names)))
     return { targets: targets as readonly string[], deaf: deaf as ActiveFault['deaf'] };
   throw new HistoryError(
-    `${show(event.value)} is no fault; expected lists of servers as its targets, or as deaf to others`,
+    `invalid fault ${show(event.value)}; expected lists of servers as its targets, or a grudge (\`deaf\`)`,
     {
       operation: event.index,
       field: 'value',

@@ -2,16 +2,11 @@ import type { History, Invocation } from '../../history/history.ts';
 import { isOfCore } from './core.ts';
 
 /**
- * Index in the history at which the final phase begins: all faults are healed and the time to recover has passed. This
- * is the nemesis event `final`, or without one the first replica state that a server reports after the heal.
+ * Index in the history at which the final phase begins: all faults are healed and the recovery time has passed. This is
+ * the nemesis event `final`.
  */
 export function finalPhaseStart(history: History): number | undefined {
-  const nemesis = history.nemesis();
-  const marked = nemesis.find(({ f }) => f === 'final');
-  if (marked !== undefined) return marked.index;
-  const heal = nemesis.find(({ f }) => f === 'heal');
-  if (heal === undefined) return undefined;
-  return history.observations('replica-state').find(({ index }) => index > heal.index)?.index;
+  return history.nemesis().find(({ f }) => f === 'final')?.index;
 }
 
 /**

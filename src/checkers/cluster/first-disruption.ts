@@ -1,22 +1,18 @@
 import { readFaultIntervals } from './fault-states.ts';
-import { fieldsOf, resultOf } from '../values.ts';
+import { resultOf } from '../values.ts';
 import type { History, Invocation } from '../../history/history.ts';
 
-/** Index in the history of the first fault or membership change; `Infinity` if there is none. */
-export function firstDisruption(history: History): number {
+/**
+ * Index in the history of the first fault; `Infinity` if there is none.
+ *
+ * @param observations the names of observations that also count, such as membership changes
+ */
+export function firstDisruption(history: History, ...observations: readonly string[]): number {
   const fault = history.nemesis().find(({ f }) => f.startsWith('start-'));
-  const order = history.observations('join').concat(history.observations('leave'));
-  return Math.min(fault?.index ?? Infinity, ...order.map(({ index }) => index));
+  return Math.min(fault?.index ?? Infinity, ...observations.map((f) => history.observations(f)[0]?.index ?? Infinity));
 }
 
-/** A time limit that servers report in their `objective`, in nanoseconds; `Infinity` if they report none. */
-export function statedNanos(history: History, limit: 'staleMicros' | 'repeatMicros' | 'evacuationMicros'): number {
-  const [stated] = history.observations('objective');
-  const micros = stated && fieldsOf(stated, `{ ${limit} }`)[limit];
-  return typeof micros === 'number' ? micros * 1000 : Infinity;
-}
-
-/** Whether no fault but the harmless kinds was active during an operation, or for some time before it. */
+/** Whether only harmless kinds of faults were active during an operation and for some time before it. */
 export function isUndisturbed(
   history: History,
   beforeNanos: number,

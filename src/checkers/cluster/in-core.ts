@@ -13,14 +13,14 @@ export function reachesCore(history: History): (invocation: Invocation) => boole
   const cluster = core === undefined ? undefined : Cluster.of(history);
   if (core === undefined || cluster === undefined) return () => true;
   const { servers } = cluster.topology;
-  const isBeside = isOfCore(history);
-  const isWhole = (live: Uint8Array): boolean => servers.every(({ name }, nth) => !core.has(name) || live[nth] === 1);
+  const isFromCore = isOfCore(history);
+  const isCoreHealthy = (live: Uint8Array): boolean => servers.every(({ name }, i) => !core.has(name) || live[i] === 1);
   return (invocation) => {
     const node = invocation.completion?.['node'];
     if (typeof node === 'string') return core.has(node);
     return (
-      isBeside(invocation) &&
-      cluster.statesDuring(invocation).every(({ live, partitions }) => partitions === 0 && isWhole(live))
+      isFromCore(invocation) &&
+      cluster.statesDuring(invocation).every(({ live, partitions }) => partitions === 0 && isCoreHealthy(live))
     );
   };
 }

@@ -56,10 +56,15 @@ export function isMinority(
 }
 
 /**
- * The running servers that serve clients and to which a client had a direct two-way connection. Voters and the homes of
- * clients serve clients; other servers may serve only servers. One that loses at least half of its messages doesn't count.
+ * The running servers that serve clients and to which a client had a direct two-way connection. Voters and clients'
+ * local servers serve clients; other servers may serve only servers. A server that loses at least half of its messages
+ * doesn't count.
  */
-export function serversToAsk({ servers, homes }: RecordedTopology, state: FaultState, home: string): readonly number[] {
+export function usableServers(
+  { servers, homes }: RecordedTopology,
+  state: FaultState,
+  home: string,
+): readonly number[] {
   const count = servers.length;
   const homeNumber = servers.findIndex(({ name }) => name === home);
   return liveServers(count, [state]).filter((server) => {

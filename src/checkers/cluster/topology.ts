@@ -33,7 +33,7 @@ export function readTopology(history: History): RecordedTopology | undefined {
   if (recorded === undefined) return undefined;
   const { servers, clients } = (recorded.value ?? {}) as { servers?: unknown; clients?: unknown };
   if (!isListOfObjects(servers) || !isListOfObjects(clients))
-    throw new HistoryError(`${show(recorded.value)} is no topology; expected its servers and clients`, {
+    throw new HistoryError(`invalid topology ${show(recorded.value)}; expected its servers and clients`, {
       operation: recorded.index,
       field: 'value',
     });
@@ -52,19 +52,22 @@ export interface RecordedVoters {
   readonly until: number;
 }
 
-/** Reads what leaders state when they are elected. Voters count until their group has a leader for later slots. */
+/**
+ * Reads the voters that leaders report when they are elected. A voter set applies until its group has a leader for
+ * later slots.
+ */
 export function readVoters(history: History): readonly RecordedVoters[] {
   const shape = '{ group, voters, fromSlot }';
-  const stated = history.observations('voters').map((statement) => {
-    const { group, voters, fromSlot } = fieldsOf(statement, shape);
+  const reported = history.observations('voters').map((observation) => {
+    const { group, voters, fromSlot } = fieldsOf(observation, shape);
     if (Array.isArray(voters) && typeof fromSlot === 'number')
-      return { group, voters, fromSlot, from: statement.index };
-    throw new HistoryError(`${show(statement.value)} names no voters; expected ${shape}`, {
-      operation: statement.index,
+      return { group, voters, fromSlot, from: observation.index };
+    throw new HistoryError(`invalid voters ${show(observation.value)}; expected ${shape}`, {
+      operation: observation.index,
     });
   });
-  return stated.map(({ group, voters, fromSlot, from }) => {
-    const next = stated.find((other) => other.group === group && other.fromSlot > fromSlot);
+  return reported.map(({ group, voters, fromSlot, from }) => {
+    const next = reported.find((other) => other.group === group && other.fromSlot > fromSlot);
     return { voters, from, until: next?.from ?? Infinity };
   });
 }

@@ -1,4 +1,4 @@
-import { describeInvocation, indicesOf, showText } from '../describe.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { microsOf, pairOf, resultOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
@@ -6,16 +6,34 @@ import { groupBy } from '../../group-by.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { withStandardNames } from '../standard-names.ts';
 
+/** For operations with Jepsen's names: `txn`, `read` and `write`. */
 export const NO_LOST_COMMIT: Guarantee = {
   name: 'no-lost-commit',
-  promise: 'A transaction that was acknowledged as committed is never lost, neither wholly nor in part.',
+  promise: 'A transaction that was acknowledged as committed is never lost, in whole or in part.',
+  evidence: 'black-box',
   anomalies: {
-    'lost-commit': 'The store said that a write was committed, and then the write was gone.',
-    'half-committed': 'A transaction took effect only in part: one read saw what it had written, another did not.',
+    'lost-commit': 'A write was acknowledged as committed, and then lost.',
+    'half-committed': 'A transaction took effect only in part: one of its writes was read, and another is missing.',
   },
   check: checkNoLostCommit,
 };
+
+/** The names (`f`) of the operations to check. */
+export interface CommitNames {
+  /** Transactions of `["append", key, element]` and `["r", key, list]`. */
+  readonly txn?: string;
+  /** Reads of a register, with the value `[key, value]`. */
+  readonly read?: string;
+  /** Writes of a register, with the value `[key, value]`. */
+  readonly write?: string;
+}
+
+/** The guarantee that acknowledged appends and writes are in the last read of their key. */
+export function noLostCommit({ txn, read, write }: CommitNames): Guarantee {
+  return { ...NO_LOST_COMMIT, check: (history) => checkNoLostCommit(withStandardNames(history, { txn, read, write })) };
+}
 
 /**
  * Checks that committed writes survive. The last read of each list contains every append that was committed before the
@@ -33,7 +51,7 @@ export function checkNoLostCommit(history: History): Verdict {
     [...appends.anomalies, ...writes.anomalies],
     exercised,
     appends.commits + writes.commits + appends.anomalies.length === 0
-      ? 'nothing was committed and read afterwards'
+      ? 'no committed write was followed by a read of its key'
       : undefined,
   );
 }
@@ -47,7 +65,7 @@ interface CommitSearch {
 
 /**
  * Looks for every acknowledged append in the last read of its list. An append that some reads miss but later ones
- * contain is not lost; the isolation checker judges those reads.
+ * contain is not lost; the isolation checker handles those reads.
  */
 function findLostAppends(history: History): CommitSearch {
   const appends = readAppends(history);
@@ -124,31 +142,29 @@ function isAfter({ transaction: read }: ListRead, { transaction }: Append): bool
   return transaction.completion !== undefined && read.invoke.index > transaction.completion.index;
 }
 
-function describeLostAppend({ key, element, transaction }: Append, { transaction: read }: ListRead): Anomaly {
+function describeLostAppend(append: Append, { transaction: read }: ListRead): Anomaly {
+  const {
+    transaction,
+    micro: [, key, element],
+  } = append;
   return {
     kind: 'lost-commit',
-    message: `${describeInvocation(transaction)} committed (operation ${transaction.completion?.index}), but its append of ${showText(element)} to ${showText(key)} is missing from the last read of that key, ${describeInvocation(read)}.`,
-    operations: indicesOf(transaction, read),
+    ...sentence`${transaction} committed${cite.entries(transaction.completion!)}, but its append of ${cite.value(element)} to ${cite.key(key)} is missing from the last read of that key, ${read}.`,
   };
 }
 
 function describeHalf(seen: Append, sight: ListRead, missed: Append, miss: ListRead): Anomaly {
-  const { transaction } = seen;
-  return {
-    kind: 'half-committed',
-    message: `${describeInvocation(transaction)} is half there: ${describeInvocation(sight.transaction)} saw ${showText(seen.element)} in ${showText(seen.key)}, but ${describeInvocation(miss.transaction)}, the last read of ${showText(missed.key)}, lacks ${showText(missed.element)}.`,
-    operations: indicesOf(
-      transaction,
-      sight.transaction,
-      ...(miss.transaction === sight.transaction ? [] : [miss.transaction]),
-    ),
-  };
+  const saw = sentence`${sight.transaction} saw ${cite.value(seen.micro[2])} in ${cite.key(seen.micro[1])}`;
+  const lacks = sentence`${miss.transaction}, the last read of ${cite.key(missed.micro[1])}, lacks ${cite.value(missed.micro[2])}`;
+  return { kind: 'half-committed', ...sentence`${seen.transaction} took effect only in part: ${saw}, but ${lacks}.` };
 }
 
 /** An element that a transaction appended to a list. Elements are unique within a list. */
 interface Append {
   readonly key: string;
   readonly element: string;
+  /** The micro-operation as it was recorded; `key` and `element` are its canonical texts. */
+  readonly micro: readonly [f: string, key: unknown, element: unknown];
   readonly transaction: Invocation;
 }
 
@@ -165,7 +181,7 @@ function readAppends(history: History): readonly Append[] {
     if (transaction.outcome === 'fail') return [];
     return microsOf(transaction.invoke)
       .filter(([f]) => f === 'append')
-      .map(([, key, value]) => ({ key: canonicalText(key), element: canonicalText(value), transaction }));
+      .map((micro) => ({ key: canonicalText(micro[1]), element: canonicalText(micro[2]), micro, transaction }));
   });
 }
 
@@ -237,10 +253,9 @@ function wasOverBefore({ outcome, completion }: Invocation, { invoke }: Invocati
 
 function describeLostWrite({ operation }: Write, read: Invocation, source: Write | undefined): Anomaly {
   const found =
-    source === undefined ? 'finds nothing' : `finds what ${describeInvocation(source.operation)} had written before it`;
+    source === undefined ? sentence`found nothing` : sentence`returned the older value of ${source.operation}`;
   return {
     kind: 'lost-commit',
-    message: `${describeInvocation(operation)} was acknowledged (operation ${operation.completion?.index}), but the last read of the key, ${describeInvocation(read)}, ${found}.`,
-    operations: indicesOf(operation, ...(source === undefined ? [] : [source.operation]), read),
+    ...sentence`${operation} was acknowledged${cite.entries(operation.completion!)}, but the last read of the key, ${read}, ${found}.`,
   };
 }

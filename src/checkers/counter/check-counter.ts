@@ -1,96 +1,142 @@
-import { add, type Integer, isInteger } from '../integer.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.generated.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
-
-/** The reads of a counter that are checked: all, or only the final ones if replicas may lag before. */
-export type JudgedReads = 'all' | 'final';
+import type { Invocation } from '../../history/history.ts';
+import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../final-reads.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { isInteger } from '../integer.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
+import { resultOf } from '../values.ts';
+import { type Anomaly, type Verdict, verdictOf, type Violated } from '../verdict.ts';
+import { anomaliesOf, type BoundedRead, Sums } from './sums.ts';
 
 /**
- * Checks the bounds of a counter (Jepsen's `counter`, Maelstrom's `g-counter` and `pn-counter`) with the operations
- * `add n` and `read`. A read must lie between the sum of the additions that were certainly included at its invocation
- * and the sum of those that may have been included at its completion. Final reads are marked `final?` or follow all
- * additions; for them, only additions of unknown outcome are uncertain. O(n).
+ * The bounds of a counter with the operations `add` of an integer and `read` (Jepsen's `counter`). A read must lie
+ * between the sums that are possible while it runs. With `eventual`, replicas may lag, and only the final reads (see `finalReads`)
+ * are checked, but each must be an exact sum (Maelstrom's `g-counter` and `pn-counter`). O(n × concurrent reads).
  *
- * @throws HistoryError if a sum or an amount is not an integer
+ * `check` throws a HistoryError if a sum or an amount is not an integer.
  */
-export function checkCounterBounds(history: History, judged: JudgedReads): Verdict {
-  const anomalies: Anomaly[] = [];
-  const { operations, pairs, invocations } = history;
-  const lastAdd = operations.findLastIndex(({ f, process }) => f === 'add' && typeof process === 'number');
-  const byInvoke = new Map(invocations.map((invocation) => [invocation.invoke, invocation]));
-  const open = new Map<Operation, Bounds>();
-  let now: Bounds = { lower: 0, upper: 0 };
-  let reads = 0;
-  let additions = 0;
-  operations.forEach((operation, position) => {
-    const isCall = operation.type === 'invoke';
-    const invoke = isCall ? operation : operations[pairs[position]!];
-    const outcome = invoke === undefined ? undefined : byInvoke.get(invoke)?.outcome;
-    if (invoke === undefined || outcome === undefined || outcome === 'fail') return;
-    if (invoke.f === 'add') {
-      if (isCall) additions++;
-      if (isCall || outcome === 'ok') now = afterAddition(now, integerOf(invoke), isCall);
-      for (const [read, seen] of open)
-        open.set(read, { lower: least(seen.lower, now.lower), upper: most(seen.upper, now.upper) });
-    } else if (invoke.f === 'read' && outcome === 'ok') {
-      if (isCall) {
-        const isFinal = invoke['final?'] === true || position > lastAdd;
-        if (judged === 'all' || isFinal) open.set(invoke, now);
-        return;
-      }
-      const bounds = open.get(invoke);
-      if (bounds === undefined) return;
-      open.delete(invoke);
-      reads++;
-      anomalies.push(...compare(operation, bounds));
-    }
-  });
-  const exercised = { additions, reads };
-  if (anomalies.length === 0 && (reads === 0 || additions === 0))
-    return {
-      verdict: 'vacuous',
-      exercised,
-      reason: reads === 0 ? `no ${judged === 'final' ? 'final ' : ''}read completed` : 'nothing was added',
-    };
-  return verdictOf(anomalies, exercised);
+export function counterBounds({ eventual = false }: { readonly eventual?: boolean } = {}): Guarantee {
+  return {
+    name: eventual ? 'pn-counter' : 'counter',
+    promise: `Every ${eventual ? 'final ' : ''}read includes all acknowledged additions, and none that failed or was never requested.`,
+    evidence: 'black-box',
+    anomalies: {
+      'lost-addition': 'A counter was lower than its additions allow.',
+      excess: 'A counter was higher than its additions allow.',
+      ...(eventual && { 'impossible-sum': 'A counter had a value that no combination of its additions gives.' }),
+    },
+    ...checkedOnline(
+      `two sums${eventual ? ', the timed-out amounts, the last read of each process' : ''} and the operations since the oldest open one`,
+      () => new CounterCheck(eventual),
+    ),
+  };
 }
 
-/** The smallest and the largest value that a read can return. */
-interface Bounds {
-  readonly lower: Integer;
-  readonly upper: Integer;
+/** A call that stays open holds back all later events. They are checked each time that their number has doubled. */
+const MIN_BACKLOG = 32;
+
+/** The invocation or the completion of a call. */
+interface Event {
+  readonly tracked: { readonly call: Invocation; isOpen: boolean };
+  readonly isCompletion: boolean;
 }
 
 /**
- * Updates the bounds for an addition. An invocation widens them, because the addition may take effect; an
- * acknowledgement narrows them, because it certainly has.
+ * An addition that fails never counts, so events wait until all earlier invocations have completed. A thorough check
+ * runs ahead on a copy of the sums, in which open additions may have taken effect.
  */
-function afterAddition({ lower, upper }: Bounds, amount: Integer, isCall: boolean): Bounds {
-  const movesUpper = amount < 0 !== isCall;
-  return movesUpper ? { lower, upper: add(upper, amount) } : { lower: add(lower, amount), upper };
-}
+class CounterCheck implements IncrementalCheck {
+  readonly #eventual: boolean;
+  readonly #sums: Sums;
+  readonly #events: Event[] = [];
+  readonly #anomalies: Anomaly[] = [];
+  /** For a history without marks: the last read of each process if it succeeded, and the end of the last addition. */
+  readonly #lastReads = new Map<unknown, BoundedRead>();
+  #lastUpdate = -1;
+  #checkedBacklog = MIN_BACKLOG;
+  #hasMarks = false;
+  #additions = 0;
+  #reads = 0;
+  #hasEffect = false;
 
-function compare(read: Operation, { lower, upper }: Bounds): readonly Anomaly[] {
-  const found = integerOf(read);
-  if (found >= lower && found <= upper) return [];
-  const told = `read → ${found} (operation ${read.index}, client ${read.process})`;
-  const operations = [read.index];
-  return found < lower
-    ? [{ kind: 'lost-addition', message: `${told} is too little: at least ${lower} had been added before`, operations }]
-    : [{ kind: 'excess', message: `${told} is too much: at most ${upper} had been added by then`, operations }];
-}
+  constructor(eventual: boolean) {
+    this.#eventual = eventual;
+    this.#sums = new Sums(eventual);
+  }
 
-function least(a: Integer, b: Integer): Integer {
-  return a < b ? a : b;
-}
+  invoke(call: Invocation): (() => void) | undefined {
+    if (call.invoke.f !== 'add' && call.invoke.f !== 'read') return undefined;
+    const tracked = { call, isOpen: true };
+    this.#events.push({ tracked, isCompletion: false });
+    return () => {
+      tracked.isOpen = false;
+      this.#events.push({ tracked, isCompletion: true });
+      const open = this.#events.findIndex((event) => event.tracked.isOpen);
+      this.#settle(open < 0 ? this.#events.length : open);
+    };
+  }
 
-function most(a: Integer, b: Integer): Integer {
-  return a > b ? a : b;
-}
+  violation(isThorough: boolean): Violated | undefined {
+    const isBacklogDoubled = this.#events.length >= 2 * this.#checkedBacklog;
+    if (isBacklogDoubled || this.#events.length === 0)
+      this.#checkedBacklog = Math.max(MIN_BACKLOG, this.#events.length);
+    if ((isThorough || isBacklogDoubled) && this.#anomalies.length === 0) this.#runAhead();
+    return this.#anomalies.length === 0 ? undefined : ifViolated(this.#verdict());
+  }
 
-function integerOf({ value, index }: Operation): Integer {
-  if (isInteger(value)) return value;
-  throw new HistoryError(`${show(value)} is no integer`, { operation: index, field: 'value' });
+  end(hasMarksElsewhere = false): Verdict {
+    this.#settle(this.#events.length);
+    const mayLag = this.#eventual && !this.#hasMarks && !hasMarksElsewhere;
+    const finals = [...this.#lastReads.values()].filter(({ call }) => mayLag && call.invoke.index > this.#lastUpdate);
+    for (const read of finals.sort((a, b) => resultOf(a.call).index - resultOf(b.call).index)) this.#check(read);
+    const verdict = this.#verdict();
+    return verdict.verdict === 'violated' && mayLag ? { ...verdict, hints: [HINT_ON_FINAL] } : verdict;
+  }
+
+  #verdict(): Verdict {
+    const noRead = `no ${this.#eventual ? 'final ' : ''}read succeeded`;
+    return verdictOf(
+      this.#anomalies,
+      { additions: this.#additions, reads: this.#reads },
+      this.#reads === 0 ? noRead : this.#hasEffect ? undefined : 'nothing was added',
+    );
+  }
+
+  #settle(count: number): void {
+    for (const { tracked, isCompletion } of this.#events.splice(0, count)) {
+      const { call } = tracked;
+      const read = this.#sums.take(call, isCompletion);
+      if (call.invoke.f === 'add') {
+        this.#lastUpdate = (isCompletion ? resultOf(call) : call.invoke).index;
+        if (!isCompletion && call.outcome !== 'fail') this.#additions++;
+        this.#hasEffect ||= call.outcome === 'ok';
+        continue;
+      }
+      if (read !== undefined && this.#isDue(call)) this.#check(read);
+      if (!this.#eventual) continue;
+      this.#hasMarks ||= hasFinalMarks([call]);
+      if (read === undefined) this.#lastReads.delete(call.invoke.process);
+      else this.#lastReads.set(call.invoke.process, read);
+    }
+  }
+
+  #runAhead(): void {
+    const sums = this.#sums.copy();
+    for (const { tracked, isCompletion } of this.#events) {
+      const { call } = tracked;
+      // Such an addition can only fail; any other outcome is an error in the history.
+      if (tracked.isOpen && !isInteger(call.invoke.value)) continue;
+      const read = sums.take(call, isCompletion);
+      if (read !== undefined && this.#isDue(call)) this.#anomalies.push(...anomaliesOf(read));
+    }
+  }
+
+  #isDue(read: Invocation): boolean {
+    return !this.#eventual || isMarkedFinal(read);
+  }
+
+  #check(read: BoundedRead): void {
+    this.#reads++;
+    this.#anomalies.push(...anomaliesOf(read));
+    this.#hasEffect ||= resultOf(read.call).value !== 0;
+  }
 }

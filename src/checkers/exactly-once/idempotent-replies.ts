@@ -1,123 +1,125 @@
-import { type Fields } from '../../text/values.ts';
-import type { Guarantee } from '../guarantee.ts';
 import { groupBy } from '../../group-by.ts';
-import { canonicalText } from '../../history/canonical.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import { describeInvocation, indicesOf, showValue } from '../describe.ts';
+import { canonicalText, identityOf, sameValue } from '../../history/canonical.ts';
+import type { Invocation } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { isFields } from '../../text/values.ts';
 import { Findings } from '../findings.ts';
-import { fieldsOf, resultOf } from '../values.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { resultOf } from '../values.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { readRequests } from './requests.ts';
+import { access, type Accessor } from './accessor.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
 
-export const IDEMPOTENT_REPLIES: Guarantee = {
-  name: 'idempotent-replies',
-  promise:
-    'Repeating a request under its idempotency key returns the same answer, and a different request under the same key is refused.',
-  anomalies: {
-    'differing-replies': 'Two successes under one idempotency key have different answers.',
-    'refused-and-accepted': 'One request was both refused for good and carried out.',
-    'mismatch-accepted': 'A second, different request under a key that was already used was not refused.',
-    'answer-unlike-request': 'An answer names something else than was asked for.',
-  },
-  check: checkIdempotentReplies,
-};
+/** Options of {@link idempotentReplies}. */
+export interface IdempotencyOptions {
+  /** The names of the operations that carry an idempotency key. */
+  readonly f: string | readonly string[];
+  /** The key, in the value of the invocation. */
+  readonly key: Accessor;
+  /** Errors that are the final result of a request, such as a declined card, as opposed to retryable errors. */
+  readonly finalErrors?: readonly string[];
+}
 
 /**
- * Checks idempotency keys. All successes under one key return the same answer and had the same parameters; requests
- * with other parameters are refused. Each answer repeats the parameters of its request. A request that got a
- * final refusal never succeeds. O(attempts).
+ * The guarantee that idempotency keys work as clients see them. All successes under one key have the same parameters
+ * and the same reply, a reply agrees with its request in the fields that both have, and a request that got a final
+ * error never succeeds. `check` is vacuous unless some key was answered twice. O(attempts).
  */
-export function checkIdempotentReplies(history: History): Verdict {
+export function idempotentReplies(options: IdempotencyOptions): Guarantee {
+  return {
+    name: 'idempotent-replies',
+    promise:
+      'Repeating a request under its idempotency key returns the same reply, and a different request under the same key is rejected.',
+    evidence: 'black-box',
+    anomalies: {
+      'differing-replies': 'Two successes under one idempotency key have different replies.',
+      'refused-and-accepted': 'The same request was both rejected with a final error and carried out.',
+      'mismatch-accepted': 'A different request under a key that was already used was accepted.',
+      'answer-unlike-request': 'A reply contradicts the parameters of its request.',
+    },
+    ...checkedOnline('every request with its reply, since a key can be repeated at any time', () =>
+      startCheck(options),
+    ),
+  };
+}
+
+function startCheck({ f, key, finalErrors = [] }: IdempotencyOptions): IncrementalCheck {
+  const names = [f].flat();
+  const byKey = new Map<unknown, Invocation[]>();
+  const changed = new Set<readonly Invocation[]>();
+  const end = (): Verdict => compareAttempts(byKey.values(), finalErrors);
+  return {
+    invoke(call) {
+      if (!names.includes(call.invoke.f)) return undefined;
+      const identity = identityOf(access(key, call.invoke.value, call.invoke, 'key'));
+      const attempts = byKey.get(identity) ?? [];
+      byKey.set(identity, attempts);
+      attempts.push(call);
+      return () => void changed.add(attempts);
+    },
+    violation() {
+      const isViolated = changed.size > 0 && compareAttempts(changed, finalErrors).verdict === 'violated';
+      changed.clear();
+      return isViolated ? ifViolated(end()) : undefined;
+    },
+    end,
+  };
+}
+
+/** @param keys the attempts under each key. No further attempt or completion can undo an anomaly among them. */
+function compareAttempts(keys: Iterable<readonly Invocation[]>, finalErrors: readonly string[]): Verdict {
   const findings = new Findings();
-  let repeated = 0;
-  let compared = 0;
-  let refused = 0;
-  for (const attempts of readRequests(history)) {
+  const exercised = { repeatedKeys: 0, repliesCompared: 0, mismatchesRefused: 0 };
+  for (const attempts of keys) {
+    if (attempts.length > 1) exercised.repeatedKeys++;
     const successes = attempts.filter(({ outcome }) => outcome === 'ok');
-    if (attempts.length > 1) repeated++;
-    compared += Math.max(0, successes.length - 1);
-    refused += countRefusedMismatches(attempts);
-    compareSuccesses(successes, findings);
-    compareRefusals(attempts, successes, findings);
-    for (const success of successes) compareAnswer(success, findings);
+    const [first, ...others] = successes;
+    if (first === undefined) continue;
+    exercised.repliesCompared += others.length;
+    for (const other of others) compareSuccesses(first, other, findings);
+    const failures = attempts.filter(({ outcome }) => outcome === 'fail');
+    const accepted = failures.length === 0 ? undefined : groupBy(successes, parametersOf);
+    for (const failure of failures) {
+      const success = accepted?.get(parametersOf(failure))?.[0];
+      if (success === undefined) exercised.mismatchesRefused++;
+      else if (finalErrors.some((error) => error === failure.completion?.error))
+        findings.add('refused-and-accepted', () => {
+          return sentence`${failure} ${cite.outcome(failure)}, but ${success}, the same request, succeeded.`;
+        });
+    }
+    for (const success of successes) compareReply(success, findings);
   }
-  const exercised = { repeatedKeys: repeated, repliesCompared: compared, mismatchesRefused: refused };
-  return verdictOf(
-    findings.all(),
-    exercised,
-    compared + refused === 0 ? 'no key was used twice with two answers to compare' : undefined,
-  );
+  const isTested = exercised.repliesCompared + exercised.mismatchesRefused > 0;
+  return verdictOf(findings.all(), exercised, isTested ? undefined : 'no key had two replies to compare');
 }
 
-/** Compares the fields that a request and its answer have in common. */
-function compareAnswer(success: Invocation, findings: Findings): void {
-  const asked = fieldsOf(success.invoke, '{ … }');
-  const answered = fieldsOf(resultOf(success), '{ … }');
-  const other = Object.keys(asked).find(
-    (name) => name in answered && canonicalText(asked[name]) !== canonicalText(answered[name]),
-  );
-  if (other === undefined) return;
-  findings.add('answer-unlike-request', () => ({
-    message: `${describeInvocation(success)} was answered with ${other} ${showValue(answered[other])}.`,
-    operations: indicesOf(success),
-  }));
+function compareSuccesses(first: Invocation, other: Invocation, findings: Findings): void {
+  if (parametersOf(other) !== parametersOf(first))
+    findings.add('mismatch-accepted', () => {
+      return sentence`${first} and ${other} both succeeded, although they are different requests under one key.`;
+    });
+  else if (!sameValue(resultOf(first).value, resultOf(other).value))
+    findings.add('differing-replies', () => {
+      return sentence`${first} returned ${difference(first, other)}, but ${other}, under the same key, returned ${difference(other, first)}.`;
+    });
 }
 
-function compareSuccesses([first, ...others]: readonly Invocation[], findings: Findings): void {
-  if (first === undefined) return;
-  for (const other of others) {
-    if (parametersOf(other) !== parametersOf(first))
-      findings.add('mismatch-accepted', () => ({
-        message: `${describeInvocation(first)} and ${describeInvocation(other)} both succeeded, although they ask for different things under one key.`,
-        operations: indicesOf(first, other),
-      }));
-    else if (canonicalText(resultOf(first).value) !== canonicalText(resultOf(other).value))
-      findings.add('differing-replies', () => ({
-        message: `${describeInvocation(first)} was answered with ${differenceOf(first, other)}, and ${describeInvocation(other)} with ${differenceOf(other, first)}.`,
-        operations: indicesOf(first, other),
-      }));
-  }
+function compareReply(success: Invocation, findings: Findings): void {
+  const [request, reply] = [success.invoke.value, resultOf(success).value];
+  if (!isFields(request) || !isFields(reply)) return;
+  const field = Object.keys(request).find((name) => name in reply && !sameValue(request[name], reply[name]));
+  if (field === undefined) return;
+  findings.add('answer-unlike-request', () => {
+    return sentence`${success} specified ${field} ${cite.value(request[field])}, but its reply has ${cite.value(reply[field])}.`;
+  });
 }
 
-/** Refusals that are the result of a request, unlike those that invite a retry. */
-const FINAL_REFUSALS: ReadonlySet<unknown> = new Set([
-  'sold out',
-  'card declined',
-  'withdrawn before it came',
-  'no such reservation',
-  'its time is over',
-]);
-
-function compareRefusals(attempts: readonly Invocation[], successes: readonly Invocation[], findings: Findings): void {
-  let accepted: ReadonlyMap<string, readonly Invocation[]> | undefined;
-  for (const attempt of attempts) {
-    const error = attempt.completion?.error;
-    if (attempt.outcome !== 'fail' || !FINAL_REFUSALS.has(error)) continue;
-    accepted ??= groupBy(successes, parametersOf);
-    const success = accepted.get(parametersOf(attempt))?.[0];
-    if (success === undefined) continue;
-    findings.add('refused-and-accepted', () => ({
-      message: `${describeInvocation(attempt)} was refused (${showValue(error)}), but ${describeInvocation(success)}, the same request, succeeded.`,
-      operations: indicesOf(attempt, success),
-    }));
-  }
-}
-
-/** The fields of an answer that another answer doesn't have like this. */
-function differenceOf(success: Invocation, other: Invocation): string {
-  const [answered, compared] = [success, other].map((one) => fieldsOf(resultOf(one), '{ … }')) as [Fields, Fields];
-  const differing = Object.entries(answered).filter(
-    ([name, value]) => canonicalText(value) !== canonicalText(compared[name]),
-  );
-  return showValue(Object.fromEntries(differing));
-}
-
-/** Number of refused requests whose parameters differ from those of a successful one. */
-function countRefusedMismatches(attempts: readonly Invocation[]): number {
-  const success = attempts.find(({ outcome }) => outcome === 'ok');
-  if (success === undefined) return 0;
-  const differs = (attempt: Invocation): boolean => parametersOf(attempt) !== parametersOf(success);
-  return attempts.filter((attempt) => attempt.outcome === 'fail' && differs(attempt)).length;
+/** The fields in which a reply differs from another; the whole reply if that leaves nothing. */
+function difference(success: Invocation, other: Invocation): Sentence {
+  const [reply, compared] = [resultOf(success).value, resultOf(other).value];
+  if (!isFields(reply) || !isFields(compared)) return cite.value(reply);
+  const differing = Object.entries(reply).filter(([name, value]) => !sameValue(value, compared[name]));
+  return cite.value(differing.length === 0 ? reply : Object.fromEntries(differing));
 }
 
 function parametersOf({ invoke }: Invocation): string {

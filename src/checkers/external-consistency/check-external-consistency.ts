@@ -40,7 +40,7 @@ export function checkExternalConsistency(history: History, options: ExternalCons
 }
 
 /**
- * Creates a builder for the columns that `judgeAtAGlance` needs, fed operation by operation: for histories that do not
+ * Creates a builder for the columns that `quickVerdict` needs, fed operation by operation: for histories that do not
  * fit in memory.
  */
 export function externalConsistencyBuilder(options: ExternalConsistencyOptions = {}): TimestampedBuilder {

@@ -1,8 +1,8 @@
-import { show } from '../isolation/describe.ts';
-import type { KeyState, UnknownCommits, Version } from './sweep.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { type Access, indexOf, introduce, name, type TimestampedOperation, type WriterIndex } from './timestamped.ts';
 import type { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
+import type { KeyState, UnknownCommits, Version } from './key-state.ts';
 
 export interface ReadContext {
   readonly writers: WriterIndex;
@@ -22,19 +22,30 @@ interface TimestampedRead {
   readonly state: KeyState;
 }
 
-/** Reports an anomaly of a read, citing the operation whose write it missed or saw. */
+/**
+ * Reports an anomaly of a read, citing the operation whose write it missed or saw.
+ *
+ * @param focus position of the element that must be shown if the list is shortened
+ */
 function report(
   { findings }: ReadContext,
   kind: string,
   { operation, key, value }: TimestampedRead,
   other: TimestampedOperation | undefined,
-  what: string,
+  what: () => Sentence,
+  focus?: number,
 ): void {
   findings.add(kind, () => ({
-    message: `${introduce(operation)} read key ${show(key)} as ${show(value)}, ${what}`,
+    ...sentence`${introduce(operation)} read key ${cite.key(key)} as ${cite.literal(value, focus)}, ${what()}`,
     operations:
       other === undefined || other === operation ? [indexOf(operation)] : [indexOf(other), indexOf(operation)],
   }));
+}
+
+function reportMissing(context: ReadContext, read: TimestampedRead, { value, by }: Version, focus?: number): void {
+  const what = (): Sentence =>
+    sentence`which misses ${cite.literal(value)} from ${introduce(by)}, committed before that read's timestamp`;
+  report(context, 'missing-commit', read, by, what, focus);
 }
 
 /** Compares reads of registers with the newest commit below their bound. */
@@ -51,7 +62,13 @@ export class RegisterReads {
     const written = own.at(-1);
     if (written !== undefined) {
       if (identityOf(written[2]) !== identityOf(value))
-        report(this.#context, 'internal', read, undefined, `although it had itself written ${show(written[2])} before`);
+        report(
+          this.#context,
+          'internal',
+          read,
+          undefined,
+          () => sentence`although it had written ${cite.literal(written[2])} itself`,
+        );
       return -Infinity;
     }
     const newest = state.newest;
@@ -65,24 +82,25 @@ export class RegisterReads {
 
   #explainOther(read: TimestampedRead, newest: Version | undefined): void {
     const { operation, key, value, bound, state } = read;
-    if (value === null || value === undefined) return this.#missing(read, newest!);
+    if (value === null || value === undefined) return reportMissing(this.#context, read, newest!);
     const writer = this.#context.writers.find(key, value);
     if (writer === undefined && this.#context.writers.forgets && newest !== undefined)
-      return this.#missing(read, newest);
-    if (writer === undefined) return report(this.#context, 'thin-air', read, undefined, 'which nobody ever wrote');
+      return reportMissing(this.#context, read, newest);
+    if (writer === undefined)
+      return report(this.#context, 'thin-air', read, undefined, () => sentence`which nobody wrote`);
     if (writer.outcome === 'fail')
-      return report(this.#context, 'aborted-read', read, writer, `which ${introduce(writer)} wrote`);
+      return report(this.#context, 'aborted-read', read, writer, () => sentence`which ${introduce(writer)} wrote`);
     if (writer.outcome === 'ok') {
-      if (writer !== operation && writer.timestamp < bound) return this.#missing(read, newest!);
+      if (writer !== operation && writer.timestamp < bound) return reportMissing(this.#context, read, newest!);
       return report(
         this.#context,
         'future-commit',
         read,
         writer,
-        `which ${introduce(writer)} wrote: not below its timestamp`,
+        () => sentence`which ${introduce(writer)} had not committed at that read's timestamp`,
       );
     }
-    if (state.versions.some((version) => version.by === writer)) return this.#missing(read, newest!);
+    if (state.versions.some((version) => version.by === writer)) return reportMissing(this.#context, read, newest!);
     const after = newest === undefined ? -Infinity : this.#lowest(newest.by);
     const window = this.#context.unknown.narrow(writer, after, bound);
     if (window.after >= window.before) return this.#impossible(read, writer, window.after);
@@ -96,24 +114,14 @@ export class RegisterReads {
       : (this.#context.unknown.seen(operation)?.after ?? -Infinity);
   }
 
-  #missing(read: TimestampedRead, { value, by }: Version): void {
-    report(
-      this.#context,
-      'missing-commit',
-      read,
-      by,
-      `which misses ${show(value)} of ${introduce(by)}, committed below ${by.scale.show(read.bound)}`,
-    );
-  }
-
   #impossible(read: TimestampedRead, writer: TimestampedOperation, after: number): void {
     report(
       this.#context,
       'missing-commit',
       read,
       writer,
-      `which ${introduce(writer)} wrote; other reads and real time place that commit above ${writer.scale.show(after)}, so ${name(writer)} is too new ` +
-        `for it or something newer is missing`,
+      () =>
+        sentence`which ${introduce(writer)} wrote; other reads and real time place that commit above ${writer.scale.cite(after)}, so either ${name(writer)} is too new for this read or a newer write is missing`,
     );
   }
 
@@ -125,7 +133,7 @@ export class RegisterReads {
     const window = this.#context.unknown.seen(version.by);
     if (window === undefined || window.before > read.bound) return;
     const seen = newest === undefined ? -Infinity : newest.by.outcome === 'ok' ? newest.by.timestamp : Infinity;
-    if (seen <= window.after) this.#missing(read, version);
+    if (seen <= window.after) reportMissing(this.#context, read, version);
   }
 }
 
@@ -144,7 +152,13 @@ export class ListReads {
     const ownElements = own.map((access) => access[2]);
     const list = own.length === 0 ? value : value.slice(0, Math.max(0, value.length - own.length));
     if (own.length > 0 && !sameElements(value.slice(list.length), ownElements)) {
-      report(this.#context, 'internal', read, undefined, `which does not end in its own appends ${show(ownElements)}`);
+      report(
+        this.#context,
+        'internal',
+        read,
+        undefined,
+        () => sentence`which does not end in its own appends ${cite.literal(ownElements)}`,
+      );
       return -Infinity;
     }
     if (state.required.length > 0 || !sameElements(list, state.elements)) this.#compare(read, list);
@@ -162,7 +176,14 @@ export class ListReads {
     list.forEach((element, i) => {
       const identity = identityOf(element);
       if (shown.has(identity))
-        report(this.#context, 'duplicate-elements', read, undefined, `in which ${show(element)} stands twice`);
+        report(
+          this.#context,
+          'duplicate-elements',
+          read,
+          undefined,
+          () => sentence`which contains ${cite.literal(element)} more than once`,
+          i,
+        );
       else shown.set(identity, i);
     });
     const expected = new Set(state.elements.map(identityOf));
@@ -170,14 +191,14 @@ export class ListReads {
     let last = -1;
     for (const { value, by } of state.versions) {
       const at = shown.get(identityOf(value));
-      if (at === undefined) this.#missing(read, value, by);
-      else if (at < last) this.#disordered(read, list[last], by);
+      if (at === undefined) reportMissing(this.#context, read, { value, by }, Math.max(0, last));
+      else if (at < last) this.#disordered(read, list, at, by);
       else last = at;
     }
     for (const { value, by } of state.required) {
       const window = this.#context.unknown.seen(by);
       if (window !== undefined && window.before <= read.bound && !shown.has(identityOf(value)))
-        this.#missing(read, value, by);
+        reportMissing(this.#context, read, { value, by });
     }
   }
 
@@ -186,9 +207,23 @@ export class ListReads {
     const element = list[i];
     const writer = this.#context.writers.find(key, element);
     if (writer === undefined)
-      return report(this.#context, 'thin-air', read, undefined, `but nobody ever appended ${show(element)}`);
+      return report(
+        this.#context,
+        'thin-air',
+        read,
+        undefined,
+        () => sentence`but nobody appended ${cite.literal(element)}`,
+        i,
+      );
     if (writer.outcome === 'fail')
-      return report(this.#context, 'aborted-read', read, writer, `with ${show(element)} of ${introduce(writer)}`);
+      return report(
+        this.#context,
+        'aborted-read',
+        read,
+        writer,
+        () => sentence`which includes ${cite.literal(element)} from ${introduce(writer)}`,
+        i,
+      );
     if (writer.outcome === 'ok') {
       if (writer === operation || writer.timestamp >= bound)
         return report(
@@ -196,9 +231,11 @@ export class ListReads {
           'future-commit',
           read,
           writer,
-          `with ${show(element)} of ${introduce(writer)}: not below its timestamp`,
+          () =>
+            sentence`which includes ${cite.literal(element)} from ${introduce(writer)}, not yet committed at that read's timestamp`,
+          i,
         );
-      return this.#disordered(read, element, writer);
+      return this.#disordered(read, list, i, writer);
     }
     this.#place(read, list, i, writer);
   }
@@ -217,23 +254,20 @@ export class ListReads {
     const earlier = state.longestRead;
     state.insert(index, list[i], writer);
     this.#context.requireOthers(writer);
+    const includes = (): Sentence => sentence`which includes ${cite.literal(list[i])} from ${introduce(writer)}`;
     if (window.after >= window.before) {
-      const what = `with ${show(list[i])} of ${introduce(writer)} before what was committed at ${writer.scale.show(window.before)}; other reads and real `;
-      return report(
-        this.#context,
-        'future-commit',
-        read,
-        writer,
-        `${what}time place that commit above ${writer.scale.show(window.after)}`,
-      );
+      const what = (): Sentence =>
+        sentence`${includes()}; the reads require a commit timestamp below ${writer.scale.cite(window.before)} for it, but other reads and real time require one above ${writer.scale.cite(window.after)}`;
+      return report(this.#context, 'future-commit', read, writer, what, i);
     }
     if (earlier !== undefined && index < state.longestLength)
       report(
-        { ...this.#context },
+        this.#context,
         'missing-commit',
         read,
         earlier,
-        `with ${show(list[i])} of ${name(writer)} at a place where ${introduce(earlier)} did not see it`,
+        () => sentence`${includes()} at a position where ${introduce(earlier)} did not see it`,
+        i,
       );
   }
 
@@ -243,24 +277,10 @@ export class ListReads {
     return state.elements.findLastIndex((element) => shown.has(identityOf(element))) + 1;
   }
 
-  #missing(read: TimestampedRead, value: unknown, by: TimestampedOperation): void {
-    report(
-      this.#context,
-      'missing-commit',
-      read,
-      by,
-      `which misses ${show(value)} of ${introduce(by)}, committed below ${by.scale.show(read.bound)}`,
-    );
-  }
-
-  #disordered(read: TimestampedRead, earlier: unknown, by: TimestampedOperation): void {
-    report(
-      this.#context,
-      'commit-order',
-      read,
-      by,
-      `in which ${show(earlier)} stands out of the order of commit timestamps with ${introduce(by)}`,
-    );
+  #disordered(read: TimestampedRead, list: readonly unknown[], i: number, by: TimestampedOperation): void {
+    const what = (): Sentence =>
+      sentence`in which ${cite.literal(list[i])} from ${introduce(by)} is out of commit timestamp order`;
+    report(this.#context, 'commit-order', read, by, what, i);
   }
 }
 

@@ -1,16 +1,17 @@
-import { show } from '../isolation/describe.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { describeGap } from '../isolation/describe.ts';
 import { ListReads, type ReadContext, RegisterReads } from './compare-reads.ts';
 import {
   type Access,
   indexOf,
   introduce,
-  name,
   type TimestampedOperation,
   type WriterIndex,
   Writers,
 } from './timestamped.ts';
 import type { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
+import { KeyState, UnknownCommits } from './key-state.ts';
 
 /**
  * Replays all operations in timestamp order and compares every read with the commits below it: strictly below the
@@ -111,104 +112,11 @@ export class Sweep {
     const others = [newest?.by, writes && lastRead?.kind === 'read-write' ? lastRead : undefined];
     const other = others.find((one) => one !== undefined && one !== operation && one.timestamp === operation.timestamp);
     if (other === undefined) return;
-    this.#context.findings.add('duplicate-timestamp', () => ({
-      message:
-        `${introduce(other)} and ${introduce(operation)} both used key ${show(key)} at commit timestamp ${operation.scale.show(operation.timestamp)}, ` +
-        `so timestamps do not say which of ${name(other)} and ${name(operation)} came first`,
-      operations: [indexOf(other), indexOf(operation)],
-    }));
-  }
-}
-
-/** A version of a key. For a list, this is one element. */
-export interface Version {
-  readonly value: unknown;
-  readonly by: TimestampedOperation;
-}
-
-/** The state of one key after the commits so far. */
-export class KeyState {
-  readonly versions: Version[] = [];
-  /** The elements of a list, as a read must return them. */
-  readonly elements: unknown[] = [];
-  /** Writes of unknown outcome that other keys proved committed, but that no read of this key has returned yet. */
-  required: Version[] = [];
-  lastRead: TimestampedOperation | undefined;
-  /** The read that returned the longest list so far, and its length. */
-  longestRead: TimestampedOperation | undefined;
-  longestLength = 0;
-
-  get newest(): Version | undefined {
-    return this.versions.at(-1);
-  }
-
-  /** The writer of the newest version with a known timestamp. */
-  get newestAcknowledged(): TimestampedOperation | undefined {
-    return this.versions.findLast(({ by }) => by.outcome === 'ok')?.by;
-  }
-
-  /**
-   * Removes the versions of a register that no later read can return: those below the newest one with a known
-   * timestamp.
-   */
-  dropOld(): readonly Version[] {
-    const kept = this.versions.findLastIndex(({ by }) => by.outcome === 'ok');
-    this.elements.splice(0, kept);
-    return this.versions.splice(0, kept);
-  }
-
-  push(value: unknown, by: TimestampedOperation): void {
-    this.versions.push({ value, by });
-    this.elements.push(value);
-    this.#settle(value, by);
-  }
-
-  insert(index: number, value: unknown, by: TimestampedOperation): void {
-    this.versions.splice(index, 0, { value, by });
-    this.elements.splice(index, 0, value);
-    this.#settle(value, by);
-  }
-
-  #settle(value: unknown, by: TimestampedOperation): void {
-    if (this.required.length === 0) return;
-    this.required = this.required.filter((version) => version.by !== by || version.value !== value);
-  }
-}
-
-/** Exclusive bounds on the commit timestamp of an operation of unknown outcome, derived from reads. */
-interface CommitWindow {
-  after: number;
-  before: number;
-}
-
-/** Narrows the possible commit timestamps of operations of unknown outcome, read by read. */
-export class UnknownCommits {
-  readonly #windows = new Map<TimestampedOperation, CommitWindow>();
-  /** The newest commit timestamp that was visible when an operation was invoked. Its own must be higher. */
-  readonly #floorOf: (operation: TimestampedOperation) => number;
-
-  constructor(floorOf: (operation: TimestampedOperation) => number) {
-    this.#floorOf = floorOf;
-  }
-
-  /** Undefined if no read has seen the operation. */
-  seen(operation: TimestampedOperation): CommitWindow | undefined {
-    return this.#windows.get(operation);
-  }
-
-  /**
-   * Intersects the bounds of an operation with those that a read implies. The window becomes empty if reads contradict
-   * each other.
-   */
-  narrow(operation: TimestampedOperation, after: number, before: number): CommitWindow {
-    let window = this.#windows.get(operation);
-    if (window === undefined) {
-      window = { after: this.#floorOf(operation), before: Infinity };
-      this.#windows.set(operation, window);
-    }
-    window.after = Math.max(window.after, after);
-    window.before = Math.min(window.before, before);
-    return window;
+    this.#context.findings.add(
+      'duplicate-timestamp',
+      () =>
+        sentence`${introduce(other)} and ${introduce(operation)} conflict on key ${cite.key(key)} but have the same commit timestamp, so their order is undefined`,
+    );
   }
 }
 
@@ -268,13 +176,15 @@ export function checkRealtimeOrder(
     const inOrder =
       operation.kind === 'read-write' ? timestamp < operation.timestamp : timestamp <= operation.timestamp;
     if (inOrder) return;
-    const what = `${by.kind === 'read-write' ? 'committed at' : 'had seen a commit at'} ${by.scale.show(timestamp)}`;
-    findings.add('stale-order', () => ({
-      message:
-        `${introduce(operation)} was invoked (operation ${operation.invoke.index}) after ${introduce(by)} had completed (operation ` +
-        `${indexOf(by)}), which ${what}: ${name(by)} came first in real time, yet ${by.scale.restore(operation.timestamp)} is ` +
-        `${operation.timestamp === timestamp ? 'not above' : 'below'} ${by.scale.restore(timestamp)}`,
-      operations: [indexOf(by), indexOf(operation)],
-    }));
+    findings.add('stale-order', () => {
+      const order = sentence`${introduce(by)} completed${describeGap(by.completion!, operation.invoke)} before ${introduce(operation)} began${cite.entries(by.completion!, operation.invoke)}`;
+      const seen =
+        by.kind === 'read-write' ? sentence`` : sentence`, and had seen a commit at ${by.scale.cite(timestamp)}`;
+      const relation = operation.timestamp === timestamp ? sentence`equals` : sentence`is below`;
+      return {
+        ...sentence`${order}${seen}, but the later transaction's timestamp ${by.scale.cite(operation.timestamp)} ${relation} ${by.scale.cite(timestamp)}`,
+        operations: [indexOf(by), indexOf(operation)],
+      };
+    });
   });
 }

@@ -1,3 +1,4 @@
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { add, type Integer, isInteger } from '../integer.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
@@ -125,14 +126,15 @@ export class TimestampScale {
     return Number(add(timestamp, -this.#origin));
   }
 
-  /** A timestamp as the history has it. */
+  /** Converts a timestamp back to its recorded form. */
   restore(timestamp: number): Integer {
     return add(timestamp, this.#origin ?? 0);
   }
 
-  /** The same with its unit. */
-  show(timestamp: number): string {
-    return `${this.restore(timestamp)} µs`;
+  /** Cites a timestamp in its recorded form. Timestamps beyond 2^53 can't be microseconds, so they get no unit. */
+  cite(timestamp: number): Sentence {
+    const restored = this.restore(timestamp);
+    return typeof restored === 'number' ? cite.timestamp(restored) : cite.literal(restored);
   }
 }
 
@@ -141,23 +143,20 @@ export function indexOf({ completion, invoke }: TimestampedOperation): number {
   return (completion ?? invoke).index;
 }
 
-export function name(operation: TimestampedOperation): string {
-  return `T${indexOf(operation)}`;
+export function name(operation: TimestampedOperation): Sentence {
+  return cite.transaction(indexOf(operation));
 }
 
-/** `T8 (client 2, commit timestamp 1500 µs, from 1.2 ms to 1.9 ms)`. */
-export function introduce(operation: TimestampedOperation): string {
-  const { invoke, completion, outcome, kind, timestamp, scale } = operation;
-  const end =
-    completion === undefined || completion.type === 'info' ? 'with no known end' : `to ${millis(completion.time)}`;
-  const stamp = kind === 'read-write' ? 'commit timestamp' : 'read timestamp';
-  const stamped =
-    outcome === 'ok' ? `${stamp} ${scale.show(timestamp)}` : outcome === 'fail' ? 'failed' : 'timestamp unknown';
-  return `${name(operation)} (client ${invoke.process}, ${stamped}, from ${millis(invoke.time)} ${end})`;
+/** `T8 (client 2, commit timestamp 1500 µs)`. */
+export function introduce(operation: TimestampedOperation): Sentence {
+  return sentence`${name(operation)} (${cite.client(operation.invoke.process)}, ${describeTimestamps(operation)})`;
 }
 
-function millis(nanos: number): string {
-  return `${nanos / 1_000_000} ms`;
+function describeTimestamps({ outcome, kind, timestamp, start, scale }: TimestampedOperation): Sentence {
+  if (outcome !== 'ok') return outcome === 'fail' ? sentence`failed` : sentence`timestamp unknown`;
+  if (kind !== 'read-write') return sentence`read timestamp ${scale.cite(timestamp)}`;
+  const commit = sentence`commit timestamp ${scale.cite(timestamp)}`;
+  return Number.isNaN(start) ? commit : sentence`start timestamp ${scale.cite(start)}, ${commit}`;
 }
 
 /** Finds the operation that wrote a value to a key. */

@@ -44,7 +44,10 @@ export interface Graph {
 }
 
 /** Builds a graph by a stable counting sort of the edges by source. Omits self-loops. */
-export function buildGraph(nodeCount: number, { from, to, label, size }: EdgeList): Graph {
+export function buildGraph(
+  nodeCount: number,
+  { from, to, label, size }: Pick<EdgeList, 'from' | 'to' | 'label' | 'size'>,
+): Graph {
   const offsets = new Int32Array(nodeCount + 1);
   for (let e = 0; e < size; e++) if (from[e] !== to[e]) offsets[from[e]! + 1]!++;
   for (let v = 0; v < nodeCount; v++) offsets[v + 1]! += offsets[v]!;

@@ -1,133 +1,163 @@
+import type { Graph } from './graph.ts';
 import type { StepBudget } from './path.ts';
 
+/** The permanent edges of an acyclic graph, by source and by target. */
+export interface FixedEdges {
+  readonly forward: Graph;
+  readonly backward: Graph;
+}
+
+/** The removable edges at one end: linked lists by node, newest first. */
+interface Direction {
+  readonly fixed: Graph;
+  readonly first: Int32Array;
+  readonly next: number[];
+  /** The other end of each edge. */
+  readonly end: number[];
+}
+
+const NONE = -1;
+
+/** Shifting a node in the order costs a fraction of visiting an edge. */
+const SHIFTS_PER_STEP = 4;
+
 /**
- * A graph with a topological order that is maintained while edges are added one by one and removed newest first (Pearce
- * and Kelly, ACM J. Exp. Algorithmics 2007). An edge that would close a cycle is rejected; the path that it would close
- * is returned.
+ * A topological order that is maintained while edges are added one by one and removed newest first
+ * (Marchetti-Spaccamela, Nanni and Rohnert, IPL 1996). A new edge that contradicts the order moves either its source
+ * with the ancestors or its target with the descendants, whichever are fewer. All other nodes keep their relative order.
  */
 export class IncrementalOrder {
-  /** Position of each node in the topological order. */
+  /** The node at each position, and the position of each node. */
+  readonly nodes: Int32Array;
   readonly rank: Int32Array;
-  from: Int32Array = new Int32Array(1024);
-  to: Int32Array = new Int32Array(1024);
-  /** The caller's number of each edge. */
-  tag: Int32Array = new Int32Array(1024);
-  size = 0;
-  readonly #firstOut: Int32Array;
-  readonly #firstIn: Int32Array;
-  #nextOut = new Int32Array(1024);
-  #nextIn = new Int32Array(1024);
-  readonly #seen: Int32Array;
-  readonly #cameFrom: Int32Array;
+  readonly #forward: Direction;
+  readonly #backward: Direction;
+  readonly #tags: number[] = [];
   readonly #budget: StepBudget;
+  readonly #beforeMove: (position: number) => void;
+  /** For each node, the last search that reached it, from which node, and by which removable edge. */
+  readonly #seen: Int32Array;
+  readonly #parent: Int32Array;
+  readonly #via: Int32Array;
   #round = 0;
 
-  /** @param rank initial order; it may contradict edges that are added later */
-  constructor(rank: Int32Array, budget: StepBudget) {
-    this.rank = rank;
+  /**
+   * @param nodes a topological order of the fixed edges; it is modified in place
+   * @param beforeMove called before the order changes, with the first position that is affected
+   */
+  constructor(nodes: Int32Array, edges: FixedEdges, budget: StepBudget, beforeMove: (position: number) => void) {
+    const count = nodes.length;
+    const direction = (fixed: Graph): Direction => ({
+      fixed,
+      first: new Int32Array(count).fill(NONE),
+      next: [],
+      end: [],
+    });
+    this.nodes = nodes;
+    this.rank = new Int32Array(count);
+    for (let i = 0; i < count; i++) this.rank[nodes[i]!] = i;
+    this.#forward = direction(edges.forward);
+    this.#backward = direction(edges.backward);
     this.#budget = budget;
-    this.#firstOut = new Int32Array(rank.length).fill(-1);
-    this.#firstIn = new Int32Array(rank.length).fill(-1);
-    this.#seen = new Int32Array(rank.length);
-    this.#cameFrom = new Int32Array(rank.length);
+    this.#beforeMove = beforeMove;
+    this.#seen = new Int32Array(count);
+    this.#parent = new Int32Array(count);
+    this.#via = new Int32Array(count);
   }
 
-  /** @returns undefined if the edge was added, otherwise the edges of a path from `to` to `from` */
+  /**
+   * Adds an edge between two different nodes, unless it would close a cycle.
+   *
+   * @returns undefined if the edge was added; otherwise the tags of the removable edges on a path from `to` to `from`,
+   * which are as few as possible
+   */
   add(from: number, to: number, tag: number): number[] | undefined {
-    if (from === to) return [];
-    if (this.rank[from]! > this.rank[to]!) {
-      const ahead = this.#reach(to, this.rank[from]!, from);
-      if (ahead === undefined) return this.#pathTo(from, to);
-      this.#reorder(this.#behind(from, this.rank[to]!), ahead);
+    const [low, high] = [this.rank[to]!, this.rank[from]!];
+    if (low < high) {
+      const ancestors = this.#reach(this.#backward, from, to, Infinity);
+      if (this.#seen[to] === this.#round) return this.#tagsBetween(to, from);
+      const descendants = this.#reach(this.#forward, to, from, ancestors.length);
+      this.#beforeMove(low);
+      if (descendants.length < ancestors.length) this.#shift(descendants, high, low, -1);
+      else this.#shift(ancestors, low, high, 1);
     }
-    if (this.size === this.from.length) this.#grow();
-    const edge = this.size++;
-    this.from[edge] = from;
-    this.to[edge] = to;
-    this.tag[edge] = tag;
-    this.#nextOut[edge] = this.#firstOut[from]!;
-    this.#firstOut[from] = edge;
-    this.#nextIn[edge] = this.#firstIn[to]!;
-    this.#firstIn[to] = edge;
+    link(this.#forward, from, to);
+    link(this.#backward, to, from);
+    this.#tags.push(tag);
     return undefined;
   }
 
-  /** Removes the newest edges until `size` are left. The topological order stays valid. */
-  truncate(size: number): void {
-    while (this.size > size) {
-      const edge = --this.size;
-      this.#firstOut[this.from[edge]!] = this.#nextOut[edge]!;
-      this.#firstIn[this.to[edge]!] = this.#nextIn[edge]!;
-    }
+  /** Removes the newest edge. The order stays valid. */
+  removeLast(): void {
+    this.#tags.pop();
+    this.#forward.first[this.#backward.end.pop()!] = this.#forward.next.pop()!;
+    this.#backward.first[this.#forward.end.pop()!] = this.#backward.next.pop()!;
   }
 
-  /** @returns the edges of a shortest path, or undefined */
-  findPath(from: number, to: number): number[] | undefined {
-    if (from === to) return [];
-    if (this.rank[from]! > this.rank[to]!) return undefined;
-    return this.#reach(from, this.rank[to]!, to) === undefined ? this.#pathTo(to, from) : undefined;
-  }
-
-  /** Nodes reachable without exceeding `limit` in rank; undefined as soon as `goal` is reached. */
-  #reach(start: number, limit: number, goal: number): number[] | undefined {
-    const round = ++this.#round;
-    const reached = [start];
-    this.#seen[start] = round;
-    for (let i = 0; i < reached.length; i++) {
-      for (let edge = this.#firstOut[reached[i]!]!; edge !== -1; edge = this.#nextOut[edge]!) {
-        this.#budget.stepsLeft--;
-        const node = this.to[edge]!;
-        if (this.#seen[node] === round || this.rank[node]! > limit) continue;
-        this.#seen[node] = round;
-        this.#cameFrom[node] = edge;
-        if (node === goal) return undefined;
-        reached.push(node);
-      }
-    }
-    return reached;
-  }
-
-  #behind(start: number, limit: number): number[] {
-    const round = ++this.#round;
-    const reached = [start];
-    this.#seen[start] = round;
-    for (let i = 0; i < reached.length; i++) {
-      for (let edge = this.#firstIn[reached[i]!]!; edge !== -1; edge = this.#nextIn[edge]!) {
-        this.#budget.stepsLeft--;
-        const node = this.from[edge]!;
-        if (this.#seen[node] === round || this.rank[node]! < limit) continue;
-        this.#seen[node] = round;
-        reached.push(node);
-      }
-    }
-    return reached;
-  }
-
-  /** Puts the nodes behind before the nodes ahead, in the positions that both sets occupy together. */
-  #reorder(behind: number[], ahead: number[]): void {
+  /** The nodes that `start` reaches without passing the position of `goal`. Stops at `goal`, or at `limit` nodes. */
+  #reach({ fixed, first, next, end }: Direction, start: number, goal: number, limit: number): number[] {
     const { rank } = this;
-    const byRank = (a: number, b: number): number => rank[a]! - rank[b]!;
-    const nodes = [...behind.sort(byRank), ...ahead.sort(byRank)];
-    const places = nodes.map((node) => rank[node]!).sort((a, b) => a - b);
-    nodes.forEach((node, i) => (rank[node] = places[i]!));
-  }
-
-  #pathTo(goal: number, start: number): number[] {
-    const path: number[] = [];
-    for (let node = goal; node !== start; node = this.from[path.at(-1)!]!) path.push(this.#cameFrom[node]!);
-    return path.reverse();
-  }
-
-  #grow(): void {
-    const double = (old: Int32Array): Int32Array<ArrayBuffer> => {
-      const grown = new Int32Array(old.length * 2);
-      grown.set(old);
-      return grown;
+    const { offsets, targets } = fixed;
+    const [low, high] = [Math.min(rank[start]!, rank[goal]!), Math.max(rank[start]!, rank[goal]!)];
+    const seen = this.#seen;
+    const round = ++this.#round;
+    const reached = [start];
+    let steps = 0;
+    const visit = (parent: number, node: number, via: number): void => {
+      steps++;
+      if (seen[node] === round || rank[node]! < low || rank[node]! > high) return;
+      seen[node] = round;
+      this.#parent[node] = parent;
+      this.#via[node] = via;
+      reached.push(node);
     };
-    this.from = double(this.from);
-    this.to = double(this.to);
-    this.tag = double(this.tag);
-    this.#nextOut = double(this.#nextOut);
-    this.#nextIn = double(this.#nextIn);
+    seen[start] = round;
+    // A removable edge is followed only when no fixed one is left.
+    for (let byFixed = 0, byRemovable = 0; byRemovable < reached.length;) {
+      if (seen[goal] === round || reached.length >= limit) break;
+      if (byFixed < reached.length) {
+        const node = reached[byFixed++]!;
+        for (let e = offsets[node]!; e < offsets[node + 1]!; e++) visit(node, targets[e]!, NONE);
+      } else {
+        const node = reached[byRemovable++]!;
+        for (let e = first[node]!; e !== NONE; e = next[e]!) visit(node, end[e]!, e);
+      }
+    }
+    this.#budget.stepsLeft -= steps + reached.length;
+    return reached;
   }
+
+  #tagsBetween(goal: number, start: number): number[] {
+    const tags: number[] = [];
+    for (let node = goal; node !== start; node = this.#parent[node]!)
+      if (this.#via[node] !== NONE) tags.push(this.#tags[this.#via[node]!]!);
+    return tags;
+  }
+
+  /** Moves nodes to the `near` end of a range of positions. `step` is the direction from `near` to `far`. */
+  #shift(moved: number[], near: number, far: number, step: 1 | -1): void {
+    const { nodes, rank } = this;
+    moved.sort((a, b) => step * (rank[b]! - rank[a]!));
+    let free = far;
+    for (let at = far, next = 0; at !== near - step; at -= step) {
+      const node = nodes[at]!;
+      if (next < moved.length && node === moved[next]) next++;
+      else {
+        nodes[free] = node;
+        rank[node] = free;
+        free -= step;
+      }
+    }
+    for (const node of moved) {
+      nodes[free] = node;
+      rank[node] = free;
+      free -= step;
+    }
+    this.#budget.stepsLeft -= 4 * moved.length + Math.ceil(Math.abs(far - near) / SHIFTS_PER_STEP);
+  }
+}
+
+function link({ first, next, end }: Direction, node: number, other: number): void {
+  next.push(first[node]!);
+  first[node] = end.push(other) - 1;
 }

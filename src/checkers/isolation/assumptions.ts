@@ -2,7 +2,7 @@ import { identityOf } from '../../history/canonical.ts';
 import { UNUSABLE } from './dependencies.ts';
 import { citedIndex } from './describe.ts';
 import { IsolationError } from './level.ts';
-import type { RegisterReads } from './register-versions.ts';
+import type { RegisterReads, VersionEdge } from './register-versions.ts';
 import { READ, type Transactions, WRITE } from './transactions.ts';
 
 /**
@@ -11,8 +11,9 @@ import { READ, type Transactions, WRITE } from './transactions.ts';
  *
  * - `initial-state`: every key starts as null and never returns to null. Always assumed for registers.
  * - `writes-follow-reads`: if a transaction reads a key and then writes it, its version follows the one that it read.
- * - `sequential-keys`: each key by itself is sequentially consistent: the versions that a client sees never go back.
- * - `linearizable-keys`: each key by itself is linearizable: in real time, versions never go back for anyone.
+ * - `sequential-keys`: each key by itself is sequentially consistent: the versions that a client sees never go
+ *   backwards.
+ * - `linearizable-keys`: each key by itself is linearizable: in real time, versions never go backwards for any client.
  * - `versions`: the versions of each key, oldest first, as the store reports them.
  * - `transactionOrder`: the order of transactions as the store reports it, from the index of a completion to a rank.
  */
@@ -23,14 +24,6 @@ export type Assumption =
   | 'linearizable-keys'
   | { readonly versions: ReadonlyMap<unknown, readonly unknown[]> }
   | { readonly transactionOrder: ReadonlyMap<number, number> };
-
-/** An order of two versions of a key. Versions are numbers of writes, or INITIAL for the first. */
-export interface VersionEdge {
-  readonly key: number;
-  readonly before: number;
-  readonly after: number;
-  readonly source: string;
-}
 
 export function nameAssumption(assumption: Assumption): string {
   if (typeof assumption === 'string') return assumption;

@@ -1,44 +1,55 @@
-import type { StepBudget } from '../graph/path.ts';
-import { analyseListAppend, analyseRwRegister } from './analyse.ts';
+import { analyseRwRegister } from './analyse-registers.ts';
+import { analyseListAppend } from './analyse-lists.ts';
 import { type Assumption, nameAssumption } from './assumptions.ts';
 import { citedIndex } from './describe.ts';
+import { hintOnInitial } from './initial-hint.ts';
 import { analyseKeyValues } from './key-value/analyse-key-values.ts';
 import { ANY_INTEGER } from './key-value/values.ts';
 import { readKeyValues } from './key-value/read-key-values.ts';
-import { type Analysis, collectAnomalies, LevelPlacement } from './level-placement.ts';
+import { describeMissingAtEnd, hasEffectiveWrite } from './last-reads.ts';
+import { type Analysis, collectAnomalies, type LevelBudget, LevelPlacement, withinSteps } from './level-placement.ts';
 import { IsolationError, type IsolationLevel, orderOf, parseLevel } from './level.ts';
 import { type InitialValues, readTransactions } from './read-transactions.ts';
-import { READ, type Transactions, type Workload } from './transactions.ts';
+import { READ, type Transactions, type TransactionKind } from './transactions.ts';
 import type { Exercised, Verdict } from '../verdict.ts';
-import { canonicalText } from '../../history/canonical.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import type { History } from '../../history/history.ts';
 
 export interface IsolationOptions {
   readonly level: IsolationLevel;
-  readonly workload: Workload;
+  readonly workload: TransactionKind;
   /** Sources for the version order of registers, beyond what the data proves. Default: none. */
   readonly assume?: readonly Assumption[];
-  /** Maximum number of edges that the searches may visit before the verdict is `unknown`. Default: 200 million. */
+  /**
+   * Maximum number of steps of the search before the verdict is `unknown`. A step visits one edge or one read, and takes
+   * about 40 ns. Default: 500 million.
+   */
   readonly stepBudget?: number;
-  /** Memory that a search for the order of writes may take; one that would need more is not begun. Default: any. */
+  /** Approximate memory limit of the search in bytes, beyond which the verdict is `unknown`. Default: 1 GiB. */
   readonly memoryBytes?: number;
   /** The initial value of each register. Default: null. */
   readonly initial?: InitialValues;
-  /** Skips the search for other levels; the verdict then lists only those that follow. Default: false. */
-  readonly onlyAsked?: boolean;
+  /** Skips the search for other levels; the verdict then lists only those that are implied. Default: false. */
+  readonly onlyRequested?: boolean;
+  /** Called as soon as the level is decided, if an explanation or the search for other levels is still to come. */
+  readonly onDecided?: (verdict: 'holds' | 'violated', exercised: Exercised) => void;
 }
 
-/** Maximum number of keys in a hint at initial values. */
-const MOST_INITIAL = 20;
+const WORKLOADS: readonly TransactionKind[] = ['list-append', 'rw-register', 'key-value'];
 
-const WORKLOADS: readonly Workload[] = ['list-append', 'rw-register', 'key-value'];
+/** About 20 seconds. */
+const DEFAULT_STEP_BUDGET = 500_000_000;
+const DEFAULT_MEMORY_BYTES = 2 ** 30;
 
-/** Enough for millions of transactions, within seconds. */
-const DEFAULT_STEP_BUDGET = 200_000_000;
+/** Further cycles and other levels get as many steps as the verdict took, within these bounds: about 0.8 and 4 seconds. */
+const MIN_EXTRA_STEPS = 20_000_000;
+const MAX_EXTRA_STEPS = 100_000_000;
 
-/** The requested level may use a large search, the others only small ones: see `LevelBudget`. */
-const STEPS_PER_PAIR = 100;
-const STEPS_PER_PAIR_OF_OTHERS = 2_000;
+/** An explanation may repeat the search, and use this many further steps. */
+const EXPLANATION_STEPS = 50_000_000;
+
+/** Cost of reading and analysing a micro-operation, which no budget limits. */
+const STEPS_PER_OPERATION = 30;
 
 /**
  * Checks an isolation level. The verdict also names the strongest levels that hold and the weakest that are refuted.
@@ -49,104 +60,105 @@ const STEPS_PER_PAIR_OF_OTHERS = 2_000;
 export function checkIsolation(history: History, options: IsolationOptions): Verdict {
   parseLevel(options.level);
   if (!WORKLOADS.includes(options.workload))
-    throw new IsolationError(`unknown workload "${options.workload}"; known are ${WORKLOADS.join(', ')}`);
+    throw new IsolationError(`unknown workload "${options.workload}". Available: ${WORKLOADS.join(', ')}`);
   const transactions =
     options.workload === 'key-value'
-      ? readKeyValues(history)
+      ? readKeyValues(history, options.initial)
       : readTransactions(history, options.workload, options.initial);
   return checkTransactions(transactions, options);
 }
 
-/** `checkIsolation` for transactions that were read without storing the history, as millions of them require. */
+/** `checkIsolation` for transactions that were streamed into columns, for histories too large to store. */
 export function checkTransactions(transactions: Transactions, options: IsolationOptions): Verdict {
   const level = parseLevel(options.level);
   if (!transactions.hasRealTime && orderOf(level) === 'realtime')
-    throw new IsolationError(`${level} needs real time, which a history of completions alone does not have`);
+    throw new IsolationError(`${level} needs the real-time order, which this history does not record`);
   const exercised = countExercised(transactions);
   if (exercised['ok'] === 0)
-    return { verdict: 'vacuous', exercised, reason: 'no transaction was acknowledged, so nothing was observed' };
+    return { verdict: 'vacuous', exercised, reason: 'no transaction was acknowledged, so there is nothing to check' };
   const steps = options.stepBudget ?? DEFAULT_STEP_BUDGET;
-  const analysis = analyse(transactions, options, { stepsLeft: steps });
+  const analysis = analyse(transactions, options);
   const placement = new LevelPlacement(analysis, transactions.hasRealTime);
-  const { memoryBytes = Infinity } = options;
-  const budget = { steps: { stepsLeft: steps }, stepsPerPair: STEPS_PER_PAIR, memoryBytes };
+  const { memoryBytes = DEFAULT_MEMORY_BYTES } = options;
+  const budgetOf = (stepsLeft: number): LevelBudget => ({ steps: { stepsLeft }, memoryBytes });
+  const budget = budgetOf(steps);
   const decided = placement.decide(level, budget);
-  // Where reads don't identify writes, every level needs a search of its own; together they may take a tenth.
-  const most = options.workload === 'key-value' ? 0 : budget.steps.stepsLeft;
-  const share = options.workload === 'key-value' ? 10 : 4;
-  const others = {
-    steps: { stepsLeft: Math.max(most, Math.floor(steps / share)) },
-    stepsPerPair: STEPS_PER_PAIR_OF_OTHERS,
-    memoryBytes,
-  };
-  const verdict = decided === 'unknown' ? placement.settle(level, others) : decided;
+  const spent = steps - budget.steps.stepsLeft + STEPS_PER_OPERATION * transactions.opKind.length;
+  const extra = budgetOf(Math.min(Math.max(spent, MIN_EXTRA_STEPS), MAX_EXTRA_STEPS));
+  const verdict = decided === 'unknown' ? placement.settle(level, extra, steps) : decided;
   if (verdict === 'unknown') {
-    const reason = placement.whyUnknown(level) ?? `the budget of ${steps} steps ran out`;
-    return { verdict, exercised, reason };
+    const limit = placement.isOutOfMemory(level)
+      ? `the memory limit of ${Math.ceil(memoryBytes / 2 ** 20)} MiB was reached; raise it with --memory`
+      : `the budget of ${steps} steps was exhausted; raise it with --steps`;
+    return { verdict, exercised, reason: `${limit}, ${adviseOnSearch(transactions, level)}` };
   }
   // Assumptions about the version order can contradict the writes alone.
   if (verdict === 'holds' && exercised['reads'] === 0 && (options.assume ?? []).length === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nothing was read, so every level would look the same' };
+    return {
+      verdict: 'vacuous',
+      exercised,
+      reason: 'no transaction read anything, so the history cannot distinguish isolation levels',
+    };
+  if (verdict === 'holds' && exercised['writes']! > 0 && !hasEffectiveWrite(transactions))
+    return { verdict: 'vacuous', exercised, reason: 'no write succeeded, and every read returned the initial state' };
+  const hasOtherLevels = options.onlyRequested !== true && placement.undecided().length > 0;
+  if (verdict === 'violated' || hasOtherLevels) options.onDecided?.(verdict, exercised);
   // Cycles refute most other levels without separate searches.
-  if (verdict === 'violated') analysis.searchCycles();
-  if (options.onlyAsked !== true) placement.decideAll(others);
+  if (verdict === 'violated')
+    withinSteps(extra, extra.steps.stepsLeft / 2, (half) => placement.analysisOf(level).searchCycles(half.steps));
+  if (hasOtherLevels) placement.decideAll(extra, steps);
   const undecided = placement.undecided();
   const levels = {
-    asked: level,
+    requested: level,
     strongest: placement.strongest(),
     refuted: placement.refuted(),
     ...(undecided.length > 0 ? { undecided } : {}),
   };
   const assumed = options.workload === 'list-append' ? [] : namesOf(options.assume);
-  if (verdict === 'violated')
+  // A lost append is a cycle of writes in real time.
+  const loss = placement.verdictOf('strong-read-committed') === 'holds' ? undefined : warnOfLoss(analysis, verdict);
+  const isCurrent = placement.verdictOf('strict-serializable') === 'holds';
+  const warning = loss ?? (isCurrent ? undefined : describeMissingAtEnd(transactions));
+  const common = { exercised, levels, assumed, ...(warning === undefined ? {} : { warnings: [warning] }) };
+  if (verdict === 'violated') {
+    const isUnexplained = analysis.findings.has('thin-air') || analysis.findings.has('G1a');
+    const hint = isUnexplained ? hintOnInitial(transactions) : undefined;
     return {
       verdict,
-      exercised,
-      anomalies: collectAnomalies(analysis, placement, level),
-      levels,
-      assumed,
-      ...(analysis.findings.has('thin-air') ? hintOnInitial(transactions) : {}),
+      ...common,
+      anomalies: collectAnomalies(placement, level, budgetOf(spent + EXPLANATION_STEPS)),
+      ...(hint === undefined ? {} : { hints: [hint] }),
     };
+  }
   const order = placement.serialOrder(level);
-  if (order === undefined) return { verdict, exercised, levels, assumed };
+  if (order === undefined) return { verdict, ...common };
   const operations = Array.from(order, (t) => citedIndex(transactions, t));
-  return { verdict, exercised, levels, assumed, certificate: { kind: 'serial-order', operations } };
+  return { verdict, ...common, certificate: { kind: 'serial-order', operations } };
 }
 
-/**
- * If reads of each key returned one value that nobody wrote, keys may have started with these. Not if no such read began
- * before a write of the key was acknowledged: `--initial` would then hide a violation.
- */
-function hintOnInitial(transactions: Transactions): { readonly hints: readonly string[] } | undefined {
-  const { workload, opKind, opKey, opValue, opTransaction, invokedAt, completedAt, outcome, keys } = transactions;
-  if (workload !== 'rw-register') return undefined;
-  const written = new Set<string>();
-  const firstWritten = new Float64Array(keys.length).fill(Infinity);
-  const nameOf = (op: number): string => `${opKey[op]} ${canonicalText(opValue[op])}`;
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] === READ) continue;
-    written.add(nameOf(op));
-    const writer = opTransaction[op]!;
-    if (outcome[writer] === 'ok') firstWritten[opKey[op]!] = Math.min(firstWritten[opKey[op]!]!, completedAt[writer]!);
-  }
-  const strangers = new Map<number, string>();
-  const early = new Set<number>();
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] !== READ || opValue[op] === null || written.has(nameOf(op))) continue;
-    const value = canonicalText(opValue[op]);
-    if ((strangers.get(opKey[op]!) ?? value) !== value) return undefined;
-    strangers.set(opKey[op]!, value);
-    if (invokedAt[opTransaction[op]!]! < firstWritten[opKey[op]!]!) early.add(opKey[op]!);
-  }
-  const [value, ...others] = new Set(strangers.values());
-  if (value === undefined || strangers.size > MOST_INITIAL) return undefined;
-  if (transactions.hasRealTime && early.size < strangers.size) return undefined;
-  const ofEach = [...strangers].map(([key, held]) => `${JSON.stringify(String(keys[key]))}:${held}`);
-  const initial = others.length === 0 ? value : `'{${ofEach.join(',')}}'`;
-  const what = others.length === 0 ? `${value} is the one value that was` : 'of each key one value was';
-  return {
-    hints: [`${what} read and never written: if keys begin with it, say so with --initial ${initial} (\`initial\`)`],
-  };
+/** The change that most reduces the search, as the end of a sentence. */
+function adviseOnSearch({ workload, hasRealTime }: Transactions, level: IsolationLevel): string {
+  if (!hasRealTime) return 'or record invocations, whose order guides the search';
+  if (orderOf(level) === 'none')
+    return 'or check a level with session or real-time order, which leaves fewer orders to try';
+  return workload === 'key-value'
+    ? 'or write unique values, which identify the source of each read'
+    : 'or check a shorter history';
+}
+
+/** Loss of acknowledged data is always reported, even if the level allows it. */
+function warnOfLoss({ lost }: Analysis, verdict: 'holds' | 'violated'): Sentence | undefined {
+  const appends = lost?.all() ?? [];
+  if (lost === undefined || appends.length === 0) return undefined;
+  const total =
+    appends.length === 1
+      ? sentence``
+      : sentence` In total, ${cite.count(appends.length, 'acknowledged append')} are lost.`;
+  const advice =
+    verdict === 'holds'
+      ? sentence` This level allows that; levels that respect real time, such as strong-read-committed, do not.`
+      : sentence``;
+  return sentence`${lost.describe(appends[0]!)!}${total}${advice}`;
 }
 
 /** Names of the assumptions. Every verdict on registers assumes the initial state, even if it is not listed. */
@@ -154,14 +166,12 @@ function namesOf(assumptions: readonly Assumption[] = []): readonly string[] {
   return [...new Set(['initial-state', ...assumptions.map(nameAssumption)])];
 }
 
-function analyse(transactions: Transactions, options: IsolationOptions, witnessBudget: StepBudget): Analysis {
-  if (transactions.workload === 'rw-register')
-    return analyseRwRegister(transactions, options.assume ?? [], witnessBudget);
+function analyse(transactions: Transactions, options: IsolationOptions): Analysis {
+  if (transactions.workload === 'rw-register') return analyseRwRegister(transactions, options.assume ?? []);
   if (options.assume !== undefined && options.assume.length > 0)
-    throw new IsolationError(`${transactions.workload} takes no assumptions on the order of versions`);
-  if (transactions.workload === 'key-value')
-    return analyseKeyValues(transactions, options.initial ?? (() => null), witnessBudget);
-  return analyseListAppend(transactions, witnessBudget);
+    throw new IsolationError(`${transactions.workload} does not support assumptions on the version order`);
+  if (transactions.workload === 'key-value') return analyseKeyValues(transactions);
+  return analyseListAppend(transactions);
 }
 
 /**
@@ -170,8 +180,8 @@ function analyse(transactions: Transactions, options: IsolationOptions, witnessB
  */
 function countExercised(transactions: Transactions): Exercised {
   const { count, outcome, opStart, opKind, opKey, opValue, opTransaction, keys } = transactions;
-  const fates = { ok: 0, fail: 0, info: 0 };
-  for (let t = 0; t < count; t++) fates[outcome[t]!]++;
+  const outcomes = { ok: 0, fail: 0, info: 0 };
+  for (let t = 0; t < count; t++) outcomes[outcome[t]!]++;
   let reads = 0;
   let writes = 0;
   let multiOperationTransactions = 0;
@@ -196,7 +206,7 @@ function countExercised(transactions: Transactions): Exercised {
   }
   return {
     transactions: count,
-    ...fates,
+    ...outcomes,
     reads,
     writes,
     keys: keys.length,
@@ -218,13 +228,4 @@ function countConcurrent({ count, outcome, invokedAt, completedAt }: Transaction
   function endOf(t: number): number {
     return outcome[t] === 'info' ? Infinity : completedAt[t]!;
   }
-}
-
-/**
- * A serial order of transactions that explains every result, as indices of their completions, or of their invocations
- * if the outcome is unknown.
- */
-export interface SerialOrderCertificate {
-  readonly kind: 'serial-order';
-  readonly operations: readonly number[];
 }

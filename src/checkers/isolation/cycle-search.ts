@@ -9,8 +9,13 @@ import {
 } from '../graph/graph.ts';
 import { PathFinder, type StepBudget } from '../graph/path.ts';
 import type { CyclicPart } from './cyclic-part.ts';
-import { FAN, PROCESS, REALTIME, RW, WR, WW } from './dependencies.ts';
-import type { RespectedOrder } from './level.ts';
+import { FAN, PROCESS, REALTIME, RW, WR, WR_BENEATH, WW } from './dependencies.ts';
+
+/**
+ * The order that a level respects in addition to the data: none, session order, or real time (which includes session
+ * order).
+ */
+export type RespectedOrder = 'none' | 'session' | 'realtime';
 
 /** A cycle of transactions without helper nodes. `labels[i]` is the edge from `transactions[i]` to the next one. */
 export interface Cycle {
@@ -26,18 +31,18 @@ export type CycleKind = BaseKind | `${BaseKind}-process` | `${BaseKind}-realtime
 export const baseKinds: readonly BaseKind[] = ['G0', 'G1c', 'G-single', 'G-nonadjacent', 'G2-item'];
 
 /** Number of cycles of each kind that are reported, shortest first. */
-const REPORTED = 3;
+export const REPORTED = 3;
 
 export const orderMasks: Readonly<Record<RespectedOrder, number>> = { none: 0, session: PROCESS, realtime: REALTIME };
 
 export interface CyclesOfKind {
-  /** For each cycle the transaction that began last, with which the cycle could be seen. */
+  /** For each cycle, the transaction that began last and so closed it. */
   readonly closedBy: number[];
   readonly shortest: Cycle[];
   earliest: Cycle;
 }
 
-/** The cycles that are told: the shortest ones, and the earliest, which is nearest to the cause. */
+/** The cycles that are reported: the shortest ones, and the earliest, which is nearest to the cause. */
 export function reported({ shortest, earliest }: CyclesOfKind): readonly Cycle[] {
   return [...new Set([...shortest, earliest])];
 }
@@ -51,7 +56,7 @@ export class CycleSearch {
   readonly found: Map<CycleKind, CyclesOfKind> = new Map();
   readonly part: CyclicPart;
   readonly transactionCount: number;
-  readonly #budget: StepBudget;
+  #budget: StepBudget = { stepsLeft: 0 };
   /** For each kind, hashes of the sets of transactions that were found. */
   readonly #seen = new Map<CycleKind, Set<number>>();
   readonly #components = new Map<number, Components>();
@@ -64,23 +69,22 @@ export class CycleSearch {
   readonly #settled: Uint8Array;
   #search = 0;
 
-  constructor(part: CyclicPart, transactionCount: number, budget: StepBudget) {
+  constructor(part: CyclicPart, transactionCount: number) {
     this.part = part;
     this.transactionCount = transactionCount;
-    this.#budget = budget;
     this.#covered = new Int32Array(part.graph.targets.length);
     this.#settled = new Uint8Array(part.graph.targets.length);
   }
 
-  /** Runs all searches that can succeed. Cycles without session or real-time edges come first. */
-  searchAll(): void {
+  /** Runs all searches that can succeed, within the budget. Cycles without session or real-time edges come first. */
+  searchAll(budget: StepBudget): void {
+    this.#budget = budget;
     const orders = [0, PROCESS, REALTIME];
     // Real-time order includes session order, so a search without result there rules out all three.
     const hasStarCycles = this.#star(REALTIME).components.cyclicCount > 0;
-    const withSnapshots = orders.filter((order) => hasStarCycles && this.#star(order).components.cyclicCount > 0);
     for (const order of orders) {
-      if (this.isAcyclic(WW | WR | RW | FAN | order)) continue;
-      if (withSnapshots.includes(order)) {
+      if (budget.stepsLeft <= 0 || this.isAcyclic(WW | WR | RW | FAN | order)) continue;
+      if (hasStarCycles && this.#star(order).components.cyclicCount > 0) {
         this.#searchFrom(WW, WW | order);
         this.#searchFrom(WR, WW | WR | order);
         this.#searchSingles(order);
@@ -103,21 +107,22 @@ export class CycleSearch {
   }
 
   #star(order: number): StarGraph {
+    this.#budget.stepsLeft -= 2 * passCost(this.part.graph);
     return buildStarGraph(this.part.graph, WW | WR | order, WW | WR | order);
   }
 
   #searchFrom(seed: number, mask: number): void {
     const { of, cyclicCount } = this.components(mask);
     if (cyclicCount === 0) return;
-    const wayBack = this.#wayBack(restrictGraph(this.part.graph, mask, of));
+    const pathBack = this.#pathBack(restrictGraph(this.part.graph, mask, of));
     this.#eachSeed(seed, of, (edge, from, to) => {
-      const path = wayBack(to, from);
+      const path = pathBack(to, from);
       if (path !== undefined) this.#record([edge, ...path], edge);
     });
   }
 
   /** Finds shortest paths in a subgraph, returned as edges of the cyclic part. */
-  #wayBack({ graph, original }: PartialGraph, order?: Int32Array): (from: number, to: number) => number[] | undefined {
+  #pathBack({ graph, original }: PartialGraph, order?: Int32Array): (from: number, to: number) => number[] | undefined {
     const finder = new PathFinder(graph);
     const bounds = order === undefined ? {} : { order };
     return (from, to) => finder.find(from, to, 0xff, this.#budget, bounds)?.map((edge) => original[edge]!);
@@ -127,9 +132,9 @@ export class CycleSearch {
   #searchSingles(order: number): void {
     const { of } = this.components(WW | WR | RW | FAN | order);
     const mask = WW | WR | FAN | order;
-    const wayBack = this.#wayBack(restrictGraph(this.part.graph, mask, of), this.components(mask).of);
+    const pathBack = this.#pathBack(restrictGraph(this.part.graph, mask, of), this.components(mask).of);
     this.#eachSeed(RW, of, (edge, from, to) => {
-      const path = wayBack(to, from);
+      const path = pathBack(to, from);
       if (path !== undefined) this.#record([edge, ...path], edge);
     });
   }
@@ -138,11 +143,11 @@ export class CycleSearch {
     const star = this.#star(order);
     const { of } = star.components;
     const { graph, original } = restrictGraph(star.graph, 0xff, of);
-    const wayBack = this.#wayBack({ graph, original: original.map((edge) => star.original[edge]!) });
+    const pathBack = this.#pathBack({ graph, original: original.map((edge) => star.original[edge]!) });
     const nodes = this.part.graph.nodeCount;
     this.#eachSeed(RW, undefined, (edge, from, to) => {
       if (of[from + nodes] !== of[to]) return;
-      const path = wayBack(to, from + nodes);
+      const path = pathBack(to, from + nodes);
       if (path !== undefined) this.#record([edge, ...path], edge, cycleOfTwins);
     });
   }
@@ -154,7 +159,8 @@ export class CycleSearch {
   ): void {
     const { nodeCount, offsets, targets, labels } = this.part.graph;
     this.#search++;
-    for (let from = 0; from < nodeCount; from++) {
+    this.#budget.stepsLeft -= passCost(this.part.graph);
+    for (let from = 0; from < nodeCount && this.#budget.stepsLeft > 0; from++) {
       for (let edge = offsets[from]!; edge < offsets[from + 1]!; edge++) {
         if (labels[edge] !== seed || this.#settled[edge] === 1 || this.#covered[edge] === this.#search) continue;
         const to = targets[edge]!;
@@ -165,6 +171,7 @@ export class CycleSearch {
 
   #record(edges: readonly number[], seed: number, read = cycleOf): void {
     for (const edge of edges) this.#covered[edge] = this.#search;
+    this.#budget.stepsLeft -= 4 * edges.length;
     const cycle = read(this.part, edges, this.transactionCount);
     if (cycle.kind === 'G2-item') this.#settled[seed] = 1;
     if (!this.#isNew(cycle)) return;
@@ -185,6 +192,11 @@ export class CycleSearch {
     const before = seen.size;
     return seen.add(hashOfSet(transactions)).size > before;
   }
+}
+
+/** The steps for deriving a subgraph and finding its components. */
+export function passCost({ nodeCount, targets }: Graph): number {
+  return 2 * (nodeCount + targets.length);
 }
 
 function closingOf({ transactions }: Cycle): number {
@@ -213,9 +225,9 @@ export function cycleOf(part: CyclicPart, edges: readonly number[], transactionC
 }
 
 /**
- * The same for a walk in a graph with twins, which can pass a transaction twice. Each half is then a cycle. At least
- * one half is as strong a witness as the whole: the one in which the walk enters and leaves the shared transaction by
- * dependencies.
+ * The same for a walk in a graph with twin nodes (see `StarGraph`), which can pass a transaction twice. Each half is
+ * then a cycle. At least one half is as strong a witness as the whole: the one in which the walk enters and leaves the
+ * shared transaction by dependencies.
  */
 export function cycleOfTwins(part: CyclicPart, edges: readonly number[], transactionCount: number): Cycle {
   return strongestWitness(walkAlong(part, edges, transactionCount));
@@ -275,6 +287,7 @@ function strength({ labels }: Cycle): number {
 
 function firstLabel({ labels }: Graph, edge: number): number {
   const label = labels[edge]!;
+  if (label === WR_BENEATH) return WR;
   return label === FAN ? RW : label;
 }
 

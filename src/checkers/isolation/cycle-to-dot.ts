@@ -1,6 +1,6 @@
 import type { History } from '../../history/history.ts';
 import type { CycleEdge } from '../verdict.ts';
-import { show } from './describe.ts';
+import { cite } from '../../text/sentence.ts';
 
 /** Colours of edges by type; grey for orders that are not in the data. */
 const COLOURS: Readonly<Record<CycleEdge['type'], string>> = {
@@ -20,20 +20,24 @@ export function cycleToDot(history: History, cycle: readonly CycleEdge[]): strin
   const byIndex = new Map(history.operations.map((operation) => [operation.index, operation]));
   const nodes = cycle.map(({ from }) => {
     const { process, type, value } = byIndex.get(from)!;
-    const fate = type === 'ok' ? '' : ', outcome unknown';
+    const outcome = type === 'ok' ? '' : ', outcome unknown';
     const micros = Array.isArray(value) ? value.map(showMicro) : [];
-    const lines = [`T${from} (client ${process}${fate})`, ...micros].map((line) => `${escape(line)}\\l`);
+    const lines = [`T${from} (client ${process}${outcome})`, ...micros].map((line) => `${escape(line)}\\l`);
     return `  T${from} [label="${lines.join('')}"];`;
   });
   const edges = cycle.map(({ from, to, type, key, because }) => {
     const label = key === undefined ? type : `${type} ${show(key)}`;
-    return `  T${from} -> T${to} [label="${escape(label)}", tooltip="${escape(because)}", color=${COLOURS[type]}, fontcolor=${COLOURS[type]}];`;
+    return `  T${from} -> T${to} [label="${escape(label)}", tooltip="${escape(because.message)}", color=${COLOURS[type]}, fontcolor=${COLOURS[type]}];`;
   });
   return ['digraph cycle {', '  node [shape=box, fontname=monospace];', ...nodes, ...edges, '}', ''].join('\n');
 }
 
 function showMicro(micro: unknown): string {
   return Array.isArray(micro) ? [micro[0], ...micro.slice(1).map(show)].join(' ') : show(micro);
+}
+
+function show(value: unknown): string {
+  return cite.literal(value).message;
 }
 
 /** In a string of the DOT language, only quotes and backslashes need escaping. */

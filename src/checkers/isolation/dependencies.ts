@@ -11,10 +11,15 @@ export const REALTIME = 16;
  * Leaves a helper node that stands for many anti-dependencies of one key. Continues the RW edge that entered the node.
  */
 export const FAN = 32;
+/**
+ * A wr edge to a reader whose own appends follow the element. It parallels a ww edge and so closes no new cycle; only
+ * prefix consistency, which treats the two differently, needs it.
+ */
+export const WR_BENEATH = 128;
 
 /**
  * Special values of `readsFrom`: the read returned the initial state, or can't be used (an impossible value, or the
- * transaction's own write).
+ * transaction's own write to a register).
  */
 export const INITIAL = -1;
 export const UNUSABLE = -2;
@@ -27,8 +32,13 @@ export interface Dependencies {
   readonly transactions: Transactions;
   /** 1 for transactions that took effect: acknowledged, or of unknown outcome with a write that was read. */
   readonly present: Uint8Array;
-  /** For each read, the write (a micro-operation) that it saw, or INITIAL, or UNUSABLE. */
+  /**
+   * For each read, the write (a micro-operation) that it saw, or INITIAL, or UNUSABLE. For a list, this is the last
+   * append before the reader's own.
+   */
   readonly readsFrom: Int32Array;
+  /** For lists, the append that precedes another in the version order, or INITIAL. A read shows all of these. */
+  readonly previousAppend?: (append: number) => number;
   readonly edges: EdgeList;
   readonly nodeCount: number;
 }
@@ -104,8 +114,9 @@ export function compact(entries: Int32Array, count: number): Int32Array {
 const DIRECT_PAIRS = 64;
 
 /**
- * Adds anti-dependencies from every reader to every writer except itself. Large groups use two chains of helper nodes,
- * for the prefixes and the suffixes of the writers, which keeps the number of edges linear in readers + writers.
+ * Adds anti-dependencies from every reader to every writer except itself. Large groups use helper nodes, which keep the
+ * number of edges linear in readers + writers: one node, or, if several readers write, two chains for the prefixes and the
+ * suffixes of the writers.
  *
  * @returns the number of nodes, including helper nodes
  */
@@ -118,6 +129,14 @@ export function addFan(
   if (readers.length * writers.length <= DIRECT_PAIRS) {
     for (const reader of readers) for (const writer of writers) edges.add(reader, writer, RW);
     return firstNode;
+  }
+  const writing = new Set(writers);
+  const updaters = readers.filter((reader) => writing.has(reader));
+  if (updaters.length <= 1) {
+    for (const reader of readers) if (reader !== updaters[0]) edges.add(reader, firstNode, RW);
+    for (const writer of writers) edges.add(firstNode, writer, FAN);
+    for (const updater of updaters) for (const writer of writers) edges.add(updater, writer, RW);
+    return firstNode + 1;
   }
   const count = writers.length;
   const prefix = firstNode;
@@ -137,13 +156,6 @@ export function addFan(
     if (own !== undefined && own + 1 < count) edges.add(reader, suffix + own + 1, RW);
   }
   return firstNode + 2 * count;
-}
-
-/** The transactions that write a key, and the readers of each one's version. */
-export interface WriterGroup {
-  readonly key: number;
-  readonly writers: readonly number[];
-  readonly readers: readonly (readonly number[])[];
 }
 
 /**
@@ -200,25 +212,4 @@ export function writersByKey({ opKind, opKey, opTransaction, keys }: Transaction
     if (opKind[op] === WRITE && present[t] === 1 && ofKey.at(-1) !== t) ofKey.push(t);
   }
   return writers;
-}
-
-/** The writers of each key with their readers, as input for the search. */
-export function groupWriters(
-  transactions: Transactions,
-  present: Uint8Array,
-  versionReaders: VersionReaders,
-): WriterGroup[] {
-  const { opStart, opKind, opKey } = transactions;
-  const readersOf = (writer: number, key: number): number[] => {
-    const readers = new Set<number>();
-    for (let op = opStart[writer]!; op < opStart[writer + 1]!; op++) {
-      if (opKind[op] === WRITE && opKey[op] === key) for (const reader of versionReaders.of(op)) readers.add(reader);
-    }
-    return [...readers];
-  };
-  return writersByKey(transactions, present).map((writers, key) => ({
-    key,
-    writers,
-    readers: writers.map((writer) => readersOf(writer, key)),
-  }));
 }

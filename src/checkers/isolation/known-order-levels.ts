@@ -1,8 +1,16 @@
 import type { Graph } from '../graph/graph.ts';
 import { PathFinder, sourceOf, type StepBudget } from '../graph/path.ts';
-import { buildStarGraph, type Cycle, cycleOf, cycleOfTwins, type CycleSearch, orderMasks } from './cycle-search.ts';
-import { FAN, RW, WR, WW } from './dependencies.ts';
-import type { RespectedOrder } from './level.ts';
+import {
+  buildStarGraph,
+  type Cycle,
+  cycleOf,
+  cycleOfTwins,
+  type CycleSearch,
+  orderMasks,
+  passCost,
+  type RespectedOrder,
+} from './cycle-search.ts';
+import { FAN, RW, WR, WR_BENEATH, WW } from './dependencies.ts';
 
 /** The verdict on a level; `cycle` is the witness of a violation. */
 export interface KnownDecision {
@@ -10,7 +18,7 @@ export interface KnownDecision {
   readonly cycle?: Cycle;
 }
 
-/** Levels that are defined by conditions on the dependency graph. The others judge each transaction by what it sees. */
+/** Levels that are defined by conditions on the dependency graph. The others check each transaction by what it sees. */
 export type GraphLevel =
   | 'read-uncommitted'
   | 'read-committed'
@@ -39,7 +47,12 @@ export class KnownOrderLevels {
   }
 
   decide(base: GraphLevel, order: RespectedOrder, budget: StepBudget): KnownDecision {
-    const mask = orderMasks[order];
+    const decision = this.#decide(base, orderMasks[order], budget);
+    budget.stepsLeft -= passCost(this.#graph);
+    return decision;
+  }
+
+  #decide(base: GraphLevel, mask: number, budget: StepBudget): KnownDecision {
     switch (base) {
       case 'read-uncommitted':
         return this.#acyclic(WW | mask);
@@ -50,7 +63,7 @@ export class KnownOrderLevels {
       case 'snapshot-isolation':
         return this.#noStarCycle(WW | WR | mask, WW | WR | mask);
       case 'prefix':
-        return this.#noStarCycle(WW | WR | mask, WR | mask);
+        return this.#noStarCycle(WW | WR | WR_BENEATH | mask, WR | WR_BENEATH | mask);
       case 'parallel-snapshot-isolation':
         return firstRefusal(this.#acyclic(WW | WR | mask), () => this.#noSingle(WW | WR | mask, budget));
     }

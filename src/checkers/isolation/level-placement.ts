@@ -2,7 +2,16 @@ import type { Findings } from '../findings.ts';
 import type { StepBudget } from '../graph/path.ts';
 import type { Anomaly } from '../verdict.ts';
 import { type Cycle, type CycleKind, type CyclesOfKind, reported } from './cycle-search.ts';
-import { forbiddenCycles, forbids, impliedLevels, type IsolationLevel, isolationLevels, orderOf } from './level.ts';
+import {
+  baseOf,
+  forbiddenCycles,
+  forbids,
+  impliedLevels,
+  type IsolationLevel,
+  isolationLevels,
+  orderOf,
+} from './level.ts';
+import type { LostAppends } from './lost-writes.ts';
 
 /**
  * The verdict on one level. `explain` builds the anomalies that refute it, if possible without kinds that a satisfied
@@ -10,44 +19,53 @@ import { forbiddenCycles, forbids, impliedLevels, type IsolationLevel, isolation
  */
 export type LevelDecision =
   | { readonly verdict: 'holds'; readonly serialOrder?: () => Int32Array }
-  | { readonly verdict: 'violated'; readonly explain: (isRuledOut: IsRuledOut) => readonly [Anomaly, ...Anomaly[]] }
-  /** `reason` is set if something other than the step budget ended the search. */
-  | { readonly verdict: 'unknown'; readonly reason?: string };
+  | { readonly verdict: 'violated'; readonly explain: Explain }
+  /** Default: the steps were exhausted. */
+  | { readonly verdict: 'unknown'; readonly exhausted?: 'steps' | 'memory' };
+
+export type Explain = (isRuledOut: IsRuledOut, budget: LevelBudget) => readonly [Anomaly, ...Anomaly[]];
 
 /** Whether the history can't have an anomaly of this kind, because it satisfies a level that forbids it. */
 export type IsRuledOut = (kind: string) => boolean;
 
-/** Limits of the searches for one level. */
+/** Limits of the searches for one level. A step takes about 40 ns. */
 export interface LevelBudget {
   readonly steps: StepBudget;
-  /**
-   * Expected cost of each pair of writers, in steps. A search whose pairs exceed the remaining steps is not started.
-   */
-  readonly stepsPerPair: number;
-  /** A search whose pairs would take more is not started. */
   readonly memoryBytes: number;
 }
 
-/** Maximum number of writer pairs for a search. */
-export function maxPairs({ steps, stepsPerPair }: LevelBudget): number {
-  return Math.floor(steps.stepsLeft / stepsPerPair);
+/** Runs some work on at most `limit` steps of a budget, and deducts those that it used. */
+export function withinSteps<T>(budget: LevelBudget, limit: number, work: (part: LevelBudget) => T): T {
+  const granted = Math.min(Math.ceil(limit), budget.steps.stepsLeft);
+  const steps = { stepsLeft: granted };
+  const result = work({ ...budget, steps });
+  if (granted !== Infinity) budget.steps.stepsLeft -= granted - steps.stepsLeft;
+  return result;
 }
 
 /** The analysis of a history for one workload: anomalies, dependencies, and a decision procedure for each level. */
 export interface Analysis {
   /** Anomalies that are not cycles. */
   readonly findings: Findings;
+  /** Lists only. */
+  readonly lost?: LostAppends;
   /** Cycles by kind; empty until `searchCycles` is called. */
   readonly cycles: ReadonlyMap<CycleKind, CyclesOfKind>;
-  /**
-   * Finds, classifies and counts cycles, to explain a violation. No verdict depends on it, and it has a separate
-   * budget.
-   */
-  searchCycles(): void;
+  /** Finds, classifies and counts cycles, to explain a violation. The verdict does not depend on it. */
+  searchCycles(budget: StepBudget): void;
+  /** Stronger levels that are usually easier to decide than this one, strongest first. */
+  easierLevels?(level: IsolationLevel): readonly IsolationLevel[];
   /** Decides whether the dependencies allow a level. Does not consider `findings`. */
   decide(level: IsolationLevel, budget: LevelBudget): LevelDecision;
   explain(cycle: Cycle, alike: CyclesOfKind): Anomaly;
+  /**
+   * The analysis for read uncommitted, if it differs. That level allows dirty reads, so a read does not prove that a
+   * transaction of unknown outcome committed.
+   */
+  withDirtyReads?(): Analysis;
 }
+
+const MIN_STEPS = 500_000;
 
 /** Places a history in the lattice of levels, with as few decisions as possible. */
 export class LevelPlacement {
@@ -65,30 +83,43 @@ export class LevelPlacement {
 
   /**
    * Decides a level. Uses known results first: a stronger level that holds, a weaker one that is refuted, or a
-   * forbidden anomaly.
+   * forbidden anomaly. Then tries easier levels that imply it, each with half of the remaining steps.
    */
   decide(level: IsolationLevel, budget: LevelBudget): LevelDecision['verdict'] {
-    const verdict = this.verdictOf(level);
-    if (verdict !== 'unknown' || this.#verdicts.has(level)) return verdict;
-    const decided = this.#decide(level, budget);
-    this.#verdicts.set(level, decided);
-    return decided;
+    if (this.#isOpen(level) && this.#hasForbiddenAnomaly(level)) this.#verdicts.set(level, 'violated');
+    for (const easier of this.#analysis.easierLevels?.(level) ?? [])
+      if (this.#isOpen(level) && this.#isOpen(easier) && this.#levels.includes(easier))
+        withinSteps(budget, budget.steps.stepsLeft / 2, (half) => this.#decide(easier, half));
+    if (this.#isOpen(level)) this.#decide(level, budget);
+    return this.verdictOf(level);
   }
 
-  /** Decides stronger and weaker levels until one of them implies the verdict on a level whose own search gave up. */
-  settle(level: IsolationLevel, budget: LevelBudget): LevelDecision['verdict'] {
+  /**
+   * Decides stronger and weaker levels until one of them implies the verdict on a level whose own search gave up.
+   *
+   * @param maxSteps the limit for each level
+   */
+  settle(level: IsolationLevel, budget: LevelBudget, maxSteps: number): LevelDecision['verdict'] {
     for (const other of this.#levels) {
       if (this.verdictOf(level) !== 'unknown') break;
-      if (impliedLevels(other).has(level) || impliedLevels(level).has(other)) this.decide(other, budget);
+      if (impliedLevels(other).has(level) || impliedLevels(level).has(other))
+        this.#decideInPassing(other, budget, maxSteps);
     }
     return this.verdictOf(level);
   }
 
   /**
-   * Decides all levels that are still open. Without this call, `strongest` and `refuted` contain only known results.
+   * Decides the levels that are still open, as far as the budget allows. Without this call, `strongest` and `refuted`
+   * contain only known results.
+   *
+   * @param maxSteps the limit for each level
    */
-  decideAll(budget: LevelBudget): void {
-    for (const level of this.#levels) this.decide(level, budget);
+  decideAll(budget: LevelBudget, maxSteps: number): void {
+    // One strong level that holds decides most others. If those are too hard, the weak ones are cheap.
+    withinSteps(budget, budget.steps.stepsLeft * 0.6, (part) => {
+      for (const level of this.#levels) this.#decideInPassing(level, part, maxSteps);
+    });
+    for (const level of this.#levels.toReversed()) this.#decideInPassing(level, budget, maxSteps);
   }
 
   strongest(): readonly IsolationLevel[] {
@@ -106,10 +137,10 @@ export class LevelPlacement {
     return this.#levels.filter((level) => this.verdictOf(level) === 'unknown');
   }
 
-  /** The reason why a level is unknown, if it was not the step budget. */
-  whyUnknown(level: IsolationLevel): string | undefined {
+  /** Whether the search for a level ended for lack of memory. */
+  isOutOfMemory(level: IsolationLevel): boolean {
     const decision = this.#decisions.get(level);
-    return decision?.verdict === 'unknown' ? decision.reason : undefined;
+    return decision?.verdict === 'unknown' && decision.exhausted === 'memory';
   }
 
   /** The decision that refutes a level: its own, or that of a weaker level. */
@@ -131,6 +162,10 @@ export class LevelPlacement {
     return undefined;
   }
 
+  analysisOf(level: IsolationLevel): Analysis {
+    return (baseOf(level) === 'read-uncommitted' ? this.#analysis.withDirtyReads?.() : undefined) ?? this.#analysis;
+  }
+
   isRuledOut(kind: string): boolean {
     return this.#levels.some((level) => forbids(level, kind) && this.verdictOf(level) === 'holds');
   }
@@ -144,12 +179,27 @@ export class LevelPlacement {
     return 'unknown';
   }
 
-  #decide(level: IsolationLevel, budget: LevelBudget): LevelDecision['verdict'] {
-    const kinds = [...this.#analysis.findings.counts.keys(), ...this.#analysis.cycles.keys()];
-    if (kinds.some((kind) => forbids(level, kind))) return 'violated';
-    const decision = this.#analysis.decide(level, budget);
-    this.#decisions.set(level, decision);
-    return decision.verdict;
+  /** Whether a level has no verdict, and has not been tried. */
+  #isOpen(level: IsolationLevel): boolean {
+    return !this.#verdicts.has(level) && this.verdictOf(level) === 'unknown';
+  }
+
+  #hasForbiddenAnomaly(level: IsolationLevel): boolean {
+    const { findings, cycles } = this.analysisOf(level);
+    return [...findings.counts.keys(), ...cycles.keys()].some((kind) => forbids(level, kind));
+  }
+
+  /** Leaves some steps to other levels. A level is not started with so few that it would only be marked as tried. */
+  #decideInPassing(level: IsolationLevel, budget: LevelBudget, maxSteps: number): void {
+    const { stepsLeft } = budget.steps;
+    if (!this.#isOpen(level) || (stepsLeft < MIN_STEPS && !this.#hasForbiddenAnomaly(level))) return;
+    withinSteps(budget, Math.min(maxSteps, stepsLeft * 0.75), (part) => this.#decide(level, part));
+  }
+
+  #decide(level: IsolationLevel, budget: LevelBudget): void {
+    const decision = this.#hasForbiddenAnomaly(level) ? undefined : this.analysisOf(level).decide(level, budget);
+    if (decision !== undefined) this.#decisions.set(level, decision);
+    this.#verdicts.set(level, decision?.verdict ?? 'violated');
   }
 }
 
@@ -158,10 +208,11 @@ export class LevelPlacement {
  * the level forbids none of these kinds in general, the explanation of its decision.
  */
 export function collectAnomalies(
-  analysis: Analysis,
   placement: LevelPlacement,
   level: IsolationLevel,
+  budget: LevelBudget,
 ): [Anomaly, ...Anomaly[]] {
+  const analysis = placement.analysisOf(level);
   const anomalies: Anomaly[] = [];
   for (const [kind, count] of analysis.findings.counts) {
     if (!forbids(level, kind)) continue;
@@ -173,5 +224,5 @@ export function collectAnomalies(
   }
   const [first, ...rest] = anomalies;
   if (first !== undefined) return [first, ...rest];
-  return [...placement.decisionAgainst(level)!.explain((kind) => placement.isRuledOut(kind))];
+  return [...placement.decisionAgainst(level)!.explain((kind) => placement.isRuledOut(kind), budget)];
 }

@@ -1,4 +1,4 @@
-import { type BaseKind, baseKinds } from './cycle-search.ts';
+import { type BaseKind, baseKinds, type RespectedOrder } from './cycle-search.ts';
 import { type Anomaly, type Exercised, type Verdict, verdictOf } from '../verdict.ts';
 
 /** The visibility rule of a level, without session or real-time order. */
@@ -13,12 +13,6 @@ export type BaseLevel =
   | 'snapshot-isolation'
   | 'serializable'
   | 'per-key-linearizable';
-
-/**
- * The order that a level respects in addition to the data: none, session order, or real time (which includes session
- * order).
- */
-export type RespectedOrder = 'none' | 'session' | 'realtime';
 
 interface LevelRule {
   readonly base: BaseLevel;
@@ -125,7 +119,7 @@ const RULES: Readonly<Record<IsolationLevel, LevelRule>> = {
 export const isolationLevels: readonly IsolationLevel[] = Object.keys(RULES) as IsolationLevel[];
 
 /** Known levels that this checker can't decide. */
-const REFUSED: Readonly<Record<string, string>> = {
+const UNSUPPORTED: Readonly<Record<string, string>> = {
   'cursor-stability': 'histories do not record cursors',
   'view-serializable': 'the checker decides conflict serializability',
   'update-serializable': 'it is not implemented',
@@ -134,8 +128,8 @@ const REFUSED: Readonly<Record<string, string>> = {
   'monotonic-view': 'it is not implemented; monotonic-atomic-view is close',
   'monotonic-snapshot-read': 'it is not implemented; snapshot-isolation is the next stronger level',
   'update-atomic': 'it is not implemented; parallel-snapshot-isolation is the next stronger level',
-  linearizable: 'it is about single operations: use the linearizability checker, or per-key-linearizable',
-  sequential: 'it is about single operations: use strong-session-serializable for transactions',
+  linearizable: 'it applies to single operations: use the linearizability checker, or per-key-linearizable',
+  sequential: 'it applies to single operations: use strong-session-serializable for transactions',
 };
 
 /** Adya's and Elle's names, and common abbreviations. */
@@ -166,7 +160,8 @@ const SYNONYMS: Readonly<Record<string, string>> = {
 };
 
 /**
- * Parses the name of a level, also in capitals and with spaces. `strong-` and `strong-session-` go with every synonym.
+ * Parses the name of a level, ignoring case and accepting spaces. `strong-` and `strong-session-` can prefix any
+ * synonym.
  *
  * @throws IsolationError for an unknown or undecidable level
  */
@@ -179,9 +174,9 @@ export function parseLevel(given: string): IsolationLevel {
   const full = SYNONYMS[plain] ?? `${order}${SYNONYMS[rest] ?? rest}`;
   const name = SYNONYMS[full] ?? full;
   if (Object.hasOwn(RULES, name)) return name as IsolationLevel;
-  const why = Object.hasOwn(REFUSED, name) ? REFUSED[name] : undefined;
-  if (why !== undefined) throw new IsolationError(`isolation level "${name}" can't be decided: ${why}`);
-  throw new IsolationError(`unknown isolation level "${name}"; known are ${isolationLevels.join(', ')}`);
+  const why = Object.hasOwn(UNSUPPORTED, name) ? UNSUPPORTED[name] : undefined;
+  if (why !== undefined) throw new IsolationError(`isolation level "${name}" is not supported: ${why}`);
+  throw new IsolationError(`unknown isolation level "${name}". Available: ${isolationLevels.join(', ')}`);
 }
 
 export function baseOf(name: IsolationLevel): BaseLevel {
@@ -195,6 +190,11 @@ export function orderOf(name: IsolationLevel): RespectedOrder {
 /** The level itself and all levels that it implies. */
 export function impliedLevels(name: IsolationLevel): ReadonlySet<IsolationLevel> {
   return CLOSURE[name];
+}
+
+/** The other levels that imply a level and have one of some bases, strongest first. */
+export function strongerLevels(name: IsolationLevel, bases: readonly BaseLevel[]): readonly IsolationLevel[] {
+  return isolationLevels.filter((other) => other !== name && bases.includes(baseOf(other)) && CLOSURE[other].has(name));
 }
 
 const CLOSURE: Readonly<Record<IsolationLevel, ReadonlySet<IsolationLevel>>> = closeImplications();
@@ -223,6 +223,8 @@ export class IsolationError extends Error {
 const FORBIDDEN_BY: Readonly<Record<string, readonly IsolationLevel[]>> = {
   'thin-air': ['read-uncommitted'],
   'duplicate-elements': ['read-uncommitted'],
+  'duplicate-rows': ['read-uncommitted'],
+  'unexpected-row': ['read-uncommitted'],
   'internal-write-order': ['read-uncommitted'],
   'cyclic-versions': ['read-uncommitted'],
   G1a: ['read-committed'],
@@ -282,7 +284,7 @@ export function parseWorkloadLevel({ workload, forbiddenBy }: WorkloadLevels, gi
   const level = parseLevel(given);
   if (forbiddenBy.some((weakest) => impliedLevels(level).has(weakest))) return level;
   throw new IsolationError(
-    `${workload} can't decide ${level}, which allows the anomaly; it can refute ${forbiddenBy.join(', ')} and stronger levels`,
+    `${workload} cannot check ${level}, which allows the anomaly; it can refute ${forbiddenBy.join(', ')} and stronger levels`,
   );
 }
 
@@ -294,7 +296,5 @@ export function workloadVerdict(
   exercised: Exercised,
 ): Verdict {
   const verdict = verdictOf(anomalies, exercised);
-  return verdict.verdict === 'violated'
-    ? { ...verdict, levels: { asked: requested, strongest: [], refuted } }
-    : verdict;
+  return verdict.verdict === 'violated' ? { ...verdict, levels: { requested, strongest: [], refuted } } : verdict;
 }

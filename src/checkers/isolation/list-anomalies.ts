@@ -1,10 +1,28 @@
 import type { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
-import { citedIndex, introduce, nameOf, show, showKey } from './describe.ts';
-import { DISORDERED, IN_ORDER, type ListVersions, UNREAD, type UsableReads } from './list-versions.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { describeStep, introduceStep, ownerOf } from './describe.ts';
+import type { LostAppends } from './lost-writes.ts';
+import {
+  describeAborted,
+  describeFuture,
+  describeIntermediate,
+  describeInternal,
+  describeLostUpdate,
+  describeThinAir,
+} from './read-anomalies.ts';
+import {
+  AFTER_OWN_APPEND,
+  DISORDERED,
+  IN_ORDER,
+  type ListVersions,
+  UNREAD,
+  type UsableReads,
+} from './list-versions.ts';
 import {
   elementOf,
-  isBeginning,
+  firstDifference,
+  isPrefix,
   lastElement,
   laterWrite,
   listOf,
@@ -19,35 +37,43 @@ import {
  * Reports incompatible orders, internal contradictions, duplicates, and future, intermediate, aborted and thin-air
  * reads. Also determines which transactions of unknown outcome took effect.
  */
-export function checkListReads(transactions: Transactions, versions: ListVersions, findings: Findings): UsableReads {
+export function checkListReads(
+  transactions: Transactions,
+  versions: ListVersions,
+  lost: LostAppends,
+  findings: Findings,
+): UsableReads {
   const { opKind, outcome, count } = transactions;
-  const external = new Uint8Array(opKind.length);
+  const marks = new Uint8Array(opKind.length);
   const present = new Uint8Array(count);
   for (let t = 0; t < count; t++) if (outcome[t] === 'ok') present[t] = 1;
-  const reads = new ListReads(transactions, versions, findings, external, present);
+  const reads = new ListReads(transactions, versions, lost, findings, marks, present);
   for (let t = 0; t < count; t++) if (outcome[t] === 'ok') reads.checkTransaction(t);
   reads.checkLongest();
-  return { external, present };
+  return { marks, present };
 }
 
 class ListReads {
   readonly #transactions: Transactions;
   readonly #versions: ListVersions;
+  readonly #lost: LostAppends;
   readonly #findings: Findings;
-  readonly #external: Uint8Array;
+  readonly #marks: Uint8Array;
   readonly #present: Uint8Array;
 
   constructor(
     transactions: Transactions,
     versions: ListVersions,
+    lost: LostAppends,
     findings: Findings,
-    external: Uint8Array,
+    marks: Uint8Array,
     present: Uint8Array,
   ) {
     this.#transactions = transactions;
     this.#versions = versions;
+    this.#lost = lost;
     this.#findings = findings;
-    this.#external = external;
+    this.#marks = marks;
     this.#present = present;
   }
 
@@ -56,14 +82,15 @@ class ListReads {
     const end = opStart[t + 1]!;
     for (let op = opStart[t]!; op < end; op++) {
       if (opKind[op] !== READ) continue;
-      const isPrefix = isBeginning(lists, op, this.#versions.longestRead[opKey[op]!]!);
-      if (!isPrefix) this.#incompatible(op);
+      const isInOrder = isPrefix(lists, op, this.#versions.longestRead[opKey[op]!]!);
+      if (!isInOrder) this.#incompatible(op);
       const ownAppends = this.#checkInternal(t, op);
       if (lists.length[op]! > 0) {
         this.#checkFuture(t, op);
         this.#checkIntermediate(t, op);
       }
-      if (ownAppends === 0) this.#external[op] = isPrefix ? IN_ORDER : DISORDERED;
+      if (ownAppends === 0) this.#marks[op] = isInOrder ? IN_ORDER : DISORDERED;
+      else if (isInOrder) this.#marks[op] = AFTER_OWN_APPEND;
     }
   }
 
@@ -77,7 +104,7 @@ class ListReads {
     }
     for (const at of duplicates) {
       const key = keyAt(chainStart, at);
-      this.#duplicate(longestRead[key]!, this.#element(longestRead[key]!, at - chainStart[key]!));
+      this.#duplicate(longestRead[key]!, at - chainStart[key]!);
     }
   }
 
@@ -89,35 +116,35 @@ class ListReads {
   #checkElement(read: number, i: number, append: number): void {
     const transactions = this.#transactions;
     if (append === -1) {
-      if (this.#appendOf(read, this.#element(read, i)) === -1) this.#thinAir(read, this.#element(read, i));
+      const element = this.#element(read, i);
+      if (this.#appendOf(read, element) === -1)
+        this.#findings.add('thin-air', () => describeThinAir(transactions, read, element, i));
       return;
     }
     const writer = transactions.opTransaction[append]!;
     if (transactions.outcome[writer] === 'info') this.#present[writer] = 1;
-    if (transactions.outcome[writer] === 'fail') this.#aborted(read, this.#element(read, i), writer);
+    if (transactions.outcome[writer] === 'fail')
+      this.#findings.add('G1a', () => describeAborted(transactions, read, append, i));
   }
 
   #incompatible(op: number): void {
     const transactions = this.#transactions;
-    const key = transactions.opKey[op]!;
     const list = listOf(transactions, op);
-    const longest = listOf(transactions, this.#versions.longestRead[key]!);
-    const other = transactions.opTransaction[this.#versions.longestRead[key]!]!;
-    const reader = transactions.opTransaction[op]!;
-    const readers = reader === other ? [reader] : [reader, other];
-    const elsewhere = reader === other ? 'also' : `${introduce(transactions, other)} read it`;
-    const at = list.findIndex((element, i) => identityOf(element) !== identityOf(longest[i]));
-    this.#findings.add('incompatible-order', () => ({
-      message:
-        `${introduce(transactions, reader)} read ${showKey(transactions, key)} as ${show(list)}, but ` +
-        `${elsewhere} as ${show(longest)}: neither is a prefix of the other (element ${at + 1} is ` +
-        `${show(list[at])} in one and ${show(longest[at])} in the other), so no order of the appends gives both`,
-      operations: readers.map((one) => citedIndex(transactions, one)),
-    }));
+    const longest = this.#versions.longestRead[transactions.opKey[op]!]!;
+    const at = firstDifference(transactions, op, longest);
+    this.#findings.add('incompatible-order', () => {
+      const elements = [op, longest].map((read) => this.#element(read, at));
+      const reads = [op, longest].map((read) => introduceStep(transactions, read, at));
+      const difference = sentence`they first differ in ${cite.literal(elements[0])} and ${cite.literal(elements[1])}`;
+      const witness = sentence`${cite.join(reads, ', but ')}: ${difference}, so no order of the appends explains both`;
+      const appends = elements.map((element) => this.#appendOf(op, element)).filter((append) => append !== -1);
+      const headline = appends.map((append) => this.#lost.describe(append)).find((loss) => loss !== undefined);
+      return headline === undefined ? witness : { ...witness, headline };
+    });
     const seen = new Set<unknown>();
     for (let i = 0; i < list.length; i++) {
       const identity = identityOf(list[i]);
-      if (seen.has(identity)) this.#duplicate(op, list[i]);
+      if (seen.has(identity)) this.#duplicate(op, i);
       seen.add(identity);
       if (i >= at) this.#checkElement(op, i, this.#appendOf(op, list[i]));
     }
@@ -132,17 +159,18 @@ class ListReads {
     const key = opKey[op]!;
     const length = lists.length[op]!;
     let own = 0;
+    let agrees = true;
     let previous = op - 1;
     for (; previous >= opStart[t]!; previous--) {
       if (opKey[previous] !== key) continue;
       if (opKind[previous] === READ) break;
       own++;
-      if (own > length || identityOf(opValue[previous]) !== identityOf(this.#element(op, length - own)))
-        this.#contradiction(t, op);
+      agrees &&= own <= length && identityOf(opValue[previous]) === identityOf(this.#element(op, length - own));
     }
-    if (previous < opStart[t]!) return own;
-    if (lists.length[previous]! + own !== length || !isBeginning(lists, previous, op)) this.#contradiction(t, op);
-    return own + this.#appendsBefore(t, previous);
+    const hasRead = previous >= opStart[t]!;
+    agrees &&= !hasRead || (lists.length[previous]! + own === length && isPrefix(lists, previous, op));
+    if (!agrees) this.#contradiction(Math.max(previous, opStart[t]!), op);
+    return hasRead ? own + this.#appendsBefore(t, previous) : own;
   }
 
   #appendsBefore(t: number, op: number): number {
@@ -152,21 +180,14 @@ class ListReads {
     return count;
   }
 
-  #contradiction(t: number, op: number): void {
+  /** Reports a read that contradicts the micro-operations on its key from `first` on. */
+  #contradiction(first: number, read: number): void {
     const transactions = this.#transactions;
-    const { opStart, opKind, opKey, opValue } = transactions;
-    const key = opKey[op]!;
-    const did: string[] = [];
-    for (let at = opStart[t]!; at < op; at++) {
-      if (opKey[at] !== key) continue;
-      did.push(opKind[at] === READ ? `read ${show(listOf(transactions, at))}` : `appended ${show(opValue[at])}`);
-    }
-    this.#findings.add('internal', () => ({
-      message:
-        `${introduce(transactions, t)} contradicts itself on ${showKey(transactions, key)}: it ${did.join(', then ')}, and ` +
-        `then read ${show(listOf(transactions, op))}`,
-      operations: [citedIndex(transactions, t)],
-    }));
+    this.#findings.add('internal', () => {
+      const between = Array.from({ length: read - first }, (_, i) => first + i);
+      const earlier = between.filter((op) => transactions.opKey[op] === transactions.opKey[read]);
+      return describeInternal(transactions, earlier, read);
+    });
   }
 
   #checkFuture(t: number, op: number): void {
@@ -175,62 +196,28 @@ class ListReads {
     for (let at = op + 1; at < opStart[t + 1]!; at++) {
       if (opKey[at] !== opKey[op] || opKind[at] !== WRITE || this.#versions.position[at] === UNREAD) continue;
       if (!shows(lists, op, opValue[at])) continue;
-      this.#findings.add('future-read', () => ({
-        message:
-          `${introduce(transactions, t)} read ${showKey(transactions, opKey[op]!)} as ${show(listOf(transactions, op))}, which holds ` +
-          `${show(opValue[at])} before the transaction itself appended it`,
-        operations: [citedIndex(transactions, t)],
-      }));
+      const focus = (): number => listOf(transactions, op).map(identityOf).indexOf(identityOf(opValue[at]));
+      this.#findings.add('future-read', () => describeFuture(transactions, op, at, focus()));
     }
   }
 
   #checkIntermediate(t: number, op: number): void {
     const transactions = this.#transactions;
-    const { opTransaction, opKey, opValue, lists } = transactions;
+    const { opTransaction, lists } = transactions;
     const last = this.#appendOf(op, lastElement(lists, op));
     if (last === -1 || opTransaction[last] === t) return;
     const later = laterWrite(transactions, last);
     if (later === -1 || transactions.outcome[opTransaction[last]!] === 'fail') return;
-    const writer = opTransaction[last]!;
-    this.#findings.add('G1b', () => ({
-      message:
-        `${introduce(transactions, t)} read ${showKey(transactions, opKey[op]!)} as ${show(listOf(transactions, op))}, which ends in the ` +
-        `middle of ${introduce(transactions, writer)}: that one appended ${show(opValue[last])} and then ${show(opValue[later])}`,
-      operations: [citedIndex(transactions, t), citedIndex(transactions, writer)],
-    }));
+    this.#findings.add('G1b', () => describeIntermediate(transactions, op, last, later));
   }
 
-  #duplicate(read: number, value: unknown): void {
-    const transactions = this.#transactions;
-    const reader = transactions.opTransaction[read]!;
-    this.#findings.add('duplicate-elements', () => ({
-      message:
-        `${introduce(transactions, reader)} read ${showKey(transactions, transactions.opKey[read]!)} as ` +
-        `${show(listOf(transactions, read))}, in which ${show(value)} stands more than once, though it was appended once`,
-      operations: [citedIndex(transactions, reader)],
-    }));
-  }
-
-  #thinAir(read: number, value: unknown): void {
-    const transactions = this.#transactions;
-    const reader = transactions.opTransaction[read]!;
-    this.#findings.add('thin-air', () => ({
-      message:
-        `${introduce(transactions, reader)} read ${showKey(transactions, transactions.opKey[read]!)} as ` +
-        `${show(listOf(transactions, read))}, but no transaction ever appended ${show(value)} to it`,
-      operations: [citedIndex(transactions, reader)],
-    }));
-  }
-
-  #aborted(read: number, value: unknown, writer: number): void {
-    const transactions = this.#transactions;
-    const reader = transactions.opTransaction[read]!;
-    this.#findings.add('G1a', () => ({
-      message:
-        `${introduce(transactions, reader)} read ${showKey(transactions, transactions.opKey[read]!)} as ` +
-        `${show(listOf(transactions, read))}, in which ${show(value)} is by ${nameOf(transactions, writer)}, which had failed`,
-      operations: [citedIndex(transactions, reader), citedIndex(transactions, writer)],
-    }));
+  /** @param i position of the repetition in the list */
+  #duplicate(read: number, i: number): void {
+    this.#findings.add(
+      'duplicate-elements',
+      () =>
+        sentence`${introduceStep(this.#transactions, read, i)}, which contains ${cite.literal(this.#element(read, i))} more than once`,
+    );
   }
 
   #appendOf(read: number, element: unknown): number {
@@ -266,7 +253,7 @@ export function checkListWrites(
 
 function checkWriteOrder(
   transactions: Transactions,
-  { position }: ListVersions,
+  { position, longestRead }: ListVersions,
   present: Uint8Array,
   findings: Findings,
 ): void {
@@ -277,14 +264,14 @@ function checkWriteOrder(
       if (opKind[op] !== WRITE || position[op] === UNREAD) continue;
       const earlier = previousWrite(transactions, t, op);
       if (earlier === -1 || (position[earlier] !== UNREAD && position[earlier]! < position[op]!)) continue;
-      const fate =
-        position[earlier] === UNREAD ? 'reads show the second without the first' : 'reads show them reversed';
-      findings.add('internal-write-order', () => ({
-        message:
-          `${introduce(transactions, t)} appended ${show(opValue[earlier])} and then ${show(opValue[op])} to ` +
-          `${showKey(transactions, opKey[op]!)}, but ${fate}`,
-        operations: [citedIndex(transactions, t)],
-      }));
+      findings.add('internal-write-order', () => {
+        const read = longestRead[opKey[op]!]!;
+        const flaw =
+          position[earlier] === UNREAD
+            ? sentence`with the second but without the first`
+            : sentence`in the opposite order`;
+        return sentence`${introduceStep(transactions, earlier)} and then ${cite.literal(opValue[op])}, but ${ownerOf(transactions, read)} ${describeStep(transactions, read, position[op])}, ${flaw}`;
+      });
     }
   }
 }
@@ -300,7 +287,7 @@ function checkDirtyUpdates(
   present: Uint8Array,
   findings: Findings,
 ): void {
-  const { opTransaction, opKey, opValue } = transactions;
+  const { opTransaction } = transactions;
   for (let key = 0; key + 1 < chainStart.length; key++) {
     let aborted = -1;
     for (let at = chainStart[key]!; at < chainStart[key + 1]!; at++) {
@@ -310,13 +297,11 @@ function checkDirtyUpdates(
       if (transactions.outcome[writer] === 'fail') aborted = append;
       if (aborted === -1 || present[writer] === 0) continue;
       const dirty = aborted;
-      const loser = opTransaction[dirty]!;
-      findings.add('dirty-update', () => ({
-        message:
-          `${introduce(transactions, writer)} appended ${show(opValue[append])} to ${showKey(transactions, opKey[append]!)} on top ` +
-          `of ${show(opValue[dirty])}, which ${introduce(transactions, loser)} had appended`,
-        operations: [citedIndex(transactions, loser), citedIndex(transactions, writer)],
-      }));
+      findings.add(
+        'dirty-update',
+        () =>
+          sentence`${introduceStep(transactions, append)} on top of a failed append: ${introduceStep(transactions, dirty)}`,
+      );
       aborted = -1;
     }
   }
@@ -325,32 +310,21 @@ function checkDirtyUpdates(
 function checkLostUpdates(
   transactions: Transactions,
   { chainStart }: ListVersions,
-  { external }: UsableReads,
+  { marks }: UsableReads,
   findings: Findings,
 ): void {
   const { opKind, opKey, opTransaction, keys, lists } = transactions;
   // One slot for each version of each key, including the initial one.
   const updater = new Int32Array(chainStart.at(-1)! + keys.length).fill(-1);
   for (let op = 0; op < opKind.length; op++) {
-    if (external[op] !== IN_ORDER) continue;
+    if (marks[op] !== IN_ORDER) continue;
     const t = opTransaction[op]!;
     const key = opKey[op]!;
-    if (!writesAfter(transactions, op)) continue;
+    if (laterWrite(transactions, op) === -1) continue;
     const version = chainStart[key]! + key + lists.length[op]!;
     const other = updater[version]!;
     updater[version] = t;
     if (other === -1 || other === t) continue;
-    findings.add('lost-update', () => ({
-      message:
-        `${introduce(transactions, other)} and ${introduce(transactions, t)} both read ${showKey(transactions, key)} as ` +
-        `${show(listOf(transactions, op))} and both appended to it: one of them did not see the other's append`,
-      operations: [citedIndex(transactions, other), citedIndex(transactions, t)],
-    }));
+    findings.add('lost-update', () => describeLostUpdate(transactions, other, op));
   }
-}
-
-function writesAfter({ opStart, opKind, opKey, opTransaction }: Transactions, read: number): boolean {
-  const end = opStart[opTransaction[read]! + 1]!;
-  for (let op = read + 1; op < end; op++) if (opKind[op] === WRITE && opKey[op] === opKey[read]) return true;
-  return false;
 }

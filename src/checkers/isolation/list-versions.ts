@@ -1,17 +1,7 @@
 import { EdgeList } from '../graph/graph.ts';
-import { addFan, type Dependencies, INITIAL, RW, UNUSABLE, WR, type WriterGroup, WW } from './dependencies.ts';
-import { type DataReason, type ExplainDependency, nameOf, show, showKey, showRead } from './describe.ts';
-import {
-  elementOf,
-  isBeginning,
-  lastElement,
-  listOf,
-  READ,
-  type Transactions,
-  WRITE,
-  WriteIndex,
-} from './transactions.ts';
-import { HistoryError } from '../../history/history-error.ts';
+import { addFan, type Dependencies, INITIAL, RW, UNUSABLE, WR, WR_BENEATH, WW } from './dependencies.ts';
+import { elementOf, lastElement, type Transactions, WRITE, WriteIndex } from './transactions.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 
 /** Position of an append that the longest read does not contain. */
 export const UNREAD = -1;
@@ -100,8 +90,7 @@ function appendedTwice(transactions: Transactions, first: number, second: number
   const { opKey, opValue, opTransaction, invokedAt } = transactions;
   const [a, b] = [first, second].map((op) => invokedAt[opTransaction[op]!]!);
   return new HistoryError(
-    `${show(opValue[second])} is appended to ${showKey(transactions, opKey[second]!)} twice ` +
-      `(before by operation ${a}); elements must be unique per key for reads to tell the appends apart`,
+    `${show(opValue[second])} is appended to key ${show(transactions.keys[opKey[second]!])} twice (first by operation ${a}); elements must be unique per key`,
     { operation: b!, field: 'value' },
   );
 }
@@ -110,31 +99,34 @@ function appendedTwice(transactions: Transactions, first: number, second: number
 export const IN_ORDER = 1;
 /** Marks a read that contradicts the longest list. It still saw the append of its last element. */
 export const DISORDERED = 2;
+/** Marks a read that is a prefix of the longest list, and follows an append of its own transaction to the key. */
+export const AFTER_OWN_APPEND = 3;
 
 /** The reads that are valid evidence of the version order. */
 export interface UsableReads {
-  /** IN_ORDER or DISORDERED for reads without own appends; 0 for all other micro-operations. */
-  readonly external: Uint8Array;
+  /** IN_ORDER, DISORDERED or AFTER_OWN_APPEND; 0 for all other micro-operations. */
+  readonly marks: Uint8Array;
   readonly present: Uint8Array;
 }
 
 /**
  * Dependencies of a list-append history (Adya's thesis, section 3.1; Elle, VLDB 2020, section 5): ww between writers of
- * consecutive elements, wr from the writer of a read's last element to the reader, rw from the reader to the writer of
- * the next element. Appends that the longest read does not contain follow it, in an unknown order; `unread` lists them
- * by key.
+ * consecutive elements, wr from the writer of a read's last element (apart from the reader's own) to the reader, rw from the reader to the writer of
+ * the next element. Appends that the longest read does not contain follow it, in an unknown order; `unread` lists their
+ * writers, for each key with several.
  */
 export function listDependencies(
   transactions: Transactions,
   versions: ListVersions,
   usable: UsableReads,
-): { dependencies: Dependencies; unread: WriterGroup[] } {
+): { dependencies: Dependencies; unread: number[][] } {
   const { opKind, opKey, opTransaction, keys, lists } = transactions;
   const { chain, chainStart, position } = versions;
-  const { external, present } = usable;
+  const { marks, present } = usable;
   const edges = new EdgeList(opKind.length * 2);
   const readsFrom = new Int32Array(opKind.length).fill(UNUSABLE);
   const neighbours = presentNeighbours(versions, transactions, present);
+  const previousAppend = (append: number): number => neighbours.atOrBefore(opKey[append]!, position[append]! - 1);
   const tails: Tail[] = [];
   for (let op = 0; op < opKind.length; op++) {
     const key = opKey[op]!;
@@ -144,8 +136,8 @@ export function listDependencies(
         (tails[key] ??= { writers: [], readers: [] }).writers.push(transaction);
       continue;
     }
-    if (external[op] === 0) continue;
-    if (external[op] === DISORDERED) {
+    if (marks[op] === 0) continue;
+    if (marks[op] === DISORDERED) {
       const last = versions.appends.find(key, lastElement(lists, op));
       if (last === -1 || present[opTransaction[last]!] === 0) continue;
       readsFrom[op] = last;
@@ -153,9 +145,14 @@ export function listDependencies(
       continue;
     }
     const seen = Math.min(lists.length[op]!, longestLength(versions, key));
-    const writer = neighbours.atOrBefore(key, seen - 1);
-    readsFrom[op] = writer === -1 ? INITIAL : writer;
-    if (writer !== -1) edges.add(opTransaction[writer]!, transaction, WR);
+    const last = neighbours.atOrBefore(key, seen - 1);
+    let source = last;
+    while (source !== INITIAL && opTransaction[source] === transaction) source = previousAppend(source);
+    readsFrom[op] = source;
+    const endsInOwn = source !== last && marks[op] === AFTER_OWN_APPEND;
+    if (source !== INITIAL) edges.add(opTransaction[source]!, transaction, endsInOwn ? WR_BENEATH : WR);
+    // Whatever follows the reader's own append has a ww edge from it, which is stronger than rw.
+    if (endsInOwn) continue;
     const next = neighbours.atOrAfter(key, seen);
     if (next !== -1) edges.add(transaction, opTransaction[next]!, RW);
     else (tails[key] ??= { writers: [], readers: [] }).readers.push(transaction);
@@ -172,13 +169,13 @@ export function listDependencies(
     for (const writer of tails[key]?.writers ?? []) if (before !== -1) edges.add(before, writer, WW);
   }
   let nodeCount = transactions.count;
-  const unread: WriterGroup[] = [];
-  tails.forEach((tail, key) => {
+  const unread: number[][] = [];
+  tails.forEach((tail) => {
     const writers = [...new Set(tail.writers)];
     if (writers.length > 0) nodeCount = addFan([...new Set(tail.readers)], writers, edges, nodeCount);
-    if (writers.length > 1) unread.push({ key, writers, readers: writers.map(() => []) });
+    if (writers.length > 1) unread.push(writers);
   });
-  return { dependencies: { transactions, present, readsFrom, edges, nodeCount }, unread };
+  return { dependencies: { transactions, present, readsFrom, previousAppend, edges, nodeCount }, unread };
 }
 
 /** For one key, the transactions that read the whole list, and those whose appends nobody read. */
@@ -188,7 +185,7 @@ interface Tail {
 }
 
 interface Neighbours {
-  /** The append of the nearest element at or before an index, or -1. */
+  /** The append of the nearest element at or before an index, or INITIAL. */
   atOrBefore(key: number, index: number): number;
   /** The append of the nearest element at or after an index, or -1. */
   atOrAfter(key: number, index: number): number;
@@ -219,100 +216,4 @@ function presentNeighbours(
     atOrAfter: (key, index) =>
       chainStart[key]! + index >= chainStart[key + 1]! ? -1 : after[chainStart[key]! + index]!,
   };
-}
-
-/** Explains edges of a list-append history by elements and positions. */
-export function explainListDependency(dependencies: Dependencies, versions: ListVersions): ExplainDependency {
-  const { transactions } = dependencies;
-  return (from, to, label, onKey) => {
-    const all = listPairs(dependencies, versions, from, to, label);
-    const pairs = onKey === -1 ? all : all.filter(({ first }) => transactions.opKey[first] === onKey);
-    const nearest = pairs.reduce((best, pair) => (pair.distance < best.distance ? pair : best));
-    if (label === WR) return readFrom(transactions, from, to, nearest);
-    if (label === RW) return overwritten(transactions, versions, from, to, nearest);
-    return followed(transactions, versions, from, to, nearest);
-  };
-}
-
-interface ListPair {
-  readonly first: number;
-  readonly second: number;
-  /** Distance in the version order. Edges connect neighbours. */
-  readonly distance: number;
-}
-
-function listPairs(
-  { transactions, readsFrom }: Dependencies,
-  { position, longestRead }: ListVersions,
-  from: number,
-  to: number,
-  label: number,
-): ListPair[] {
-  const { opStart, opKind, opKey, lists } = transactions;
-  const rank = (write: number): number => (position[write] === UNREAD ? Number.MAX_SAFE_INTEGER : position[write]!);
-  const pairs: ListPair[] = [];
-  for (let first = opStart[from]!; first < opStart[from + 1]!; first++) {
-    for (let second = opStart[to]!; second < opStart[to + 1]!; second++) {
-      if (opKey[first] !== opKey[second]) continue;
-      if (label === WR && opKind[second] === READ && readsFrom[second] === first)
-        pairs.push({ first, second, distance: 0 });
-      if (label === WR || opKind[second] !== WRITE) continue;
-      if ((label === RW) !== (opKind[first] === READ)) continue;
-      if (label === RW && (readsFrom[first] === UNUSABLE || !isBeginning(lists, first, longestRead[opKey[first]!]!)))
-        continue;
-      const distance = rank(second) - (label === RW ? lists.length[first]! : rank(first));
-      if (distance >= (label === RW ? 0 : 1)) pairs.push({ first, second, distance });
-    }
-  }
-  return pairs;
-}
-
-function readFrom(transactions: Transactions, from: number, to: number, { first, second }: ListPair): DataReason {
-  const key = transactions.opKey[first]!;
-  const value = transactions.opValue[first];
-  const list = listOf(transactions, second);
-  const because =
-    `${nameOf(transactions, to)} read ${showRead(transactions, key, list)}, in which ${show(value)} is by ` +
-    nameOf(transactions, from);
-  return { key, value, nextValue: list, because };
-}
-
-function overwritten(
-  transactions: Transactions,
-  { position }: ListVersions,
-  from: number,
-  to: number,
-  pair: ListPair,
-): DataReason {
-  const key = transactions.opKey[pair.first]!;
-  const list = listOf(transactions, pair.first);
-  const nextValue = transactions.opValue[pair.second];
-  const where =
-    position[pair.second] === UNREAD
-      ? ', which is not in the longest read of the key and so comes later'
-      : ' after that';
-  const because =
-    `${nameOf(transactions, from)} read ${showRead(transactions, key, list)} and ${nameOf(transactions, to)} appended ` +
-    `${show(nextValue)}${where}`;
-  return { key, value: list, nextValue, because };
-}
-
-function followed(
-  transactions: Transactions,
-  { position }: ListVersions,
-  from: number,
-  to: number,
-  pair: ListPair,
-): DataReason {
-  const key = transactions.opKey[pair.first]!;
-  const value = transactions.opValue[pair.first];
-  const nextValue = transactions.opValue[pair.second];
-  const how =
-    position[pair.second] === UNREAD
-      ? `and the longest read of the key does not show ${show(nextValue)}, so that comes later`
-      : 'in this order';
-  const because =
-    `${nameOf(transactions, from)} appended ${show(value)} and ${nameOf(transactions, to)} ${show(nextValue)} to ` +
-    `${showKey(transactions, key)}, ${how}`;
-  return { key, value, nextValue, because };
 }

@@ -2,16 +2,21 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { identityOf } from '../../history/canonical.ts';
-import type { Workload } from './transactions.ts';
+import type { TransactionKind } from './transactions.ts';
 
 export type MicroOperation = readonly [f: string, key: unknown, value?: unknown];
 
 /**
  * The micro-operations of a value: a transaction (`[["r", k, v], ["append" | "w", k, v], ...]`) or, for registers, a
- * single read, write or compare-and-set of `[key, value]`. Undefined for any other shape.
+ * single read, write or compare-and-set of `[key, value]`. Undefined for any other shape. The value null of a `txn` is
+ * an empty list, as Go encodes it.
  */
-export function microOperations(f: string, value: unknown, workload: Workload): readonly MicroOperation[] | undefined {
-  if (!Array.isArray(value)) return undefined;
+export function microOperations(
+  f: string,
+  value: unknown,
+  workload: TransactionKind,
+): readonly MicroOperation[] | undefined {
+  if (!Array.isArray(value)) return f === 'txn' && value === null ? [] : undefined;
   if (value.every(isMicroOperation)) return value;
   if (workload === 'list-append' || value.length !== 2) return undefined;
   const [key, content] = value as [unknown, unknown];
@@ -32,14 +37,14 @@ function isMicroOperation(value: unknown): value is MicroOperation {
  * @throws HistoryError for a `txn` operation, whose value is not a list of micro-operations here; other operations may
  * have any value
  */
-export function refuseNoTransaction(f: string, value: unknown, operation: number): void {
+export function rejectInvalidTransaction(f: string, value: unknown, operation: number): void {
   if (f !== 'txn') return;
   const problem = `a transaction must be a list of micro-operations [f, key, value], not ${show(value)}`;
   throw new HistoryError(problem, { operation, field: 'value' });
 }
 
 /** @throws HistoryError for a micro-operation unknown to the workload, or a write without a value */
-export function refuseMalformed(micro: MicroOperation, workload: Workload, operation: number): void {
+export function validateMicroOperation(micro: MicroOperation, workload: TransactionKind, operation: number): void {
   const [f, key, value] = micro;
   // Key-value steps were validated before their conversion to reads and writes of single keys.
   if (workload === 'key-value') return;
@@ -47,22 +52,19 @@ export function refuseMalformed(micro: MicroOperation, workload: Workload, opera
   if (f === 'r') return;
   const place = { operation, field: 'value' };
   if (f !== writes)
-    throw new HistoryError(
-      `micro-operation ${textOf(micro)} is unknown to ${workload}, which has "r" and "${writes}"`,
-      place,
-    );
+    throw new HistoryError(`unknown micro-operation ${textOf(micro)}; ${workload} supports "r" and "${writes}"`, place);
   if (value !== undefined && value !== null) return;
   if (workload === 'list-append')
-    throw new HistoryError(`nothing is appended to key ${show(key)}; an element must be a value`, place);
-  throw new HistoryError(`null is written to key ${show(key)}; null is the initial value`, place);
+    throw new HistoryError(`null is appended to key ${show(key)}; list elements must not be null`, place);
+  throw new HistoryError(`null is written to key ${show(key)}; use "delete" to remove a key`, place);
 }
 
 /** @throws HistoryError for an acknowledged transaction that does not fit the workload */
-export function refuseForeign({ type, f, value }: Operation, workload: Workload, operation: number): void {
+export function validateTransaction({ type, f, value }: Operation, workload: TransactionKind, operation: number): void {
   if (type !== 'ok' || f !== 'txn') return;
   const micros = microOperations(f, value, workload);
-  if (micros === undefined) refuseNoTransaction(f, value, operation);
-  for (const micro of micros ?? []) refuseMalformed(micro, workload, operation);
+  if (micros === undefined) rejectInvalidTransaction(f, value, operation);
+  for (const micro of micros ?? []) validateMicroOperation(micro, workload, operation);
 }
 
 export function notAList(value: unknown, operation: number): HistoryError {
@@ -76,7 +78,7 @@ export function notAList(value: unknown, operation: number): HistoryError {
  *
  * @throws HistoryError if they differ
  */
-export function refuseOtherWork(
+export function assertSameMicroOperations(
   requested: readonly MicroOperation[] | undefined,
   done: readonly MicroOperation[],
   operation: number,
@@ -106,7 +108,7 @@ function isSameWork(
   [requestedF, requestedKey, requestedValue]: MicroOperation,
   [f, key, value]: MicroOperation,
 ): boolean {
-  // Steps have been compared before, with all that they depend on.
+  // Key-value steps were already compared, before their conversion.
   return f === requestedF && isSame(key, requestedKey) && (f === 'r' || f === 'needs' || isSame(value, requestedValue));
 }
 

@@ -1,13 +1,18 @@
-import { type Dependencies, UNUSABLE } from './dependencies.ts';
+import type { Dependencies } from './dependencies.ts';
 import {
   type Analysis,
   collectAnomalies,
   type LevelBudget,
   type LevelDecision,
   LevelPlacement,
+  withinSteps,
 } from './level-placement.ts';
 import { type ListVersions, longestLength, UNREAD } from './list-versions.ts';
 import { READ, type Transactions } from './transactions.ts';
+
+/** Cost of analysing a key as a separate history, apart from searches. */
+const STEPS_PER_KEY = 3_000;
+const STEPS_PER_OPERATION = 40;
 
 /**
  * Decides per-key linearizability: the operations on each key by itself must be strictly serializable. All operations
@@ -24,15 +29,17 @@ export function decidePerKey(
 ): LevelDecision {
   let verdict: 'holds' | 'unknown' = 'holds';
   for (const ofKey of splitByKey(transactions, byKey, settled)) {
+    if (budget.steps.stepsLeft <= 0) return { verdict: 'unknown' };
+    budget.steps.stepsLeft -= STEPS_PER_KEY + STEPS_PER_OPERATION * ofKey.opKind.length;
     const analysis = analyse(ofKey);
     const placement = new LevelPlacement(analysis);
     const decision = placement.decide('strict-serializable', budget);
     if (decision === 'violated')
       return {
         verdict: 'violated',
-        explain: () => {
-          analysis.searchCycles();
-          return collectAnomalies(analysis, placement, 'strict-serializable');
+        explain: (_, limits) => {
+          withinSteps(limits, limits.steps.stepsLeft / 2, ({ steps }) => analysis.searchCycles(steps));
+          return collectAnomalies(placement, 'strict-serializable', limits);
         },
       };
     if (decision === 'unknown') verdict = 'unknown';
@@ -89,6 +96,7 @@ function ofKey(all: Transactions, key: number, ops: Int32Array): Transactions {
     },
     opTransaction,
     keys: [all.keys[key]],
+    initial: [all.initial[key]],
   };
 }
 
@@ -137,7 +145,7 @@ export function plainKeys(
  * @returns the number of placed transactions; -1 if one has no unique rank
  */
 function placeAll(
-  { transactions, present, readsFrom }: Dependencies,
+  { transactions, present }: Dependencies,
   versions: ListVersions,
   ops: Int32Array,
   start: number,
@@ -156,9 +164,10 @@ function placeAll(
     for (; i < end && opTransaction[ops[i]!] === transaction; i++) {
       const op = ops[i]!;
       if (opKind[op] === READ) {
-        if (readsFrom[op] === UNUSABLE) continue;
+        // Without findings, a read after the transaction's own append ends with it.
+        if (writes > 0) continue;
         const length = lists.length[op]!;
-        if (writes > 0 || (seen !== -1 && seen !== length)) return -1;
+        if (seen !== -1 && seen !== length) return -1;
         seen = length;
       } else {
         const at = position[op] === UNREAD ? unread : position[op]!;

@@ -1,15 +1,15 @@
 import { double } from '../capacity.ts';
-import { identityOf, sameValue } from '../../history/canonical.ts';
+import { identityOf } from '../../history/canonical.ts';
 import {
   type MicroOperation,
   microOperations,
   notAList,
-  refuseMalformed,
-  refuseNoTransaction,
-  refuseOtherWork,
+  validateMicroOperation,
+  rejectInvalidTransaction,
+  assertSameMicroOperations,
 } from './micro-operations.ts';
-import { READ, ReadListsBuilder, type Transactions, type Workload, WRITE } from './transactions.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
+import { READ, ReadListsBuilder, type Transactions, type TransactionKind, WRITE } from './transactions.ts';
+import { HistoryError } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 
@@ -24,7 +24,7 @@ export type InitialValues = (key: unknown) => unknown;
  */
 export function readTransactions(
   { operations, hasRealTime }: History,
-  workload: Workload,
+  workload: TransactionKind,
   initial?: InitialValues,
 ): Transactions {
   const builder = new TransactionsBuilder(workload, initial);
@@ -32,7 +32,7 @@ export function readTransactions(
   return builder.finish(hasRealTime);
 }
 
-/** An invocation without completion so far. */
+/** An invocation that has not completed yet. */
 interface Open {
   readonly invoke: Operation;
   readonly position: number;
@@ -45,7 +45,7 @@ interface Open {
  * `pairOperations`).
  */
 export class TransactionsBuilder {
-  readonly #workload: Workload;
+  readonly #workload: TransactionKind;
   readonly #initial: InitialValues | undefined;
   readonly #keys = new KeyInterner();
   readonly #open = new Map<number, Open>();
@@ -55,23 +55,27 @@ export class TransactionsBuilder {
   #position = 0;
   #count = 0;
   #opCount = 0;
+  /** Whether some invocation has the value null although its transaction is not empty. */
+  #hasBlankInvocations = false;
+  /** Position of the first invocation with the value null and an unknown outcome. */
+  #blankUnknown: number | undefined;
   /** 1 for invocations that are not transactions. */
-  #isOther = new Uint8Array(1024);
-  #process = new Int32Array(1024);
-  #invokedAt = new Int32Array(1024);
-  #completedAt = new Int32Array(1024);
-  #invokeIndex = new Float64Array(1024);
-  #completeIndex = new Float64Array(1024);
-  #invokeTime = new Float64Array(1024);
-  #completeTime = new Float64Array(1024);
-  #opKind = new Uint8Array(4096);
-  #opKey = new Int32Array(4096);
-  #opTransaction = new Int32Array(4096);
-  #listStart = new Int32Array(4096);
-  #listLength = new Int32Array(4096);
+  #isOther = new Uint8Array(64);
+  #process = new Int32Array(64);
+  #invokedAt = new Int32Array(64);
+  #completedAt = new Int32Array(64);
+  #invokeIndex = new Float64Array(64);
+  #completeIndex = new Float64Array(64);
+  #invokeTime = new Float64Array(64);
+  #completeTime = new Float64Array(64);
+  #opKind = new Uint8Array(256);
+  #opKey = new Int32Array(256);
+  #opTransaction = new Int32Array(256);
+  #listStart = new Int32Array(256);
+  #listLength = new Int32Array(256);
 
   /** @param initial initial values of keys, if they are not null */
-  constructor(workload: Workload, initial?: InitialValues) {
+  constructor(workload: TransactionKind, initial?: InitialValues) {
     this.#workload = workload;
     this.#initial = initial;
   }
@@ -97,9 +101,16 @@ export class TransactionsBuilder {
   /**
    * Returns the columns. Operations without completion have an unknown outcome. The builder must not be used
    * afterwards.
+   *
+   * @throws HistoryError if only completions list micro-operations, so that those of an unknown outcome are missing
    */
   finish(hasRealTime = true): Transactions {
     for (const open of this.#open.values()) this.#take(open, 'info', open.invoke, open.position);
+    if (this.#hasBlankInvocations && this.#blankUnknown !== undefined)
+      throw new HistoryError(
+        'the writes of a transaction with unknown outcome are missing; record them in its invocation',
+        { operation: this.#blankUnknown, field: 'value' },
+      );
     const members = this.#members();
     const renumbered = new Int32Array(this.#count);
     members.forEach((t, i) => (renumbered[t] = i));
@@ -122,6 +133,7 @@ export class TransactionsBuilder {
       opStart,
       ...this.#sortOperations(opStart, renumbered),
       keys: this.#keys.keys,
+      initial: this.#keys.keys.map((key) => this.#initial?.(key) ?? null),
     };
   }
 
@@ -156,13 +168,16 @@ export class TransactionsBuilder {
   #take({ transaction, invoke }: Open, outcome: Outcome, { f, value }: Operation, position: number): void {
     const micros = microOperations(f, value, this.#workload);
     if (micros === undefined) {
-      refuseNoTransaction(f, value, position);
+      rejectInvalidTransaction(f, value, position);
       this.#isOther[transaction] = 1;
       return;
     }
-    if (outcome === 'ok') refuseOtherWork(microOperations(invoke.f, invoke.value, this.#workload), micros, position);
+    if (outcome === 'ok')
+      assertSameMicroOperations(microOperations(invoke.f, invoke.value, this.#workload), micros, position);
+    if (invoke.value === null && micros.length > 0) this.#hasBlankInvocations = true;
+    else if (invoke.value === null && outcome === 'info') this.#blankUnknown ??= position;
     for (const micro of micros) {
-      refuseMalformed(micro, this.#workload, position);
+      validateMicroOperation(micro, this.#workload, position);
       const isRead = micro[0] === 'r' || micro[0] === 'needs';
       if (micro[0] !== 'r' || outcome === 'ok') this.#pushMicro(transaction, isRead, micro, position);
     }
@@ -174,20 +189,11 @@ export class TransactionsBuilder {
     this.#opKind[op] = isRead ? READ : WRITE;
     this.#opKey[op] = this.#keys.intern(micro[1]);
     this.#opTransaction[op] = transaction;
-    const value = this.#valueOf(isRead, micro, position);
+    const value = micro[2] ?? null;
     if (isRead && this.#workload === 'list-append') {
       this.#opValue.push(null);
       this.#pushList(op, value, position);
     } else this.#opValue.push(value);
-  }
-
-  /** Replaces the initial value of a key by null, which represents it in all further steps. */
-  #valueOf(isRead: boolean, [, key, value = null]: MicroOperation, position: number): unknown {
-    const initial = this.#initial?.(key);
-    if (initial === undefined || !sameValue(value, initial)) return value;
-    if (isRead) return null;
-    const problem = `${show(value)} is written to key ${show(key)}, which holds that at first; reads can't tell the two apart`;
-    throw new HistoryError(problem, { operation: position, field: 'value' });
   }
 
   #pushList(op: number, list: unknown, position: number): void {

@@ -1,7 +1,6 @@
 import type { Findings } from '../findings.ts';
 import { buildGraph, EdgeList, findComponents } from '../graph/graph.ts';
-import { identityOf } from '../../history/canonical.ts';
-import type { VersionEdge } from './assumptions.ts';
+import { identityOf, sameValue } from '../../history/canonical.ts';
 import {
   addFan,
   type Dependencies,
@@ -13,161 +12,134 @@ import {
   writersByKey,
   WW,
 } from './dependencies.ts';
-import { citedIndex, type DataReason, type ExplainDependency, introduce, nameOf, show, showKey } from './describe.ts';
-import { laterWrite, READ, type Transactions, WRITE, WriteIndex } from './transactions.ts';
-import { HistoryError } from '../../history/history-error.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { citeKey, describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
+import type { ExplainDependency } from './links.ts';
+import {
+  describeAborted,
+  describeFuture,
+  describeIntermediate,
+  describeInternal,
+  describeLostUpdate,
+  describeThinAir,
+} from './read-anomalies.ts';
+import { laterWrites, READ, type Transactions, WRITE, WriteIndex } from './transactions.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+
+/** An order of two versions of a key. Versions are numbers of writes, or INITIAL for the first. */
+export interface VersionEdge {
+  readonly key: number;
+  readonly before: number;
+  readonly after: number;
+  readonly source: string;
+}
 
 /** The write that each read of a register history saw. It is unambiguous because values are unique for each key. */
 export interface RegisterReads {
-  /** For each read a write, INITIAL, or UNUSABLE (after an own write, or an impossible value). */
+  /** For each read a write, INITIAL, or UNUSABLE (the transaction's own write, or an impossible value). */
   readonly readsFrom: Int32Array;
   readonly present: Uint8Array;
 }
 
 /**
  * Matches reads with writes, and checks each read against its own transaction and the outcome of the write. Reports
- * thin-air, aborted, intermediate and future reads, internal contradictions and lost updates. The initial value is
- * null.
+ * thin-air, aborted, intermediate and future reads, internal contradictions and lost updates.
  *
- * @throws HistoryError if a value is written twice to one key
+ * @throws HistoryError if a value is written twice to one key, or is its initial value
  */
 export function matchRegisterReads(transactions: Transactions, findings: Findings): RegisterReads {
   const { opKind, opKey, opValue, opTransaction, outcome } = transactions;
   const writes = indexWrites(transactions);
   const readsFrom = new Int32Array(opKind.length).fill(UNUSABLE);
-  const present = Uint8Array.from(outcome, (fate) => (fate === 'ok' ? 1 : 0));
+  const present = Uint8Array.from(outcome, (one) => (one === 'ok' ? 1 : 0));
+  const later = laterWrites(transactions);
+  const lastOnKey = new Int32Array(transactions.keys.length).fill(-1);
+  const updates: number[] = [];
   for (let op = 0; op < opKind.length; op++) {
+    const last = lastOnKey[opKey[op]!]!;
+    lastOnKey[opKey[op]!] = op;
     if (opKind[op] !== READ) continue;
     const write = writes.find(opKey[op]!, opValue[op]);
-    const isExternal = checkInternal(transactions, op, findings);
-    if (opValue[op] === null) readsFrom[op] = isExternal ? INITIAL : UNUSABLE;
-    else if (write === -1) reportThinAir(transactions, op, findings);
+    if (last !== -1 && opTransaction[last] === opTransaction[op]) checkInternal(transactions, last, op, findings);
+    else if (later[op] !== -1 && outcome[opTransaction[op]!] === 'ok') updates.push(op);
+    if (write === -1 && sameValue(opValue[op], transactions.initial[opKey[op]!])) readsFrom[op] = INITIAL;
+    else if (write === -1) findings.add('thin-air', () => describeThinAir(transactions, op, opValue[op]));
     else {
       const writer = opTransaction[write]!;
       if (outcome[writer] === 'info') present[writer] = 1;
-      // Reads after an own write are checked, too, because an impossible value is a separate anomaly.
-      const isPossible = (writer === opTransaction[op] && write < op) || checkWriter(transactions, op, write, findings);
-      if (isExternal && isPossible) readsFrom[op] = write;
+      const isOwn = writer === opTransaction[op] && write < op;
+      if (!isOwn && checkWriter(transactions, op, write, later[write]!, findings)) readsFrom[op] = write;
     }
   }
-  checkLostUpdates(transactions, findings);
+  checkLostUpdates(transactions, updates, findings);
   return { readsFrom, present };
 }
 
 function indexWrites(transactions: Transactions): WriteIndex {
-  const { opKind, opKey, opValue, opTransaction, invokedAt } = transactions;
+  const { opKind, opKey, opValue, opTransaction, invokedAt, keys, initial } = transactions;
   const writes = new WriteIndex(transactions);
   for (let op = 0; op < opKind.length; op++) {
     if (opKind[op] !== WRITE) continue;
     const key = opKey[op]!;
-    const place = { operation: invokedAt[opTransaction[op]!]!, field: 'value' };
-    if (opValue[op] === null)
-      throw new HistoryError(`null is written to ${showKey(transactions, key)}; null is the initial value`, place);
     const before = writes.add(op);
-    if (before === -1) continue;
-    const first = invokedAt[opTransaction[before]!]!;
-    const problem = `${show(opValue[op])} is written to ${showKey(transactions, key)} twice (before by operation ${first}); values `;
+    if (before === -1 && (initial[key] === null || !sameValue(opValue[op], initial[key]))) continue;
+    const repetition =
+      before === -1
+        ? ', which starts with that value'
+        : ` twice (first by operation ${invokedAt[opTransaction[before]!]})`;
     throw new HistoryError(
-      `${problem}must be unique per key for reads to tell the writes apart; the workload key-value does without`,
-      {
-        operation: invokedAt[opTransaction[op]!]!,
-        field: 'value',
-      },
+      `${show(opValue[op])} is written to key ${show(keys[key])}${repetition}; values must be unique per key, except in the key-value workload`,
+      { operation: invokedAt[opTransaction[op]!]!, field: 'value' },
     );
   }
   return writes;
 }
 
-/** Compares a read with the transaction's previous operation on the key. Returns whether no own write precedes it. */
-function checkInternal(transactions: Transactions, read: number, findings: Findings): boolean {
-  const { opStart, opKind, opKey, opValue, opTransaction } = transactions;
-  const t = opTransaction[read]!;
-  let last = -1;
-  let isExternal = true;
-  for (let op = read - 1; op >= opStart[t]!; op--) {
-    if (opKey[op] !== opKey[read]) continue;
-    if (last === -1) last = op;
-    if (opKind[op] === WRITE) isExternal = false;
-  }
-  if (last === -1 || identityOf(opValue[last]) === identityOf(opValue[read])) return isExternal;
-  findings.add('internal', () => ({
-    message:
-      `${introduce(transactions, t)} contradicts itself on ${showKey(transactions, opKey[read]!)}: it ` +
-      `${opKind[last] === READ ? 'read' : 'wrote'} ${show(opValue[last])} and then read ${show(opValue[read])}`,
-    operations: [citedIndex(transactions, t)],
-  }));
-  return isExternal;
+/** Compares a read with the transaction's previous operation on the key. */
+function checkInternal(transactions: Transactions, last: number, read: number, findings: Findings): void {
+  const { opValue } = transactions;
+  if (identityOf(opValue[last]) === identityOf(opValue[read])) return;
+  findings.add('internal', () => describeInternal(transactions, [last], read));
 }
 
 /** Whether a read saw the last write of a transaction that can have taken effect. Reports an anomaly otherwise. */
-function checkWriter(transactions: Transactions, read: number, write: number, findings: Findings): boolean {
-  const { opKey, opValue, opTransaction, outcome } = transactions;
-  const t = opTransaction[read]!;
+function checkWriter(
+  transactions: Transactions,
+  read: number,
+  write: number,
+  later: number,
+  findings: Findings,
+): boolean {
+  const { opTransaction, outcome } = transactions;
   const writer = opTransaction[write]!;
-  const what = (): string =>
-    `${introduce(transactions, t)} read ${showKey(transactions, opKey[read]!)} as ${show(opValue[read])}`;
-  if (writer === t) {
-    findings.add('future-read', () => ({
-      message: `${what()} before the transaction itself wrote that`,
-      operations: [citedIndex(transactions, t)],
-    }));
+  if (writer === opTransaction[read]) {
+    findings.add('future-read', () => describeFuture(transactions, read, write));
     return false;
   }
-  const operations = (): number[] => [citedIndex(transactions, t), citedIndex(transactions, writer)];
   if (outcome[writer] === 'fail') {
-    findings.add('G1a', () => ({
-      message: `${what()}, which ${introduce(transactions, writer)} wrote`,
-      operations: operations(),
-    }));
+    findings.add('G1a', () => describeAborted(transactions, read, write));
     return false;
   }
-  const later = laterWrite(transactions, write);
-  if (later !== -1)
-    findings.add('G1b', () => ({
-      message: `${what()}, in the middle of ${introduce(transactions, writer)}, which went on to write ${show(opValue[later])}`,
-      operations: operations(),
-    }));
+  if (later !== -1) findings.add('G1b', () => describeIntermediate(transactions, read, write, later));
   return true;
 }
 
-function reportThinAir(transactions: Transactions, read: number, findings: Findings): void {
+/**
+ * Finds pairs of transactions that read the same version of a key before writing it.
+ *
+ * @param updates the reads with which acknowledged transactions first access a key that they write later
+ */
+function checkLostUpdates(transactions: Transactions, updates: readonly number[], findings: Findings): void {
   const { opKey, opValue, opTransaction } = transactions;
-  const t = opTransaction[read]!;
-  findings.add('thin-air', () => ({
-    message:
-      `${introduce(transactions, t)} read ${showKey(transactions, opKey[read]!)} as ${show(opValue[read])}, which no transaction ` +
-      `ever wrote to it`,
-    operations: [citedIndex(transactions, t)],
-  }));
-}
-
-/** Finds pairs of transactions that read the same version of a key before writing it. */
-function checkLostUpdates(transactions: Transactions, findings: Findings): void {
-  const { opStart, opKind, opKey, opValue, opTransaction, keys } = transactions;
-  const updaters: Map<unknown, number>[] = keys.map(() => new Map());
-  for (let op = 0; op < opKind.length; op++) {
-    if (opKind[op] !== WRITE) continue;
-    const t = opTransaction[op]!;
-    let first = opStart[t]!;
-    while (opKey[first] !== opKey[op]) first++;
-    if (opKind[first] === WRITE || transactions.outcome[t] !== 'ok') continue;
-    const key = opKey[op]!;
-    const version = identityOf(opValue[first]);
-    const other = updaters[key]!.get(version);
-    updaters[key]!.set(version, t);
-    if (other === undefined || other === t) continue;
-    findings.add('lost-update', () => ({
-      message:
-        `${introduce(transactions, other)} and ${introduce(transactions, t)} both read ${showKey(transactions, key)} as ` +
-        `${show(opValue[first])} and both wrote it: one of them did not see the other's write`,
-      operations: [citedIndex(transactions, other), citedIndex(transactions, t)],
-    }));
+  const updaters = new Map<number, Map<unknown, number>>();
+  for (const read of updates) {
+    let ofKey = updaters.get(opKey[read]!);
+    if (ofKey === undefined) updaters.set(opKey[read]!, (ofKey = new Map()));
+    const version = identityOf(opValue[read]);
+    const other = ofKey.get(version);
+    ofKey.set(version, opTransaction[read]!);
+    if (other !== undefined) findings.add('lost-update', () => describeLostUpdate(transactions, other, read));
   }
-}
-
-interface RegisterDependencies {
-  readonly dependencies: Dependencies;
-  readonly versionReaders: VersionReaders;
 }
 
 /**
@@ -179,19 +151,18 @@ export function registerDependencies(
   reads: RegisterReads,
   assumed: readonly VersionEdge[],
   findings: Findings,
-): RegisterDependencies {
-  const { opKind, opKey, opTransaction, keys } = transactions;
+): Dependencies {
+  const { opKind, opTransaction, keys } = transactions;
   const { readsFrom, present } = reads;
   const edges = new EdgeList(opKind.length * 2 + transactions.count * 3);
   const versionReaders = new VersionReaders(transactions, readsFrom);
   let nodeCount = transactions.count;
+  const overwriters = overwritersByVersion(transactions, readsFrom);
   for (let op = 0; op < opKind.length; op++) {
     const t = opTransaction[op]!;
     if (opKind[op] === READ && readsFrom[op]! >= 0) edges.add(opTransaction[readsFrom[op]!]!, t, WR);
-    if (opKind[op] !== WRITE || present[t] === 0) continue;
-    const readers = versionReaders.of(op);
-    const overwriters = readers.filter((reader) => writesKey(transactions, reader, opKey[op]!));
-    if (overwriters.length > 0) nodeCount = addFan(readers, overwriters, edges, nodeCount);
+    const next = opKind[op] === WRITE && present[t] === 1 ? overwriters.get(op) : undefined;
+    if (next !== undefined) nodeCount = addFan(versionReaders.of(op), next.reverse(), edges, nodeCount);
   }
   const writers = writersByKey(transactions, present);
   for (let key = 0; key < keys.length; key++) {
@@ -199,12 +170,24 @@ export function registerDependencies(
     if (readers.length > 0) nodeCount = addFan(readers, writers[key]!, edges, nodeCount);
   }
   addAssumed(transactions, assumed, versionReaders, edges, findings);
-  return { dependencies: { transactions, present, readsFrom, edges, nodeCount }, versionReaders };
+  return { transactions, present, readsFrom, edges, nodeCount };
 }
 
-function writesKey({ opStart, opKind, opKey }: Transactions, t: number, key: number): boolean {
-  for (let op = opStart[t]!; op < opStart[t + 1]!; op++) if (opKind[op] === WRITE && opKey[op] === key) return true;
-  return false;
+/** For each write, the transactions that read it and also write its key. */
+function overwritersByVersion(transactions: Transactions, readsFrom: Int32Array): Map<number, number[]> {
+  const { count, opStart, opKind, opKey, keys } = transactions;
+  const overwriters = new Map<number, number[]>();
+  const lastWriter = new Int32Array(keys.length).fill(-1);
+  for (let t = 0; t < count; t++) {
+    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) if (opKind[op] === WRITE) lastWriter[opKey[op]!] = t;
+    for (let op = opStart[t]!; op < opStart[t + 1]!; op++) {
+      if (opKind[op] !== READ || readsFrom[op]! < 0 || lastWriter[opKey[op]!] !== t) continue;
+      const known = overwriters.get(readsFrom[op]!);
+      if (known === undefined) overwriters.set(readsFrom[op]!, [t]);
+      else if (known.at(-1) !== t) known.push(t);
+    }
+  }
+  return overwriters;
 }
 
 /** Converts assumed version orders into dependencies, except for keys whose orders contradict each other. */
@@ -255,21 +238,18 @@ function reportCyclicVersions(
   const { of, cyclicCount } = findComponents(buildGraph(number.size, graph));
   if (cyclicCount === 0) return false;
   const inCycle = versions.filter(({ before, after }) => of[numberOf(before)] === of[numberOf(after)]);
-  const valueOf = (write: number): string =>
-    write === INITIAL ? 'the initial null' : show(transactions.opValue[write]);
-  const sources = [...new Set(inCycle.map(({ source }) => source))];
-  const writers = [...new Set(inCycle.flatMap(({ before, after }) => [before, after]))].filter(
-    (write) => write !== INITIAL,
+  const version = (write: number): Sentence =>
+    write === INITIAL
+      ? sentence`the initial value`
+      : sentence`${cite.literal(transactions.opValue[write])} from ${ownerOf(transactions, write)}`;
+  const orders = inCycle.map(
+    ({ before, after, source }) => sentence`${version(before)} precedes ${version(after)} by ${source}`,
   );
-  findings.add('cyclic-versions', () => ({
-    message:
-      `the versions of ${showKey(transactions, key)} have no order under the assumptions (${sources.join(', ')}): ` +
-      inCycle
-        .map(({ before, after, source }) => `${valueOf(before)} is before ${valueOf(after)} by ${source}`)
-        .join(', ') +
-      `; written by ${writers.map((write) => introduce(transactions, transactions.opTransaction[write]!)).join(', ')}`,
-    operations: [...new Set(writers.map((write) => citedIndex(transactions, transactions.opTransaction[write]!)))],
-  }));
+  findings.add(
+    'cyclic-versions',
+    () =>
+      sentence`the assumptions allow no order of the versions of ${citeKey(transactions, key)}: ${cite.list(orders)}`,
+  );
   return true;
 }
 
@@ -279,11 +259,29 @@ export function explainRegisterDependency(dependencies: Dependencies): ExplainDe
   return (from, to, label, onKey) => {
     const pairs = registerPairs(dependencies, from, to, label).filter(({ key }) => onKey === -1 || key === onKey);
     const best = pairs.find(({ certain }) => certain) ?? pairs[0];
-    if (best === undefined)
-      throw new Error(`nothing is behind the edge from ${nameOf(transactions, from)} to ${nameOf(transactions, to)}`);
-    if (label === WR) return explainRead(transactions, from, to, best.first);
-    if (label === RW) return explainOverwrite(dependencies, from, to, best);
-    return explainWrites(transactions, from, to, best);
+    if (best === undefined) throw new Error(`no micro-operations support the edge from transaction ${from} to ${to}`);
+    const { first, second } = best;
+    const step = (op: number): Sentence => sentence`${ownerOf(transactions, op)} ${describeStep(transactions, op)}`;
+    if (label === WR) {
+      const isLiteral = (valueOf(transactions, first) ?? null) !== null && valueOf(transactions, second) !== undefined;
+      const because = isLiteral
+        ? sentence`${step(second)}, which ${ownerOf(transactions, first)} wrote`
+        : sentence`${step(second)} after ${describeWrite(transactions, first)}`;
+      return { first, second, because };
+    }
+    if (label === WW)
+      return {
+        first,
+        second,
+        because: sentence`the assumptions put ${describeWrite(transactions, first)} before ${describeWrite(transactions, second)}`,
+      };
+    const source = dependencies.readsFrom[first]!;
+    const origin = source === INITIAL ? sentence`its initial state` : sentence`from ${ownerOf(transactions, source)}`;
+    return {
+      first,
+      second,
+      because: sentence`${step(first)} (${origin}) and missed ${describeWrite(transactions, second)}`,
+    };
   };
 }
 
@@ -327,46 +325,4 @@ function registerPairs(
     }
   }
   return pairs;
-}
-
-function explainRead(transactions: Transactions, from: number, to: number, write: number): DataReason {
-  const key = transactions.opKey[write]!;
-  const value = transactions.opValue[write];
-  const writer = nameOf(transactions, from);
-  const source = value === null ? `after ${writer} deleted it` : `which ${writer} wrote`;
-  const because = `${nameOf(transactions, to)} read ${showKey(transactions, key)} as ${show(value)}, ${source}`;
-  return { key, value, nextValue: value, because };
-}
-
-function explainOverwrite(
-  { transactions, readsFrom }: Dependencies,
-  from: number,
-  to: number,
-  { first: read, second: write }: RegisterPair,
-): DataReason {
-  const seen = readsFrom[read]!;
-  const key = transactions.opKey[read]!;
-  const value = transactions.opValue[read];
-  const nextValue = transactions.opValue[write];
-  const writer =
-    seen === INITIAL ? 'the initial value' : `of ${nameOf(transactions, transactions.opTransaction[seen]!)}`;
-  const because =
-    `${nameOf(transactions, from)} read ${showKey(transactions, key)} as ${show(value)}, ${writer}, and ${nameOf(transactions, to)} ` +
-    `${nextValue === null ? 'deleted it' : `wrote ${show(nextValue)}`} after that`;
-  return { key, value, nextValue, because };
-}
-
-function explainWrites(
-  transactions: Transactions,
-  from: number,
-  to: number,
-  { first, second }: RegisterPair,
-): DataReason {
-  const key = transactions.opKey[first]!;
-  const value = transactions.opValue[first];
-  const nextValue = transactions.opValue[second];
-  const because =
-    `${nameOf(transactions, from)} wrote ${show(value)} and ${nameOf(transactions, to)} ${show(nextValue)} to ` +
-    `${showKey(transactions, key)}, in this order`;
-  return { key, value, nextValue, because };
 }

@@ -1,49 +1,52 @@
 import { History } from '../../history/history.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { checkIsolation } from './check-isolation.ts';
+import { withStandardNames } from '../standard-names.ts';
 
 /** Anomalies that are not cycles, by their names in Adya's and Elle's papers. */
 const FINDINGS = {
   'thin-air': 'A read returned a value that nobody wrote.',
-  'duplicate-elements': 'An element that was appended once was read more than once.',
-  internal: 'A transaction did not see its own writes.',
-  'internal-write-order': 'The writes of one transaction took effect in another order than it asked for.',
-  G1a: 'A transaction read what a failed transaction had written.',
+  'duplicate-elements': 'A read returned a list with the same element more than once.',
+  internal: "A read contradicts its own transaction's earlier reads or writes.",
+  'internal-write-order': 'The appends of one transaction took effect in the wrong order, or only in part.',
+  G1a: 'A transaction read a write of a failed transaction.',
   G1b: 'A transaction read an intermediate value of another one.',
   'incompatible-order': 'Two reads disagree about the order in which elements were appended.',
-  'cyclic-versions': 'The versions of a key follow each other in a circle.',
-  'dirty-update': 'A transaction built on an update of a transaction that failed.',
-  'lost-update': 'An update was overwritten by one that had not seen it.',
-  'future-read': 'A read saw a value before anyone had asked to write it.',
+  'cyclic-versions': 'The assumed order of the versions of a key has a cycle.',
+  'dirty-update': 'A transaction built on an update of a failed transaction.',
+  'lost-update': 'Two transactions read the same version of a key, and both updated it.',
+  'future-read': 'A transaction read a value that it wrote only afterwards.',
 };
 
-/** Cycles of dependencies between transactions. */
+/** Classes of dependency cycles. Each anomaly has a headline that says what its own cycle means. */
 const CYCLES = {
-  G0: 'Two transactions each overwrote the other.',
-  G1c: 'Transactions each saw what the other one wrote.',
-  'G-single': 'A transaction saw half of what another one wrote: one write was there, another was missing.',
-  'G-nonadjacent': 'Several transactions each missed a write of the next, in a circle.',
-  'G2-item': 'Two transactions each missed what the other one wrote, as if both had been first (write skew).',
+  G0: 'The order of writes has a cycle.',
+  G1c: "Transactions depend on each other's writes in a cycle.",
+  'G-single': 'A transaction missed a write of a transaction that must precede it.',
+  'G-nonadjacent': 'No order of the transactions exists, because several missed a write of another one.',
+  'G2-item': 'No serial order of the transactions exists, because several missed a write of another one.',
 };
 
-/** Checks the `txn` operations of a history, which append to lists and read them. */
-export const STRICT_SERIALIZABILITY: Guarantee = {
-  name: 'strict-serializability',
-  promise: 'Transactions behave as if they ran one after the other, in an order that agrees with real time.',
-  anomalies: {
-    ...FINDINGS,
-    ...CYCLES,
-    ...givenOrder('process', 'the order of one client'),
-    ...givenOrder('realtime', 'the order of real time'),
-    // With one missed write in the circle that order says who should have seen it.
-    'G-single-process': 'A transaction missed a write that its own client had made or seen before.',
-    'G-single-realtime': 'A transaction missed a write that had been acknowledged or seen before it began.',
-  },
-  check: ({ operations }) => {
-    const transactions = new History(operations.filter(({ f }) => f === 'txn'));
-    return checkIsolation(transactions, { level: 'strict-serializable', workload: 'list-append' });
-  },
+export const SERIALIZABILITY_ANOMALIES: Guarantee['anomalies'] = {
+  ...FINDINGS,
+  ...CYCLES,
+  ...givenOrder('process', 'session order'),
+  ...givenOrder('realtime', 'real-time order'),
 };
+
+/** Strict serializability of the operations named `txn`: lists of `["append", key, element]` and `["r", key, list]`. */
+export function strictSerializability({ txn }: { readonly txn: string }): Guarantee {
+  return {
+    name: 'strict-serializability',
+    promise: 'Transactions behave as if they ran one at a time, in an order consistent with real time.',
+    evidence: 'black-box',
+    anomalies: SERIALIZABILITY_ANOMALIES,
+    check(history) {
+      const transactions = new History(withStandardNames(history, { txn }).operations.filter(({ f }) => f === 'txn'));
+      return checkIsolation(transactions, { level: 'strict-serializable', workload: 'list-append' });
+    },
+  };
+}
 
 /** The same cycles if they need session or real-time order to close (Elle: `G-single-realtime`). */
 function givenOrder(suffix: string, order: string): Readonly<Record<string, string>> {

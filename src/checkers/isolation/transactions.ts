@@ -2,7 +2,7 @@ import { double, powerOfTwoFrom } from '../capacity.ts';
 import { identityOf } from '../../history/canonical.ts';
 import type { Outcome } from '../../history/history.ts';
 
-export type Workload = 'list-append' | 'rw-register' | 'key-value';
+export type TransactionKind = 'list-append' | 'rw-register' | 'key-value';
 
 export const READ = 0;
 export const WRITE = 1;
@@ -13,7 +13,7 @@ export const WRITE = 1;
  * transactions that are not ok are omitted, because their results are unknown.
  */
 export interface Transactions {
-  readonly workload: Workload;
+  readonly workload: TransactionKind;
   /** Number of operations in the history. */
   readonly historyLength: number;
   /** See `History.hasRealTime`. */
@@ -40,6 +40,8 @@ export interface Transactions {
   readonly lists: ReadLists;
   readonly opTransaction: Int32Array;
   readonly keys: readonly unknown[];
+  /** The value of each register before its first write. */
+  readonly initial: readonly unknown[];
 }
 
 /** The next write of the same transaction to the same key, or -1. */
@@ -47,6 +49,25 @@ export function laterWrite({ opStart, opKind, opKey, opTransaction }: Transactio
   const end = opStart[opTransaction[write]! + 1]!;
   for (let op = write + 1; op < end; op++) if (opKind[op] === WRITE && opKey[op] === opKey[write]) return op;
   return -1;
+}
+
+/** `laterWrite` for all micro-operations, in linear time even if a transaction loads the whole database. */
+export function laterWrites({ opKind, opKey, opTransaction, keys }: Transactions): Int32Array {
+  const later = new Int32Array(opKind.length);
+  const nextWrite = new Int32Array(keys.length).fill(-1);
+  for (let op = opKind.length - 1; op >= 0; op--) {
+    const next = nextWrite[opKey[op]!]!;
+    later[op] = next !== -1 && opTransaction[next] === opTransaction[op] ? next : -1;
+    if (opKind[op] === WRITE) nextWrite[opKey[op]!] = op;
+  }
+  return later;
+}
+
+/** The last write of a transaction to a key, which must exist. */
+export function lastWriteOf({ opStart, opKind, opKey }: Transactions, transaction: number, key: number): number {
+  let op = opStart[transaction + 1]! - 1;
+  while (opKind[op] !== WRITE || opKey[op] !== key) op--;
+  return op;
 }
 
 /**
@@ -66,7 +87,7 @@ const MAX_CODE = 0x7fffffff;
 
 /** Appends lists to the column. */
 export class ReadListsBuilder {
-  codes: Int32Array = new Int32Array(1024);
+  codes: Int32Array = new Int32Array(256);
   size = 0;
   readonly others: unknown[] = [];
   readonly #codeOf = new Map<unknown, number>();
@@ -116,11 +137,18 @@ export function shows(lists: ReadLists, read: number, element: unknown): boolean
 }
 
 /** Whether the list of `short` is a prefix of the list of `long`, which must be at least as long. */
-export function isBeginning({ codes, start, length }: ReadLists, short: number, long: number): boolean {
+export function isPrefix({ codes, start, length }: ReadLists, short: number, long: number): boolean {
   const offset = start[long]! - start[short]!;
   for (let i = start[short]! + length[short]! - 1; i >= start[short]!; i--)
     if (codes[i] !== codes[i + offset]) return false;
   return true;
+}
+
+/** The first position at which the lists of two reads differ, or at which the shorter one ends. */
+export function firstDifference({ lists: { codes, start, length } }: Transactions, a: number, b: number): number {
+  let i = 0;
+  while (i < length[a]! && i < length[b]! && codes[start[a]! + i] === codes[start[b]! + i]) i++;
+  return i;
 }
 
 /**

@@ -1,15 +1,15 @@
 import { stringifyJson } from '../../history/json/exact-json.ts';
-import { durationText } from '../../text/plain-text.ts';
 import type { Guarantee } from '../guarantee.ts';
-import { describeInvocation, indicesOf } from '../describe.ts';
 import { fieldsOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 
 export const LEASE_DISJOINTNESS: Guarantee = {
   name: 'lease-disjointness',
   promise: 'A group never has two leaders at the same time: their leases do not overlap.',
+  evidence: 'white-box',
   anomalies: {
     'overlapping-leases': 'Two servers were leader of the same group at the same time.',
     'answer-without-lease': 'A server answered as the leader of a group after its lease had ended.',
@@ -17,13 +17,13 @@ export const LEASE_DISJOINTNESS: Guarantee = {
   check: checkLeaseDisjointness,
 };
 
-/** A continuous interval in which one holder led a group, with the indices of its first and last claim. */
+/** A continuous interval in which one holder led a group, with its first and last claim. */
 interface LeadershipInterval {
   readonly holder: string;
   readonly from: number;
   until: number;
-  readonly first: number;
-  last: number;
+  readonly first: LeaseClaim;
+  last: LeaseClaim;
 }
 
 /**
@@ -57,7 +57,8 @@ export function checkLeaseDisjointness(history: History): Verdict {
 /** Merges the claims of each holder into continuous intervals, shortened by releases. */
 function mergeClaims(claims: readonly LeaseClaim[]): ReadonlyMap<string, readonly LeadershipInterval[]> {
   const groups = new Map<string, LeadershipInterval[]>();
-  for (const { group, holder, from, until, isReleased, index } of claims) {
+  for (const claim of claims) {
+    const { group, holder, from, until, isReleased } = claim;
     const intervals = groups.get(group) ?? [];
     groups.set(group, intervals);
     const current = intervals.findLast((interval) => interval.holder === holder);
@@ -65,8 +66,8 @@ function mergeClaims(claims: readonly LeaseClaim[]): ReadonlyMap<string, readonl
       if (current !== undefined) current.until = Math.min(current.until, until);
     } else if (current !== undefined && from <= current.until) {
       current.until = Math.max(current.until, until);
-      current.last = index;
-    } else intervals.push({ holder, from, until, first: index, last: index });
+      current.last = claim;
+    } else intervals.push({ holder, from, until, first: claim, last: claim });
   }
   return groups;
 }
@@ -98,13 +99,19 @@ function describeOverlap(group: string, first: LeadershipInterval, second: Leade
   const micros = Math.min(first.until, second.until) - second.from;
   return {
     kind: 'overlapping-leases',
-    message: `${first.holder} and ${second.holder} both lead group ${group} for ${durationText(micros)}: the first until ${first.until} µs, the second from ${second.from} µs on.`,
-    operations: [first.first, first.last, second.first, second.last].filter((at, nth, all) => all.indexOf(at) === nth),
+    ...sentence`${leaderOf(first)} and ${leaderOf(second)} both led group ${group} for ${cite.duration(micros)}: the first until ${cite.timestamp(first.until)}, the second from ${cite.timestamp(second.from)}.`,
+    operations: [...new Set([first.first, first.last, second.first, second.last].map(({ index }) => index))],
   };
 }
 
-/** An answer that a leader gave on the strength of its lease. */
+function leaderOf({ first: { server, ballot } }: LeadershipInterval): Sentence {
+  return sentence`${cite.node(server)} (ballot ${cite.value(ballot)})`;
+}
+
+/** An answer that a leader gave under its lease. */
 interface LeasedAnswer {
+  readonly group: string;
+  readonly ballot: unknown;
   readonly lease: string;
   /** A time that had certainly passed when the answer was given, in microseconds of the servers' common clock. */
   readonly at: number;
@@ -114,10 +121,10 @@ interface LeasedAnswer {
 /** Answers with a field `underLease: [{ group, ballot, at }, …]`. */
 function readAnswers({ invocations }: History): readonly LeasedAnswer[] {
   return invocations.flatMap((operation) => {
-    const stated = operation.completion?.['underLease'];
-    if (!Array.isArray(stated)) return [];
-    return (stated as readonly { group: string; ballot: unknown; at: number }[]).map(({ group, ballot, at }) => {
-      return { lease: `${group} under ballot ${stringifyJson(ballot)}`, at, operation };
+    const leases = operation.completion?.['underLease'];
+    if (!Array.isArray(leases)) return [];
+    return (leases as readonly { group: string; ballot: unknown; at: number }[]).map(({ group, ballot, at }) => {
+      return { group, ballot, lease: `${group} under ballot ${stringifyJson(ballot)}`, at, operation };
     });
   });
 }
@@ -128,11 +135,13 @@ function findLateAnswers(answers: readonly LeasedAnswer[], claims: readonly Leas
     const known = ends.get(lease) ?? 0;
     ends.set(lease, isReleased ? Math.min(known, until) : Math.max(known, until));
   }
-  return answers.flatMap(({ lease, at, operation }) => {
+  return answers.flatMap(({ group, ballot, lease, at, operation }) => {
     const end = ends.get(lease);
     if (end === undefined || at <= end) return [];
-    const message = `${describeInvocation(operation)} was answered by the leader of ${lease} at ${at} µs, ${durationText(at - end)} after the end of its lease.`;
-    return [{ kind: 'answer-without-lease', message, operations: indicesOf(operation) }];
+    const answered = sentence`${operation} was answered by the leader of group ${group} (ballot ${cite.value(ballot)}) at ${cite.timestamp(at)}`;
+    return [
+      { kind: 'answer-without-lease', ...sentence`${answered}, ${cite.duration(at - end)} after its lease had ended.` },
+    ];
   });
 }
 
@@ -140,6 +149,8 @@ const SHAPE = '{ group, ballot, from, until }';
 
 /** An interval in which a server claims to lead a group, in microseconds of the servers' common clock. */
 interface LeaseClaim {
+  readonly server: string;
+  readonly ballot: unknown;
   readonly group: string;
   /** The leader: a server under one ballot. */
   readonly holder: string;
@@ -157,10 +168,20 @@ function readLeaseClaims(history: History): readonly LeaseClaim[] {
   return history.observations('lease').map((claim) => {
     const { group, ballot, from, until, released } = fieldsOf(claim, SHAPE);
     if (typeof group !== 'string' || typeof from !== 'number' || typeof until !== 'number')
-      throw new HistoryError(`${show(claim.value)} is no lease; expected ${SHAPE}`, { operation: claim.index });
+      throw new HistoryError(`invalid lease ${show(claim.value)}; expected ${SHAPE}`, { operation: claim.index });
     const under = ` under ballot ${stringifyJson(ballot)}`;
     const [holder, lease] = [claim.process + under, group + under];
-    return { group, holder, lease, from, until, isReleased: released === true, index: claim.index };
+    return {
+      server: String(claim.process),
+      ballot,
+      group,
+      holder,
+      lease,
+      from,
+      until,
+      isReleased: released === true,
+      index: claim.index,
+    };
   });
 }
 

@@ -9,8 +9,8 @@ export const NEVER = 0x7fff_ffff;
 export const UNKNOWN = -1;
 
 /**
- * The calls on one object as parallel arrays, in the order of their invocations. Failed calls are left out: they never took
- * effect. Times are positions in the history's columns, so no two events share one.
+ * The calls on one object as parallel arrays, in the order of their invocations. Failed calls are excluded: they never
+ * took effect. Times are positions in the history's columns, so no two events share one.
  */
 export interface CallTable {
   readonly length: number;
@@ -119,7 +119,7 @@ export function pointInGap(gap: number): number {
   return 2 * gap + 1;
 }
 
-/** Visits invocations and returns in the order of time until a visit returns a result, and returns that. */
+/** Visits invocations and returns in time order until a visit returns a result, and returns that. */
 export function sweepEvents<Found>(
   calls: CallTable,
   onCall: (row: number) => Found | undefined,
@@ -158,7 +158,7 @@ export function contradictionIn(calls: CallTable, sequence: ArrayLike<number>): 
 /** No value, row or other number. */
 export const NONE = -1;
 
-const MOST_SCANS = 16;
+const MAX_SCANS = 16;
 
 /**
  * Numbers the values of a history, including values inside pairs, such as those of a `cas`. Equal values have equal
@@ -192,7 +192,7 @@ export class ValueNumbers {
       const isScalar = typeof value !== 'object' || value === null;
       const found = isScalar ? this.#scanned.get(value) : undefined;
       if (found !== undefined) return found;
-      const known = isScalar && this.#scanned.size < MOST_SCANS ? this.values.indexOf(value) : NONE;
+      const known = isScalar && this.#scanned.size < MAX_SCANS ? this.values.indexOf(value) : NONE;
       if (known !== NONE) {
         this.#scanned.set(value, known);
         return known;
@@ -226,7 +226,7 @@ export class ValueNumbers {
 function tableOf(values: readonly unknown[]): ValueTable {
   const table = new ValueTable();
   values.forEach((value, id) => {
-    if (table.idOf(value) !== id) throw new Error(`value ${id} of the columns equals an earlier one`);
+    if (table.idOf(value) !== id) throw new Error(`value ${id} in the columns duplicates an earlier one`);
   });
   return table;
 }
@@ -234,7 +234,7 @@ function tableOf(values: readonly unknown[]): ValueTable {
 const EMPTY = -1;
 
 /** A plain table is used if the range of integers is at most this many times the number of expected ones. */
-const MOST_OTHERS = 4;
+const MAX_OTHERS = 4;
 
 /** Renumbers the integers of one part of a history from 0, so that arrays indexed by them stay small. */
 export class LocalNumbers {
@@ -250,9 +250,9 @@ export class LocalNumbers {
    * @param bound approximate maximum of the integers; larger ones are possible
    */
   constructor(capacity: number, bound: number) {
-    const isMost = bound <= MOST_OTHERS * capacity;
-    const size = isMost ? 0 : powerOfTwoFrom(capacity * 2 + 2);
-    this.#all = isMost ? new Int32Array(bound + 1).fill(EMPTY) : undefined;
+    const isDense = bound <= MAX_OTHERS * capacity;
+    const size = isDense ? 0 : powerOfTwoFrom(capacity * 2 + 2);
+    this.#all = isDense ? new Int32Array(bound + 1).fill(EMPTY) : undefined;
     this.#keys = new Int32Array(size).fill(EMPTY);
     this.#numbers = new Int32Array(size);
     this.#globals = new Int32Array(capacity);

@@ -8,7 +8,7 @@ export interface LinearizationCertificate {
 export interface ObjectOrder {
   /** Absent in a history of one object. */
   readonly key?: unknown;
-  /** Indices of invocations, without calls of unknown outcome that never took effect. */
+  /** Indices of invocations, with checked rejections, and without calls of unknown outcome that never took effect. */
   readonly operations: readonly number[];
 }
 
@@ -19,11 +19,17 @@ export interface CoreCertificate {
 }
 
 /**
- * A minimal counterexample: calls on one object that are not linearizable. Each step that made it smaller keeps a linearizable
- * history linearizable, so the whole history isn't linearizable either.
+ * A minimal counterexample: calls on one object that are not linearizable. Every reduction step preserves
+ * linearizability, so the whole history isn't linearizable either.
  */
 export interface Core {
   readonly key?: unknown;
+  /**
+   * Index of the invocation of a completed call that overwrites the state, if the counterexample is about the history
+   * from that call on: calls that returned before it was invoked are removed, and so are reads that overlap it; updates
+   * that overlap it have no completion. The other fields refer to that history.
+   */
+  readonly overwrite?: number;
   /**
    * The position in the history at which the counterexample begins. Calls that returned before it are replaced by
    * `configurations`. -1 for the start of the history.
@@ -38,6 +44,16 @@ export interface Core {
   readonly values?: readonly unknown[];
   /** In the order of their invocations. */
   readonly operations: readonly CoreOperation[];
+  /** Present if the violation depends on failed calls. Their `f` is `rejected F`, and their result is the error. */
+  readonly rejections?: Rejections;
+}
+
+/** The errors that are checked as observations. */
+export interface Rejections {
+  /** For each error, the name of a condition of the spec. */
+  readonly conditions: Readonly<Record<string, string>>;
+  /** The state before the first call, on which conditions may depend. */
+  readonly initial: unknown;
 }
 
 /** A state that an object may have been in, and the pending calls that had taken effect. */

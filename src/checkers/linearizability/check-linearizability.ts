@@ -1,18 +1,28 @@
 import { FAIL, INVOKE, OK } from '../../history/operation.ts';
+import { type BudgetOptions, budgetsOf, type Share, WHOLE } from './budgets.ts';
 import { NEVER } from './call-table.ts';
 import type { Core, ObjectOrder } from './certificate.ts';
-import { namesIn, type Partition, partitionCalls, withoutDrains, withOwners } from './partition.ts';
-import type { FoundViolation } from './explain/counterexample.ts';
-import { hintsOn } from './explain/explanation.ts';
-import { judgeObjects } from './judge-objects.ts';
+import { namesIn } from './advice.ts';
+import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
+import { hintsOn } from './explain/hints.ts';
+import { checkObjects } from './check-objects.ts';
 import { joinFindings } from './parts.ts';
-import type { Spec } from './spec.ts';
+import {
+  describeRejection,
+  observeRejections,
+  type RejectionOptions,
+  rejectionsOf,
+  withRejectedCalls,
+} from './rejections.ts';
+import { sentence } from '../../text/sentence.ts';
+import type { Call, Spec } from './spec.ts';
 import { type SpecName, specOf } from './specs/catalog.ts';
 import type { Exercised, Verdict } from '../verdict.ts';
 import { type Columns, columnsOf } from '../../history/columns.ts';
 import { sameValue } from '../../history/canonical.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
+import type { Evidence, LinearizabilityResult } from './result.ts';
 
 /**
  * Checks whether a history is linearizable: whether each operation could have taken effect at one instant between its
@@ -20,12 +30,14 @@ import type { History } from '../../history/history.ts';
  * "Linearizability", 1990). An operation of unknown outcome takes effect at any time after its invocation, or never.
  *
  *     partition.ts       the calls on each object
- *     judge-objects.ts   decides each object, by one of:
+ *     check-objects.ts   decides each object, by one of:
  *       fast/              polynomial checkers, where the values are unique
- *       engine/            just-in-time linearization, a search
+ *       engine/            just-in-time linearization, a search, and its approximations
+ *     online/            the same check for a history that is still being recorded
+ *     rejections.ts      failed calls whose errors are observations
  *     explain/           a minimal counterexample for each object that is not linearizable
  *
- * @param options.independent operations have the value `[key, value]`, and each key is an object of its own
+ * @param options.independent operations have the value `[key, value]`, and each key is a separate object
  * @returns `holds` with a linearization and `violated` with a counterexample, as certificates
  * @throws HistoryError for an operation that the spec does not know
  */
@@ -38,11 +50,11 @@ export function checkLinearizability(
 
 /** `checkLinearizability` for a history in columns, where keys and values are already separate. */
 export function checkLinearizabilityOfColumns(columns: Columns, options: LinearizabilityOptions): Verdict {
-  return verdictOn(judgeColumns(columns, options), options);
+  return verdictOn(checkColumns(columns, options), options);
 }
 
 /** How to check a history for linearizability. */
-export interface LinearizabilityOptions {
+export interface LinearizabilityOptions extends RejectionOptions, BudgetOptions {
   /** The sequential spec: the name of a built-in one, or a custom one. */
   readonly spec: SpecName | Spec;
   /** The state before the first call, instead of the spec's. */
@@ -58,53 +70,78 @@ export interface LinearizabilityOptions {
   readonly generic?: boolean;
   /** False: stops at the first object that is not linearizable, without a counterexample. Default: true. */
   readonly explain?: boolean;
-  /** Maximum number of calls that all searches together may try. Default: 100 million. */
-  readonly stepBudget?: number;
-  /** Memory for all searches together. Default: 1 GiB. */
-  readonly memoryBytes?: number;
-}
-
-const DEFAULT_STEPS = 100_000_000;
-const DEFAULT_BYTES = 2 ** 30;
-
-/** The verdicts on the objects of a history, as plain data that can be sent to another thread. */
-export interface LinearizabilityResult {
-  readonly exercised: Exercised;
-  readonly orders: readonly ObjectOrder[];
-  readonly violations: readonly FoundViolation[];
-  /** Whether any answer could have been wrong (see `Spec.fewestToBreak`). */
-  readonly canBreak: boolean;
-  /** Names of client operations that `fs` excludes. */
-  readonly leftOut: readonly string[];
-  /** For a violation, options that the user may have forgotten. */
-  readonly hints: readonly string[];
-  /** The reason for each undecided object. */
-  readonly undecided: readonly string[];
-  /** Unmet preconditions of the polynomial checker, with the number of objects concerned. */
-  readonly fallbacks: ReadonlyMap<string, number>;
 }
 
 /** @throws HistoryError for an operation, a value or an initial state that the spec does not know */
-export function judgeColumns(columns: Columns, options: LinearizabilityOptions): LinearizabilityResult {
+export function checkColumns(
+  columns: Columns,
+  options: LinearizabilityOptions,
+  share: Share = WHOLE,
+): LinearizabilityResult {
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const apart = withoutDrains(columns, spec);
   return apart === undefined
-    ? judgeCalls(columns, spec, options)
-    : joinFindings([apart], [judgeCalls(apart.columns, spec, options)]);
+    ? checkWithRejections(columns, spec, options, share)
+    : joinFindings([apart], [checkWithRejections(apart.columns, spec, options, share)]);
 }
 
-function judgeCalls(given: Columns, spec: Spec, options: LinearizabilityOptions): LinearizabilityResult {
-  const columns = withOwners(given, spec);
+/**
+ * Checks the calls without their rejections first: that can use the polynomial checkers, and a violation that it finds
+ * doesn't depend on the meaning of an error.
+ */
+function checkWithRejections(
+  given: Columns,
+  spec: Spec,
+  options: LinearizabilityOptions,
+  share: Share,
+): LinearizabilityResult {
+  const columns = withDefaults(given, spec);
+  const rejections = rejectionsOf(spec, initialOf(spec, options.initial), options);
+  const plain = checkCalls(columns, spec, options, share);
+  if (plain.violations.length > 0 || plain.undecided.length > 0) return plain;
+  const observed = observeRejections(columns, spec, rejections, options.fs);
+  if (observed.count === 0) return plain;
+  const steps = plain.exercised['searchSteps']!;
+  const { orders, violations, undecided, exercised } = checkCalls(
+    observed.columns,
+    withRejectedCalls(spec, rejections),
+    {
+      ...options,
+      ...(observed.only && { fs: observed.only }),
+      stepBudget: Math.max(0, budgetsOf(columns, options).stepBudget - Math.ceil(steps / share.steps)),
+    },
+    share,
+  );
+  const { ok: _ok, fail: _fail, reads: _reads, concurrentPairs: _pairs, searchSteps = 0, ...objects } = exercised;
+  return {
+    ...plain,
+    exercised: { ...plain.exercised, ...objects, searchSteps: steps + searchSteps, rejections: observed.count },
+    rejected: observed.errors,
+    orders,
+    violations: violations.map(({ anomaly, core }) => ({
+      anomaly: { ...anomaly, kind: 'impossible-rejection' },
+      ...(core && { core: { ...core, rejections } }),
+    })),
+    undecided,
+  };
+}
+
+function checkCalls(
+  columns: Columns,
+  spec: Spec,
+  options: LinearizabilityOptions,
+  share: Share,
+): LinearizabilityResult {
   const { partitions, ok, fail, info } = partitionCalls(columns, spec, options.fs);
   const initial = initialOf(spec, options.initial);
-  const judgement = judgeObjects(columns, partitions, spec, {
+  const checked = checkObjects(columns, partitions, spec, {
     initial,
     generic: options.generic ?? false,
     explain: options.explain ?? true,
-    steps: options.stepBudget ?? DEFAULT_STEPS,
-    bytes: options.memoryBytes ?? DEFAULT_BYTES,
+    ...budgetsOf(columns, options),
+    share,
   });
-  const orders = judgement.objects.map(({ partition, order }): ObjectOrder => {
+  const orders = checked.objects.map(({ partition, order }): ObjectOrder => {
     const { call } = partition.calls;
     const operations = new Array<number>(order.length);
     for (let i = 0; i < order.length; i++) operations[i] = columns.index[call[order[i]!]!]!;
@@ -118,26 +155,30 @@ function judgeCalls(given: Columns, spec: Spec, options: LinearizabilityOptions)
       info,
       keys: partitions.length,
       ...exerciseOf(columns, spec, options.fs),
-      polynomialKeys: judgement.polynomial,
-      searchedKeys: judgement.searched,
-      ...(judgement.undecided.length === 0 ? {} : { undecidedKeys: judgement.undecided.length }),
-      searchSteps: judgement.steps,
+      polynomialKeys: checked.polynomial,
+      searchedKeys: checked.searched,
+      ...(checked.undecided.length === 0 ? {} : { undecidedKeys: checked.undecided.length }),
+      searchSteps: checked.steps,
     },
-    canBreak: canBreak(columns, partitions, spec, initial),
+    ...evidenceIn(columns, partitions, spec, initial),
     leftOut: options.fs === undefined ? [] : namesIn(columns).filter((name) => !options.fs!.includes(name)),
+    rejected: [],
     orders,
-    violations: judgement.violations,
-    hints: judgement.violations.length === 0 ? [] : hintsOn(columns, judgement.violations, initial),
-    undecided: judgement.undecided,
-    fallbacks: judgement.fallbacks,
+    violations: checked.violations,
+    hints: checked.violations.length === 0 ? [] : hintsOn(columns, checked.violations, initial),
+    undecided: checked.undecided,
+    fallbacks: checked.fallbacks,
   };
 }
 
 /** The verdict on the whole history. */
 export function verdictOn(findings: LinearizabilityResult, options: LinearizabilityOptions): Verdict {
-  const { exercised, orders, violations, undecided, fallbacks, leftOut, hints } = findings;
+  const { exercised, orders, violations, undecided, fallbacks, leftOut, rejected, hints } = findings;
+  const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
+  const rejections = rejectionsOf(spec, initialOf(spec, options.initial), options);
   const assumed = [
-    ...leftOut.map((name) => `${name}, which was left out, changed nothing`),
+    ...leftOut.map((name) => `the excluded operation ${name} changed nothing`),
+    ...rejected.map((error) => describeRejection(spec, rejections, error)),
     ...[...fallbacks].map(([reason, count]) => `${reason} (${count} of ${exercised['keys']} objects searched)`),
   ];
   const searched = assumed.length === 0 ? {} : { assumed };
@@ -152,19 +193,22 @@ export function verdictOn(findings: LinearizabilityResult, options: Linearizabil
   }
   const [reason, ...more] = undecided;
   if (reason !== undefined) {
-    const rest = more.length === 0 ? '' : `, and ${more.length} other keys are undecided`;
-    return { verdict: 'unknown', exercised, reason: `${reason}${rest}` };
+    const rest = more.length === 0 ? '' : `${more.length + 1} keys are undecided; `;
+    return { verdict: 'unknown', exercised, reason: `${rest}${reason}` };
   }
-  const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
-  const vacuous = whyVacuous(spec, exercised, options, findings.canBreak);
+  const vacuous = whyVacuous(spec, exercised, options, findings);
   if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: vacuous };
-  return { verdict: 'holds', exercised, certificate: { kind: 'linearization', orders }, ...searched };
+  const warnings = Object.keys(options.rejections || {})
+    .filter((error) => !rejected.includes(error))
+    .map((error) => sentence`the error ${error} was not checked: no operation to which it applies failed with it`);
+  const warned = warnings.length === 0 ? {} : { warnings };
+  return { verdict: 'holds', exercised, certificate: { kind: 'linearization', orders }, ...searched, ...warned };
 }
 
 /**
  * The state before the first call: the given one, or by default that of the spec.
  *
- * @throws HistoryError when the spec has no such state
+ * @throws HistoryError if the state is not valid for the spec
  */
 export function initialOf(spec: Spec, given: unknown): unknown {
   if (given === undefined) return spec.initial;
@@ -172,44 +216,71 @@ export function initialOf(spec: Spec, given: unknown): unknown {
   const state = spec.initialStates.from(given);
   if (state !== undefined) return state;
   throw new HistoryError(
-    `${show(given)} is no initial state of the spec ${spec.name}; expected ${spec.initialStates.expected}`,
+    `invalid initial state for the spec ${spec.name}: ${show(given)}; expected ${spec.initialStates.expected}`,
   );
 }
 
-/** The reason why a history without violations is no evidence; `undefined` when it is. */
+/** The reason why a history without violations is vacuous; `undefined` if it is not. */
 export function whyVacuous(
   spec: Spec,
   exercised: Exercised,
   options: Pick<LinearizabilityOptions, 'fs' | 'requireConcurrency'>,
-  canBreak: boolean,
+  { canBreak, hasEffect }: Evidence,
 ): string | undefined {
   if (exercised['operations'] === 0)
     return options.fs === undefined
-      ? 'the history has no operation of a client'
-      : `the history has no ${options.fs.join(' or ')} of a client`;
-  if (exercised['ok'] === 0) return 'no operation completed with ok, so nothing was observed';
+      ? 'the history has no client operations'
+      : `the history has no client ${options.fs.join(' or ')} operations`;
+  if (exercised['ok'] === 0) return 'no operation completed with ok, so there is nothing to check';
   const lacksReads = exercised['reads'] === 0 && spec.readOnly !== undefined && spec.readOnly.length > 0;
   if (lacksReads && (!canBreak || options.requireConcurrency === true))
-    return `no ${spec.readOnly.join(' or ')} completed, so nothing was observed`;
-  if (!canBreak) return 'no answer could have been wrong, whatever the store did: there is nothing to compare it with';
+    return `no ${spec.readOnly.join(' or ')} completed, so there is nothing to check`;
+  if (!canBreak) return 'no result could have been wrong, whatever the store did';
+  if (!hasEffect) return 'no update succeeded, and every read returned the initial state';
   if (options.requireConcurrency !== true) return undefined;
   if (exercised['concurrentPairs'] === 0)
-    return 'no two operations on one object overlapped in time, so any order was forced';
+    return 'no two operations on one object overlapped in time, so concurrency was not tested';
   return undefined;
 }
 
+export function evidenceIn(columns: Columns, partitions: readonly Partition[], spec: Spec, initial: unknown): Evidence {
+  const { values } = columns;
+  const hasEffect = partitions.some(({ calls: { f, argument, result, ret } }) =>
+    ret.some((position, row) => {
+      if (position === NEVER) return false;
+      const call = {
+        f: spec.operations[f[row]!]!,
+        argument: values[argument[row]!],
+        result: values[result[row]!],
+        known: true,
+      };
+      return showsEffect(spec, initial, call);
+    }),
+  );
+  return { canBreak: canBreak(columns, partitions, spec, initial), hasEffect };
+}
+
+/** Whether a completed call proves that an update took effect. */
+export function showsEffect(spec: Spec, initial: unknown, call: Call): boolean {
+  const isRead =
+    spec.readOnly?.includes(call.f) === true ||
+    spec.changesNothing?.(call) === true ||
+    (spec.omittable?.includes(call.f) === true && sameValue(spec.step(initial, call), [initial]));
+  return !isRead || spec.step(initial, call).length === 0;
+}
+
 /** Whether any completed call could have been wrong, given the calls on its object. */
-export function canBreak({ values }: Columns, partitions: readonly Partition[], spec: Spec, initial: unknown): boolean {
-  const { fewestToBreak } = spec;
+function canBreak({ values }: Columns, partitions: readonly Partition[], spec: Spec, initial: unknown): boolean {
+  const { minCallsToFail } = spec;
   // An initial state other than the spec's counts as a call, because a result can contradict it.
   const before = sameValue(initial, spec.initial) ? 0 : 1;
   return partitions.some(({ calls: { length, f, argument, result, ret } }) => {
     const completed = ret.reduce((sum, time) => sum + (time === NEVER ? 0 : 1), before);
-    if (fewestToBreak === undefined) return completed > 0;
+    if (minCallsToFail === undefined) return completed > 0;
     for (let row = 0; row < length; row++) {
       if (ret[row] === NEVER) continue;
       const call = { f: spec.operations[f[row]!]!, argument: values[argument[row]!], result: values[result[row]!] };
-      if (fewestToBreak({ ...call, known: true }) <= completed) return true;
+      if (minCallsToFail({ ...call, known: true }) <= completed) return true;
     }
     return false;
   });

@@ -62,7 +62,7 @@ export function mergeOrders(
     .map((i) => rows[i]!);
 }
 
-/** Texts of the parts that a call reads or writes. Calls without any share one component. */
+/** Keys of the parts that a call reads or writes. Calls without any share one component. */
 function footprintOf(calls: CallTable, row: number, spec: Spec, values: ValueNumbers): readonly string[] {
   const known = calls.result[row] !== UNKNOWN;
   const parts = spec.footprint!({

@@ -1,27 +1,57 @@
 import { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { unknownOperation } from '../accesses.ts';
 import type { Guarantee } from '../guarantee.ts';
-import type { Verdict } from '../verdict.ts';
 import { checkLinearizability } from './check-linearizability.ts';
-
-export const LINEARIZABLE_REGISTERS: Guarantee = {
-  name: 'linearizable-registers',
-  promise: 'Each read or write of a key behaves as if it took effect at one instant between its call and its return.',
-  anomalies: {
-    'stale-read': 'A read returned a value that had already been overwritten when the read began.',
-    'thin-air-read': 'A read returned a value that was not there at any time during the read.',
-    'aborted-read': 'A read returned the value of a write that had failed.',
-    'future-read': 'A read saw a value before anyone had asked to write it.',
-    'lost-update': 'An update was overwritten by one that had not seen it.',
-    'non-linearizable': 'No order of the operations explains what they returned.',
-  },
-  check: checkRegisters,
-};
 
 /** Name of the spec for a single key. */
 export const REGISTER_SPEC = 'register';
 
-/** Checks the operations `read` and `write` with values `[key, value]`, each key separately. */
-export function checkRegisters({ operations }: History): Verdict {
-  const registers = new History(operations.filter(({ f }) => f === 'read' || f === 'write'));
-  return checkLinearizability(registers, { spec: REGISTER_SPEC, independent: true, requireConcurrency: true });
+/** The anomalies that a linearizability check of registers reports. */
+export const REGISTER_ANOMALIES: Guarantee['anomalies'] = {
+  'stale-read': 'A read returned a value that had already been overwritten when the read began.',
+  'thin-air-read': 'A read returned a value that the register did not hold at any time during the read.',
+  'aborted-read': 'A read returned the value of a write that had failed.',
+  'future-read': 'A read returned a value before its write began.',
+  'lost-update': 'An update was overwritten by one that had not seen it.',
+  'non-linearizable': 'No order of the operations explains what they returned.',
+};
+
+/** The names (`f`) of a system's register operations, whose values are `[key, value]`. */
+export interface RegisterNames {
+  /** Default: `read`. */
+  readonly read?: string;
+  /** Default: `write`. */
+  readonly write?: string;
+  /** Operations that do not touch the registers. Any operation that is not listed at all is an error. */
+  readonly ignore?: readonly string[];
 }
+
+/** Linearizability of read/write registers, each key separately. */
+export function linearizableRegisters({ read = 'read', write = 'write', ignore = [] }: RegisterNames = {}): Guarantee {
+  const isOfRegister = (operation: Operation): boolean => {
+    if (typeof operation.process === 'string') return false;
+    if (operation.f === read || operation.f === write) return true;
+    if (ignore.includes(operation.f)) return false;
+    throw unknownOperation(operation, [read, write]);
+  };
+  const renamed = (operation: Operation): Operation => {
+    const f = operation.f === read ? 'read' : 'write';
+    return f === operation.f ? operation : { ...operation, f };
+  };
+  return {
+    name: 'linearizable-registers',
+    promise: 'Each read or write of a key behaves as if it took effect at one instant between its call and its return.',
+    evidence: 'black-box',
+    anomalies: REGISTER_ANOMALIES,
+    check: ({ operations }) =>
+      checkLinearizability(new History(operations.filter(isOfRegister).map(renamed)), {
+        spec: REGISTER_SPEC,
+        independent: true,
+        requireConcurrency: true,
+      }),
+  };
+}
+
+/** {@link linearizableRegisters} for a system whose only operations are `read` and `write`. */
+export const LINEARIZABLE_REGISTERS: Guarantee = linearizableRegisters();

@@ -1,11 +1,16 @@
 import { type Columns, ColumnsBuilder } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INFO, INVOKE, OK } from '../../history/operation.ts';
-import { nearestName } from '../../unknown-name-error.ts';
+import { INDEPENDENT_HINT, looksIndependent, refuseVersions, unknownOperation } from './advice.ts';
 import { type CallTable, NEVER, sliceCalls, UNKNOWN } from './call-table.ts';
-import type { Part } from './parts.ts';
 import type { Shape, Spec } from './spec.ts';
-import { specsWith } from './specs/catalog.ts';
+
+/** Some of the objects of a history, as a separate history for one thread. */
+export interface Part {
+  readonly columns: Columns;
+  /** Position in the whole history of each position in the part. */
+  readonly rows: Int32Array;
+}
 
 /** The calls on one object. Linearizability is local, so each object is checked alone. */
 export interface Partition {
@@ -44,8 +49,8 @@ export function partitionCalls(columns: Columns, spec: Spec, only: readonly stri
     if (columns.type[position] !== INVOKE || columns.process[position]! < 0) continue;
     const code = codes[columns.f[position]!]!;
     if (code < 0) {
-      rejectUnknown(columns, position, spec, only);
-      continue;
+      if (only?.includes(columns.fNames[columns.f[position]!]!) === false) continue;
+      throw unknownOperation(columns, position, spec);
     }
     const completion = columns.pair[position]!;
     const outcome = completion < 0 ? INFO : columns.type[completion]!;
@@ -68,6 +73,7 @@ export function partitionCalls(columns: Columns, spec: Spec, only: readonly stri
     const end = next[key + 1]!;
     if (end > start) partitions.push({ key, calls: sliceCalls(calls, start, end) });
   }
+  refuseVersions(columns, spec);
   validate(columns, partitions, spec);
   return { partitions, ok, fail, info };
 }
@@ -84,31 +90,6 @@ function startsOf(columns: Columns, codes: readonly number[]): Int32Array {
   return starts;
 }
 
-function rejectUnknown(columns: Columns, position: number, spec: Spec, only: readonly string[] | undefined): void {
-  const name = columns.fNames[columns.f[position]!]!;
-  if (only !== undefined && !only.includes(name)) return;
-  const others = specsWith(namesIn(columns));
-  const near = nearestName(name, spec.operations);
-  const advice = [
-    ...(near === undefined ? [`One of those under another name? Then say so by --rename ${name}=… (\`names\`).`] : []),
-    ...(others.length > 0 ? [`All operations of this history are in ${others.join(', ')}.`] : []),
-    ...(others.length === 0 && near !== undefined ? [`Did you mean ${show(near)}?`] : []),
-    'To leave operations out, name those to consider (fs, or --only).',
-  ];
-  throw new HistoryError(
-    `${show(name)} is no operation of the spec ${spec.name}; expected ${spec.operations.join(', ')}. ${advice.join(' ')}`,
-    { operation: position, field: 'f' },
-  );
-}
-
-/** The operations that clients invoke. */
-export function namesIn(columns: Columns): readonly string[] {
-  const names = new Set<string>();
-  for (let position = 0; position < columns.length; position++)
-    if (columns.process[position]! >= 0) names.add(columns.fNames[columns.f[position]!]!);
-  return [...names];
-}
-
 function emptyTable(length: number): CallTable {
   return {
     length,
@@ -121,7 +102,7 @@ function emptyTable(length: number): CallTable {
 }
 
 /** A value that an operation does not accept. */
-interface Misfit {
+interface InvalidValue {
   /** Position in the history. */
   readonly position: number;
   readonly message: string;
@@ -130,10 +111,10 @@ interface Misfit {
 /**
  * Validates the values of all calls (see `Spec.shapes`).
  *
- * @throws HistoryError for the first misfit in the history
+ * @throws HistoryError for the first invalid value in the history
  */
 function validate(columns: Columns, partitions: readonly Partition[], spec: Spec): void {
-  let first: Misfit | undefined;
+  let first: InvalidValue | undefined;
   for (const [f, { argument, result }] of Object.entries(spec.shapes ?? {})) {
     const code = spec.operations.indexOf(f);
     if (argument !== undefined) {
@@ -141,7 +122,7 @@ function validate(columns: Columns, partitions: readonly Partition[], spec: Spec
       for (const { calls } of partitions)
         first = earlier(
           first,
-          misfitIn(columns, calls, code, calls.argument, calls.call, fits, `${f} takes ${argument.expected}`),
+          firstInvalidValue(columns, calls, code, calls.argument, calls.call, fits, `${f} takes ${argument.expected}`),
         );
     }
     if (result !== undefined) {
@@ -149,7 +130,7 @@ function validate(columns: Columns, partitions: readonly Partition[], spec: Spec
       for (const { calls } of partitions)
         first = earlier(
           first,
-          misfitIn(columns, calls, code, calls.result, calls.ret, fits, `${f} is answered by ${result.expected}`),
+          firstInvalidValue(columns, calls, code, calls.result, calls.ret, fits, `${f} returns ${result.expected}`),
         );
     }
   }
@@ -164,7 +145,7 @@ function fitsOf({ values }: Columns, shape: Shape): (id: number) => boolean {
   return (id) => (known[id] ||= shape.fits(values[id]) ? 1 : 2) === 1;
 }
 
-function misfitIn(
+function firstInvalidValue(
   columns: Columns,
   calls: CallTable,
   code: number,
@@ -172,37 +153,20 @@ function misfitIn(
   positions: Int32Array,
   fits: (id: number) => boolean,
   expected: string,
-): Misfit | undefined {
-  let first: Misfit | undefined;
+): InvalidValue | undefined {
+  let first: InvalidValue | undefined;
   for (let row = 0; row < calls.length; row++) {
     const position = positions[row]!;
     if (calls.f[row] !== code || position === NEVER || fits(ids[row]!)) continue;
     if (first === undefined || position < first.position)
-      first = { position, message: `${show(columns.values[ids[row]!])} does not fit: ${expected}` };
+      first = { position, message: `invalid value ${show(columns.values[ids[row]!])}: ${expected}` };
   }
   return first;
 }
 
-function earlier(a: Misfit | undefined, b: Misfit | undefined): Misfit | undefined {
+function earlier(a: InvalidValue | undefined, b: InvalidValue | undefined): InvalidValue | undefined {
   if (a === undefined || b === undefined) return a ?? b;
   return b.position < a.position ? b : a;
-}
-
-export const INDEPENDENT_HINT =
-  'every operation is about a pair [key, value]: with --independent (`independent`) each key is an object of its own';
-
-/** Whether every operation appears to have the value `[key, value]`, with a null value for reads. */
-export function looksIndependent(columns: Columns): boolean {
-  let hasReads = false;
-  for (let position = 0; position < columns.length; position++) {
-    if (columns.type[position] !== INVOKE || columns.process[position]! < 0) continue;
-    const value = columns.values[columns.value[position]!];
-    if (columns.key[position]! >= 0 || !Array.isArray(value) || value.length !== 2) return false;
-    const [key, inner] = value as readonly unknown[];
-    if (typeof key !== 'string' && typeof key !== 'number') return false;
-    hasReads ||= inner === null;
-  }
-  return hasReads;
 }
 
 /**
@@ -221,16 +185,19 @@ export function withoutDrains(columns: Columns, { repeating }: Spec): Part | und
   const builder = new ColumnsBuilder();
   const rows: number[] = [];
   let clients = 0;
+  /** The recorded process of each new client, for messages. */
+  const owners: number[] = [];
   const numbers = new Map<number, number>();
   const push = (row: number, client: number, kind: number, name: string, given: unknown): void => {
     const object = key[row]! < 0 ? -1 : builder.keys.idOf(columns.keys[key[row]!]);
     const number = builder.processes.idOf(client);
+    owners[number] = columns.clients[process[row]!]!;
     builder.pushRow(index[row]!, number, kind, builder.fs.idOf(name), builder.values.idOf(given), object);
     rows.push(row);
   };
   /** For each pending drain, the clients of the calls that replace it. They complete together with it. */
   const open = new Map<number, readonly number[]>();
-  const most = type.reduce((sum, kind) => sum + (kind === INVOKE ? 1 : 0), 0);
+  const max = type.reduce((sum, kind) => sum + (kind === INVOKE ? 1 : 0), 0);
   for (let row = 0; row < length; row++) {
     // Only clients make calls.
     if (process[row]! < 0) continue;
@@ -248,7 +215,7 @@ export function withoutDrains(columns: Columns, { repeating }: Spec): Part | und
       const outcome = end < 0 ? INFO : type[end]!;
       const items = outcome === OK ? listOf(columns, end) : [];
       // With an unknown result, it may have taken any number of items.
-      const count = outcome === OK ? items.length + 1 : outcome === INFO ? most : 0;
+      const count = outcome === OK ? items.length + 1 : outcome === INFO ? max : 0;
       if (outcome === OK && end === row + 1) {
         for (const item of [...items, null]) {
           const client = clients++;
@@ -267,20 +234,36 @@ export function withoutDrains(columns: Columns, { repeating }: Spec): Part | und
         .forEach((item, at) => push(row, calls[at]!, OK, call, item));
     }
   }
-  return { columns: builder.finish(), rows: Int32Array.from(rows) };
+  const errors = new Map(rows.flatMap((row, i) => (columns.errors.has(row) ? [[i, columns.errors.get(row)!]] : [])));
+  return { columns: { ...builder.finish(), errors, clients: owners }, rows: Int32Array.from(rows) };
 }
 
 function listOf({ values, value }: Columns, row: number): readonly unknown[] {
-  const items = values[value[row]!];
+  const items = values[value[row]!] ?? [];
   if (Array.isArray(items)) return items;
-  throw new HistoryError(`${show(items)} is no list of items; expected all that were taken out`, {
+  throw new HistoryError(`invalid result ${show(items)}; expected a list of all removed items`, {
     operation: row,
     field: 'value',
   });
 }
 
+/** Replaces the values that a history may omit: the owner of a call, and a result that is an empty list. */
+export function withDefaults(columns: Columns, spec: Spec): Columns {
+  return withEmptyLists(withOwners(columns, spec), spec);
+}
+
+function withEmptyLists(columns: Columns, { shapes = {} }: Spec): Columns {
+  const isList = columns.fNames.map((f) => shapes[f]?.result?.isList === true);
+  const isNull = (id: number, row: number): boolean => id === 0 && columns.type[row] === OK && isList[columns.f[row]!]!;
+  if (!isList.includes(true) || !columns.value.some(isNull)) return columns;
+  const values = [...columns.values];
+  const known = values.findIndex((value) => Array.isArray(value) && value.length === 0);
+  const empty = known >= 0 ? known : values.push([]) - 1;
+  return { ...columns, values, value: columns.value.map((id, row) => (isNull(id, row) ? empty : id)) };
+}
+
 /** For specs with `byProcess`: uses the process as the argument of calls without one. */
-export function withOwners(columns: Columns, { byProcess }: Spec): Columns {
+function withOwners(columns: Columns, { byProcess }: Spec): Columns {
   if (byProcess !== true) return columns;
   const values = [...columns.values];
   const owners = columns.clients.map((client) => {

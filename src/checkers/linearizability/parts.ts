@@ -1,13 +1,8 @@
 import type { Core } from './certificate.ts';
-import type { LinearizabilityResult } from './check-linearizability.ts';
 import type { Columns } from '../../history/columns.ts';
-
-/** Some of the objects of a history, as a separate history for one thread. */
-export interface Part {
-  readonly columns: Columns;
-  /** Position in the whole history of each position in the part. */
-  readonly rows: Int32Array;
-}
+import { FAIL } from '../../history/operation.ts';
+import type { Part } from './partition.ts';
+import type { LinearizabilityResult } from './result.ts';
 
 /**
  * Splits a history by objects into at most `count` parts with similar numbers of operations. Deterministic on every
@@ -52,8 +47,10 @@ function partAt(columns: Columns, rows: Int32Array, moved: Int32Array): Part {
     index: new Float64Array(length),
     pair: new Int32Array(length),
   };
+  const errors = new Map<number, readonly string[]>();
   for (let i = 0; i < length; i++) {
     const row = rows[i]!;
+    if (columns.type[row] === FAIL && columns.errors.has(row)) errors.set(i, columns.errors.get(row)!);
     part.type[i] = columns.type[row]!;
     part.process[i] = columns.process[row]!;
     part.f[i] = columns.f[row]!;
@@ -63,7 +60,10 @@ function partAt(columns: Columns, rows: Int32Array, moved: Int32Array): Part {
     part.pair[i] = columns.pair[row]! < 0 ? -1 : moved[columns.pair[row]!]!;
   }
   const { clients, observers, fNames } = columns;
-  return { rows, columns: { length, ...part, clients, observers, fNames, values: values.items, keys: keys.items } };
+  return {
+    rows,
+    columns: { length, ...part, errors, clients, observers, fNames, values: values.items, keys: keys.items },
+  };
 }
 
 /** Renumbers the items that a part uses, in the order of their first use. */
@@ -98,7 +98,9 @@ export function joinFindings(parts: readonly Part[], found: readonly Linearizabi
     exercised,
     fallbacks,
     canBreak: found.some(({ canBreak }) => canBreak),
+    hasEffect: found.some(({ hasEffect }) => hasEffect),
     leftOut: [...new Set(found.flatMap(({ leftOut }) => leftOut))],
+    rejected: [...new Set(found.flatMap(({ rejected }) => rejected))],
     orders: found.flatMap(({ orders }) => orders),
     violations: found.flatMap(({ violations }, part) =>
       violations.map(({ anomaly, core }) =>

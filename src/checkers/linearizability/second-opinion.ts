@@ -1,4 +1,3 @@
-import { showKey } from '../describe.ts';
 import { noteSearchSteps } from '../long-search.ts';
 import {
   checkOperationsVerbose,
@@ -9,26 +8,40 @@ import {
   type Operation,
   toModel,
   visualize,
-} from 'porcupine-ts';
+} from '../../../vendor/porcupine-ts/src/index.ts';
 import { canonicalText } from '../../history/canonical.ts';
+import type { StepBudget } from '../graph/path.ts';
+import { budgetsOf } from './budgets.ts';
 import { NEVER, UNKNOWN } from './call-table.ts';
 import type { ObjectOrder } from './certificate.ts';
-import { canBreak, exerciseOf, initialOf, type LinearizabilityOptions, whyVacuous } from './check-linearizability.ts';
-import { type Partition, partitionCalls, withoutDrains, withOwners } from './partition.ts';
-import { describeCall } from './explain/explanation.ts';
+import { evidenceIn, exerciseOf, initialOf, type LinearizabilityOptions, whyVacuous } from './check-linearizability.ts';
+import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
+import { citeAt, describeCall, onKey } from './explain/cite-call.ts';
+import { observeRejections, type RejectionOptions, rejectionsOf, withRejectedCalls } from './rejections.ts';
 import type { Call, Spec } from './spec.ts';
 import { specOf } from './specs/catalog.ts';
 import type { Anomaly, Exercised, Verdict } from '../verdict.ts';
 import { type Columns, columnsOf } from '../../history/columns.ts';
 import type { History } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 
-const DEFAULT_STEPS = 100_000_000;
+// The steps for a state that the spec returns, such that the default budget bounds both time and memory.
+const STEPS_A_STATE = 5;
+const CHARACTERS_A_STEP = 16;
+/** Porcupine compares all pairs in a set of states. */
+const STEPS_A_COMPARISON = 1 / 8;
+
+/** The steps that are left, and whether the model has rejected a call for lack of them. */
+interface Budget extends StepBudget {
+  isExhausted: boolean;
+}
 
 /** Options that also apply to Porcupine. */
-export type PorcupineOptions = Pick<LinearizabilityOptions, 'spec' | 'initial' | 'fs' | 'stepBudget'> & {
-  /** Operations have the value `[key, value]`, and each key is an object of its own. */
-  readonly independent?: boolean;
-};
+export type PorcupineOptions = Pick<LinearizabilityOptions, 'spec' | 'initial' | 'fs' | 'stepBudget'> &
+  RejectionOptions & {
+    /** Operations have the value `[key, value]`, and each key is a separate object. */
+    readonly independent?: boolean;
+  };
 
 /** A verdict with Porcupine's visualization. */
 export interface SecondOpinion {
@@ -41,25 +54,32 @@ export interface SecondOpinion {
  * Checks linearizability by Porcupine's algorithm, which shares only the spec with the other checkers. It may take
  * exponential time in the number of operations on an object; when the steps run out, the verdict is `unknown`.
  *
- * @param options.stepBudget maximum number of calls and returns that the search may visit, for all objects together.
- * Default: 100 million.
+ * @param options.stepBudget for all objects together: each call or return that the search visits is a step, and each
+ * state of the spec several, depending on its size. The default is that of `checkLinearizability`.
  * @throws HistoryError for an operation that the spec does not know, or values that do not fit it
  */
 export function checkWithPorcupine(history: History, options: PorcupineOptions): SecondOpinion {
   const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
   const recorded = columnsOf(history, { independent: options.independent ?? false });
-  const columns = withOwners(withoutDrains(recorded, spec)?.columns ?? recorded, spec);
+  const columns = withDefaults(withoutDrains(recorded, spec)?.columns ?? recorded, spec);
   const initial = initialOf(spec, options.initial);
   const { partitions, ok, fail, info } = partitionCalls(columns, spec, options.fs);
-  const model = modelOf(spec, initial);
-  let stepsLeft = options.stepBudget ?? DEFAULT_STEPS;
-  const objects = partitions.map((partition): JudgedObject => {
-    const operations = operationsOf(columns, partition, spec);
+  const rejections = rejectionsOf(spec, initial, options);
+  const observed = observeRejections(columns, spec, rejections, options.fs);
+  const extended = withRejectedCalls(spec, rejections);
+  const searched =
+    observed.count === 0 ? partitions : partitionCalls(observed.columns, extended, observed.only).partitions;
+  const { stepBudget } = budgetsOf(columns, options);
+  const budget = { stepsLeft: stepBudget, isExhausted: false };
+  const model = modelOf(extended, initial, budget);
+  const objects = searched.map((partition): CheckedObject => {
+    const operations = operationsOf(observed.columns, partition, extended);
     const key = partition.key < 0 ? undefined : columns.keys[partition.key];
-    if (stepsLeft <= 0) return { key, operations, result: 'Unknown', longestFirst: [] };
-    const report = checkOperationsVerbose(model, operations, { stepBudget: stepsLeft });
-    stepsLeft -= report.steps;
-    return { key, operations, result: report.result, longestFirst: report.info.partialLinearizations[0]! };
+    if (budget.stepsLeft <= 0) return { key, operations, result: 'Unknown', longestFirst: [] };
+    const report = checkOperationsVerbose(model, operations, { stepBudget: budget.stepsLeft });
+    budget.stepsLeft = Math.floor(budget.stepsLeft - report.steps);
+    const result = budget.isExhausted ? 'Unknown' : report.result;
+    return { key, operations, result, longestFirst: report.info.partialLinearizations[0]! };
   });
   const exercised = {
     operations: ok + fail + info,
@@ -68,7 +88,8 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
     info,
     keys: partitions.length,
     ...exerciseOf(columns, spec, options.fs),
-    searchSteps: (options.stepBudget ?? DEFAULT_STEPS) - stepsLeft,
+    searchSteps: stepBudget - budget.stepsLeft,
+    ...(observed.count > 0 && { rejections: observed.count }),
   };
   const orders = new LinearizationInfo(
     objects.map(({ operations }) => operations),
@@ -76,18 +97,19 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
   );
   return {
     verdict: opinionOn(
+      columns,
       objects,
       exercised,
-      spec,
+      extended,
       initial,
-      whyVacuous(spec, exercised, options, canBreak(columns, partitions, spec, initial)),
+      whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial)),
     ),
-    page: () => visualize(model, orders),
+    page: () => visualize(modelOf(extended, initial, { stepsLeft: Infinity, isExhausted: false }), orders),
   };
 }
 
 /** Porcupine's result for one object. */
-interface JudgedObject {
+interface CheckedObject {
   /** `undefined` in a history of one object. */
   readonly key: unknown;
   readonly operations: readonly PorcupineOperation[];
@@ -101,10 +123,11 @@ interface JudgedObject {
 /**
  * Combines the results for all objects.
  *
- * @param vacuous the reason why the history is no evidence, if there is one
+ * @param vacuous the reason why the history is vacuous, if it is
  */
 function opinionOn(
-  objects: readonly JudgedObject[],
+  columns: Columns,
+  objects: readonly CheckedObject[],
   exercised: Exercised,
   spec: Spec,
   initial: unknown,
@@ -112,14 +135,14 @@ function opinionOn(
 ): Verdict {
   const [first, ...others] = objects
     .filter(({ result }) => result === 'Illegal')
-    .map((object) => anomalyOf(spec, object));
+    .map((object) => anomalyOf(columns, spec, object));
   if (first !== undefined) return { verdict: 'violated', exercised, anomalies: [first, ...others] };
   const undecided = objects.filter(({ result }) => result === 'Unknown').length;
   if (undecided > 0)
     return {
       verdict: 'unknown',
       exercised,
-      reason: `Porcupine's steps ran out on ${undecided} of ${objects.length} objects`,
+      reason: `Porcupine's step budget was exhausted on ${undecided} of ${objects.length} objects. Raise --steps (\`stepBudget\`), or use the built-in engine`,
     };
   if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: vacuous };
   const orders = objects.map((object) => orderOf(object, spec, initial));
@@ -130,20 +153,16 @@ function opinionOn(
  * Describes a violation. It cites the earliest return among the operations missing from the longest partial
  * linearization.
  */
-function anomalyOf(spec: Spec, { key, operations, longestFirst }: JudgedObject): Anomaly {
+function anomalyOf(columns: Columns, spec: Spec, { key, operations, longestFirst }: CheckedObject): Anomaly {
   const placed = new Set(longestFirst[0]);
   const left = operations.filter((_, position) => !placed.has(position));
   const failing = left.reduce((soonest, other) => (other.return < soonest.return ? other : soonest));
-  const object = key === undefined ? '' : `key ${showKey(key)}: `;
-  const operation = `operation ${failing.metadata} (${describeCall(spec, failing.input)})`;
-  return {
-    kind: 'non-linearizable',
-    message: `${object}${operation} can't be explained: of ${operations.length} operations the longest order that is possible has ${placed.size}, and this one has no place in it`,
-    operations: [failing.metadata!],
-  };
+  const operation = citeAt(columns, Number(failing.call), describeCall(spec, failing.input));
+  const summary = sentence`${operation} is impossible: the longest valid order has ${placed.size} of ${cite.count(operations.length, 'operation')}, and cannot include it`;
+  return { kind: 'non-linearizable', ...onKey(key, summary) };
 }
 
-function orderOf({ key, operations, longestFirst }: JudgedObject, spec: Spec, initial: unknown): ObjectOrder {
+function orderOf({ key, operations, longestFirst }: CheckedObject, spec: Spec, initial: unknown): ObjectOrder {
   const order = longestFirst[0]!.map((position) => operations[position]!);
   const effective = effectiveOrder(
     spec,
@@ -155,9 +174,9 @@ function orderOf({ key, operations, longestFirst }: JudgedObject, spec: Spec, in
 }
 
 /** A path to a state: the previous state, and whether the call in between took effect. */
-interface Way {
+interface PathNode {
   readonly state: unknown;
-  readonly before: Way | undefined;
+  readonly before: PathNode | undefined;
   readonly tookEffect: boolean;
 }
 
@@ -168,24 +187,24 @@ interface Way {
  * @param order a possible sequence of calls, if those of unknown outcome may be omitted
  */
 export function effectiveOrder(spec: Spec, initial: unknown, order: readonly Call[]): readonly number[] {
-  let ways: readonly Way[] = [{ state: initial, before: undefined, tookEffect: false }];
+  let paths: readonly PathNode[] = [{ state: initial, before: undefined, tookEffect: false }];
   for (const call of order) {
-    const next = new Map<string, Way>();
-    for (const before of ways) {
+    const next = new Map<string, PathNode>();
+    for (const before of paths) {
       const without = call.known ? [] : [{ state: before.state, before, tookEffect: false }];
       const after = spec.step(before.state, call).map((state) => ({ state, before, tookEffect: true }));
-      for (const way of [...without, ...after]) {
-        const key = canonicalText(way.state);
-        if (!next.has(key)) next.set(key, way);
+      for (const path of [...without, ...after]) {
+        const key = canonicalText(path.state);
+        if (!next.has(key)) next.set(key, path);
       }
     }
-    ways = [...next.values()];
+    paths = [...next.values()];
   }
   const positions: number[] = [];
-  let way = ways[0];
+  let path = paths[0];
   for (let position = order.length - 1; position >= 0; position--) {
-    if (way?.tookEffect === true) positions.push(position);
-    way = way?.before;
+    if (path?.tookEffect === true) positions.push(position);
+    path = path?.before;
   }
   return positions.reverse();
 }
@@ -202,17 +221,28 @@ type PorcupineModel = Model<readonly KeyedState[], Call, undefined, number>;
 /** A call as Porcupine's operation. The input includes the result, and the metadata is the index of the invocation. */
 type PorcupineOperation = Operation<Call, undefined, number>;
 
-/** Converts a spec into a Porcupine model in which a call of unknown outcome may or may not take effect. */
-function modelOf(spec: Spec, initial: unknown): PorcupineModel {
+/**
+ * Converts a spec into a Porcupine model in which a call of unknown outcome may or may not take effect. One step of
+ * Porcupine applies the spec to a set of states, which can be of any size. So the model charges the budget itself, and
+ * rejects every call once that is spent, which ends the search.
+ */
+function modelOf(spec: Spec, initial: unknown, budget: Budget): PorcupineModel {
   const keyed = (state: unknown): KeyedState => ({ state, key: keyOf(spec, state) });
   return toModel<KeyedState, Call, undefined, number>({
     init: () => [keyed(initial)],
-    step({ state }, call) {
+    step(before, call) {
+      budget.isExhausted ||= budget.stepsLeft <= 0;
+      if (budget.isExhausted) return [];
       noteSearchSteps(1);
-      const next = spec.step(state, call).map(keyed);
-      return call.known ? next : [keyed(state), ...next];
+      const next = spec.step(before.state, call).map(keyed);
+      budget.stepsLeft--;
+      for (const { key } of next) budget.stepsLeft -= STEPS_A_STATE + Math.floor(key.length / CHARACTERS_A_STEP);
+      return call.known ? next : [before, ...next];
     },
-    equal: (one, other) => one.key === other.key,
+    equal(one, other) {
+      budget.stepsLeft -= STEPS_A_COMPARISON;
+      return one.key === other.key;
+    },
     hash: ({ key }) => hashText(key),
     describeOperation: (call) => describeCall(spec, call),
     describeState: ({ state }) => canonicalText(state),

@@ -1,3 +1,4 @@
+import { sameValue } from '../../history/canonical.ts';
 import { isInteger } from '../integer.ts';
 import type { FastChecker } from './fast/fast-checker.ts';
 
@@ -17,8 +18,8 @@ export interface Call {
  * A sequential specification: what one copy of the object would do, one call at a time. (Porcupine calls this a model.)
  * States are plain data that `step` never changes in place; a new state is a new value.
  *
- * Only `name`, `operations`, `initial` and `step` are needed. The other fields are promises about `step` that make the
- * check faster or its counterexamples smaller.
+ * Only `name`, `operations`, `initial` and `step` are needed. The other fields declare properties of `step` that make
+ * the check faster or its counterexamples smaller.
  */
 export interface Spec<State = unknown> {
   readonly name: string;
@@ -27,11 +28,11 @@ export interface Spec<State = unknown> {
   /** The state before the first call. */
   readonly initial: State;
   /**
-   * The states that the object may be in after `call`: none when the call's result is impossible in `state`, one as a rule,
-   * several when the object may choose (any item of a bag).
+   * The states that the object may be in after `call`: none when the call's result is impossible in `state`, usually
+   * one, several when the object may choose (any item of a bag).
    */
   step(state: State, call: Call): readonly State[];
-  /** Distinguishes states; equal keys mean equal states. Default: the canonical text of the state. */
+  /** Distinguishes states; equal keys mean equal states. Default: the canonical JSON text of the state. */
   key?(state: State): string | number;
 
   /** Whether the calling process is the default argument, as for the owner of a lock. */
@@ -44,6 +45,10 @@ export interface Spec<State = unknown> {
   readonly shapes?: Readonly<Record<string, CallShape>>;
   /** The initial states that a user may choose instead of `initial`. Default: any value. */
   readonly initialStates?: InitialStates<State>;
+  /** The facts about the state that the error of a failed call can report, by name. */
+  readonly conditions?: Readonly<Record<string, RejectionCondition<State>>>;
+  /** Errors that are checked by default, each with the name of its condition. */
+  readonly rejections?: Readonly<Record<string, string>>;
 
   /** Operations that never change the state: `read`. */
   readonly readOnly?: readonly string[];
@@ -54,6 +59,11 @@ export interface Spec<State = unknown> {
   changesNothing?(call: Call): boolean;
   /** Operations that are always possible and lead to the same state from every state: `write`. */
   readonly overwriting?: readonly string[];
+  /**
+   * For a conditional update that leads to the same state whenever it is possible, that state: `new` for
+   * `cas [old, new]`. `undefined` for other calls.
+   */
+  stateAfter?(call: Call): State | undefined;
   /** For states that only grow, as a log does. */
   readonly monotone?: Monotone<State>;
   /**
@@ -70,17 +80,38 @@ export interface Spec<State = unknown> {
   readonly returnsNothing?: readonly string[];
   /**
    * Number of completed calls that an object needs before this one can be wrong: `Infinity` for a `write`, which is
-   * always possible and returns nothing; 2 for an `acquire`. A history in which no call can be wrong is no evidence.
+   * always possible and returns nothing; 2 for an `acquire`. A history in which no call can be wrong is vacuous.
    * Default: 1.
    */
-  fewestToBreak?(call: Call): number;
-  /** How to remove a value, with all calls about it, from a history. */
+  minCallsToFail?(call: Call): number;
+  /** How to remove a value, with all calls that involve it, from a history. */
   readonly values?: SeparateValues;
   /**
    * Like `values`, for specs that can separate the values only by looking at the calls of a history; `undefined` if
    * they can't.
    */
   valuesIn?(calls: readonly Call[], initial: State): SeparateValues | undefined;
+}
+
+/** A reason for which an object rejects a call. */
+export interface RejectionCondition<State = unknown> {
+  /** Description for messages: `the key did not exist`. */
+  readonly meaning: string;
+  /** The operations that can be rejected for this reason. Default: all. */
+  readonly operations?: readonly string[];
+  /** Whether a call with this argument may be rejected in `state`. `initial` is the state before the first call. */
+  holds(state: State, argument: unknown, initial: State): boolean;
+}
+
+/**
+ * The condition that a key does not exist. It also holds in a custom initial state, which may be the default value that
+ * the store returns for such a key.
+ */
+export function absentIn(empty: unknown): RejectionCondition {
+  return {
+    meaning: 'the key did not exist',
+    holds: (state, _, initial) => sameValue(state, empty) || sameValue(state, initial),
+  };
 }
 
 /** The states that an object may start in. */
@@ -93,9 +124,9 @@ export interface InitialStates<State = unknown> {
 
 /** The values that an operation accepts. */
 export interface CallShape {
-  /** Of the invocation. */
+  /** The shape of the invocation's value. */
   readonly argument?: Shape;
-  /** Of the `ok` completion. */
+  /** The shape of the `ok` completion's value. */
   readonly result?: Shape;
 }
 
@@ -104,6 +135,8 @@ export interface Shape {
   /** Description for messages: `a pair [old, new]`. */
   readonly expected: string;
   fits(value: unknown): boolean;
+  /** For a result: `null` stands for an empty list, since Go and Clojure write one that way. */
+  readonly isList?: boolean;
 }
 
 /**
@@ -125,7 +158,7 @@ export interface Monotone<State = unknown> {
  * removed from it, by replacing each call by the result of `without`.
  */
 export interface SeparateValues {
-  /** The values that a call is about. */
+  /** The values that a call involves. */
   of(call: Call): readonly unknown[];
   /** The call without one of its values; `undefined` if the whole call must be removed. */
   without(call: Call, value: unknown): Call | undefined;
@@ -142,7 +175,7 @@ export function pairOf(expected: string): Shape {
 
 /** A list of any length. */
 export function listOf(expected: string): Shape {
-  return { expected, fits: Array.isArray };
+  return { expected, fits: (value) => value === null || Array.isArray(value), isList: true };
 }
 
 /** Any value except `null`. */
@@ -158,7 +191,7 @@ export const exactNumber: Shape = {
 
 /** A fencing token: a positive integer. */
 export const token: Shape = {
-  expected: 'a token, an integer from 1',
+  expected: 'a token (a positive integer)',
   fits: (value) => isInteger(value) && value > 0,
 };
 
@@ -179,6 +212,6 @@ export function exceptFor(...operations: readonly string[]): (call: Call) => num
 }
 
 /** `Spec.fewestToBreak` for specs in which these operations can be wrong only if there is another call. */
-export function onlyBesideOthers(...operations: readonly string[]): (call: Call) => number {
+export function needsSecondCall(...operations: readonly string[]): (call: Call) => number {
   return ({ f }) => (operations.includes(f) ? 2 : 1);
 }

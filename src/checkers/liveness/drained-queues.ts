@@ -1,46 +1,43 @@
-import { countOf } from '../../text/plain-text.ts';
-import type { Guarantee } from '../guarantee.ts';
-import type { History } from '../../history/history.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import type { Guarantee } from '../guarantee.ts';
 import { fieldsOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-
-export const DRAINED_QUEUES: Guarantee = {
-  name: 'drained-queues',
-  promise: 'Once the system has had time to recover from its faults, its queues are empty.',
-  anomalies: {
-    'undrained-queue': 'Something still waited in a queue when the time to recover had passed.',
-  },
-  check: checkDrainedQueues,
-};
+import { type Anomaly, verdictOf } from '../verdict.ts';
 
 const SHAPE = '{ queue, pending }';
 
 /**
- * Checks that all queues are empty once the time to recover has passed, as servers report in `backlog`.
- * O(observations).
+ * All queues are empty after the recovery time. Servers report each queue in an observation with the value
+ * `{ queue: string, pending: number }`. O(observations).
  */
-export function checkDrainedQueues(history: History): Verdict {
-  const statements = history.observations('backlog');
-  const anomalies: Anomaly[] = [];
-  for (const statement of statements) {
-    const { queue, pending } = fieldsOf(statement, SHAPE);
-    if (typeof queue !== 'string' || typeof pending !== 'number')
-      throw new HistoryError(`${show(statement.value)} is no value of "backlog"; expected ${SHAPE}`, {
-        operation: statement.index,
-        field: 'value',
-      });
-    if (pending > 0)
-      anomalies.push({
-        kind: 'undrained-queue',
-        message: `${countOf(pending, 'item')} still ${pending === 1 ? 'waits' : 'wait'} in ${queue} of ${statement.process} (observation ${statement.index}), although faults were over and the time to recover had passed.`,
-        operations: [statement.index],
-      });
-  }
-  const exercised = { queues: statements.length };
-  return verdictOf(
-    anomalies,
-    exercised,
-    statements.length === 0 ? 'no server stated what waits in its queues' : undefined,
-  );
+export function drainedQueues({ observation }: { readonly observation: string }): Guarantee {
+  return {
+    name: 'drained-queues',
+    promise: 'Once the system has had time to recover from its faults, its queues are empty.',
+    evidence: 'white-box',
+    anomalies: { 'undrained-queue': 'A queue was not empty after the recovery time.' },
+    check(history) {
+      const reports = history.observations(observation);
+      const whyVacuous = reports.length === 0 ? 'no server reported the length of its queues' : undefined;
+      return verdictOf(reports.flatMap(findBacklog), { queues: reports.length }, whyVacuous);
+    },
+  };
+}
+
+function findBacklog(report: Operation): readonly Anomaly[] {
+  const { queue, pending } = fieldsOf(report, SHAPE);
+  if (typeof queue !== 'string' || typeof pending !== 'number')
+    throw new HistoryError(`invalid value of "${report.f}": ${show(report.value)}; expected ${SHAPE}`, {
+      operation: report.index,
+      field: 'value',
+    });
+  if (pending <= 0) return [];
+  const backlog = sentence`${cite.node(report.process)} still had ${cite.count(pending, 'item')} in its queue ${queue}${cite.entries(report)}`;
+  return [
+    {
+      kind: 'undrained-queue',
+      ...sentence`${backlog}, although all faults had ended and the recovery time had passed.`,
+    },
+  ];
 }

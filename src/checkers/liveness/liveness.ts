@@ -1,21 +1,19 @@
 import type { Guarantee } from '../guarantee.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { finalInvocations } from '../cluster/final-phase.ts';
-import { describeInvocation, describeOutcome, indicesOf } from '../describe.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { checkCoreLiveness } from './core-liveness.ts';
 import { readCore } from '../cluster/core.ts';
-import { findRefusedResharding } from './refused-resharding.ts';
 import { explainWait, readWaitGraphs, type WaitGraph } from './wait-graph.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 
 export const LIVENESS: Guarantee = {
   name: 'liveness',
-  promise:
-    'Every operation ends, and once the system has had time to recover from its faults, every operation succeeds.',
+  promise: 'Every operation completes, and every operation succeeds once the system has had time to recover.',
+  evidence: 'black-box',
   anomalies: {
     stuck: 'A request never got an answer, not even an error.',
-    'not-recovered': 'All faults were long over, and requests still failed.',
-    'refused-resharding': 'Every split and merge was refused, also possible ones before any fault.',
+    'not-recovered': 'Requests still failed after all faults had ended and the recovery time had passed.',
   },
   check: checkLiveness,
 };
@@ -32,15 +30,11 @@ export function checkLiveness(history: History): Verdict {
   const stuck = history.invocations.filter(({ completion }) => completion === undefined);
   const failed = final.filter(({ completion, outcome }) => completion !== undefined && outcome !== 'ok');
   const exercised = { operations: history.invocations.length, finalOperations: final.length };
-  const anomalies = [
-    ...stuck.map((invocation) => describeStuck(invocation, graphs)),
-    ...failed.map(describeFailure),
-    ...findRefusedResharding(history),
-  ];
+  const anomalies = [...stuck.map((invocation) => describeStuck(invocation, graphs)), ...failed.map(describeFailure)];
   return verdictOf(
     anomalies,
     exercised,
-    final.length === 0 ? 'no operation was invoked after the faults were over' : undefined,
+    final.length === 0 ? 'no operation was invoked after the recovery time' : undefined,
   );
 }
 
@@ -51,8 +45,7 @@ function describeStuck(invocation: Invocation, graphs: readonly WaitGraph[]): An
   });
   return {
     kind: 'stuck',
-    message: `${describeInvocation(invocation)} had not ended when the run was over.`,
-    operations: indicesOf(invocation),
+    ...sentence`${invocation} had not completed when the run ended.`,
     ...(chain === undefined ? {} : { steps: chain }),
   };
 }
@@ -60,7 +53,6 @@ function describeStuck(invocation: Invocation, graphs: readonly WaitGraph[]): An
 function describeFailure(invocation: Invocation): Anomaly {
   return {
     kind: 'not-recovered',
-    message: `${describeInvocation(invocation)} ${describeOutcome(invocation)}, although faults were over and the time to recover had passed.`,
-    operations: indicesOf(invocation),
+    ...sentence`${invocation} ${cite.outcome(invocation)}, although all faults had ended and the recovery time had passed.`,
   };
 }

@@ -3,6 +3,7 @@ import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import type { WaitingTask } from '../../history/waiting-task.ts';
 import { fieldsOf } from '../values.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 
 const SHAPE = '{ tasks: [{ task, node, name, operation, waitsFor, sinceMicros, untilMicros, nodes, need, next }] }';
 
@@ -32,7 +33,7 @@ function tasksOf(recorded: Operation): readonly WaitingTask[] {
     return typeof node === 'string' && typeof waitsFor === 'string' && Array.isArray(nodes) && Array.isArray(next);
   };
   if (Array.isArray(tasks) && tasks.every(isTask)) return tasks;
-  throw new HistoryError(`${show(recorded.value)} is no wait-for graph; expected ${SHAPE}`, {
+  throw new HistoryError(`invalid wait-for graph ${show(recorded.value)}; expected ${SHAPE}`, {
     operation: recorded.index,
     field: 'value',
   });
@@ -43,7 +44,7 @@ export interface Explained {
   /** Whether the wait is justified: no server of the core could end it. */
   readonly isLegitimate: boolean;
   /** The chain of waiting tasks, one sentence for each, starting at the operation. */
-  readonly chain: readonly string[];
+  readonly chain: readonly Sentence[];
 }
 
 /**
@@ -54,7 +55,7 @@ export interface Explained {
  * @param core the servers that healed; undefined if all did, and no wait is justified
  */
 export function explainWait(graph: WaitGraph, start: WaitingTask, core: ReadonlySet<string> | undefined): Explained {
-  const chain: string[] = [];
+  const chain: Sentence[] = [];
   const verdicts = new Map<number, boolean>();
   const left = new Set<number>();
   const open = [start];
@@ -85,8 +86,8 @@ function isExcused(
   const isExcusedTask = ({ task: number }: WaitingTask): boolean => verdicts.get(number) === true;
   if (task.nodes.length === 0) return next.length > 0 && next.every(isExcusedTask);
   const canAnswer = task.nodes.filter((node) => {
-    const atWork = next.filter((other) => other.node === node);
-    return core.has(node) && (atWork.length === 0 || !atWork.every(isExcusedTask));
+    const working = next.filter((other) => other.node === node);
+    return core.has(node) && (working.length === 0 || !working.every(isExcusedTask));
   });
   return canAnswer.length < task.need;
 }
@@ -95,17 +96,11 @@ function describeTask(
   { node, name, waitsFor, sinceMicros, untilMicros, nodes }: WaitingTask,
   next: readonly WaitingTask[],
   core: ReadonlySet<string> | undefined,
-): string {
-  const until = untilMicros === null ? 'without a time-out' : `until ${seconds(untilMicros)} at most`;
+): Sentence {
+  const deadline =
+    untilMicros === null ? sentence`no timeout` : sentence`a deadline at ${cite.time(untilMicros * 1000)}`;
+  const waiting = sentence`${cite.node(node)} (${name}) has been waiting for ${waitsFor} since ${cite.time(sinceMicros * 1000)}, with ${deadline}`;
   const outside = core === undefined ? [] : nodes.filter((other) => !core.has(other));
-  const notes = [
-    ...(outside.length === 0 ? [] : [`${outside.join(' and ')} outside of the core`]),
-    ...(next.length === 0 && outside.length === 0 ? ['nobody is at work on it'] : []),
-  ];
-  const note = notes.length === 0 ? '' : `: ${notes.join(', ')}`;
-  return `${node} (${name}) waits from ${seconds(sinceMicros)} on, ${until}, for ${waitsFor}${note}`;
-}
-
-function seconds(micros: number): string {
-  return `${(micros / 1e6).toFixed(3)} s`;
+  if (outside.length > 0) return sentence`${waiting}; ${cite.list(outside.map(cite.node))} did not heal`;
+  return next.length === 0 ? sentence`${waiting}; no task is working on it` : waiting;
 }

@@ -1,90 +1,90 @@
-import type { Guarantee } from '../guarantee.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import { describeInvocation, indicesOf, showValue } from '../describe.ts';
+import type { Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 import { Findings } from '../findings.ts';
-import { identityOf } from '../../history/canonical.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { readFinalPolls } from './final-polls.ts';
-import { type LogOperation, readLogOperations, readPartitions } from './log-history.ts';
-import type { ReportedOffset } from './partition-history.ts';
-import { Retention } from './retention.ts';
+import type { Log, LogGuarantee, LogOperation } from './log.ts';
+import type { PartitionHistory, RecordHistory } from './partition-history.ts';
+import { findPrecommittedReads } from './precommitted-reads.ts';
 import type { SentStep } from './steps.ts';
 
-export const ATOMIC_TRANSACTIONS: Guarantee = {
+export const ATOMIC_TRANSACTIONS: LogGuarantee = {
   name: 'atomic-transactions',
   promise: 'Consumers see either all records of a transaction or none, and none before it commits.',
   anomalies: {
-    'torn-transaction': 'Of the records of one transaction readers saw some and never the others.',
-    'precommitted-read': 'A transaction read a record that it had sent itself and not committed yet.',
+    'torn-transaction': 'Consumers saw some records of a transaction and never the others.',
+    'precommitted-read': 'A transaction polled one of its own records before it committed.',
+    G1c: 'Transactions polled each other’s records, so at least one read a record before it was committed.',
   },
+  usesRetention: true,
   check: checkAtomicTransactions,
 };
 
 /**
- * Checks that transactions are atomic. If one record of a transaction was polled, no other may be missing from
- * partitions that were read to the end after the recovery (torn-transaction), unless retention may have removed it. No
- * transaction polls its own records (Jepsen: precommitted-read). O(records).
+ * Once one record of a transaction was polled, the transaction has committed, whatever its client learned. Consumers
+ * must then not skip any of its other records, unless retention may have removed them. O(records).
  */
-export function checkAtomicTransactions(history: History): Verdict {
+function checkAtomicTransactions(log: Log): Verdict {
   const findings = new Findings();
-  const partitions = history.view(readPartitions);
-  const firstPollOf = ({ partition, value }: SentStep): ReportedOffset | undefined =>
-    partitions.get(partition)?.recordOf(value)?.firstPoll;
-  const finalPolls = readFinalPolls(history);
-  const retention = Retention.of(history);
-  const isMissing = ({ completion }: Invocation, step: SentStep): boolean => {
-    const wasRead = (finalPolls.get(step.partition) ?? -1) > (completion?.index ?? Infinity);
-    // A record without a known offset must be present only if nothing was removed.
-    return wasRead && firstPollOf(step) === undefined && (step.offset ?? 0) >= retention.floorOf(step.partition);
-  };
-  let transactions = 0;
-  let ofSeveral = 0;
-  for (const entry of history.view(readLogOperations)) {
-    const { operation, sends } = entry;
-    const { f } = operation.invoke;
-    if ((f !== 'txn' && f !== 'process') || sends.length === 0 || operation.outcome === 'fail') continue;
-    transactions++;
-    if (sends.length > 1) ofSeveral++;
-    const missing = sends.find((step) => isMissing(operation, step));
-    if (missing !== undefined) findTorn(entry, missing, firstPollOf, findings);
-    findPrecommitted(entry, findings);
-  }
-  const exercised = { transactions, ofSeveral };
+  const transactions = log.operations.filter(
+    ({ operation: { invoke, outcome }, sends }) =>
+      sends.length > 0 && outcome !== 'fail' && !(invoke.f === 'send' && log.dialect.batchedSends === true),
+  );
+  const ofSeveral = transactions.filter(({ sends }) => sends.length > 1);
+  const newest = new Map([...log.partitions].map(([name, partition]) => [name, newestPolled(partition)]));
+  const polled = ofSeveral.filter((transaction) => findTorn(log, transaction, newest, findings)).length;
+  const polling = findPrecommittedReads(log, transactions, findings);
   return verdictOf(
-    [...findings.of('torn-transaction'), ...findings.of('precommitted-read')],
-    exercised,
-    ofSeveral === 0 ? 'no transaction sent several records' : undefined,
+    findings.all(),
+    { transactions: transactions.length, ofSeveral: ofSeveral.length, polled, polling },
+    polled + polling === 0
+      ? 'no transaction with several records was polled, and none both sent and polled'
+      : undefined,
   );
 }
 
+/** Reports the transaction if it is torn. Returns whether any of its records was polled. */
 function findTorn(
+  log: Log,
   { operation, sends }: LogOperation,
-  missing: SentStep,
-  firstPollOf: (step: SentStep) => ReportedOffset | undefined,
+  newest: ReadonlyMap<string, RecordHistory | undefined>,
   findings: Findings,
-): void {
-  const seen = sends.find((step) => firstPollOf(step) !== undefined);
-  const poll = seen === undefined ? undefined : firstPollOf(seen);
-  if (seen === undefined || poll === undefined) return;
-  findings.add('torn-transaction', () => ({
-    message: `of ${describeInvocation(operation)} readers saw ${showValue(seen.value)} in ${seen.partition}, but nobody saw ${showValue(missing.value)} in ${missing.partition}.`,
-    operations: indicesOf(operation, poll.operation),
-  }));
-}
-
-function findPrecommitted({ operation, sends, polls }: LogOperation, findings: Findings): void {
-  const own = new Set(sends.map(({ partition, value }) => nameOf(partition, value)));
-  for (const { partition, records } of polls) {
-    const early = records.find(([, value]) => own.has(nameOf(partition, value)));
-    if (early === undefined) continue;
-    findings.add('precommitted-read', () => ({
-      message: `${describeInvocation(operation)} polled ${showValue(early[1])} in ${partition}, which it sent itself and had not committed yet.`,
-      operations: indicesOf(operation),
-    }));
-    return;
+): boolean {
+  const recordOf = ({ partition, value }: SentStep): RecordHistory => log.partitions.get(partition)!.recordOf(value)!;
+  const polledAt = (step: SentStep): number => recordOf(step).firstPoll?.operation.completion?.index ?? Infinity;
+  const seen = sends.reduce((first, step) => (polledAt(step) < polledAt(first) ? step : first));
+  const poll = recordOf(seen).firstPoll?.operation;
+  if (poll === undefined) return false;
+  for (const step of sends) {
+    const { partition, offset, value } = step;
+    // A record without a known offset must be present only if nothing was removed.
+    if (polledAt(step) < Infinity || (offset ?? 0) < log.floorOf(partition)) continue;
+    const { furthest } = log.partitions.get(partition)!;
+    const later = newest.get(partition);
+    let passing: Invocation | undefined;
+    if (offset !== undefined)
+      passing = furthest !== undefined && furthest.offset >= offset ? furthest.operation : undefined;
+    // Without an offset, a record that was sent after the commit is known to have a higher offset.
+    else if (later !== undefined && sentAt(later) > polledAt(seen)) passing = later.firstPoll?.operation;
+    if (log.polledInDoubt.has(recordOf(step))) passing = undefined;
+    if (passing === undefined && !log.wasReadAfter(partition, operation)) continue;
+    findings.add('torn-transaction', () => {
+      const reach =
+        passing === undefined ? sentence`the final polls read to the end` : sentence`${passing} read past it`;
+      return sentence`${operation} took effect in part: ${poll} returned ${cite.value(seen.value)} from ${cite.key(seen.partition)}, but no poll returned ${cite.value(value)} from ${cite.key(partition)}, although ${reach}.`;
+    });
+    break;
   }
+  return true;
 }
 
-function nameOf(partition: string, value: unknown): string {
-  return JSON.stringify([partition, identityOf(value)]);
+/** The polled record of a partition that was sent last. */
+function newestPolled({ records }: PartitionHistory): RecordHistory | undefined {
+  let newest: RecordHistory | undefined;
+  for (const record of records)
+    if (record.firstPoll !== undefined && (newest === undefined || sentAt(record) > sentAt(newest))) newest = record;
+  return newest;
+}
+
+function sentAt({ sends }: RecordHistory): number {
+  return sends[0]?.operation.invoke.index ?? -1;
 }

@@ -1,118 +1,95 @@
-import type { Guarantee } from '../guarantee.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import { describeInvocation, indicesOf, showValue } from '../describe.ts';
+import type { Invocation } from '../../history/history.ts';
+import { countOf } from '../../text/plain-text.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { finalPhaseStart } from '../cluster/final-phase.ts';
 import { Findings } from '../findings.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { readCore } from '../cluster/core.ts';
-import { readFinalPolls } from './final-polls.ts';
-import { readPartitions, readPolledInDoubt } from './log-history.ts';
+import type { Log, LogGuarantee } from './log.ts';
 import type { ReportedOffset } from './partition-history.ts';
-import { Retention } from './retention.ts';
-import { endOf, readReportedLogs } from './reported-logs.ts';
 
-export const NO_LOST_RECORD: Guarantee = {
+export const NO_LOST_RECORD: LogGuarantee = {
   name: 'no-lost-record',
   promise: 'Consumers can read every acknowledged record until retention removes it.',
   anomalies: {
-    'lost-write': 'A write was acknowledged, and in the end it was missing.',
-    unseen: 'An acknowledged record was still not found by readers who read to the end of its partition.',
-    'removed-early': 'A server deleted records that its retention rules still had to keep.',
+    'lost-write': 'An acknowledged record was never polled, although consumers read past its offset.',
+    unseen: 'An acknowledged record was missing when consumers read its partition to the end.',
   },
+  usesRetention: true,
   check: checkNoLostRecord,
 };
 
-const KINDS = ['lost-write', 'unseen', 'removed-early'] as const;
-
 /**
- * Checks that every acknowledged record is polled. A record that nobody polled is lost if a later one was polled
- * (Jepsen: lost-write). A record after all polled ones is unseen, which is an anomaly if the partition was read to the
- * end after the recovery. Records that retention may have removed, by the servers' own reports, are exempt, but records
- * that were to be retained must exist (removed-early). O(records).
+ * A record that nobody polled is lost if a later one was polled (Jepsen: lost-write). After the last polled offset, it
+ * is unseen if the partition was read in the final phase. Without that phase, a history cannot distinguish a lost tail
+ * from a slow one, since an empty poll proves nothing: the verdict is `unknown` if final polls tried to reach the tail,
+ * and otherwise reports how many records it leaves unchecked. O(records).
  */
-export function checkNoLostRecord(history: History): Verdict {
+function checkNoLostRecord(log: Log): Verdict {
   const findings = new Findings();
-  const finalReads = readFinalPolls(history);
-  const retention = Retention.of(history);
-  const polledInDoubt = history.view(readPolledInDoubt);
-  let acknowledged = 0;
-  let judged = 0;
-  let removed = 0;
-  let missing = 0;
-  for (const [name, { records, furthest }] of history.view(readPartitions)) {
-    const floor = retention.floorOf(name);
-    const readAt = finalReads.get(name) ?? -1;
-    for (const { value, sends, firstPoll } of records)
-      for (const sent of sends) {
-        const { offset, operation } = sent;
-        if (operation.outcome !== 'ok' || offset === undefined) continue;
-        acknowledged++;
-        if (offset < floor && firstPoll === undefined) {
-          removed++;
-          continue;
+  const exercised = { acknowledged: 0, checked: 0, missing: 0, removed: 0, neverPolled: 0 };
+  const tails = new Set<string>();
+  for (const [name, { records, furthest }] of log.partitions) {
+    const floor = log.floorOf(name);
+    for (const record of records)
+      for (const { offset, operation } of record.sends) {
+        if (operation.outcome !== 'ok') continue;
+        exercised.acknowledged++;
+        const wasRead = log.wasReadAfter(name, operation);
+        const passed = furthest !== undefined && furthest.offset >= (offset ?? Infinity) ? furthest : undefined;
+        if (record.firstPoll !== undefined) exercised.checked++;
+        else if ((offset ?? 0) < floor) exercised.removed++;
+        else if (!wasRead && log.polledInDoubt.has(record)) continue;
+        else if (passed === undefined && !wasRead) {
+          exercised.neverPolled++;
+          tails.add(name);
+        } else {
+          exercised.checked++;
+          exercised.missing++;
+          findings.add(passed ? 'lost-write' : 'unseen', () =>
+            describeMissing(operation, name, record.value, offset, passed),
+          );
         }
-        const isBehind = furthest !== undefined && offset <= furthest.offset;
-        const wasReadToEnd = readAt > (operation.completion?.index ?? Infinity);
-        if (isBehind || wasReadToEnd) judged++;
-        if (firstPoll !== undefined || (!wasReadToEnd && polledInDoubt.has(sent))) continue;
-        if (isBehind || wasReadToEnd) missing++;
-        const record = { partition: name, offset, value, operation };
-        if (isBehind) findings.add('lost-write', () => describeLost(record, furthest));
-        else if (wasReadToEnd) findings.add('unseen', () => describeUnseen(record));
       }
   }
-  findRemovedEarly(history, retention, findings);
-  const exercised = { acknowledged, judged, missing, removed, finalReads: finalReads.size };
-  return verdictOf(
-    KINDS.flatMap((kind) => findings.of(kind)),
-    exercised,
-    judged === 0 ? 'no acknowledged record was before one that somebody polled' : undefined,
-  );
-}
-
-/**
- * Reports logs that end before the records that retention had to keep. Checked only if all servers healed and report
- * their logs.
- */
-function findRemovedEarly(history: History, { statements }: Retention, findings: Findings): void {
-  if (statements.length === 0 || readCore(history) !== undefined) return;
-  const logs = readReportedLogs(history);
-  for (const { server, index, partition, start, retained } of statements) {
-    const stated = logs.get(partition);
-    if (stated === undefined) continue;
-    const end = Math.max(...stated.map(endOf));
-    if (end >= start + retained) continue;
-    findings.add('removed-early', () => ({
-      message: `${server} removed all before offset ${start} of ${partition} (observation ${index}) and would keep ${retained} committed records, but at the end no server’s log of it goes beyond offset ${end}.`,
-      operations: [index],
-    }));
+  const whyVacuous = exercised.checked === 0 ? 'consumers did not reach any acknowledged record' : undefined;
+  const verdict = verdictOf(findings.all(), exercised, whyVacuous);
+  if (verdict.verdict === 'violated' || tails.size === 0) return verdict;
+  const tail = `${countOf(exercised.neverPolled, 'acknowledged record')} that no consumer ever polled`;
+  if (finalPhaseStart(log.history) === undefined && triedFinalPolls(log, tails)) {
+    const reason = `the final polls ended before they reached ${tail} (Jepsen: unseen); loss and delay are indistinguishable here, so poll for longer`;
+    return { verdict: 'unknown', exercised, reason };
   }
+  return verdict.verdict === 'holds' ? { ...verdict, assumed: [`no loss among ${tail}`] } : verdict;
 }
 
-/** An acknowledged record. */
-interface Acknowledged {
-  readonly partition: string;
-  readonly offset: number;
-  readonly value: unknown;
-  readonly operation: Invocation;
+/** Whether, after the last send began, a consumer went to the beginning of one of the partitions and then polled. */
+function triedFinalPolls({ history, operations }: Log, partitions: ReadonlySet<string>): boolean {
+  const lastSend = operations.findLast(({ sends }) => sends.length > 0)?.operation.invoke.index ?? -1;
+  const lastPolls = new Map(history.of('poll').map(({ invoke }) => [invoke.process, invoke.index]));
+  return history
+    .of('assign')
+    .some(
+      ({ invoke: { index, process, value }, completion, outcome }) =>
+        outcome === 'ok' &&
+        completion?.['seek-to-beginning?'] === true &&
+        index > lastSend &&
+        index < (lastPolls.get(process) ?? -1) &&
+        Array.isArray(value) &&
+        value.some((partition) => partitions.has(String(partition))),
+    );
 }
 
-function describeLost(
-  { partition, value, offset, operation }: Acknowledged,
-  behind: ReportedOffset,
-): { readonly message: string; readonly operations: readonly number[] } {
-  const reached = behind.offset === offset ? 'something else there' : `what is behind it, at offset ${behind.offset}`;
-  return {
-    message: `${describeInvocation(operation)} was acknowledged with ${showValue(value)} at offset ${offset} of ${partition}, but no poll ever returned it, though ${describeInvocation(behind.operation)} returned ${reached}.`,
-    operations: indicesOf(operation, behind.operation),
-  };
-}
-
-function describeUnseen({ partition, value, offset, operation }: Acknowledged): {
-  readonly message: string;
-  readonly operations: readonly number[];
-} {
-  return {
-    message: `${describeInvocation(operation)} was acknowledged with ${showValue(value)} at offset ${offset} of ${partition}, but even the last readings of the whole partition don't show it.`,
-    operations: indicesOf(operation),
-  };
+function describeMissing(
+  send: Invocation,
+  partition: string,
+  value: unknown,
+  offset: number | undefined,
+  passed: ReportedOffset | undefined,
+): Sentence {
+  const place = offset === undefined ? sentence`in` : sentence`at offset ${offset} of`;
+  const missing = sentence`${send} was acknowledged with ${cite.value(value)} ${place} ${cite.key(partition)}, but no poll returned that record`;
+  if (passed === undefined) return sentence`${missing}, not even the final polls of the partition.`;
+  return passed.offset === offset
+    ? sentence`${missing}, and ${passed.operation} returned a different one at that offset.`
+    : sentence`${missing}, although ${passed.operation} reached offset ${passed.offset}.`;
 }

@@ -1,37 +1,40 @@
-import type { Guarantee } from '../guarantee.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import { describeInvocation, indicesOf, showValue } from '../describe.ts';
+import { canonicalText } from '../../history/canonical.ts';
+import type { Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { withEvidence } from '../evidence.ts';
 import { Findings } from '../findings.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { type LogOperation, type Places, placesOf, readLogOperations, readPartitions } from './log-history.ts';
-import { Retention } from './retention.ts';
+import type { Log, LogGuarantee, LogOperation } from './log.ts';
+import type { PartitionHistory } from './partition-history.ts';
 import type { PolledRun } from './steps.ts';
 
-export const RECORD_ORDER: Guarantee = {
+export const RECORD_ORDER: LogGuarantee = {
   name: 'record-order',
   promise:
     'Each partition has one order: consumers read its records in that order and without gaps, records of one producer keep their order, and a batch has no gaps.',
   anomalies: {
-    'poll-skip': 'A reader went on past records that it was never given.',
-    'nonmonotonic-poll': 'A reader was taken back to records that it had already passed.',
-    'int-poll-skip': 'One poll left out records between those that it returned.',
+    'poll-skip': 'A consumer skipped records between two polls.',
+    'nonmonotonic-poll': 'A consumer was moved back to records that it had already passed.',
+    'int-poll-skip': 'One poll skipped records between those that it returned.',
     'int-nonmonotonic-poll': 'One poll returned records in the wrong order.',
-    'nonmonotonic-send': 'A record that was sent later stands before one that its sender had sent earlier.',
-    'int-send-skip': 'The records of one send do not stand side by side.',
-    'int-nonmonotonic-send': 'The records of one send do not stand in the order in which they were sent.',
+    'nonmonotonic-send': 'A record precedes one that the same producer had sent earlier.',
+    'int-send-skip': 'The records of one batch are not adjacent in the log.',
+    'int-nonmonotonic-send': 'The records of one send are not in the order in which they were sent.',
   },
+  usesRetention: true,
   check: checkRecordOrder,
 };
 
-const KINDS = [
-  'poll-skip',
-  'nonmonotonic-poll',
-  'int-poll-skip',
-  'int-nonmonotonic-poll',
-  'nonmonotonic-send',
-  'int-send-skip',
-  'int-nonmonotonic-send',
-] as const;
+/** The known offsets of a partition, sorted, and the rank of each. Offsets have gaps, ranks have none. */
+interface Places {
+  readonly offsets: readonly number[];
+  readonly placeOf: ReadonlyMap<number, number>;
+}
+
+function placesOf({ at }: PartitionHistory): Places {
+  const offsets = [...at.keys()].sort((a, b) => a - b);
+  return { offsets, placeOf: new Map(offsets.map((offset, place) => [offset, place])) };
+}
 
 /** Position of a process in a partition: the last record that it sent or polled. */
 interface Position {
@@ -59,19 +62,19 @@ interface Mention {
 }
 
 /**
- * Checks the order of records. Each process polls the known records of a partition one after the other, and its sends
- * have rising offsets, between and within operations (Jepsen: poll-skip, nonmonotonic-poll, nonmonotonic-send and the
+ * Checks the order of records. Each process polls the known records of a partition in order, and its sends have
+ * increasing offsets, between and within operations (Jepsen: poll-skip, nonmonotonic-poll, nonmonotonic-send and the
  * `int-` kinds).
  *
- * The position is reset by `assign` (to the first record, if it seeks to the beginning), by a new `generation` of a
- * consumer group, and by each poll of a group without a recorded generation. The records of one `send` form a batch
- * without gaps (Jepsen: int-send-skip); gaps within a transaction are allowed and counted, and so are gaps between
- * polls if retention may have removed all skipped records. O(records).
+ * The position is reset by `assign` (to the first record, if it seeks to the beginning), by a new generation of a
+ * consumer group, and by each poll of a group without a recorded generation. The records of a batch have no gaps
+ * (Jepsen: int-send-skip); gaps within a transaction are allowed and counted, and so are gaps between polls if
+ * retention may have removed all skipped records. O(records).
  */
-export function checkRecordOrder(history: History): Verdict {
-  const walk = new Walk(history);
-  const logOperations = new Map(history.view(readLogOperations).map((entry) => [entry.operation, entry]));
-  for (const invocation of history.invocations) {
+function checkRecordOrder(log: Log): Verdict {
+  const walk = new Walk(log);
+  const logOperations = new Map(log.operations.map((entry) => [entry.operation, entry]));
+  for (const invocation of log.history.invocations) {
     if (invocation.outcome !== 'ok') continue;
     if (invocation.invoke.f === 'assign' || invocation.invoke.f === 'subscribe') walk.assign(invocation);
     const entry = logOperations.get(invocation);
@@ -80,7 +83,7 @@ export function checkRecordOrder(history: History): Verdict {
   const { polls, sends, intSendSkips, skipsOfRemoved } = walk;
   const exercised = { polls, sends, intSendSkips, skipsOfRemoved };
   return verdictOf(
-    KINDS.flatMap((kind) => walk.findings.of(kind)),
+    walk.findings.all(),
     exercised,
     polls + sends === 0 ? 'no process sent or polled two records of a partition' : undefined,
   );
@@ -92,15 +95,15 @@ class Walk {
   sends = 0;
   intSendSkips = 0;
   skipsOfRemoved = 0;
-  readonly #retention: Retention;
+  readonly #log: Log;
   readonly #places: ReadonlyMap<string, Places>;
   readonly #polled = new Map<string, Position>();
   readonly #sent = new Map<string, Position>();
   readonly #assignments = new Map<number | string, Assignment>();
 
-  constructor(history: History) {
-    this.#retention = Retention.of(history);
-    this.#places = new Map([...history.view(readPartitions)].map(([name, partition]) => [name, placesOf(partition)]));
+  constructor(log: Log) {
+    this.#log = log;
+    this.#places = new Map([...log.partitions].map(([name, partition]) => [name, placesOf(partition)]));
   }
 
   assign({ invoke, completion }: Invocation): void {
@@ -118,11 +121,11 @@ class Walk {
     for (const { partition, offset, value } of sends)
       if (offset !== undefined) this.#send(`${process}/${partition}`, partition, { offset, value, operation });
     if (polls.length === 0) return;
-    const generation = operation.completion?.['generation'];
+    const generation = this.#log.dialect.generationOf?.(operation);
     // A consumer group may reassign partitions at any time. Without a generation the moment is unknown, so each poll
-    // starts anew.
+    // resets the position.
     const since = assignment?.isSubscribed === true && generation === undefined ? operation.invoke.index : -1;
-    const reader = `${process}/${assignment?.number ?? -1}/${showValue(generation)}/${since}`;
+    const reader = `${process}/${assignment?.number ?? -1}/${canonicalText(generation)}/${since}`;
     for (const run of polls) this.#poll(`${reader}/${run.partition}`, run, operation, assignment?.isFromStart === true);
   }
 
@@ -136,7 +139,8 @@ class Walk {
     if (place <= before.place)
       this.#report(isInside ? 'int-nonmonotonic-send' : 'nonmonotonic-send', before, partition, now);
     if (!isInside || place <= before.place + 1) return;
-    if (now.operation.invoke.f === 'send') this.#report('int-send-skip', before, partition, now);
+    if (now.operation.invoke.f === 'send' && this.#log.dialect.batchedSends === true)
+      this.#report('int-send-skip', before, partition, now);
     else this.intSendSkips++;
   }
 
@@ -167,28 +171,25 @@ class Walk {
    */
   #wereRemoved({ place, operation }: Position, partition: string): boolean {
     const skipped = this.#places.get(partition)?.offsets[place - 1] ?? -1;
-    const mayBeGone = skipped < this.#retention.floorOf(partition, operation?.completion?.index);
+    const mayBeGone = skipped < this.#log.floorOf(partition, operation?.completion?.index);
     if (mayBeGone) this.skipsOfRemoved++;
     return mayBeGone;
   }
 
-  #report(kind: (typeof KINDS)[number], before: Position, partition: string, now: Mention): void {
-    const { operation } = now;
-    const verb = kind.includes('send') ? 'sent' : 'polled';
+  #report(kind: string, before: Position, partition: string, { operation, value, offset }: Mention): void {
     this.findings.add(kind, () => {
-      const earlier = before.operation;
-      const other = kind.endsWith('skip') ? 'with known records in between' : 'which is not behind it';
-      const from =
-        earlier === undefined
-          ? `the beginning of ${partition}`
-          : `offset ${before.offset} of ${partition} in ${describeInvocation(earlier)}`;
-      const where =
-        earlier === operation ? `inside ${describeInvocation(operation)}` : `in ${describeInvocation(operation)}`;
-      return {
-        message: `after ${from} the process ${verb} ${showValue(now.value)} at offset ${now.offset} ${where}, ${other}.`,
-        operations:
-          earlier === undefined || earlier === operation ? indicesOf(operation) : indicesOf(earlier, operation),
-      };
+      const verb = kind.endsWith('send') || kind === 'int-send-skip' ? sentence`wrote` : sentence`returned`;
+      const record = sentence`${operation} ${verb} ${cite.value(value)} at offset ${offset} of ${cite.key(partition)}`;
+      if (before.operation === undefined)
+        return sentence`${record} and skipped earlier records, although the consumer had started at the beginning.`;
+      const source = before.operation === operation ? sentence`` : sentence` in ${before.operation}`;
+      const problem = kind.endsWith('skip')
+        ? sentence`other records lie in between`
+        : sentence`the offset must increase`;
+      return withEvidence(
+        sentence`${record} directly after offset ${before.offset}${source}, but ${problem}.`,
+        before.operation,
+      );
     });
   }
 }

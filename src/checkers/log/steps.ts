@@ -43,16 +43,17 @@ export function stepsOf({ invoke, completion }: Invocation): LogSteps {
 }
 
 function readSent(source: Operation, step: readonly unknown[]): SentStep {
-  const [f, partition, told] = step;
+  const [f, partition, record] = step;
   if (f !== 'send' || step.length !== 3) throw unexpected(source);
-  if (!Array.isArray(told)) return { partition: String(partition), offset: undefined, value: told };
-  const [offset, value] = told as unknown[];
+  if (!Array.isArray(record)) return { partition: String(partition), offset: undefined, value: record };
+  const [offset, value] = record as unknown[];
   return { partition: String(partition), offset: typeof offset === 'number' ? offset : undefined, value };
 }
 
 function readPolled(source: Operation, found: unknown, runs: PolledRun[]): void {
   if (typeof found !== 'object' || found === null || Array.isArray(found)) throw unexpected(source);
-  for (const [partition, records] of Object.entries(found)) {
+  for (const [partition, polled] of Object.entries(found)) {
+    const records: unknown = polled ?? [];
     if (!Array.isArray(records) || !records.every(isPlaced)) throw unexpected(source);
     runs.push({ partition, records });
   }
@@ -63,6 +64,6 @@ function isPlaced(record: unknown): record is readonly [offset: number, value: u
 }
 
 function unexpected({ f, index, value }: Operation): HistoryError {
-  const message = `${show(value)} is no value of "${f}"; expected ${SHAPE}`;
+  const message = `invalid value ${show(value)} for "${f}": expected ${SHAPE}`;
   return new HistoryError(message, { operation: index, field: 'value' });
 }

@@ -1,7 +1,9 @@
-import { HistoryError } from '../../history/history-error.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
 import type { History } from '../../history/history.ts';
 import { Findings } from '../findings.ts';
-import { citedIndex, introduce, nameOf, show, showKey } from '../isolation/describe.ts';
+import { type Sentence, sentence } from '../../text/sentence.ts';
+import { citedIndex, describeWrite, introduce } from '../isolation/describe.ts';
+import { describeAborted, describeThinAir } from '../isolation/read-anomalies.ts';
 import { readTransactions } from '../isolation/read-transactions.ts';
 import { READ, WRITE, type Transactions } from '../isolation/transactions.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
@@ -19,9 +21,9 @@ interface GroupRead {
 /**
  * Checks for long forks (Sovran et al., Walter, SOSP 2011; Jepsen's workload of the same name): two reads of the same
  * keys, each of which saw a write that the other missed. No order of the two writes explains both. Each key is written
- * once, by a transaction of its own; each read covers all keys of a group. Without a long fork, the sets of writes seen
- * by a group's reads form a chain, so it is enough to sort the reads by the size of that set and to compare neighbours:
- * O(n log n).
+ * once, by its own transaction; each read covers all keys of a group. Without a long fork, the sets of writes seen by a
+ * group's reads form a chain, so it is enough to sort the reads by the size of that set and to compare neighbours: O(n
+ * log n).
  *
  * @param level must forbid long forks
  * @throws HistoryError if a key is written twice
@@ -45,7 +47,8 @@ export function checkLongFork(history: History, level = 'strict-serializable'): 
   for (const { reads } of keyCounts) compareReads(transactions, writes, reads, findings);
   const anomalies = findings.all();
   if (anomalies.length === 0 && mixed.every((count) => count < 2)) {
-    const reason = 'no two reads of one group of keys saw some of its writes and missed others, so no fork could show';
+    const reason =
+      'no two reads of one group of keys saw some of its writes and missed others, so a fork could not be observed';
     return { verdict: 'vacuous', exercised, reason };
   }
   return workloadVerdict(
@@ -65,20 +68,17 @@ function indexWrites(transactions: Transactions): readonly number[] {
     const key = opKey[op]!;
     if (writes[key] !== -1) {
       const operation = invokedAt[opTransaction[op]!]!;
-      throw new HistoryError(
-        `${showKey(transactions, key)} is written twice; a long-fork workload writes each key once`,
-        {
-          operation,
-          field: 'value',
-        },
-      );
+      throw new HistoryError(`key ${show(keys[key])} is written twice; a long-fork workload writes each key once`, {
+        operation,
+        field: 'value',
+      });
     }
     writes[key] = op;
   }
   return writes;
 }
 
-/** Groups reads by their set of keys. Values that no write explains are reported and left out. */
+/** Groups reads by their set of keys. Values that no write explains are reported and excluded. */
 function groupReads(
   transactions: Transactions,
   writes: readonly number[],
@@ -92,7 +92,7 @@ function groupReads(
     if (outcome[t] !== 'ok' || keys.size < 2 || opKind.subarray(start, end).some((kind) => kind !== READ)) continue;
     const seen = new Set<number>();
     for (let op = start; op < end; op++)
-      if (opValue[op] !== null && isExplained(transactions, writes, t, op, findings)) seen.add(opKey[op]!);
+      if (opValue[op] !== null && isExplained(transactions, writes, op, findings)) seen.add(opKey[op]!);
     const name = [...keys].sort((a, b) => a - b).join(' ');
     const known = groups.get(name);
     if (known === undefined) groups.set(name, [{ transaction: t, seen }]);
@@ -101,26 +101,13 @@ function groupReads(
   return groups;
 }
 
-function isExplained(
-  transactions: Transactions,
-  writes: readonly number[],
-  reader: number,
-  read: number,
-  findings: Findings,
-): boolean {
+function isExplained(transactions: Transactions, writes: readonly number[], read: number, findings: Findings): boolean {
   const { opKey, opValue, opTransaction, outcome } = transactions;
   const write = writes[opKey[read]!]!;
   const isWritten = write !== -1 && identityOf(opValue[write]) === identityOf(opValue[read]);
   if (isWritten && outcome[opTransaction[write]!] !== 'fail') return true;
-  const what = `${introduce(transactions, reader)} read ${showKey(transactions, opKey[read]!)} as ${show(opValue[read])}, which `;
-  const cited = [citedIndex(transactions, reader)];
-  if (isWritten) {
-    const writer = opTransaction[write]!;
-    findings.add('aborted-read', () => ({
-      message: `${what}${introduce(transactions, writer)} wrote`,
-      operations: [citedIndex(transactions, writer), ...cited],
-    }));
-  } else findings.add('thin-air', () => ({ message: `${what}no transaction ever wrote to it`, operations: cited }));
+  if (isWritten) findings.add('aborted-read', () => describeAborted(transactions, read, write));
+  else findings.add('thin-air', () => describeThinAir(transactions, read, opValue[read]));
   return false;
 }
 
@@ -149,18 +136,12 @@ function describeFork(
   writes: readonly number[],
   [first, a]: Sight,
   [second, b]: Sight,
-): { message: string; operations: readonly number[] } {
-  const [writeA, writeB] = [writes[a]!, writes[b]!];
-  const { opTransaction, opValue } = transactions;
-  const [writerA, writerB] = [opTransaction[writeA]!, opTransaction[writeB]!];
-  const [nameA, nameB] = [nameOf(transactions, writerA), nameOf(transactions, writerB)];
-  const saw = (reader: number, key: number, write: number, other: number): string =>
-    `${introduce(transactions, reader)} read ${showKey(transactions, key)} as ${show(opValue[write])} and ` +
-    `${showKey(transactions, other)} as nothing`;
+): Sentence {
+  const saw = (reader: number, seen: number, missed: number): Sentence =>
+    sentence`${introduce(transactions, reader)} saw ${describeWrite(transactions, writes[seen]!)} but not ${describeWrite(transactions, writes[missed]!)}`;
+  const writers = [a, b].map((key) => transactions.opTransaction[writes[key]!]!);
   return {
-    message:
-      `${saw(first, a, writeA, b)}, so ${nameA} came before ${nameB}; but ${saw(second, b, writeB, a)}, so ${nameB} came ` +
-      `before ${nameA}: a contradiction`,
-    operations: [writerA, writerB, first, second].map((t) => citedIndex(transactions, t)),
+    ...sentence`${saw(first, a, b)}, while ${saw(second, b, a)}: no order of the two writes explains both reads`,
+    operations: [...writers, first, second].map((t) => citedIndex(transactions, t)),
   };
 }

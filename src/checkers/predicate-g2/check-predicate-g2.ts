@@ -1,6 +1,6 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
-import { describeInvocation, showValue } from '../describe.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { Findings } from '../findings.ts';
 import { identityOf } from '../../history/canonical.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
@@ -43,25 +43,26 @@ export function checkPredicateG2(history: History, level = 'serializable'): Verd
   const insertions = [...pairs.values()].reduce((sum, { inserted }) => sum + inserted.length, 0);
   const exercised = { pairs: attempts.size, contestedPairs: contested, insertions };
   if (contested === 0 || insertions === 0)
-    return { verdict: 'vacuous', exercised, reason: 'nothing was inserted, or no pair was tried by two transactions' };
+    return {
+      verdict: 'vacuous',
+      exercised,
+      reason: 'nothing was inserted, or no two transactions tried to insert the same key',
+    };
   return workloadVerdict(requested, LEVELS.forbiddenBy, findings.all(), exercised);
 }
 
-function describePhantom({ key, inserted }: Pair): { message: string; operations: readonly number[] } {
-  const names = inserted.map(describeInvocation).join(' and ');
+function describePhantom({ key, inserted }: Pair): Sentence {
   return {
-    message:
-      `${names} both succeeded for key ${showValue(key)}: each queried for the other's row, did not see it and inserted its own, ` +
-      'so each would have to come before the other',
+    ...sentence`${cite.list(inserted.map(({ invoke }) => cite.operation(invoke, 'insert')))} succeeded for key ${cite.key(key)}: each inserted its row because its query missed the other's, so each would have to come first`,
     operations: inserted.map((invocation) => resultOf(invocation).index),
   };
 }
 
-/** The key of an insertion. The value is `[key, [a, b]]`, or `[a, b]` if the key is a field of its own. */
+/** The key of an insertion. The value is `[key, [a, b]]`, or `[a, b]` if the key is a separate field. */
 function keyOf({ invoke }: Invocation): unknown {
   const [key, ids] = invoke['key'] === undefined ? asArray(invoke.value) : [invoke['key'], invoke.value];
   if (Array.isArray(ids) && ids.length === 2 && ids.filter((id) => id === null).length === 1) return key;
-  const problem = `${show(invoke.value)} is no insertion; expected [key, [id, null]] or [key, [null, id]]`;
+  const problem = `invalid insertion ${show(invoke.value)}; expected [key, [id, null]] or [key, [null, id]]`;
   throw new HistoryError(problem, { operation: invoke.index, field: 'value' });
 }
 

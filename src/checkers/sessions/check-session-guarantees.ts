@@ -1,14 +1,16 @@
-import { type Access, acknowledgedAt, readAccesses } from './accesses.ts';
-import { clientOf, readTopology } from '../cluster/topology.ts';
-import { showKey, showValue } from '../describe.ts';
-import { Findings } from '../findings.ts';
-import type { Measure, Tradeoff } from '../guarantee.ts';
-import { resultOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { partitionPoint } from '../../binary-search.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation, Process } from '../../history/operation.generated.ts';
-import { partitionPoint } from '../../binary-search.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { type KeyOperations, REGISTER_OPERATIONS } from '../accesses.ts';
+import { clientOf, readTopology } from '../cluster/topology.ts';
+import { Findings } from '../findings.ts';
+import type { Measure, Tradeoff } from '../guarantee.ts';
+import { acknowledgedAt } from '../precedence.ts';
+import { traceAccesses, type TracedAccess } from '../reads-from.ts';
+import { resultOf } from '../values.ts';
+import { type Verdict, verdictOf } from '../verdict.ts';
 
 /** Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", 1994. */
 export const SESSION_GUARANTEES = [
@@ -20,12 +22,18 @@ export const SESSION_GUARANTEES = [
 
 export type SessionGuarantee = (typeof SESSION_GUARANTEES)[number];
 
-/** The cost of letting any copy answer a client. */
-export const SESSION_ANOMALIES: Tradeoff = {
-  name: 'session-anomalies',
-  meaning: 'reads that break one of the four session guarantees, out of all reads; of a cache, out of all hits',
-  measure: (history) => new SessionCheck(history).measure,
-};
+/**
+ * The cost of letting any replica answer a client.
+ *
+ * @param operations default: the operations of the register workloads
+ */
+export function sessionAnomalies(operations: KeyOperations = REGISTER_OPERATIONS): Tradeoff {
+  return {
+    name: 'session-anomalies',
+    meaning: 'reads that violate one of the four session guarantees, out of all reads (for a cache, out of all hits)',
+    measure: (history) => new SessionCheck(history, operations).measure,
+  };
+}
 
 /**
  * A version of a register: a value and its writer. A version without a writer is the initial one, or an absent
@@ -58,7 +66,7 @@ class Accesses {
   }
 
   newestBefore(index: number): Version | undefined {
-    return this.#newest[partitionPoint(0, this.#newest.length, (nth) => this.#newest[nth]!.index < index) - 1]?.version;
+    return this.#newest[partitionPoint(0, this.#newest.length, (i) => this.#newest[i]!.index < index) - 1]?.version;
   }
 
   hasBefore(index: number, version: Version): boolean {
@@ -76,31 +84,37 @@ interface Session {
   readonly seen: Seen;
 }
 
-/** The guarantees by which a write comes after earlier accesses of its client. */
+/** The guarantees that order a write after its client's earlier accesses. */
 const PROPAGATED = [
   ['monotonic-writes', 'written'],
   ['writes-follow-reads', 'read'],
 ] as const;
 
+const VERBS = { written: sentence`written`, read: sentence`read` };
+
 const WHY_VACUOUS: Readonly<Record<SessionGuarantee, string>> = {
   'read-your-writes': 'no client read a register that it had written before',
-  'monotonic-reads': 'no client read a register again in which it had found a written value',
+  'monotonic-reads': 'no client re-read a register in which it had seen a written value',
   'monotonic-writes': 'no client saw a write and then read a register that its writer had written before',
   'writes-follow-reads': 'no client saw a write and then read a register that its writer had read before',
 };
 
 /**
- * Checks the four session guarantees for registers: reads, writes and deletes of a value, or of `[key, value]` if there are
- * several. A client that has seen a write must also see, in every register, what the writer had written (monotonic
+ * Checks the four session guarantees for registers.
+ * A client that has seen a write must also see, in every register, what the writer had written (monotonic
  * writes) or read (writes follow reads) before. A version is certainly older than another if its write was acknowledged
  * before the other's began; only such pairs are compared. An absent key is older only if all its deletes are.
  * O(n log n) for a fixed number of processes on each register.
  *
+ * @param operations default: the operations of the register workloads
  * @returns a verdict for each guarantee
- * @throws HistoryError if a value is written twice, because reads could not be attributed
+ * @throws HistoryError for an unknown operation, or if a value is written to a key twice
  */
-export function checkSessionGuarantees(history: History): Readonly<Record<SessionGuarantee, Verdict>> {
-  const check = new SessionCheck(history);
+export function checkSessionGuarantees(
+  history: History,
+  operations: KeyOperations = REGISTER_OPERATIONS,
+): Readonly<Record<SessionGuarantee, Verdict>> {
+  const check = new SessionCheck(history, operations);
   return {
     'read-your-writes': check.verdictOn('read-your-writes'),
     'monotonic-reads': check.verdictOn('monotonic-reads'),
@@ -121,17 +135,18 @@ class SessionCheck {
   readonly #findings = new Findings();
   readonly #counts = { reads: 0, writes: 0 };
   readonly #compared = new Map<SessionGuarantee, number>();
+  #example: Sentence | undefined;
 
-  constructor(history: History) {
+  constructor(history: History, operations: KeyOperations) {
     this.#firstProcesses = firstProcesses(history);
-    for (const access of readAccesses(history)) this.#add(access);
+    for (const access of traceAccesses(history, operations)) this.#add(access);
   }
 
   get measure(): Measure {
-    return { observed: this.#wrongReads.size, of: this.#counts.reads, example: this.#findings.all()[0]?.message };
+    return { observed: this.#wrongReads.size, of: this.#counts.reads, example: this.#example };
   }
 
-  #versionOf({ key, value, register, write: writer, lastDelete }: Access, process: Process): Version {
+  #versionOf({ key, value, register, write: writer, lastDelete }: TracedAccess, process: Process): Version {
     if (writer !== undefined)
       return entryOf(this.#versions, writer, () => ({
         key,
@@ -141,12 +156,12 @@ class SessionCheck {
         writtenBy: acknowledgedAt(writer),
       }));
     const unwritten = { key, value, writer, client: undefined, writtenBy: -1 };
-    // Two reads of an absent key may have seen different deletes, so each has a version of its own.
+    // Two reads of an absent key may have seen different deletes, so each has its own version.
     if (lastDelete !== undefined) return { ...unwritten, writtenBy: acknowledgedAt(lastDelete) };
     return entryOf(this.#versions, `${register} ${canonicalText(value)}`, () => unwritten);
   }
 
-  #add(access: Access): void {
+  #add(access: TracedAccess): void {
     const { operation, isRead, register } = access;
     const process = this.#firstProcesses.get(operation.invoke.process)!;
     const version = this.#versionOf(access, process);
@@ -175,15 +190,15 @@ class SessionCheck {
 
   #compareWithOwn(read: Read, version: Version, own: Session): void {
     for (const [guarantee, accesses, verb] of [
-      ['read-your-writes', own.written, 'written'],
-      ['monotonic-reads', own.read, 'read'],
+      ['read-your-writes', own.written, VERBS.written],
+      ['monotonic-reads', own.read, VERBS.read],
     ] as const) {
       const due = accesses.newestBefore(read.index);
       if (due?.writer === undefined) continue;
       this.#count(guarantee);
       if (isOlder(version, due))
         this.#report(guarantee, read, () =>
-          witness(read, version, [due], `it had ${verb} the newer ${showVersion(due)} before`),
+          witness(read, version, [due], sentence`it had already ${verb} the newer ${citeVersion(due)}`),
         );
     }
     // Overlapping writes may have either order, but not both.
@@ -191,7 +206,7 @@ class SessionCheck {
     const isUnordered = !isOlder(last, version) && !isOlder(version, own.read.newestBefore(read.index) ?? version);
     if (last !== version && isUnordered && own.read.hasBefore(read.index, version))
       this.#report('monotonic-reads', read, () =>
-        witness(read, version, [last], `it had seen ${showVersion(last)} replace that before`),
+        witness(read, version, [last], sentence`it had already seen ${citeVersion(last)} replace that value`),
       );
   }
 
@@ -203,22 +218,21 @@ class SessionCheck {
         const due = write && accesses.newestBefore(writtenAt(write));
         if (write === undefined || due === undefined) continue;
         if (due.writer !== undefined || writeHere !== undefined) this.#count(guarantee);
-        if (isOlder(version, due)) {
-          const why = `it had read ${showVersion(write)}, which client ${process} wrote after it had ${verb} ${showVersion(due)}`;
-          this.#report(guarantee, read, () => witness(read, version, [due, write], why));
-          break;
-        }
-        if (writeHere !== undefined && accesses.hasBefore(writtenAt(writeHere), version)) {
-          const why = `it had read ${showVersion(writeHere)}, which client ${process} wrote after it had ${verb} ${showVersion(version)}`;
-          this.#report(guarantee, read, () => witness(read, version, [writeHere], why));
-          break;
-        }
+        const isBehind = isOlder(version, due);
+        if (!isBehind && (writeHere === undefined || !accesses.hasBefore(writtenAt(writeHere), version))) continue;
+        const [later, earlier] = isBehind ? [write, due] : [writeHere!, version];
+        this.#report(guarantee, read, () => {
+          const why = sentence`it had read ${citeVersion(later)}, which ${cite.client(process)} wrote after it had ${VERBS[verb]} ${citeVersion(earlier)}`;
+          return witness(read, version, isBehind ? [due, write] : [later], why);
+        });
+        break;
       }
     }
   }
 
-  #report(guarantee: SessionGuarantee, read: Read, describe: () => Omit<Anomaly, 'kind'>): void {
+  #report(guarantee: SessionGuarantee, read: Read, describe: () => Sentence): void {
     this.#wrongReads.add(read.index);
+    this.#example ??= describe();
     this.#findings.add(guarantee, describe);
   }
 
@@ -249,7 +263,10 @@ function writtenAt({ writer }: Version): number {
   return writer?.invoke.index ?? -1;
 }
 
-/** The first process of each process's client. A reader gives a new one to a client that goes on after `info`. */
+/**
+ * The first process of each process's client. History readers assign a new process to a client that continues after
+ * `info`.
+ */
 function firstProcesses(history: History): ReadonlyMap<Process, Process> {
   const { operations, invocations } = history;
   const topology = readTopology(history);
@@ -268,14 +285,15 @@ function firstProcesses(history: History): ReadonlyMap<Process, Process> {
 }
 
 /** @param writes the version that the read missed, and the write that made it due */
-function witness(read: Read, version: Version, writes: readonly Version[], why: string): Omit<Anomaly, 'kind'> {
-  const isUnwritten = version.writer === undefined && version.value !== null;
+function witness(read: Read, version: Version, writes: readonly Version[], why: Sentence): Sentence {
+  const origin =
+    version.writer === undefined && version.value !== null ? sentence`, which was never written` : sentence``;
   return {
-    message: `client ${read.process} read ${showVersion(version)} (operation ${read.index})${isUnwritten ? ', which no write had stored' : ''}, although ${why}`,
+    ...sentence`${cite.client(read.process)} read ${citeVersion(version)}${cite.entries(read)}${origin}, although ${why}.`,
     operations: [...writes.map(writtenAt).filter((index) => index >= 0), read.index],
   };
 }
 
-function showVersion({ key, value }: Version): string {
-  return key === null ? showValue(value) : `${showKey(key)} = ${showValue(value)}`;
+function citeVersion({ key, value }: Version): Sentence {
+  return key === null ? cite.value(value) : sentence`${cite.key(key)} = ${cite.value(value)}`;
 }

@@ -1,164 +1,232 @@
-import { HINT_ON_FAIL, showValue } from '../describe.ts';
 import { identityOf } from '../../history/canonical.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import { HistoryError, show } from '../../history/history-error.ts';
+import type { Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { HINT_ON_FAIL } from '../describe.ts';
+import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../final-reads.ts';
+import { Findings } from '../findings.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { listOf, resultOf, withOtherType } from '../values.ts';
+import { type Anomaly, type Verdict, verdictOf, type Violated } from '../verdict.ts';
+import { NANOS_PER_MILLI } from '../../units.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
 
-const ADDITIONS: readonly string[] = ['add', 'broadcast'];
-const NANOS_PER_MILLI = 1_000_000;
-const MOST_NAMED = 5;
-
-/** A read of all elements. `call` is a position in the history. */
-interface FullRead {
-  readonly operation: Invocation;
-  readonly call: number;
-  readonly found: ReadonlySet<unknown>;
-}
-
-/** An element, and when it was first known to exist: its addition was acknowledged, or a read returned it. */
-interface Element {
-  readonly value: unknown;
-  readonly add: Invocation | undefined;
-  knownAt: number;
-  knownNanos: number;
-}
+const MAX_LISTED = 5;
 
 /**
- * Checks a set, or messages spread by gossip (Jepsen's workloads `set-full` and `broadcast`): `add` or `broadcast` of
- * an element, `read` of all elements. Reads may be stale, but the final ones must contain every acknowledged element.
- * Final reads are those marked `final?`, otherwise the last read of each process after all additions. No read may
- * return an element twice or one that was never added. O(sizes of all reads).
+ * Jepsen's `set-full`, for a set or for messages spread by gossip: `add` or `broadcast` of an element, and `read` of all
+ * elements. Reads may be stale, but an element that was acknowledged or read must be in every later final read (see
+ * `finalReads`). If no read is marked `final?`, only the last read of the history is final, as in Jepsen.
+ * O(elements × reads).
  *
- * @throws HistoryError if a read returned no list
+ * `check` throws a HistoryError if a read did not return a list.
  */
-export function checkSetFull(history: History): Verdict {
-  const { elements, reads, anomalies } = collect(history);
-  const finals = finalReads(reads, history);
-  const lost = new Map<FullRead, Element[]>();
-  let stale = 0;
-  let latestNanos = 0;
-  for (const element of elements.values()) {
-    if (element.knownAt === Infinity) continue;
-    const identity = identityOf(element.value);
-    const behind = reads.filter(({ call, found }) => call > element.knownAt && !found.has(identity));
-    const missing = behind.find((read) => finals.includes(read));
-    if (missing !== undefined) lost.set(missing, [...(lost.get(missing) ?? []), element]);
-    else if (behind.length > 0) {
-      stale++;
-      latestNanos = Math.max(latestNanos, behind.at(-1)!.operation.invoke.time - element.knownNanos);
-    }
-  }
-  const exercised = {
-    elements: elements.size,
-    acknowledged: [...elements.values()].filter(({ add }) => add?.outcome === 'ok').length,
-    reads: reads.length,
-    finalReads: finals.length,
-    staleElements: stale,
-    millisecondsUntilStable: Math.ceil(latestNanos / NANOS_PER_MILLI),
-  };
-  const verdict = verdictOf([...anomalies, ...[...lost].map(([read, missing]) => tellLost(read, missing))], exercised);
-  if (verdict.verdict === 'violated')
-    return anomalies.some(({ kind }) => kind === 'aborted-read') ? { ...verdict, hints: [HINT_ON_FAIL] } : verdict;
-  if (finals.length === 0 || exercised.acknowledged === 0)
-    return {
-      verdict: 'vacuous',
-      exercised,
-      reason:
-        exercised.acknowledged === 0
-          ? 'no add or broadcast was acknowledged'
-          : 'nothing was read after the last addition, so nothing had to be there',
-    };
-  return verdictOf([], exercised);
-}
+export const SET_FULL: Guarantee = {
+  name: 'set-full',
+  promise:
+    'Every acknowledged element is eventually in the set exactly once, and the set contains nothing that was not added.',
+  evidence: 'black-box',
+  anomalies: {
+    lost: 'An element that was acknowledged or read is missing at the end.',
+    duplicate: 'A read returned an element more than once.',
+    unexpected: 'A read returned an element that no client had added.',
+    'aborted-read': 'A read returned an element although its addition failed.',
+  },
+  ...checkedOnline('every element, with its additions, and the latest read', () => new SetCheck()),
+};
 
-interface Collected {
-  readonly elements: ReadonlyMap<unknown, Element>;
+/** The part of an entry that is needed to cite it. The entry of a read holds the whole set. */
+type Moment = Pick<Operation, 'index' | 'time' | 'process' | 'f'>;
+
+interface Element {
+  readonly value: unknown;
   /** In the order of their invocations. */
-  readonly reads: readonly FullRead[];
-  /** Anomalies that a single read shows. */
-  readonly anomalies: readonly Anomaly[];
+  readonly adds: Invocation[];
+  /** The addition that was acknowledged first. */
+  acknowledged: Invocation | undefined;
+  /** The first completion that proved that the element exists: an acknowledgement or a read. */
+  proof: Moment | undefined;
+  /** The invocation of the latest read that lacked it after its proof, and the earliest such read that is marked final. */
+  missedBy: Moment | undefined;
+  lostIn: Invocation | undefined;
+  /** The first read that returned it while all of its additions could still fail. Later reads have no fewer sources. */
+  doubt: Invocation | undefined;
 }
 
-function collect({ operations, pairs, invocations }: History): Collected {
-  const elements = new Map<unknown, Element>();
-  const positions = new Map(operations.map((operation, position) => [operation, position]));
-  const returnOf = ({ invoke }: Invocation): number => pairs[positions.get(invoke)!]!;
-  const failed = new Set<unknown>();
-  for (const operation of invocations) {
-    if (!ADDITIONS.includes(operation.invoke.f)) continue;
-    const { value } = operation.invoke;
-    if (operation.outcome === 'fail') {
-      failed.add(identityOf(value));
-      continue;
+/** An element of a read that is wrong by itself. */
+interface WrongElement {
+  readonly kind: 'duplicate' | 'unexpected' | 'aborted-read';
+  readonly read: Invocation;
+  readonly value: unknown;
+}
+
+class SetCheck implements IncrementalCheck {
+  readonly #elements = new Map<unknown, Element>();
+  readonly #wrong: WrongElement[] = [];
+  #isLost = false;
+  #hasMarks = false;
+  #hasTimes = false;
+  #reads = 0;
+  #markedReads = 0;
+  /** Of the successful reads, the one that began last, and the invocation of the last marked one. */
+  #lastRead: Invocation | undefined;
+  #lastMarked = -1;
+
+  invoke(call: Invocation): (() => void) | undefined {
+    const { f, value, index, time } = call.invoke;
+    this.#hasTimes ||= time !== index;
+    if (f === 'read') {
+      this.#hasMarks ||= hasFinalMarks([call]);
+      return () => this.#completeRead(call);
     }
-    const isKnown = operation.outcome === 'ok';
-    elements.set(identityOf(value), {
-      value,
-      add: operation,
-      knownAt: isKnown ? returnOf(operation) : Infinity,
-      knownNanos: isKnown ? operation.completion!.time : 0,
-    });
+    if (f !== 'add' && f !== 'broadcast') return undefined;
+    const unproven = { acknowledged: undefined, proof: undefined, missedBy: undefined, lostIn: undefined };
+    const known = this.#elements.get(identityOf(value));
+    const element = known ?? { value, adds: [call], ...unproven, doubt: undefined };
+    if (known === undefined) this.#elements.set(identityOf(value), element);
+    else known.adds.push(call);
+    return () => this.#completeAddition(call, element);
   }
-  const reads: FullRead[] = [];
-  const anomalies: Anomaly[] = [];
-  for (const operation of invocations) {
-    if (operation.invoke.f !== 'read' || operation.outcome !== 'ok') continue;
-    const completion = operation.completion!;
-    const { value, index } = completion;
-    if (!Array.isArray(value))
-      throw new HistoryError(`${show(value)} is no list of elements`, { operation: index, field: 'value' });
-    const found = new Set(value.map(identityOf));
-    const told = `read (operation ${index}, client ${completion.process})`;
-    if (found.size < value.length) {
-      const twice = value.find(
-        (item, place) => value.findIndex((other) => identityOf(other) === identityOf(item)) < place,
-      );
-      anomalies.push({ kind: 'duplicate', message: `${told} has ${showValue(twice)} twice`, operations: [index] });
-    }
-    for (const item of value as readonly unknown[]) {
-      const element = elements.get(identityOf(item));
-      if (element === undefined) {
-        const isAborted = failed.has(identityOf(item));
-        const why = isAborted ? 'whose addition is recorded as failed' : 'which nobody added';
-        const message = `${told} has ${showValue(item)}, ${why}`;
-        anomalies.push({ kind: isAborted ? 'aborted-read' : 'unexpected', message, operations: [index] });
-      } else if (returnOf(operation) < element.knownAt) {
-        element.knownAt = returnOf(operation);
-        element.knownNanos = completion.time;
+
+  violation(): Violated | undefined {
+    // The last read of a history without marks is final only at the end.
+    return this.#wrong.length > 0 || this.#isLost ? ifViolated(this.end(true)) : undefined;
+  }
+
+  end(hasMarksElsewhere = false): Verdict {
+    const isMarked = this.#hasMarks || hasMarksElsewhere;
+    const unmarkedFinal = isMarked ? undefined : this.#lastRead;
+    const lastFinal = unmarkedFinal?.invoke.index ?? this.#lastMarked;
+    const lost = new Map<Invocation, Element[]>();
+    const counts = { checkedElements: 0, staleElements: 0, millisecondsUntilStable: 0 };
+    const added = { elements: 0, acknowledged: 0 };
+    for (const element of this.#elements.values()) {
+      const { adds, acknowledged, proof, missedBy, lostIn } = element;
+      if (adds.some(({ outcome }) => outcome !== 'fail')) added.elements++;
+      if (acknowledged !== undefined) added.acknowledged++;
+      if (proof === undefined || proof.index > lastFinal) continue;
+      counts.checkedElements++;
+      if (missedBy === undefined) continue;
+      const final = missedBy.index === unmarkedFinal?.invoke.index ? unmarkedFinal : lostIn;
+      if (final !== undefined) {
+        if (!lost.has(final)) lost.set(final, []);
+        lost.get(final)!.push(element);
+      } else {
+        counts.staleElements++;
+        const millis = Math.ceil((missedBy.time - proof.time) / NANOS_PER_MILLI);
+        if (this.#hasTimes) counts.millisecondsUntilStable = Math.max(counts.millisecondsUntilStable, millis);
       }
     }
-    reads.push({ operation, call: positions.get(operation.invoke)!, found });
+    const findings = new Findings();
+    for (const wrong of this.#wrong) findings.add(wrong.kind, () => describeWrong(wrong, this.#elements));
+    const finalReads = unmarkedFinal === undefined ? this.#markedReads : 1;
+    const verdict = verdictOf(
+      [...findings.all(), ...[...lost].map(([read, missing]) => describeLoss(read, missing))],
+      { ...added, reads: this.#reads, finalReads, ...counts },
+      added.acknowledged === 0
+        ? 'no add or broadcast was acknowledged'
+        : counts.checkedElements === 0
+          ? 'no final read succeeded after an acknowledged addition'
+          : undefined,
+    );
+    const hints = [
+      ...(findings.has('aborted-read') ? [HINT_ON_FAIL] : []),
+      ...(lost.size > 0 && !isMarked ? [HINT_ON_FINAL] : []),
+    ];
+    return verdict.verdict === 'violated' && hints.length > 0 ? { ...verdict, hints } : verdict;
   }
-  return { elements, reads, anomalies };
+
+  #completeAddition(add: Invocation, element: Element): void {
+    if (add.outcome === 'ok') {
+      element.acknowledged ??= add;
+      element.proof ??= resultOf(add);
+    }
+    const { doubt } = element;
+    element.doubt = undefined;
+    if (doubt !== undefined) this.#checkSource(doubt, element);
+  }
+
+  #completeRead(read: Invocation): void {
+    this.#hasMarks ||= hasFinalMarks([read]);
+    if (read.outcome !== 'ok') return;
+    const { invoke } = read;
+    const isFinal = isMarkedFinal(read);
+    this.#reads++;
+    if (invoke.index > (this.#lastRead?.invoke.index ?? -1)) this.#lastRead = read;
+    if (isFinal) this.#markedReads++;
+    if (isFinal) this.#lastMarked = Math.max(this.#lastMarked, invoke.index);
+    const found = this.#scan(read);
+    const start = momentOf(invoke);
+    for (const [identity, element] of this.#elements) {
+      if ((element.proof?.index ?? Infinity) > invoke.index || found.has(identity)) continue;
+      if (invoke.index > (element.missedBy?.index ?? -1)) element.missedBy = start;
+      if (isFinal && invoke.index < (element.lostIn?.invoke.index ?? Infinity)) element.lostIn = read;
+      this.#isLost ||= isFinal;
+    }
+  }
+
+  /** Checks what one read shows by itself, and returns the identities of its elements. */
+  #scan(read: Invocation): ReadonlySet<unknown> {
+    const found = new Set<unknown>();
+    const end = momentOf(resultOf(read));
+    for (const value of listOf(resultOf(read))) {
+      const identity = identityOf(value);
+      const element = this.#elements.get(identity);
+      if (found.has(identity)) this.#wrong.push({ kind: 'duplicate', read, value });
+      else if (element === undefined) this.#wrong.push({ kind: 'unexpected', read, value });
+      else if (element.acknowledged === undefined) {
+        element.proof ??= end;
+        this.#checkSource(read, element);
+      }
+      found.add(identity);
+    }
+    return found;
+  }
+
+  /** Checks that an addition which began before a read returned did not fail. */
+  #checkSource(read: Invocation, element: Element): void {
+    const end = resultOf(read).index;
+    const possible = element.adds.filter(({ invoke, outcome }) => invoke.index < end && outcome !== 'fail');
+    if (possible.length === 0) {
+      this.#wrong.push({ kind: 'aborted-read', read, value: element.value });
+      if (element.proof?.index === end) element.proof = element.missedBy = element.lostIn = undefined;
+    } else if (possible.every(({ completion }) => completion === undefined)) element.doubt ??= read;
+  }
 }
 
-function finalReads(reads: readonly FullRead[], { operations }: History): readonly FullRead[] {
-  const marked = reads.filter(
-    ({ operation }) => operation.completion?.['final?'] === true || operation.invoke['final?'] === true,
-  );
-  if (marked.length > 0) return marked;
-  const lastAddition = operations.findLastIndex(
-    ({ f, process }) => ADDITIONS.includes(f) && typeof process === 'number',
-  );
-  const last = new Map(
-    reads.filter(({ call }) => call > lastAddition).map((read) => [read.operation.invoke.process, read]),
-  );
-  return [...last.values()];
+function momentOf({ index, time, process, f }: Operation): Moment {
+  return { index, time, process, f };
 }
 
-function tellLost({ operation }: FullRead, missing: readonly Element[]): Anomaly {
-  const { index, process } = operation.completion!;
-  const [{ add }] = missing as readonly [Element];
-  const names = missing.slice(0, MOST_NAMED).map(({ value }) => showValue(value));
-  const rest = missing.length > names.length ? ` and ${missing.length - names.length} more` : '';
-  const since =
-    add?.outcome === 'ok'
-      ? `, although operation ${add.completion!.index} acknowledged ${missing.length === 1 ? 'it' : showValue(add.invoke.value)}`
-      : '';
+function describeWrong({ kind, read, value }: WrongElement, elements: ReadonlyMap<unknown, Element>): Sentence {
+  if (kind === 'duplicate') return sentence`${read} returned ${cite.value(value)} more than once.`;
+  const adds = elements.get(identityOf(value))?.adds;
+  if (adds === undefined) return describeUnexpected(read, value, elements);
+  if (kind === 'unexpected') return sentence`${read} returned ${cite.value(value)} before ${adds[0]!} began.`;
+  const add = adds.findLast(({ invoke }) => invoke.index < resultOf(read).index)!;
+  return sentence`${read} returned ${cite.value(value)}, although ${add} ${cite.outcome(add)}.`;
+}
+
+function describeUnexpected(read: Invocation, value: unknown, elements: ReadonlyMap<unknown, Element>): Sentence {
+  const alike = elements.get(identityOf(withOtherType(value)));
+  return alike === undefined
+    ? sentence`${read} returned ${cite.value(value)}, which no client added.`
+    : sentence`${read} returned ${cite.literal(value)}, which no client added; ${alike.acknowledged ?? alike.adds[0]!} differs only in its type.`;
+}
+
+function describeLoss(read: Invocation, missing: readonly Element[]): Anomaly {
+  const { value, acknowledged, proof } = missing[0]!;
+  const values = cite.list(
+    missing.map((element) => cite.value(element.value)),
+    MAX_LISTED,
+  );
+  const reason =
+    proof!.f === 'read'
+      ? sentence`an earlier read had returned ${cite.value(value)}${cite.entries(proof!)}`
+      : sentence`${acknowledged!} had been acknowledged${cite.entries(proof!)}`;
   return {
     kind: 'lost',
-    message: `${names.join(', ')}${rest} ${missing.length === 1 ? 'is' : 'are'} missing in the last read of client ${process} (operation ${index})${since}`,
-    operations: [...missing.slice(0, MOST_NAMED).flatMap(({ add: one }) => one?.completion?.index ?? []), index],
-    occurrences: [index],
+    ...sentence`${read} is a final read and is missing ${values}, although ${reason}.`,
+    occurrences: [resultOf(read).index],
   };
 }

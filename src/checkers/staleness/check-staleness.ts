@@ -1,99 +1,123 @@
-import { groupBy } from '../../group-by.ts';
-import type { History, Invocation } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.generated.ts';
-import { describeInvocation, indicesOf, showValue } from '../describe.ts';
-import { readAccesses } from '../sessions/accesses.ts';
-import { resultOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import { replacersAmong } from './bounded-staleness.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import type { History } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { withEvidence } from '../evidence.ts';
+import { Findings } from '../findings.ts';
+import type { Guarantee, Measure, Tradeoff } from '../guarantee.ts';
+import { type Verdict, verdictOf } from '../verdict.ts';
+import { findStaleReads, type StalenessBound, type StaleRead, type VersionOptions } from './stale-reads.ts';
 
-/**
- * How far a read may be behind: in time (Δ-atomicity: Golab, Li and Shah, PODC 2011), or in versions (k-atomicity: Aiyer,
- * Alvisi and Bazzi, DISC 2005).
- */
-export type StalenessBound = { readonly micros: number } | { readonly versions: number };
+export interface StalenessOptions extends VersionOptions {
+  readonly bound: StalenessBound;
+  /** The kind of anomaly to report. Default: `stale-beyond-bound`. */
+  readonly kind?: string | ((stale: StaleRead) => string);
+}
 
-/** A successful read, and the write of its value; undefined for the initial value. An absent key is as fresh as its last delete. */
-interface Read {
-  readonly read: Invocation;
-  readonly key: string;
-  readonly value: unknown;
-  readonly write: Invocation | undefined;
+const KIND = 'stale-beyond-bound';
+
+/** {@link checkStaleness} as a guarantee for a claim. */
+export function boundedStaleness(
+  options: VersionOptions & { readonly bound: { readonly micros: number } | { readonly versions: number } },
+): Guarantee {
+  const { bound } = options;
+  return {
+    name: 'bounded-staleness',
+    promise: 'Reads lag behind writes by no more than a fixed time or number of versions.',
+    evidence: 'black-box',
+    parameters: 'micros' in bound ? { maxStalenessMicros: bound.micros } : { maxStalenessVersions: bound.versions },
+    anomalies: { [KIND]: 'A read returned data that was staler than the bound allows.' },
+    check: (history) => checkStaleness(history, options),
+  };
 }
 
 /**
- * Checks bounded staleness of registers: reads, writes and deletes of a value, or of `[key, value]`. A write has taken effect once
- * it is acknowledged or read, and replaces those that had when it began; a value that nobody wrote counts as the initial
- * one. When a read begins, its value may have been replaced for at most so long, or so often. Of overlapping writes either
- * may win, but past a bound in time reads must agree on it. Sound but incomplete. O(n × (log n + versions)).
+ * Checks bounded staleness: when a read begins, its value may have been superseded for at most the given time, or by at
+ * most the given number of writes.
  *
- * @throws HistoryError if a value is written twice, because reads could not be attributed
+ * Unless values are versions, a write has taken effect once it is acknowledged or read, and a value that was never
+ * written counts as the initial one. Either of two concurrent writes may win, but once both are older than the bound,
+ * reads must agree on the winner. Sound but incomplete. Vacuous if no read began late enough after a write to exceed the
+ * bound.
+ *
+ * @throws HistoryError for an unknown operation, a repeated value, or a time bound on a history without times
+ * @throws RangeError for a negative bound or a fraction of a version
  */
-export function checkStaleness(history: History, bound: StalenessBound): Verdict {
-  const [times, nanos] = 'versions' in bound ? [bound.versions + 1, -Infinity] : [1, bound.micros * 1000];
-  const { writes, reads, effects } = readRegisters(history);
-  const endOf = (write: Invocation): number => effects.get(write)?.index ?? Infinity;
-  const isDue = (write: Invocation | undefined, { invoke }: Invocation): boolean =>
-    write !== undefined && endOf(write) < invoke.index && effects.get(write)!.time + nanos < invoke.time;
-  const replacers = new Map([...writes].map(([key, all]) => [key, replacersAmong(all, times, endOf)]));
-  /** For each key, the last correct read of a write that was due. */
-  const settled = new Map<string, Read>();
-  const exercised = { reads: reads.length, judgedReads: 0 };
-  const anomalies: Anomaly[] = [];
-  for (const current of reads) {
-    const { read, key, write } = current;
-    if (isDue(replacers.get(key)?.get(undefined), read)) exercised.judgedReads++;
-    const [by, rival] = [replacers.get(key)?.get(write), settled.get(key)];
-    if (by !== undefined && isDue(by, read)) {
-      const millis = Math.ceil((read.invoke.time - effects.get(by)!.time) / 1e6);
-      const why =
-        'versions' in bound
-          ? `it was at least ${times} ${times === 1 ? 'version' : 'versions'} behind since ${describeInvocation(by)}`
-          : `${describeInvocation(by)} had taken effect ${millis} ms before, and ${bound.micros / 1000} ms are allowed`;
-      anomalies.push(describeStale(current, by, why));
-    } else if (rival !== undefined && rival.write !== write && isDue(write, rival.read)) {
-      const why = `${describeInvocation(rival.read)} had returned ${showValue(rival.value)} when both writes were older than the bound`;
-      anomalies.push(describeStale(current, rival.read, why));
-    } else if (times === 1 && isDue(write, read)) settled.set(key, current);
-  }
+export function checkStaleness(history: History, options: StalenessOptions): Verdict {
+  const { bound, kind = KIND } = options;
+  validate(history, bound);
+  const { reads, checked, stale, unsettled } = findStaleReads(history, bound, options, 'read');
+  const findings = new Findings();
+  for (const found of stale)
+    findings.add(typeof kind === 'string' ? kind : kind(found), () => {
+      const text = sentence`${describe(history, found, options)}${describeBound(bound, found)}.`;
+      return withEvidence(text, found.source, found.missed);
+    });
+  for (const { read, source, earlier } of unsettled)
+    findings.add(typeof kind === 'string' ? kind : KIND, () =>
+      withEvidence(
+        sentence`${read.operation} returned ${cite.value(read.value)}, although ${earlier.operation} had returned ${cite.value(earlier.value)} when both writes were already older than the bound.`,
+        source,
+      ),
+    );
   return verdictOf(
-    anomalies,
-    exercised,
-    exercised.judgedReads === 0 ? 'no read came late enough to exceed the bound' : undefined,
+    findings.all(),
+    { reads, checkedReads: checked },
+    checked === 0 ? 'no read began late enough after a write to exceed the bound' : undefined,
   );
 }
 
-/** The writes by key, the reads, and for each write the first completion that shows its effect. */
-function readRegisters(history: History): {
-  readonly writes: ReadonlyMap<string, readonly Invocation[]>;
-  readonly reads: readonly Read[];
-  readonly effects: ReadonlyMap<Invocation, Operation>;
-} {
-  const accesses = readAccesses(history);
-  const reads: Read[] = [];
-  const effects = new Map<Invocation, Operation>();
-  for (const { operation, isRead, register: key, value, write, lastDelete } of accesses) {
-    if (operation.outcome !== 'ok') continue;
-    const result = resultOf(operation);
-    if (isRead) reads.push({ read: operation, key, value, write: write ?? lastDelete });
-    if (write !== undefined && result.index < (effects.get(write)?.index ?? Infinity)) effects.set(write, result);
+/** {@link measureStaleness} as a trade-off for a claim. */
+export function staleReads(options: VersionOptions | ((history: History) => VersionOptions) = {}): Tradeoff {
+  return {
+    name: 'stale-reads',
+    meaning: 'reads that miss an update acknowledged before they began, out of all reads after such an update',
+    measure: (history) => measureStaleness(history, typeof options === 'function' ? options(history) : options),
+  };
+}
+
+/**
+ * Counts the reads that miss a write that was acknowledged before they began.
+ *
+ * @param outOf the denominator: the reads after such a write, or all reads
+ */
+export function measureStaleness(
+  history: History,
+  options: VersionOptions,
+  outOf: 'checked' | 'reads' = 'checked',
+): Measure {
+  const { stale, [outOf]: of } = findStaleReads(history, { versions: 0 }, options, 'acknowledgement');
+  const [first] = stale;
+  const observed = new Set(stale.map(({ read }) => read.operation)).size;
+  return { observed, of, example: first && describe(history, first, options) };
+}
+
+function validate(history: History, bound: StalenessBound): void {
+  if ('versions' in bound) {
+    if (!Number.isInteger(bound.versions) || bound.versions < 0)
+      throw new RangeError(`invalid staleness bound: versions must be a non-negative integer, got ${bound.versions}`);
+  } else if (typeof bound.micros !== 'function' && !(bound.micros >= 0))
+    throw new RangeError(`invalid staleness bound: micros must be a non-negative number, got ${bound.micros}`);
+  else if (history.invocations.length > 0 && !history.hasTimes)
+    throw new HistoryError('the history has no times; give the staleness bound in versions');
+}
+
+function describe(history: History, stale: StaleRead, { versioned = false }: VersionOptions): Sentence {
+  const { read, source, missed, effect } = stale;
+  const { operation, value } = read;
+  const age = history.hasTimes ? sentence`${cite.duration((operation.invoke.time - effect.time) / 1000)} ` : sentence``;
+  if (versioned) {
+    const version = typeof value === 'number' ? sentence`returned version ${value} and ` : sentence``;
+    return sentence`${operation} ${version}did not reflect ${missed}, which was acknowledged ${age}before the read began`;
   }
-  const writes = groupBy(
-    accesses.filter(({ isRead }) => !isRead),
-    ({ register }) => register,
-  );
-  return {
-    writes: new Map([...writes].map(([key, all]) => [key, all.map(({ operation }) => operation)])),
-    reads: reads.sort((a, b) => a.read.invoke.index - b.read.invoke.index),
-    effects,
-  };
+  const origin = source === undefined && value !== null ? sentence`, which was never written` : sentence``;
+  return sentence`${operation} returned ${cite.value(value)}${origin}, although ${missed} had taken effect ${age}before the read began`;
 }
 
-function describeStale({ read, value, write }: Read, evidence: Invocation, why: string): Anomaly {
-  const origin = write === undefined && value !== null ? ', which no write had stored' : '';
-  return {
-    kind: 'stale-beyond-bound',
-    message: `${describeInvocation(read)} returned ${showValue(value)}${origin}, although ${why}.`,
-    operations: indicesOf(...(write === undefined ? [] : [write]), evidence, read),
-  };
+function describeBound(bound: StalenessBound, { read }: StaleRead): Sentence {
+  if ('micros' in bound) {
+    const micros = typeof bound.micros === 'number' ? bound.micros : bound.micros(read.operation);
+    return sentence`; the bound is ${cite.duration(micros)}`;
+  }
+  if (bound.versions === 0) return sentence``;
+  return sentence`; that put it at least ${cite.count(bound.versions + 1, 'version')} behind, and the bound is ${bound.versions}`;
 }

@@ -1,211 +1,189 @@
-import { isServedWell } from '../availability/asking.ts';
-import { type CartItem, readCartItems, readCartViews, readPuts, readSiblings } from '../carts/updates.ts';
-import { clientOf, readTopology } from '../cluster/topology.ts';
-import { firstDisruption } from '../cluster/first-disruption.ts';
-import { describeInvocation, indicesOf } from '../describe.ts';
-import type { Guarantee, Measure, Tradeoff } from '../guarantee.ts';
-import { verdictOf } from '../verdict.ts';
-import { fieldsOf, pairOf, resultOf } from '../values.ts';
+import { partitionPoint } from '../../binary-search.ts';
 import { groupBy } from '../../group-by.ts';
-import { canonicalText } from '../../history/canonical.ts';
+import { identityOf } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { partitionPoint } from '../../binary-search.ts';
+import { type Access, type Entry, type KeyOperations, readAccesses, REGISTER_OPERATIONS } from '../accesses.ts';
+import { traceAccesses } from '../reads-from.ts';
+import { invalidValue, resultOf } from '../values.ts';
 
-/** Reads that are not linearizable with earlier updates, which an eventually consistent store allows. */
-export const STALE_READS: Tradeoff = {
-  name: 'stale-reads',
-  meaning: 'reads that miss an update acknowledged before they began, out of all reads that had one to show',
-  measure: (history) => measure(history.view(lookForUpdates)),
-};
+/**
+ * How far a read may lag: in time (Δ-atomicity: Golab, Li and Shah, PODC 2011), or in versions (k-atomicity: Aiyer,
+ * Alvisi and Bazzi, DISC 2005). A function gives each read its own time; `Infinity` exempts the read.
+ */
+export type StalenessBound =
+  { readonly micros: number | ((read: Invocation) => number) } | { readonly versions: number };
 
-/** Violations of read-your-writes, a session guarantee (Terry et al., 1994). */
-export const STALE_OWN_READS: Tradeoff = {
-  name: 'stale-own-reads',
-  meaning: 'reads that miss an acknowledged update by the same client, out of all reads that had one to show',
-  measure: measureStaleOwnReads,
-};
-
-/** The guarantee that R + W > N provides while every quorum consists of owners of the key. */
-export const READ_YOUR_WRITES: Guarantee = {
-  name: 'read-your-writes',
-  promise: 'As long as nothing has failed, a client reads its own acknowledged updates.',
-  anomalies: {
-    'missed-own-update': 'A client read without an update of its own, although nothing had failed yet.',
-  },
-  check(history) {
-    const disruptedAt = firstDisruption(history);
-    const looks = history
-      .view(lookForOwnUpdates)
-      .filter(({ read }) => (read.completion?.index ?? Infinity) < disruptedAt);
-    const bound = looks.filter(({ due }) => due.length > 0);
-    const anomalies = bound.filter(isStale).map((look) => ({
-      kind: 'missed-own-update',
-      message: `${describe(look)}, although both are of one client and nothing had failed yet.`,
-      operations: indicesOf(look.read, ...look.due.filter(({ isSeen }) => !isSeen).map(({ update }) => update)),
-    }));
-    const exercised = { readsInCalm: looks.length, withOwnUpdates: bound.length };
-    if (bound.length === 0)
-      return { verdict: 'vacuous', exercised, reason: 'no client read after an update of its own' };
-    return verdictOf(anomalies, exercised);
-  },
-};
-
-function measureStaleOwnReads(history: History): Measure {
-  return measure(history.view(lookForOwnUpdates));
-}
-
-function lookForOwnUpdates(history: History): readonly ComparedRead[] {
-  const topology = readTopology(history);
-  const sessionOf = ({ invoke }: Invocation): number | string =>
-    topology === undefined ? invoke.process : clientOf(topology, invoke.process);
-  return history.view(lookForUpdates).map(({ read, due }) => ({
-    read,
-    due: due.filter(({ update }) => sessionOf(update) === sessionOf(read)),
-  }));
-}
-
-function measure(looks: readonly ComparedRead[]): Measure {
-  const bound = looks.filter(({ due }) => due.length > 0);
-  const stale = bound.filter(isStale);
-  return { observed: stale.length, of: bound.length, example: stale[0] === undefined ? undefined : describe(stale[0]) };
-}
-
-function isStale({ due }: ComparedRead): boolean {
-  return due.some(({ isSeen }) => !isSeen);
-}
-
-function describe({ read, due }: ComparedRead): string {
-  const missed = due.find(({ isSeen }) => !isSeen)?.update;
-  const what = missed === undefined ? 'an update' : describeInvocation(missed);
-  return `${describeInvocation(read)} misses ${what}, acknowledged before it began (operation ${missed?.completion?.index})`;
-}
-
-/** A read, and the acknowledged updates that a read of the newest state would return. */
-interface ComparedRead {
-  readonly read: Invocation;
-  readonly due: readonly { readonly update: Invocation; readonly isSeen: boolean }[];
+/** How to interpret the reads and writes of a history. */
+export interface VersionOptions {
+  /** Default: `read`, `get`, `write`, `put`, `cas` and `delete` of a value or of `[key, value]`. */
+  readonly operations?: KeyOperations;
+  /**
+   * By default, written values must be unique per key, and a write is newer than those that took effect before it began.
+   * If `versioned`, each value is a version and higher is newer: a number, or a boolean (see {@link visibility}), with
+   * null below all others.
+   */
+  readonly versioned?: boolean;
 }
 
 /**
- * Finds for every successful read the updates that a fresh read must return: acknowledged before the read began, and
- * not undone before it completed.
+ * For `versioned` checks of sets, feeds and other data without version numbers: whether a read shows the effect of a
+ * write. The accessor of the write itself returns `visibility(write)`.
  */
-function lookForUpdates(history: History): readonly ComparedRead[] {
-  return [
-    ...lookIntoCarts(history),
-    ...lookIntoSiblings(history),
-    ...lookIntoRegisters(history),
-    ...lookIntoHomePages(history),
-  ];
+export function visibility(write: Invocation, isVisible = true): Entry {
+  return { key: write.invoke.index, value: isVisible };
 }
 
-/** Sweeps over the reads, and keeps only the items that a cart may still owe. */
-function lookIntoCarts(history: History): readonly ComparedRead[] {
-  const coming = [...readCartItems(history).values()]
-    .filter(({ add }) => add.outcome === 'ok')
-    .sort((a, b) => b.add.invoke.index - a.add.invoke.index);
-  const carts = new Map<string, Set<CartItem>>();
-  return readCartViews(history.of('cart')).map(({ cart, items, read }) => {
-    while ((coming.at(-1)?.add.invoke.index ?? Infinity) < read.invoke.index) {
-      const added = coming.pop()!;
-      carts.set(added.cart, (carts.get(added.cart) ?? new Set<CartItem>()).add(added));
-    }
-    const held = carts.get(cart) ?? new Set<CartItem>();
-    for (const item of held) if ((item.removes[0]?.invoke.index ?? Infinity) < read.invoke.index) held.delete(item);
-    const seen = new Set(items);
-    const due = [...held].filter(
-      ({ add, removes: [remove] }) => isAcknowledgedBefore(add, read) && !(remove && mayPrecede(remove, read)),
-    );
-    return { read, due: due.map(({ add, item }) => ({ update: add, isSeen: seen.has(item) })) };
-  });
+/** A read that exceeds the bound. */
+export interface StaleRead {
+  readonly read: Access;
+  /** The write of the returned value. Undefined for the initial value, and if values are versions. */
+  readonly source: Invocation | undefined;
+  /** The write that put the read beyond the bound, and the first completion that shows its effect. */
+  readonly missed: Invocation;
+  readonly effect: Operation;
 }
 
-function lookIntoSiblings(history: History): readonly ComparedRead[] {
-  const lastBefore = lastWrites(readPuts(history));
-  return readSiblings(history.of('get')).map(({ key, siblings, operation: read }) => {
-    const last = lastBefore(key, read);
-    if (last === undefined || last.isDeletion) return { read, due: [] };
-    return { read, due: [{ update: last.operation, isSeen: siblings.includes(last.value) }] };
-  });
+/** Two reads that disagree on which of two concurrent writes won, although both writes were older than the bound. */
+export interface UnsettledRead {
+  readonly read: Access;
+  readonly source: Invocation;
+  readonly earlier: Access;
 }
 
-function lookIntoRegisters(history: History): readonly ComparedRead[] {
-  // Without writes of registers, deletes are those of siblings.
-  if (history.of('write', 'cas').length === 0) return [];
-  const writes = groupBy(
-    history
-      .of('write', 'cas', 'delete')
-      .filter(({ outcome }) => outcome !== 'fail')
-      .map((operation) => ({ operation, pair: textsOf(operation.invoke) })),
-    ({ pair }) => pair[0],
-  );
-  const lastBefore = lastWrites(writes);
-  const reads = history.of('read', 'get').filter(({ outcome }) => outcome === 'ok');
-  return reads.map((read) => {
-    const [key, found] = textsOf(resultOf(read));
-    const last = lastBefore(key, read);
-    return { read, due: last === undefined ? [] : [{ update: last.operation, isSeen: last.pair[1] === found }] };
-  });
+export interface StaleReads {
+  /** The number of read operations, and of those that began late enough after a write to exceed the bound. */
+  readonly reads: number;
+  readonly checked: number;
+  /** In the order of the reads' invocations. */
+  readonly stale: readonly StaleRead[];
+  readonly unsettled: readonly UnsettledRead[];
 }
 
-/** A personal home page must have the title that its profile played last. A degraded one has read no profile. */
-function lookIntoHomePages(history: History): readonly ComparedRead[] {
-  const plays = groupBy(
-    history.of('play').flatMap((operation) => (operation.outcome === 'fail' ? [] : { operation })),
-    ({ operation }) => String(fieldsOf(operation.invoke, '{ profile, title }')['profile']),
-  );
-  const lastBefore = lastWrites(plays);
-  const pages = history.of('browse').filter(isServedWell);
-  return pages.map((read) => {
-    const { profile, titles } = fieldsOf(resultOf(read), '{ profile, titles }');
-    const update = lastBefore(String(profile), read)?.operation;
-    if (update === undefined) return { read, due: [] };
-    const { title } = fieldsOf(update.invoke, '{ profile, title }');
-    return { read, due: [{ update, isSeen: Array.isArray(titles) && titles.includes(title) }] };
-  });
+/** A write supersedes every version below its rank. */
+interface RankedWrite {
+  readonly key: unknown;
+  readonly rank: number;
+  readonly write: Invocation;
+  readonly effect: Operation;
 }
 
-/** The key, and the value that was written or read. A `cas` has `[old, new]`; a `get` returns a list. */
-function textsOf(operation: Operation): readonly [key: string, value: string] {
-  const [key, held] = pairOf(operation);
-  const isList = (operation.f === 'cas' || operation.f === 'get') && Array.isArray(held);
-  return [canonicalText(key), canonicalText(isList ? (held.at(-1) ?? null) : held)];
+interface RankedRead {
+  readonly key: unknown;
+  readonly rank: number;
+  readonly read: Access;
+  readonly source: Invocation | undefined;
+}
+
+interface Ranked {
+  readonly writes: readonly RankedWrite[];
+  readonly reads: readonly RankedRead[];
+  /** For each write that certainly took effect, the first completion that shows it. Empty if values are versions. */
+  readonly effects: ReadonlyMap<Invocation, Operation>;
 }
 
 /**
- * Finds the write of a key that a read must return. It can only be the last one to begin before the read ends, and only if
- * all earlier ones were acknowledged before it, and itself before the read. O(log writes) for a read.
+ * Finds the reads that exceed a bound. O(n × (log n + versions)).
+ *
+ * @param effectBy whether a write counts from its acknowledgement only, or already when a read returns its value
+ * @throws HistoryError for an unknown operation, a repeated value, or an invalid version
  */
-function lastWrites<Write extends { readonly operation: Invocation }>(
-  byKey: ReadonlyMap<string, readonly Write[]>,
-): (key: string, read: Invocation) => Write | undefined {
-  const unrivalled = new Set<Write>();
-  for (const writes of byKey.values()) {
-    let settledAt = -Infinity;
-    for (const write of writes) {
-      const { operation } = write;
-      if (settledAt < operation.invoke.index) unrivalled.add(write);
-      settledAt = Math.max(settledAt, operation.outcome === 'ok' ? resultOf(operation).index : Infinity);
+export function findStaleReads(
+  history: History,
+  bound: StalenessBound,
+  { operations = REGISTER_OPERATIONS, versioned = false }: VersionOptions,
+  effectBy: 'acknowledgement' | 'read',
+): StaleReads {
+  const { writes, reads, effects } = versioned
+    ? rankByVersion(history, operations)
+    : rankByRealTime(history, operations, effectBy === 'read');
+  const [versions, micros] = 'versions' in bound ? [bound.versions, -Infinity] : [0, bound.micros];
+  const byKey = groupBy(writes, ({ key }) => key);
+  const floors = new Map([...byKey].map(([key, all]) => [key, floorsOf(all, versions)]));
+  /** For each key, the last read that was within the bound and returned a write older than the bound. */
+  const settled = new Map<unknown, RankedRead>();
+  const found = { reads: 0, checked: 0, stale: [] as StaleRead[], unsettled: [] as UnsettledRead[] };
+  const deadlineOf = ({ operation }: Access): number =>
+    operation.invoke.time - 1000 * (typeof micros === 'number' ? micros : micros(operation));
+  let [last, lastChecked]: (Invocation | undefined)[] = [];
+  let deadline = 0;
+  for (const current of reads) {
+    const { key, rank, read, source } = current;
+    if (read.operation !== last) [last, deadline, found.reads] = [read.operation, deadlineOf(read), found.reads + 1];
+    const steps = floors.get(key);
+    if (steps === undefined || !isDue(steps[0]?.effect, read, deadline)) continue;
+    if (last !== lastChecked) [lastChecked, found.checked] = [last, found.checked + 1];
+    const step = steps[partitionPoint(0, steps.length, (i) => steps[i]!.rank <= rank)];
+    if (step !== undefined && isDue(step.effect, read, deadline))
+      found.stale.push({ read, source, missed: step.write, effect: step.effect });
+    else if (source !== undefined && versions === 0) {
+      const [earlier, effect] = [settled.get(key), effects.get(source)];
+      if (earlier !== undefined && earlier.source !== source && isDue(effect, earlier.read, deadlineOf(earlier.read)))
+        found.unsettled.push({ read, source, earlier: earlier.read });
+      else if (isDue(effect, read, deadline)) settled.set(key, current);
     }
   }
-  return (key, read) => {
-    const writes = byKey.get(key) ?? [];
-    const last = writes[countPreceding(writes, read) - 1];
-    return last !== undefined && unrivalled.has(last) && isAcknowledgedBefore(last.operation, read) ? last : undefined;
+  return found;
+}
+
+function isDue(effect: Operation | undefined, { operation }: Access, deadline: number): boolean {
+  return effect !== undefined && effect.index < operation.invoke.index && effect.time < deadline;
+}
+
+/**
+ * The lowest rank that a read may return, as a rising step function over the history: each step has the write whose
+ * effect raised it. The floor is the highest rank that more than `versions` writes have reached.
+ */
+function floorsOf(writes: readonly RankedWrite[], versions: number): readonly RankedWrite[] {
+  const highest: number[] = [];
+  const steps: RankedWrite[] = [];
+  for (const write of writes.toSorted((a, b) => a.effect.index - b.effect.index)) {
+    const position = partitionPoint(0, highest.length, (i) => highest[i]! >= write.rank);
+    highest.splice(position, 0, write.rank);
+    if (highest.length > versions + 1) highest.pop();
+    const rank = highest[versions] ?? -Infinity;
+    if (rank > (steps.at(-1)?.rank ?? -Infinity)) steps.push(rank === write.rank ? write : { ...write, rank });
+  }
+  return steps;
+}
+
+function rankByVersion(history: History, operations: KeyOperations): Ranked {
+  const { reads, writes } = readAccesses(history, operations);
+  const rankOf = ({ value, operation }: Access): number => {
+    if (value === null) return -Infinity;
+    if (typeof value === 'boolean' || (typeof value === 'number' && !Number.isNaN(value))) return Number(value);
+    throw invalidValue(resultOf(operation), 'a version: a number, a boolean or null');
+  };
+  return {
+    writes: writes
+      .filter(({ operation }) => operation.outcome === 'ok')
+      .map((access) => {
+        const { key, operation: write } = access;
+        return { key: identityOf(key), rank: rankOf(access), write, effect: resultOf(write) };
+      }),
+    reads: reads.map((read) => ({ key: identityOf(read.key), rank: rankOf(read), read, source: undefined })),
+    effects: new Map(),
   };
 }
 
-/** The number of updates that may precede a read. They must be in the order of their invocations. */
-export function countPreceding(updates: readonly { readonly operation: Invocation }[], read: Invocation): number {
-  return partitionPoint(0, updates.length, (nth) => mayPrecede(updates[nth]!.operation, read));
-}
-
-export function isAcknowledgedBefore({ outcome, completion }: Invocation, { invoke }: Invocation): boolean {
-  return outcome === 'ok' && completion !== undefined && completion.index < invoke.index;
-}
-
-/** Whether an update may have taken effect before a read completed. */
-export function mayPrecede({ invoke }: Invocation, { completion }: Invocation): boolean {
-  return invoke.index < (completion?.index ?? Infinity);
+/** A write ranks by its invocation, and the value that a read returned by the index at which it had taken effect. */
+function rankByRealTime(history: History, operations: KeyOperations, countReads: boolean): Ranked {
+  const accesses = traceAccesses(history, operations);
+  const effects = new Map<Invocation, Operation>();
+  for (const { operation, isRead, write } of accesses) {
+    if (operation.outcome !== 'ok' || write === undefined || (isRead && !countReads)) continue;
+    const result = resultOf(operation);
+    if (result.index < (effects.get(write)?.index ?? Infinity)) effects.set(write, result);
+  }
+  const [writes, reads]: [RankedWrite[], RankedRead[]] = [[], []];
+  for (const access of accesses) {
+    const { operation, register: key, isRead } = access;
+    const source = access.write ?? access.lastDelete;
+    const effect = source && effects.get(source);
+    if (isRead)
+      reads.push({ key, rank: source === undefined ? -1 : (effect?.index ?? Infinity), read: access, source });
+    else if (effect !== undefined) writes.push({ key, rank: operation.invoke.index, write: operation, effect });
+  }
+  reads.sort((a, b) => a.read.operation.invoke.index - b.read.operation.invoke.index);
+  return { writes, reads, effects };
 }

@@ -19,7 +19,7 @@ import {
 import { type Exercised, type Holds, type Verdict, verdictOf } from '../verdict.ts';
 import type { History } from '../../history/history.ts';
 
-const MUTE = 'no acknowledged transaction has a commitTimestamp or a readTimestamp';
+const NO_TIMESTAMPS = 'no acknowledged transaction has a commitTimestamp or a readTimestamp';
 
 /**
  * Checks serializability or snapshot isolation, including their session and real-time forms, of transactions that
@@ -41,7 +41,7 @@ export function checkTimestamps(history: History, options: { readonly level: str
   const operations = readTimestamped(history, new Set());
   const exercised = countExercised(operations);
   if (exercised['commits'] === 0 && exercised['snapshots'] === 0)
-    return { verdict: 'vacuous', exercised, reason: MUTE };
+    return { verdict: 'vacuous', exercised, reason: NO_TIMESTAMPS };
   const findings = new Findings();
   const floors = floorsOf(operations, new Floors(level.order));
   const sweep = new TimestampSweep(level, new Writers(operations), ({ number }) => floors[number]!, findings);
@@ -50,7 +50,11 @@ export function checkTimestamps(history: History, options: { readonly level: str
   for (const event of events) sweep.take(event);
   const verdict = verdictOf(findings.all(), exercised);
   if (verdict.verdict === 'holds') return { ...verdict, ...placed(level) };
-  return { ...verdict, levels: { asked: level.name, strongest: [], refuted: [level.name] }, assumed: ['timestamps'] };
+  return {
+    ...verdict,
+    levels: { requested: level.name, strongest: [], refuted: [level.name] },
+    assumed: ['timestamps'],
+  };
 }
 
 /**
@@ -62,12 +66,12 @@ export function checkTimestamps(history: History, options: { readonly level: str
 export function quickVerdict(columns: TimestampedColumns, level: TimestampLevel): Verdict | undefined {
   const { commits = 0, strongReads = 0, unknownOutcomes = 0, reads = 0, keys = 0 } = columns.exercised;
   const exercised = { commits, snapshots: strongReads, unknownOutcomes, reads, keys };
-  if (columns.count === 0) return { verdict: 'vacuous', exercised, reason: MUTE };
+  if (columns.count === 0) return { verdict: 'vacuous', exercised, reason: NO_TIMESTAMPS };
   return isPlainlyConsistent(columns) ? { verdict: 'holds', exercised, ...placed(level) } : undefined;
 }
 
 function placed({ name }: TimestampLevel): Pick<Holds, 'levels' | 'assumed'> {
-  return { levels: { asked: name, strongest: [name], refuted: [] }, assumed: ['timestamps'] };
+  return { levels: { requested: name, strongest: [name], refuted: [] }, assumed: ['timestamps'] };
 }
 
 function floorsOf(operations: readonly TimestampedOperation[], floors: Floors): readonly Floor[] {

@@ -1,12 +1,12 @@
 import {
   accessesOf,
-  indexOf,
   introduce,
   type TimestampedOperation,
   TimestampScale,
   type WriterIndex,
 } from '../external-consistency/timestamped.ts';
 import { identityOf } from '../../history/canonical.ts';
+import { sentence } from '../../text/sentence.ts';
 import type { Integer } from '../integer.ts';
 import {
   compareEvents,
@@ -27,10 +27,11 @@ type Mutable<Type> = { -readonly [Field in keyof Type]: Type[Field] };
 type Pending = Mutable<TimestampedOperation>;
 
 /**
- * An online version of `checkTimestamps`. The caller pushes operations as they happen, and promises by a watermark that
- * no transaction with a lower timestamp will complete. The monitor then reports anomalies up to the watermark. It
+ * An online version of `checkTimestamps`. The caller pushes operations as they happen, and uses a watermark to declare
+ * that no transaction with a lower timestamp will complete. The monitor then reports anomalies up to the watermark. It
  * stores operations that are pending or above the watermark, the newest version of each register, and the elements of
- * each list. It cannot tell a stale value from one that was never written; both are reported as `missing-commit`.
+ * each list. It cannot distinguish a stale value from one that was never written; both are reported as
+ * `missing-commit`.
  */
 export class TimestampMonitor {
   readonly #level: TimestampLevel;
@@ -132,16 +133,12 @@ export class TimestampMonitor {
     const late = events.find(({ at }) => at <= this.#watermark);
     if (late !== undefined)
       throw new HistoryError(
-        `${this.#scale.show(late.at)} is not above the watermark of ${this.#scale.show(this.#watermark)}`,
+        `timestamp ${this.#scale.restore(late.at)} is not above the watermark ${this.#scale.restore(this.#watermark)}`,
         {
           operation: position,
         },
       );
-    if (this.#sweep.unknown.seen(pending) !== undefined)
-      this.#report('future-commit', () => ({
-        message: `${introduce(pending)} was read by a transaction at or below ${this.#scale.show(this.#watermark)}`,
-        operations: [indexOf(pending)],
-      }));
+    if (this.#sweep.unknown.seen(pending) !== undefined) this.#reportEarlyRead('future-commit', pending);
     for (const event of events) this.#events.push(event);
     this.#floors.complete(pending);
   }
@@ -150,11 +147,15 @@ export class TimestampMonitor {
     pending.outcome = 'fail';
     this.#floorOf.delete(pending);
     for (const [f, key, value] of pending.accesses) if (f !== 'r') this.#writers.forget(key, value);
-    if (this.#sweep.unknown.seen(pending) === undefined) return;
-    this.#report('aborted-read', () => ({
-      message: `${introduce(pending)} was read by a transaction at or below ${this.#scale.show(this.#watermark)}`,
-      operations: [indexOf(pending)],
-    }));
+    if (this.#sweep.unknown.seen(pending) !== undefined) this.#reportEarlyRead('aborted-read', pending);
+  }
+
+  #reportEarlyRead(kind: string, writer: Pending): void {
+    this.#report(
+      kind,
+      () =>
+        sentence`a write of ${introduce(writer)} was read at or below timestamp ${this.#scale.cite(this.#watermark)}`,
+    );
   }
 
   #report(kind: string, witness: () => Omit<Anomaly, 'kind'>): void {

@@ -1,17 +1,12 @@
-import { show } from '../isolation/describe.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 import type { ReadContext } from '../external-consistency/compare-reads.ts';
-import { Sweep, UnknownCommits } from '../external-consistency/sweep.ts';
+import { Sweep } from '../external-consistency/sweep.ts';
 import { indexOf, introduce, name, type TimestampedOperation } from '../external-consistency/timestamped.ts';
 import { identityOf } from '../../history/canonical.ts';
-import {
-  baseOf,
-  IsolationError,
-  type IsolationLevel,
-  orderOf,
-  parseLevel,
-  type RespectedOrder,
-} from '../isolation/level.ts';
+import { baseOf, IsolationError, type IsolationLevel, orderOf, parseLevel } from '../isolation/level.ts';
 import { HistoryError } from '../../history/history-error.ts';
+import type { RespectedOrder } from '../isolation/cycle-search.ts';
+import { UnknownCommits } from '../external-consistency/key-state.ts';
 
 /** An isolation level that timestamps can decide: its base level, and the additional order that it respects. */
 export interface TimestampLevel {
@@ -26,7 +21,7 @@ export function parseTimestampLevel(given: string): TimestampLevel {
   const base = baseOf(name);
   if ((base !== 'serializable' && base !== 'snapshot-isolation') || name === 'repeatable-read')
     throw new IsolationError(
-      `timestamps can't decide ${name}; they decide serializable and snapshot-isolation with their strict, strong and strong-session forms`,
+      `timestamps cannot check ${name}; they support serializable and snapshot-isolation with their strict, strong and strong-session forms`,
     );
   return { name, base, order: orderOf(name) };
 }
@@ -49,7 +44,7 @@ export function eventsOf(operation: TimestampedOperation, { base }: TimestampLev
   if (kind !== 'read-write') return [{ at: timestamp, what: 'read', operation }];
   if (base === 'serializable') return [{ at: timestamp, what: 'both', operation }];
   if (Number.isNaN(start))
-    throw new HistoryError('has none; snapshot isolation is decided by startTimestamp and commitTimestamp', {
+    throw new HistoryError('is missing; snapshot isolation needs both startTimestamp and commitTimestamp', {
       operation: operation.completedAt,
       field: 'startTimestamp',
     });
@@ -160,10 +155,10 @@ export class TimestampSweep {
     const { timestamp, by } = this.#floorOf(operation);
     const isSnapshot = this.#level.base === 'snapshot-isolation' || operation.kind !== 'read-write';
     if (by === undefined || timestamp < at || (isSnapshot && timestamp === at)) return;
-    const reads = `${isSnapshot ? 'read' : 'committed'} at ${operation.scale.show(at)}`;
-    const follows = this.#level.order === 'session' ? 'follows in the session of' : 'was invoked after';
+    const action = isSnapshot ? sentence`read` : sentence`committed`;
+    const session = this.#level.order === 'session' ? sentence` on the same client` : sentence``;
     this.#findings.add('stale-order', () => ({
-      message: `${introduce(operation)} ${follows} ${introduce(by)}, which committed at ${by.scale.show(timestamp)}, yet ${reads}`,
+      ...sentence`${introduce(operation)} began${session} after ${introduce(by)} had completed, but ${action} at ${operation.scale.cite(at)}, which is not after that commit`,
       operations: [indexOf(by), indexOf(operation)],
     }));
   }
@@ -173,12 +168,9 @@ export class TimestampSweep {
    * committer wins).
    */
   #checkConflicts(operation: TimestampedOperation): void {
-    const { start, timestamp, accesses, scale } = operation;
+    const { start, timestamp, accesses } = operation;
     if (start > timestamp)
-      this.#findings.add('start-after-commit', () => ({
-        message: `${introduce(operation)} started at ${scale.show(start)}, after its own commit`,
-        operations: [indexOf(operation)],
-      }));
+      this.#findings.add('start-after-commit', () => sentence`${introduce(operation)} started after its own commit`);
     const checked = new Set<unknown>();
     for (const [f, key] of accesses) {
       if (f === 'r' || checked.has(identityOf(key))) continue;
@@ -186,9 +178,7 @@ export class TimestampSweep {
       const other = this.#sweep.stateOf(key).newestAcknowledged;
       if (other === undefined || other === operation || other.timestamp <= start) continue;
       this.#findings.add('lost-update', () => ({
-        message:
-          `${introduce(operation)} started at ${scale.show(start)} and wrote key ${show(key)}, as did ${introduce(other)} in between: under snapshot ` +
-          `isolation ${name(operation)} had to abort`,
+        ...sentence`${introduce(operation)} wrote key ${cite.key(key)}, which ${introduce(other)} had committed since it started; snapshot isolation requires ${name(operation)} to abort`,
         operations: [indexOf(other), indexOf(operation)],
       }));
     }

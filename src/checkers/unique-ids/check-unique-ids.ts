@@ -1,52 +1,56 @@
-import { showKey } from '../describe.ts';
 import { identityOf } from '../../history/canonical.ts';
+import type { Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { resultOf } from '../values.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
-import type { History, Invocation } from '../../history/history.ts';
+import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
 
-const MOST_NAMED = 5;
+const MAX_LISTED = 5;
 
-/**
- * Checks that no two `generate` operations returned the same id (Jepsen's and Maelstrom's workload `unique-ids`).
- * O(n).
- */
-export function checkUniqueIds(history: History): Verdict {
+/** No two `generate` operations return the same id: Jepsen's and Maelstrom's `unique-ids`. O(n). */
+export const UNIQUE_IDS: Guarantee = {
+  name: 'unique-ids',
+  promise: 'No id is issued twice.',
+  evidence: 'black-box',
+  anomalies: { 'repeated-id': 'The same id was issued more than once.' },
+  ...checkedOnline('every id, with the operation that returned it', startCheck),
+};
+
+function startCheck(): IncrementalCheck {
   const byId = new Map<unknown, Invocation[]>();
+  const repeated: Invocation[][] = [];
   let generated = 0;
-  for (const operation of history.invocations) {
-    if (operation.invoke.f !== 'generate' || operation.outcome !== 'ok') continue;
+  const complete = (call: Invocation): void => {
+    if (call.outcome !== 'ok') return;
     generated++;
-    const identity = identityOf(operation.completion!.value);
-    const same = byId.get(identity);
-    if (same === undefined) byId.set(identity, [operation]);
-    else same.push(operation);
-  }
-  const repeated = [...byId.values()].filter(({ length }) => length > 1);
-  const exercised = { generated, ids: byId.size };
-  return verdictOf(
-    tellRepeated(repeated),
-    exercised,
-    generated < 2 ? 'fewer than two ids were generated, so none could be repeated' : undefined,
-  );
+    const id = identityOf(resultOf(call).value);
+    const calls = byId.get(id);
+    if (calls === undefined) byId.set(id, [call]);
+    else if (calls.push(call) === 2) repeated.push(calls);
+  };
+  const end = (): Verdict =>
+    verdictOf(
+      repeated.length === 0 ? [] : [describeRepeated(repeated)],
+      { generated, ids: byId.size },
+      generated < 2 ? 'fewer than two ids were generated' : undefined,
+    );
+  return {
+    invoke: (call) => (call.invoke.f === 'generate' ? () => complete(call) : undefined),
+    violation: () => (repeated.length === 0 ? undefined : ifViolated(end())),
+    end,
+  };
 }
 
-function tellRepeated(repeated: readonly (readonly Invocation[])[]): readonly Anomaly[] {
-  const [first] = repeated;
-  if (first === undefined) return [];
-  const names = repeated.slice(0, MOST_NAMED).map(([one]) => showKey(one!.completion!.value));
-  const who = first
-    .slice(0, MOST_NAMED)
-    .map(({ completion }) => `client ${completion!.process} (operation ${completion!.index})`);
-  const others =
-    repeated.length === 1
-      ? ''
-      : `; ${repeated.length} ids in all: ${names.join(', ')}${repeated.length > names.length ? ' …' : ''}`;
-  return [
-    {
-      kind: 'repeated-id',
-      message: `${names[0]} was given out ${first.length} times, to ${who.join(' and ')}${others}`,
-      operations: first.map(({ completion }) => completion!.index),
-      count: repeated.length,
-      occurrences: repeated.map(([, again]) => again!.completion!.index).sort((a, b) => a - b),
-    },
-  ];
+function describeRepeated(repeated: readonly (readonly Invocation[])[]): Anomaly {
+  const [id, ...others] = repeated.map(([operation]) => cite.key(resultOf(operation!).value));
+  const results = repeated[0]!.map(resultOf);
+  const clients = results.map((result) => sentence`${cite.client(result.process)}${cite.entries(result)}`);
+  const rest = others.length === 0 ? sentence`` : sentence` Also repeated: ${cite.list(others, MAX_LISTED)}.`;
+  return {
+    kind: 'repeated-id',
+    ...sentence`The id ${id!} was issued ${cite.count(results.length, 'time')}, to ${cite.list(clients, MAX_LISTED)}.${rest}`,
+    count: repeated.length,
+    occurrences: repeated.map(([, again]) => resultOf(again!).index).sort((a, b) => a - b),
+  };
 }

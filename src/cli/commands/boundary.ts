@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { groupBy } from '../../group-by.ts';
-import { defaultSystems, systemNamed } from '../../models/registry.ts';
 import { type BoundaryRow, isAsClaimed, measureBoundary } from '../../search/boundary.ts';
 import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
-import { MOST_OPERATIONS } from '../../search/setting.ts';
+import { MAX_OPERATIONS } from '../../search/setting.ts';
 import type { Terminal } from '../terminal.ts';
+import { type LoadCatalog, selectSystems } from '../../search/catalog.ts';
 
 interface BoundaryOptions {
   readonly seeds: string;
@@ -14,29 +14,34 @@ interface BoundaryOptions {
 }
 
 const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--seeds <a..b>', help: 'a range of seeds, both ends included', byDefault: '1..20' },
+  { flags: '--seeds <a..b>', help: 'inclusive range of seeds', byDefault: '1..20' },
   {
     flags: '--ops <count>',
-    help: 'operations planned under faults; clients that wait long perform fewer',
+    help: 'number of operations planned during faults; blocked clients perform fewer',
     byDefault: '200',
   },
   { flags: '--markdown', help: 'print the tables of docs/boundary.md' },
-  { flags: '--json', help: 'print one JSON document' },
+  { flags: '--json', help: 'print the result as JSON' },
 ];
 
-/** Adds `capcheck boundary`. */
-export function addBoundary(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addBoundary(
+  program: Command,
+  terminal: Terminal,
+  exit: (code: number) => void,
+  load: LoadCatalog,
+): void {
   const command = program
     .command('boundary')
-    .summary('measure where each promise ends')
+    .summary('find the faults that break each guarantee')
     .description(
-      'Runs each system inside its contract, and one step past it for each fault that its claim names, and counts the runs in ' +
-        'which each guarantee breaks. Exit 0 when nothing breaks inside, and past it what the claim names does; else 1.',
+      'Runs each system within its fault model, then outside it with each fault that its claim lists, and counts ' +
+        'the runs that violate each guarantee. Exits with 0 if every guarantee holds within the fault model and ' +
+        'the listed guarantees break outside it, otherwise with 1.',
     )
-    .argument('[system...]', 'names of systems (default: all)');
-  addOptions(command, OPTIONS).action((names: readonly string[], options: BoundaryOptions) => {
-    const systems = names.length === 0 ? defaultSystems() : names.map((name) => systemNamed(name));
-    const operations = parseCount('--ops', options.ops, MOST_OPERATIONS);
+    .argument('[system...]', 'system names (default: all)');
+  addOptions(command, OPTIONS).action(async (names: readonly string[], options: BoundaryOptions) => {
+    const systems = selectSystems(await load(), names);
+    const operations = parseCount('--ops', options.ops, MAX_OPERATIONS);
     const rows = measureBoundary(systems, parseSeeds('--seeds', options.seeds), operations);
     if (options.json === true) terminal.out(`${JSON.stringify(rows, undefined, 2)}\n`);
     else terminal.out(options.markdown === true ? formatMarkdown(rows) : formatLines(rows));
@@ -48,9 +53,9 @@ function formatLines(rows: readonly BoundaryRow[]): string {
   return rows
     .map((row) => {
       const broken = Object.entries(row.violated).filter(([, count]) => count > 0);
-      const text = broken.map(([name, count]) => `${name} ${count}`).join(', ') || 'nothing breaks';
-      const verdict = isAsClaimed(row) ? '' : '  NOT AS CLAIMED';
-      return `${row.system}  ${row.fault ?? 'inside the contract'}  of ${row.runs} runs: ${text}${verdict}\n`;
+      const text = broken.map(([name, count]) => `${name} ${count}`).join(', ') || 'no violations';
+      const verdict = isAsClaimed(row) ? '' : '  UNEXPECTED';
+      return `${row.system}  ${row.fault ?? 'within the fault model'}  of ${row.runs} runs: ${text}${verdict}\n`;
     })
     .join('');
 }
@@ -64,7 +69,7 @@ function formatMarkdown(rows: readonly BoundaryRow[]): string {
       const held = names.filter((name) => !shown.includes(name));
       const head = ['fault', 'runs', ...shown];
       const lines = own.map(({ fault, description, runs, violated, expected }) => [
-        fault === null ? 'inside the contract' : `\`${fault}\`: ${description.replace(/\.$/, '')}`,
+        fault === null ? 'within the fault model' : `\`${fault}\`: ${description.replace(/\.$/, '')}`,
         String(runs),
         ...shown.map((name) => {
           const count = violated[name] ?? 0;
@@ -72,7 +77,7 @@ function formatMarkdown(rows: readonly BoundaryRow[]): string {
         }),
       ]);
       const table = [head, head.map(() => '---'), ...lines].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
-      const rest = held.length === 0 ? '' : `\nNever broken: ${held.join(', ')}.\n`;
+      const rest = held.length === 0 ? '' : `\nNever violated: ${held.join(', ')}.\n`;
       return `## ${system}\n\n${table}${rest}`;
     })
     .join('\n');

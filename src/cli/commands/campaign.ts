@@ -18,44 +18,55 @@ import { finishCampaign } from '../finish.ts';
 import { addOptions, type OptionEntry, parseCount, parseDuration } from '../arguments.ts';
 import { chooseReporters, REPORTER_OPTIONS, type ReporterOptions } from '../reporter-options.ts';
 import type { Terminal } from '../terminal.ts';
+import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 
 interface Options extends CampaignOptions, ReporterOptions {
   readonly out: string;
   readonly timeLimit?: string;
-  /** `true` without a number: ends after the first failure. */
+  /** `true` if no number is given: stop after the first failure. */
   readonly bail?: string | true;
   readonly engine?: string;
   readonly workers: string;
 }
 
-const MOST_FAILURES = 1_000_000;
+const MAX_FAILURES = 1_000_000;
 
 const OPTIONS: readonly OptionEntry[] = [
   ...CAMPAIGN_OPTIONS,
-  { flags: '--out <dir>', help: 'write campaign.jsonl there, and cases of failing runs', byDefault: 'reports' },
-  { flags: '--time-limit <time>', help: 'end after so long, as in 90s, 10m or 2h; what is done is kept' },
-  { flags: '--bail [n]', help: 'end after this many failing runs (without a number: after the first)' },
+  { flags: '--out <dir>', help: 'directory for campaign.jsonl and the cases of failing runs', byDefault: 'reports' },
+  { flags: '--time-limit <time>', help: 'stop after this long, such as 90s, 10m or 2h; finished runs are kept' },
+  { flags: '--bail [n]', help: 'stop after this many failing runs (1 if no number is given)' },
   ENGINE_OPTION,
   WORKERS_OPTION,
   ...REPORTER_OPTIONS,
 ];
 
-/** Adds `capcheck campaign`. */
-export function addCampaign(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addCampaign(
+  program: Command,
+  terminal: Terminal,
+  exit: (code: number) => void,
+  load: LoadCatalog,
+): void {
   const command = program
     .command('campaign')
-    .summary('run many seeds, keep every result, go on after an interruption')
+    .summary('run many seeds as a resumable campaign')
     .description(
-      'Runs systems for many seeds and writes each result to a file at once, so that whatever ends the campaign costs no more ' +
-        'than the runs under way: --resume does the rest. Failures are grouped, and the fastest of each kind is kept as a case.',
+      'Runs systems with many seeds and writes each result to disk immediately. An interrupted campaign loses ' +
+        'only the runs in progress; continue it with --resume. Failures are grouped by kind, and the fastest run ' +
+        'of each kind is saved as a case.',
     )
-    .argument('[system...]', 'names of systems, as `capcheck list` shows them');
+    .argument('[system...]', 'system names (see `capcheck list`)');
   addOptions(command, OPTIONS).action(async (systems: readonly string[], options: Options) => {
-    exit(await campaign(systems, options, terminal));
+    exit(await campaign(await load(), systems, options, terminal));
   });
 }
 
-async function campaign(systems: readonly string[], options: Options, terminal: Terminal): Promise<number> {
+async function campaign(
+  catalog: Catalog,
+  systems: readonly string[],
+  options: Options,
+  terminal: Terminal,
+): Promise<number> {
   const reporters = chooseReporters(options);
   const workers = parseWorkers(options.workers);
   const timeLimitMillis =
@@ -67,16 +78,16 @@ async function campaign(systems: readonly string[], options: Options, terminal: 
   };
   prepareDirectory(options.out);
   const remote = url === undefined ? undefined : await bullmqEngine(url, note);
-  const file = await openOrClose(() => openCampaign(resultsPath(options.out), systems, options), remote);
+  const file = await openOrClose(() => openCampaign(catalog, resultsPath(options.out), systems, options), remote);
   try {
-    if (file.wasTorn) note(`the last line of ${file.path} had been cut off; its run is done again.`);
-    const asked = countRuns(file);
+    if (file.wasTorn) note(`the last line of ${file.path} was truncated; its run will be repeated.`);
+    const planned = countRuns(file);
     const ended = await runWithProgress(
       {
         requests: missingRequests(file),
-        total: asked,
+        total: planned,
         before: file.count,
-        engine: remote ?? localEngine(workers, asked - file.count),
+        engine: remote ?? localEngine(catalog, workers, planned - file.count),
         record: (outcome) => file.append(outcome),
         counts: (outcome) => !isCanary(file, outcome),
         timeLimitMillis,
@@ -84,7 +95,11 @@ async function campaign(systems: readonly string[], options: Options, terminal: 
       },
       terminal,
     );
-    return await finishCampaign(file, { ended, asked, directory: options.out, reporters }, terminal);
+    return await finishCampaign(
+      file,
+      { systems: catalog.systems, ended, planned, directory: options.out, reporters },
+      terminal,
+    );
   } finally {
     file.close();
   }
@@ -102,7 +117,7 @@ async function openOrClose(open: () => ResultsFile, remote: Engine | undefined):
 
 function parseBail(given: string | true | undefined): number | undefined {
   if (given === undefined) return undefined;
-  return given === true ? 1 : parseCount('--bail', given, MOST_FAILURES);
+  return given === true ? 1 : parseCount('--bail', given, MAX_FAILURES);
 }
 
 function* missingRequests(file: ResultsFile): Generator<PlanRequest> {

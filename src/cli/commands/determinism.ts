@@ -1,16 +1,17 @@
 import type { Command } from 'commander';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { defaultSystems, systemNamed } from '../../models/registry.ts';
-import { presetNamed } from '../../nemesis/preset.ts';
 import { groupBy } from '../../group-by.ts';
 import { type Nondeterminism, proveDeterminism } from '../../search/determinism/prove-determinism.ts';
 import type { PlanRequest } from '../../search/plan.ts';
 import { EXIT_INTERNAL, type Terminal } from '../terminal.ts';
 import { addOptions, type OptionEntry, parseCount, parseSeeds } from '../arguments.ts';
 import { describeNondeterminism } from '../../reporters/text/determinism-text.ts';
-import { MOST_OPERATIONS } from '../../search/setting.ts';
+import { MAX_OPERATIONS } from '../../search/setting.ts';
 import { replayCommand } from '../../reporters/text/reproduce.ts';
+import { type Catalog, type LoadCatalog, selectSystems } from '../../search/catalog.ts';
+import type { System } from '../../system/system.ts';
+import { presetNamed } from '../../system/look-up.ts';
 
 interface DeterminismOptions {
   readonly seeds: string;
@@ -24,43 +25,56 @@ interface DeterminismOptions {
 const OTHER_NODES: readonly string[] = ['node20', 'node22', 'node24', 'node26'];
 
 const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--seeds <a..b>', help: 'a range of seeds, both ends included', byDefault: '1..20' },
-  { flags: '--faults <preset>', help: 'the kind of chaos', byDefault: 'everything' },
+  { flags: '--seeds <a..b>', help: 'inclusive range of seeds', byDefault: '1..20' },
+  { flags: '--faults <preset>', help: 'fault preset', byDefault: 'everything' },
   {
     flags: '--ops <count>',
-    help: 'operations planned under faults; clients that wait long perform fewer',
+    help: 'number of operations planned during faults; blocked clients perform fewer',
     byDefault: '200',
   },
   {
     flags: '--node <path>',
-    help: 'another Node for the second process: are runs the same there? (default: this one, and then each of node20, node22 … on the path)',
+    help: 'Node executable for the second process (default: this one, then each of node20, node22 … on the PATH)',
   },
-  { flags: '--json', help: 'print one JSON document' },
+  { flags: '--json', help: 'print the result as JSON' },
 ];
 
-/** Adds `capcheck determinism`. */
-export function addDeterminism(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addDeterminism(
+  program: Command,
+  terminal: Terminal,
+  exit: (code: number) => void,
+  load: LoadCatalog,
+): void {
   const command = program
     .command('determinism')
-    .summary('prove that a seed is the same run everywhere')
+    .summary('verify that runs are deterministic')
     .description(
-      'Runs each plan in two fresh processes, which differ in time zone, language, seeds of the engine, and in the order of ' +
-        'the plans, and compares digests over every event. A difference is an internal fault, exit 255: it shows the first ' +
-        'event that differs, with what came before it and after it in both processes.',
+      'Runs each plan in two fresh processes that differ in time zone, locale, V8 seeds and plan order, and ' +
+        'compares digests of all events. A difference is an internal error (exit 255); the first differing event ' +
+        'is shown with its context in both processes.',
     )
-    .argument('[system...]', 'names of systems (default: all)');
+    .argument('[system...]', 'system names (default: all)');
   addOptions(command, OPTIONS).action(async (systems: readonly string[], options: DeterminismOptions) => {
-    exit(await prove(systems, options, terminal));
+    exit(await prove(await load(), systems, options, terminal));
   });
 }
 
-async function prove(names: readonly string[], options: DeterminismOptions, terminal: Terminal): Promise<number> {
-  const requests = chooseRequests(names, options);
+async function prove(
+  catalog: Catalog,
+  names: readonly string[],
+  options: DeterminismOptions,
+  terminal: Terminal,
+): Promise<number> {
+  const requests = chooseRequests(selectSystems(catalog, names), options);
   const others = options.node === undefined ? findOtherNodes(process.env['PATH'] ?? '') : [];
   const found: Nondeterminism[] = [];
   for (const other of [options.node ?? process.execPath, ...others]) {
     const nodes = [process.execPath, other] as const;
-    const differing = await proveDeterminism(requests, { nodes, nodeFlags: process.execArgv });
+    const differing = await proveDeterminism(requests, {
+      modules: catalog.modules,
+      nodes,
+      nodeFlags: process.execArgv,
+    });
     found.push(...differing);
     if (options.json !== true) print(requests, differing, others.includes(other) ? other : undefined, terminal);
   }
@@ -68,7 +82,7 @@ async function prove(names: readonly string[], options: DeterminismOptions, term
   if (options.json === true)
     terminal.out(`${JSON.stringify({ runs: requests.length, otherNodes: tried, found }, undefined, 2)}\n`);
   else if (tried.length === 0)
-    terminal.out(`no other Node is on the path (${OTHER_NODES.join(', ')}): tried with ${process.version} only\n`);
+    terminal.out(`no other Node found on the PATH (${OTHER_NODES.join(', ')}): tested with ${process.version} only\n`);
   return found.length === 0 ? 0 : EXIT_INTERNAL;
 }
 
@@ -81,14 +95,16 @@ function findOtherNodes(path: string): readonly string[] {
   });
 }
 
-function chooseRequests(names: readonly string[], { seeds, faults, ops }: DeterminismOptions): readonly PlanRequest[] {
+function chooseRequests(
+  systems: readonly System[],
+  { seeds, faults, ops }: DeterminismOptions,
+): readonly PlanRequest[] {
   const { first, last } = parseSeeds('--seeds', seeds);
-  const preset = presetNamed(faults).name;
-  const operations = parseCount('--ops', ops, MOST_OPERATIONS);
-  const systems = names.length === 0 ? defaultSystems() : names.map(systemNamed);
-  return systems.flatMap(({ name: system }) =>
-    Array.from({ length: last - first + 1 }, (_, nth): PlanRequest => {
-      return { system, variant: null, seed: first + nth, preset, pastContract: null, operations };
+  const operations = parseCount('--ops', ops, MAX_OPERATIONS);
+  return systems.flatMap((system) =>
+    Array.from({ length: last - first + 1 }, (_, i): PlanRequest => {
+      const preset = presetNamed(system, faults).name;
+      return { system: system.name, variant: null, seed: first + i, preset, pastContract: null, operations };
     }),
   );
 }
@@ -99,15 +115,15 @@ function print(
   otherNode: string | undefined,
   terminal: Terminal,
 ): void {
-  const where = otherNode === undefined ? '' : `, the second of ${otherNode}`;
+  const where = otherNode === undefined ? '' : `, the second running ${otherNode}`;
   for (const [system, runs] of groupBy(requests, (request) => request.system)) {
     const differing = found.filter(({ request }) => request.system === system).length;
     terminal.out(
-      `${system}: ${runs.length - differing} of ${runs.length} plans are the same run in two processes${where}\n`,
+      `${system}: ${runs.length - differing} of ${runs.length} plans ran identically in two processes${where}\n`,
     );
   }
-  for (const trouble of found) {
-    terminal.out(`${describeNondeterminism(trouble)}\n`);
-    terminal.out(`  reproduce: ${replayCommand(trouble.request)}\n`);
+  for (const problem of found) {
+    terminal.out(`${describeNondeterminism(problem)}\n`);
+    terminal.out(`  reproduce: ${replayCommand(problem.request)}\n`);
   }
 }

@@ -1,26 +1,26 @@
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { systemNamed } from '../../models/registry.ts';
-import { type CaseView, caseViewOf } from '../../report/case/case-view.ts';
+import { type CaseView, caseViewOf, witnessText } from '../../report/case/case-view.ts';
 import {
   changeClause,
   droppedText,
   entrySentence,
   linkSentence,
-  testedThings,
+  testedFactors,
 } from '../../report/case/explanation-text.ts';
 import { failureHeadline } from '../../report/case/headline.ts';
-import { witnessText } from '../../report/case/plain-witness.ts';
 import { clipped, instantText } from '../../text/plain-text.ts';
 import { writeCasePage } from '../../report/write-report.ts';
 import { count } from '../../reporters/text/words.ts';
-import { explainPlan } from '../../search/explain/explain-plan.ts';
+import { DEFAULT_LIKELIHOOD, explainPlan } from '../../search/explain/explain-plan.ts';
 import { type Explanation, explanationPath, type NearestPassing } from '../../search/explain/explanation.ts';
-import { startProber } from '../../search/shrink/prober.ts';
-import { writeWhole } from '../../write-whole.ts';
+import { inPlaceProber, threadProber } from '../../search/shrink/prober.ts';
+import { writeAtomically } from '../../write-atomically.ts';
 import { addOptions, type OptionEntry, parseCount, UsageError } from '../arguments.ts';
 import { type FailingCase, type FailingCaseOptions, openFailingCase, loadFailureCase } from '../failing-case.ts';
 import { exitCodeOf, type Terminal } from '../terminal.ts';
+import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
+import { NANOS_PER_MICRO } from '../../units.ts';
 
 interface ExplainCommandOptions extends FailingCaseOptions {
   readonly futures: string;
@@ -30,11 +30,10 @@ interface ExplainCommandOptions extends FailingCaseOptions {
   readonly json?: true;
 }
 
-const MOST_FUTURES = 10_000;
-const MOST_STEPS = 1000;
-const MOST_WORKERS = 256;
+const MAX_FUTURES = 10_000;
+const MAX_STEPS = 1000;
+const MAX_WORKERS = 256;
 const RUNS_PER_LINE = 100;
-const NANOS_PER_MICRO = 1000;
 
 const OPTIONS: readonly OptionEntry[] = [
   {
@@ -43,55 +42,67 @@ const OPTIONS: readonly OptionEntry[] = [
   },
   {
     flags: '--futures <n>',
-    help: 'after each step, repeat the rest of the run this many times with new chances',
-    byDefault: '16',
+    help: 'number of reruns after each step, each with new random choices',
+    byDefault: String(DEFAULT_LIKELIHOOD.futures),
   },
-  { flags: '--steps <n>', help: 'most steps of the run to do this for', byDefault: '24' },
-  { flags: '--out <file>', help: 'the explanation as JSON (default: beside CASE, with .explain in its name)' },
+  { flags: '--steps <n>', help: 'maximum number of steps to rerun from', byDefault: String(DEFAULT_LIKELIHOOD.steps) },
+  {
+    flags: '--out <file>',
+    help: 'output file for the JSON explanation (default: next to CASE, with .explain in its name)',
+  },
   {
     flags: '--workers <n>',
-    help: 'threads; the result does not depend on them',
+    help: 'number of threads; does not affect the result',
     byDefault: String(availableParallelism()),
   },
-  { flags: '--json', help: 'print the JSON document in the place of words' },
+  { flags: '--json', help: 'print JSON instead of text' },
 ];
 
-/** Adds `capcheck explain`. */
-export function addExplain(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addExplain(
+  program: Command,
+  terminal: Terminal,
+  exit: (code: number) => void,
+  load: LoadCatalog,
+): void {
   const command = program
     .command('explain')
-    .summary('say why a case fails')
+    .summary('explain why a case fails')
     .description(
-      'Says which faults, operations and conditions a failure needs, by repeating the run without each of them; at which step ' +
-        'it became likely; which messages led to the wrong answer; and how the nearest run that passes differs. Works best ' +
-        'on a case that `capcheck shrink` has made small.',
+      'Finds the faults, operations and conditions that a failure requires by rerunning the case without each ' +
+        'one. Also shows the step at which the failure became likely, the messages that led to the wrong response, ' +
+        'and how the nearest passing run differs. Works best on a case minimized by `capcheck shrink`.',
     )
     .argument('<case>', 'path of a case file');
   addOptions(command, OPTIONS).action(async (path: string, options: ExplainCommandOptions) => {
-    exit(await explain(path, options, terminal));
+    exit(await explain(await load(), path, options, terminal));
   });
 }
 
-async function explain(path: string, options: ExplainCommandOptions, terminal: Terminal): Promise<number> {
+async function explain(
+  catalog: Catalog,
+  path: string,
+  options: ExplainCommandOptions,
+  terminal: Terminal,
+): Promise<number> {
   const effort = {
-    futures: parseCount('--futures', options.futures, MOST_FUTURES),
-    steps: parseCount('--steps', options.steps, MOST_STEPS),
-    workers: parseCount('--workers', options.workers, MOST_WORKERS),
+    futures: parseCount('--futures', options.futures, MAX_FUTURES),
+    steps: parseCount('--steps', options.steps, MAX_STEPS),
+    workers: parseCount('--workers', options.workers, MAX_WORKERS),
   };
-  const failing = openFailingCase(path, options);
-  const explanation = await search(failing, effort, terminal);
-  if (explanation === undefined) throw new UsageError(`${path} fails in another way each time.`);
+  const failing = openFailingCase(catalog.systems, path, options);
+  const { system } = failing;
+  const explanation = await search(catalog, failing, effort, terminal);
+  if (explanation === undefined) throw new UsageError(`${path} fails differently on each run.`);
   const text = `${JSON.stringify(explanation, undefined, 1)}\n`;
   const file = options.out ?? explanationPath(path);
-  writeWhole(file, text);
-  const told = { ...loadFailureCase(path, failing.recorded), explanation };
-  const page = writeCasePage(file, told);
-  const system = systemNamed(told.result.system);
-  const headline = failureHeadline(told, system);
-  const view = caseViewOf(told, system);
+  writeAtomically(file, text);
+  const reported = { ...loadFailureCase(system, path, failing.recorded), explanation };
+  const page = writeCasePage(file, reported, system);
+  const headline = failureHeadline(reported, system);
+  const view = caseViewOf(reported, system);
   const words = `${headline}\n${formatExplanation(explanation, view)}explanation: ${file}\npage: ${page}\n`;
   terminal.out(options.json === true ? text : words);
-  return exitCodeOf(told.result.judgement.verdict);
+  return exitCodeOf(reported.result.claimResult.verdict);
 }
 
 interface ExplainBudget {
@@ -101,16 +112,24 @@ interface ExplainBudget {
 }
 
 async function search(
-  { recorded, signature }: FailingCase,
+  { modules }: Catalog,
+  { system, recorded, signature }: FailingCase,
   { futures, steps, workers }: ExplainBudget,
   terminal: Terminal,
 ): Promise<Explanation | undefined> {
-  const prober = startProber(workers);
+  const prober = workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
   const onRun = (runs: number): void => {
     if (runs % RUNS_PER_LINE === 0) terminal.err(`${runs} runs\n`);
   };
   try {
-    return await explainPlan(recorded.plan, { signature, prober, futures, steps, shrunk: recorded.shrunk, onRun });
+    return await explainPlan(system, recorded.plan, {
+      signature,
+      prober,
+      futures,
+      steps,
+      shrunk: recorded.shrunk,
+      onRun,
+    });
   } finally {
     await prober.close();
   }
@@ -121,31 +140,31 @@ const LONGEST_VALUE = 120;
 
 /** The explanation as text. */
 function formatExplanation(explanation: Explanation, view: CaseView): string {
-  const things = testedThings(view, explanation);
+  const factors = testedFactors(view, explanation);
   const dropped = droppedText(explanation);
   const spare = [
-    ...things.filter(({ isNecessary }) => !isNecessary).map(({ text }) => text),
+    ...factors.filter(({ isNecessary }) => !isNecessary).map(({ text }) => text),
     ...(dropped === '' ? [] : [`${dropped}, which shrinking removed`]),
   ];
   return [
     witnessText(view),
     ...section(
-      'Necessary: without it the failure is gone',
-      things.filter(({ isNecessary }) => isNecessary).map(({ text }) => text),
+      'Required (the run passes without it)',
+      factors.filter(({ isNecessary }) => isNecessary).map(({ text }) => text),
     ),
-    ...section('Not necessary: without it the failure is still there', spare),
+    ...section('Not required (the run still fails without it)', spare),
     ...(explanation.operations === null
-      ? ['', 'There are too many operations to try each: shrink the case first.']
+      ? ['', 'Too many operations to test individually. Shrink the case first.']
       : []),
     ...section(
-      'How likely the failure is when everything after a step is drawn anew',
+      'Probability of the failure when all random choices after a step are redrawn',
       likelihoodText(explanation, view),
     ),
     ...section(
-      'From the faults to the wrong answer',
+      'Causal chain',
       explanation.links.map((link) => `${instantText(link.atMicros * NANOS_PER_MICRO)}  ${linkSentence(view, link)}`),
     ),
-    ...section('The nearest run that passes', nearestText(explanation.nearestPassing)),
+    ...section('Nearest passing run', nearestText(explanation.nearestPassing)),
     '',
   ].join('\n');
 }
@@ -155,12 +174,12 @@ function section(title: string, lines: readonly string[]): readonly string[] {
 }
 
 function likelihoodText({ likelihood, jump }: Explanation, view: CaseView): readonly string[] {
-  return likelihood.map(({ showing, futures, line, atMicros }, nth) => {
+  return likelihood.map(({ showing, futures, line, atMicros }, i) => {
     const bar = '#'.repeat(Math.round((LONGEST_BAR * showing) / futures)).padEnd(LONGEST_BAR);
-    const mark = nth === jump ? '  <- the decisive step' : '';
+    const mark = i === jump ? '  <- the decisive step' : '';
     const step =
       line === null
-        ? 'the beginning'
+        ? 'the start'
         : `${instantText(atMicros * NANOS_PER_MICRO)}  ${clipped(entrySentence(view, line), LONGEST_VALUE)}`;
     return `${bar} ${String(showing).padStart(String(futures).length)} of ${futures}  ${step}${mark}`;
   });
@@ -171,12 +190,12 @@ function nearestText(nearest: NearestPassing | null): readonly string[] {
   const { change, firstMessage, firstAnswer, sharedMessages } = nearest;
   const difference = (name: string, { failing, passing }: NearestPassing['firstAnswer']): readonly string[] => [
     `the first ${name} that differs`,
-    `  in this run: ${clipped(failing ?? 'nothing more', LONGEST_VALUE)}`,
-    `  in that run: ${clipped(passing ?? 'nothing more', LONGEST_VALUE)}`,
+    `  in this run: ${clipped(failing ?? 'none', LONGEST_VALUE)}`,
+    `  in the passing run: ${clipped(passing ?? 'none', LONGEST_VALUE)}`,
   ];
   return [
     `this run ${changeClause(change)}; the first ${count(sharedMessages, 'message')} are the same in both`,
     ...difference('message', firstMessage),
-    ...difference('answer to a client', firstAnswer),
+    ...difference('response to a client', firstAnswer),
   ];
 }

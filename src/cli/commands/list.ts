@@ -1,68 +1,88 @@
 import type { Command } from 'commander';
-import { GUARANTEES, guaranteesOf, TRADEOFFS, tradeoffsOf } from '../../claims/guarantees.ts';
-import { knownSystems, defaultSystems, systemNamed } from '../../models/registry.ts';
-import type { System } from '../../models/system.ts';
-import { PRESETS } from '../../nemesis/preset.ts';
-import { presetOf, SCENARIOS } from '../../nemesis/scenario.ts';
+import type { System } from '../../system/system.ts';
+import { type Preset, presetOf, PRESETS } from '../../nemesis/preset.ts';
+import { termsText } from '../../text/guarantee-terms.ts';
 import { addOptions, parseName } from '../arguments.ts';
 import { formatTable, wrapLine } from '../../reporters/text/table.ts';
 import type { Terminal } from '../terminal.ts';
+import type { LoadCatalog } from '../../search/catalog.ts';
+import { presetsOf, systemNamed } from '../../system/look-up.ts';
+import { groupBy } from '../../group-by.ts';
+import type { Scenario } from '../../nemesis/scenario.generated.ts';
+import { withCap } from '../../reporters/text/words.ts';
 
-/** Adds `capcheck list`. */
-export function addList(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addList(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
   const command = program
     .command('list')
-    .summary('show what there is to run')
+    .summary('list systems, fault presets and incidents')
     .description(
-      'Shows the systems, kinds of chaos and incidents that can be run. For a named system, shows what it promises, which faults it ' +
-        'survives, and the mistakes that can be planted in it; for a kind of chaos or an incident, what happens in it.',
+      'Lists the available systems, fault presets and incidents. For a named system, shows its guarantees, the ' +
+        'faults it tolerates and the bugs that can be injected; for a preset or an incident, shows what it does.',
     )
-    .argument('[name...]', 'show the details of these systems, kinds of chaos or incidents');
-  addOptions(command, [{ flags: '--json', help: 'print one JSON document' }]).action(
-    (names: readonly string[], { json }: { readonly json?: true }) => {
-      const known = [...knownSystems(), ...PRESETS, ...SCENARIOS].map(({ name }) => name);
-      for (const name of names) parseName('system, kind of chaos or incident', name, known);
-      const systems = names.length === 0 ? defaultSystems() : knownSystems().filter(({ name }) => names.includes(name));
-      if (json === true) terminal.out(`${JSON.stringify(describeAll(systems), undefined, 2)}\n`);
+    .argument('[name...]', 'show details of these systems, fault presets or incidents');
+  addOptions(command, [{ flags: '--json', help: 'print the result as JSON' }]).action(
+    async (names: readonly string[], { json }: { readonly json?: true }) => {
+      const { systems: all, defaults } = await load();
+      const known = [...all, ...allPresets(all), ...allIncidents(all)].map(({ name }) => name);
+      for (const name of names) parseName('system, fault preset or incident', name, known);
+      const systems = names.length === 0 ? defaults : all.filter(({ name }) => names.includes(name));
+      if (json === true) terminal.out(`${JSON.stringify(describeAll(systems, all), undefined, 2)}\n`);
       else if (names.length === 0) terminal.out(formatOverview(systems));
-      else terminal.out(names.map((name) => `${formatDetails(name, terminal.columns).join('\n')}\n`).join('\n'));
+      else terminal.out(names.map((name) => `${formatDetails(all, name, terminal.columns).join('\n')}\n`).join('\n'));
       exit(0);
     },
   );
 }
 
-function describeAll(systems: readonly System[]): object {
+function allPresets(systems: readonly System[]): readonly Preset[] {
+  return distinct([...PRESETS, ...systems.flatMap(presetsOf)]);
+}
+
+function allIncidents(systems: readonly System[]): readonly Scenario[] {
+  return distinct(systems.flatMap(({ incidents = [] }) => incidents));
+}
+
+function distinct<T extends { readonly name: string }>(items: readonly T[]): readonly T[] {
+  return [...groupBy(items, ({ name }) => name).values()].map(([first]) => first!);
+}
+
+function describeAll(systems: readonly System[], all: readonly System[]): object {
   return {
     systems: systems.map(({ name, title, claim, variants }) => ({ name, title, claim, variants })),
-    presets: PRESETS.map(({ name, description, kinds }) => ({ name, description, kinds })),
-    scenarios: SCENARIOS,
-    guarantees: GUARANTEES,
-    tradeoffs: TRADEOFFS,
+    presets: allPresets(all).map(({ name, description, kinds }) => ({ name, description, kinds })),
+    scenarios: allIncidents(all),
   };
 }
 
 const SCREEN_COLUMNS = 80;
 
 /** Systems, and the names of all presets and incidents, on one screen. */
-export function formatOverview(systems: readonly System[]): string {
+function formatOverview(systems: readonly System[]): string {
   const names = (heading: string, entries: readonly { readonly name: string }[]): readonly string[] =>
-    wrapLine(`${heading}: ${entries.map(({ name }) => name).join(', ')}`, SCREEN_COLUMNS, 2);
-  const rows = systems.map(({ name, title, claim }) => [name, claim.cap, title]);
+    entries.length === 0
+      ? []
+      : wrapLine(`${heading}: ${entries.map(({ name }) => name).join(', ')}`, SCREEN_COLUMNS, 2);
+  const rows = systems.map(({ name, title, claim }) => [name, claim.cap ?? '', title]);
   return [
-    'Systems (when the network splits, CP refuses; AP answers, and agrees later)',
+    'Systems (in a partition, CP rejects requests; AP serves them, converges later)',
     ...formatTable(rows, '  ', SCREEN_COLUMNS),
-    ...names('--faults', PRESETS),
-    ...names('--scenario', SCENARIOS),
-    'Details of any of these: capcheck list NAME',
+    ...names('--faults', allPresets(systems)),
+    ...names('--scenario', allIncidents(systems)),
+    'For details: capcheck list NAME',
     '',
   ].join('\n');
 }
 
-function formatDetails(name: string, columns = Infinity): readonly string[] {
-  const incident = SCENARIOS.find((known) => known.name === name);
-  const preset = incident === undefined ? PRESETS.find((known) => known.name === name) : presetOf(incident);
-  if (preset === undefined) return formatSystem(systemNamed(name), columns);
-  const choice = [incident?.system ?? 'SYSTEM', incident === undefined ? '--faults' : '--scenario', name];
+function formatDetails(systems: readonly System[], name: string, columns = Infinity): readonly string[] {
+  const incident = allIncidents(systems).find((known) => known.name === name);
+  const preset = incident === undefined ? allPresets(systems).find((known) => known.name === name) : presetOf(incident);
+  if (preset === undefined) return formatSystem(systemNamed(systems, name), columns);
+  const owners = systems.filter(({ incidents }) => incidents?.some((known) => known.name === name));
+  const choice = [
+    owners.map((owner) => owner.name).join(' ') || 'SYSTEM',
+    incident === undefined ? '--faults' : '--scenario',
+    name,
+  ];
   const rows = [
     ['Faults', preset.kinds.join(', ')],
     ['Rarely', preset.rareKinds.join(', ')],
@@ -76,24 +96,24 @@ function formatSystem({ name, title, claim, variants }: System, columns: number)
   const section = (heading: string, rows: readonly (readonly string[])[]): readonly string[] =>
     rows.length === 0 ? [] : ['', ...wrapLine(`  ${heading}`, columns, 2), ...formatTable(rows, '    ', columns)];
   return [
-    `${name} (${claim.cap}): ${title}`,
+    `${withCap(name, claim.cap)}: ${title}`,
     ...wrapLine(`  ${claim.statement}`, columns, 2),
     ...section(
-      'Guarantees',
-      guaranteesOf(claim).map((guarantee) => [guarantee.name, guarantee.promise]),
+      'Guarantees (black-box: checked from client operations alone; white-box: needs observations from servers)',
+      claim.guarantees.map((guarantee) => [guarantee.name, `${guarantee.promise} [${termsText(guarantee)}]`]),
     ),
     ...section(
-      'Trade-offs: counted, neither a pass nor a failure',
-      tradeoffsOf(claim).map((tradeoff) => [tradeoff.name, tradeoff.meaning]),
+      'Trade-offs (counted, but never a failure)',
+      claim.tradeoffs.map((tradeoff) => [tradeoff.name, tradeoff.meaning]),
     ),
     ...section(
-      'Variants (--variant): one mistake each, and the guarantee that it breaks',
-      variants.map(({ name: variant, mistake, guarantee }) => [variant, `${mistake} (${guarantee})`]),
+      'Variants (--variant): one injected bug each, and the guarantee it breaks',
+      variants.map(({ name: variant, bug, guarantee }) => [variant, `${bug} (${guarantee})`]),
     ),
     ...section(
-      'Past the contract (--past-contract): faults that it does not promise to survive, and the guarantee that they break',
+      'Outside the fault model (--past-contract): faults it does not tolerate, and the guarantees they break',
       claim.pastContract.map((step) => [step.name, `${step.description} (${step.breaks})`]),
     ),
-    ...section('Faults that it promises to survive', [[claim.contract.faults.join(', ')]]),
+    ...section('Tolerated faults', [[claim.contract.faults.join(', ')]]),
   ];
 }

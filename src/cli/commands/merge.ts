@@ -6,46 +6,56 @@ import { addOptions, type OptionEntry, UsageError } from '../arguments.ts';
 import { findResults, prepareDirectory, readResultsFile, resultsPath } from '../campaign-options.ts';
 import { chooseReporters, REPORTER_OPTIONS, type ReporterOptions } from '../reporter-options.ts';
 import type { Terminal } from '../terminal.ts';
+import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 
 interface MergeOptions extends ReporterOptions {
   readonly out?: string;
 }
 
 const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--out <dir>', help: 'write campaign.jsonl there, and cases of failing runs' },
+  { flags: '--out <dir>', help: 'directory for campaign.jsonl and the cases of failing runs' },
   ...REPORTER_OPTIONS,
 ];
 
-/** Adds `capcheck merge`. */
-export function addMerge(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addMerge(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
   const command = program
     .command('merge')
-    .summary('put the shards of a campaign together')
+    .summary('merge the shards of a campaign')
     .description(
-      'Puts results of one campaign together, in the order of runs, and tells what came of the whole. Runs that are in several ' +
-        'of them count once. When a run is in none, nothing violated is exit 2; `capcheck campaign --resume` does what is missing.',
+      'Merges the results of one campaign in run order and prints a summary. Duplicate runs count once. If runs ' +
+        'are missing and no violation was found, exits with 2; `capcheck campaign --resume` performs the missing ' +
+        'runs.',
     )
-    .argument('<results...>', 'results files, or the folders that campaigns wrote to');
+    .argument('<results...>', 'results files or campaign directories');
   addOptions(command, OPTIONS).action(async (parts: readonly string[], options: MergeOptions) => {
-    exit(await merge(parts, options, terminal));
+    exit(await merge(await load(), parts, options, terminal));
   });
 }
 
-async function merge(given: readonly string[], options: MergeOptions, terminal: Terminal): Promise<number> {
-  if (options.out === undefined) throw new UsageError('say where the results go, as in --out whole.');
+async function merge(
+  catalog: Catalog,
+  given: readonly string[],
+  options: MergeOptions,
+  terminal: Terminal,
+): Promise<number> {
+  if (options.out === undefined) throw new UsageError('missing output directory, such as --out merged.');
   const reporters = chooseReporters(options);
   const path = resultsPath(options.out);
-  if (existsSync(path)) throw new UsageError(`${path} has results already; give another --out.`);
+  if (existsSync(path)) throw new UsageError(`${path} already has results; use a different --out.`);
   const [first, ...others] = [...new Set(given.map(findResults))].map(readResultsFile);
-  if (first === undefined) throw new UsageError('say what to merge.');
+  if (first === undefined) throw new UsageError('no results to merge were given.');
   prepareDirectory(options.out);
   mergeResults([first, ...others], path);
   for (const part of [first, ...others]) part.close();
   const file = readResultsFile(path);
-  const asked = file.numbers.total;
-  const ended = file.count === asked ? 'complete' : 'incomplete';
+  const planned = file.numbers.total;
+  const ended = file.count === planned ? 'complete' : 'incomplete';
   try {
-    return await finishCampaign(file, { ended, asked, directory: options.out, reporters }, terminal);
+    return await finishCampaign(
+      file,
+      { systems: catalog.systems, ended, planned, directory: options.out, reporters },
+      terminal,
+    );
   } finally {
     file.close();
   }

@@ -3,7 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { FailureCase, Measured, OtherRuns } from '../../report/report-view.ts';
 import { writeReport } from '../../report/write-report.ts';
-import { readCase, validateFile } from '../../search/case-file.ts';
+import { hasRecording, readCase, validateFile } from '../../search/case-file.ts';
 import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { compileSchema, COUNTS, fields, listOf } from '../../search/schemas.ts';
@@ -13,14 +13,16 @@ import { prepareDirectory } from '../campaign-options.ts';
 import { loadFailureCase } from '../failing-case.ts';
 import { isAboutInput } from '../report-error.ts';
 import { EXIT_USAGE, type Terminal } from '../terminal.ts';
+import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
+import { systemNamed } from '../../system/look-up.ts';
 
 const CAMPAIGN_FILE = 'campaign.jsonl';
 const CASES_FOLDER = 'cases';
 const EXPLAINED = '.explain.json';
 
 const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--out <dir>', help: 'write the pages there (default: into DIR itself)' },
-  { flags: '--compare <dir>', help: 'compare with the results in another folder, on the index page' },
+  { flags: '--out <dir>', help: 'output directory (default: DIR)' },
+  { flags: '--compare <dir>', help: 'compare with the results in another directory, on the index page' },
 ];
 
 interface ReportOptions {
@@ -28,25 +30,29 @@ interface ReportOptions {
   readonly compare?: string;
 }
 
-/** Adds `capcheck report`. */
-export function addReport(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addReport(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
   const command = program
     .command('report')
-    .summary('make the pages of a report again from what is stored')
+    .summary('regenerate a report from stored results')
     .description(
-      `Reads ${RESULTS_FILE} or ${CAMPAIGN_FILE} and the cases below DIR, runs each case once more with its trace, and writes the index, a page a ` +
-        'system and a page a case. A folder that holds nothing but case files will do.',
+      `Reads ${RESULTS_FILE} or ${CAMPAIGN_FILE} and the cases under DIR, replays each case with tracing, and ` +
+        'writes an index plus one page per system and per case. DIR may also contain only case files.',
     )
-    .argument('<dir>', 'what `capcheck run --out DIR` has written, or a folder of case files');
+    .argument('<dir>', 'output directory of `capcheck run --out DIR`, or a directory of case files');
   addOptions(command, OPTIONS).action(async (directory: string, options: ReportOptions) => {
-    exit(await report(directory, options, terminal));
+    exit(await report(await load(), directory, options, terminal));
   });
 }
 
-/** Reads a file that the report can do without. A damaged one is named, and yields undefined. */
+/** Reads an optional file of the report. A corrupt file is reported and yields undefined. */
 type Tolerance = <T>(path: string, read: () => T) => T | undefined;
 
-async function report(directory: string, options: ReportOptions, terminal: Terminal): Promise<number> {
+async function report(
+  catalog: Catalog,
+  directory: string,
+  options: ReportOptions,
+  terminal: Terminal,
+): Promise<number> {
   const damaged: string[] = [];
   const unlessDamaged: Tolerance = (path, read) => {
     try {
@@ -59,14 +65,14 @@ async function report(directory: string, options: ReportOptions, terminal: Termi
     }
   };
   const failures = caseFilesIn(directory).flatMap(
-    (path) => unlessDamaged(path, () => rerun(path, terminal, unlessDamaged)) ?? [],
+    (path) => unlessDamaged(path, () => rerun(catalog, path, terminal, unlessDamaged)) ?? [],
   );
   const stored = storedResults(directory);
   const results = stored ?? failures.map(({ result }) => result);
   if (results.length === 0 && failures.length === 0 && damaged.length > 0) return EXIT_USAGE;
   if (failures.length + results.length === 0)
     throw new UsageError(
-      `${directory} has neither ${RESULTS_FILE} nor case files; expected what \`capcheck run --out\` wrote.`,
+      `${directory} has neither ${RESULTS_FILE} nor case files; expected the output of \`capcheck run --out\`.`,
     );
   const { out = directory, compare } = options;
   const measured = {
@@ -74,10 +80,10 @@ async function report(directory: string, options: ReportOptions, terminal: Termi
     ...(compare === undefined ? {} : { other: readOther(compare) }),
   };
   prepareDirectory(out);
-  const { index } = await writeReport(out, results, failures, measured);
+  const { index } = await writeReport(out, catalog.systems, results, failures, measured);
   terminal.out(`report: ${index}\n`);
   if (damaged.length === 0) return 0;
-  terminal.err(`capcheck: the report lacks ${damaged.join(', ')}.\n`);
+  terminal.err(`capcheck: the report omits ${damaged.join(', ')}.\n`);
   return EXIT_USAGE;
 }
 
@@ -91,7 +97,7 @@ function storedResults(directory: string): readonly RunResult[] | undefined {
 function readOther(directory: string): OtherRuns {
   const results = storedResults(directory);
   if (results === undefined)
-    throw new UsageError(`--compare ${directory}: there is neither ${RESULTS_FILE} nor ${CAMPAIGN_FILE}.`);
+    throw new UsageError(`--compare ${directory}: found neither ${RESULTS_FILE} nor ${CAMPAIGN_FILE}.`);
   return { name: basename(resolve(directory)), results };
 }
 
@@ -99,19 +105,21 @@ function readOther(directory: string): OtherRuns {
 function caseFilesIn(directory: string): readonly string[] {
   const below = join(directory, CASES_FOLDER);
   const folder = existsSync(below) ? below : directory;
-  if (!existsSync(folder)) throw new UsageError(`there is no folder ${directory}.`);
+  if (!existsSync(folder)) throw new UsageError(`directory not found: ${directory}.`);
   return readdirSync(folder)
     .filter((name) => name.endsWith('.json') && !name.endsWith(EXPLAINED) && !MEASURED_FILES.includes(name))
     .sort()
     .map((name) => join(folder, name));
 }
 
-function rerun(path: string, terminal: Terminal, unlessDamaged: Tolerance): FailureCase {
-  const recorded = readCase(path);
+function rerun({ systems }: Catalog, path: string, terminal: Terminal, unlessDamaged: Tolerance): FailureCase {
+  const recorded = readCase(systems, path);
   const explained = unlessDamaged(explanationPath(path), () => explanationBeside(path));
-  const failure = loadFailureCase(path, recorded, explained ?? {});
-  if (failure.result.digest !== recorded.digest)
-    terminal.err(`capcheck: ${path} runs differently now; it was recorded by code version ${recorded.codeVersion}.\n`);
+  const failure = loadFailureCase(systemNamed(systems, recorded.plan.system), path, recorded, explained ?? {});
+  if (hasRecording(recorded) && failure.result.digest !== recorded.digest)
+    terminal.err(
+      `capcheck: ${path} no longer reproduces its recording; it was recorded by code version ${recorded.codeVersion}.\n`,
+    );
   return failure;
 }
 
@@ -134,7 +142,7 @@ function readJson(path: string): unknown {
   try {
     return JSON.parse(readFileSync(path, 'utf8')) as unknown;
   } catch {
-    throw new UsageError(`${path} is no JSON; write it anew, or take it away.`);
+    throw new UsageError(`${path} is not valid JSON; regenerate or remove it.`);
   }
 }
 
@@ -157,7 +165,7 @@ function expectRecall(path: string, found: unknown): NonNullable<Measured['recal
     ),
     correct: listOf(fields({ system: 'string', runs: 'integer', violatedSeeds: listOf('integer') })),
   });
-  return validateFile(path, found, compileSchema(schema), 'what `capcheck recall --json` prints');
+  return validateFile(path, found, compileSchema(schema), 'the output of `capcheck recall --json`');
 }
 
 function expectBoundary(path: string, found: unknown): NonNullable<Measured['boundary']> {
@@ -169,5 +177,5 @@ function expectBoundary(path: string, found: unknown): NonNullable<Measured['bou
     runs: 'integer',
     violated: COUNTS,
   });
-  return validateFile(path, found, compileSchema(listOf(row)), 'what `capcheck boundary --json` prints');
+  return validateFile(path, found, compileSchema(listOf(row)), 'the output of `capcheck boundary --json`');
 }

@@ -12,6 +12,7 @@ import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from '../plan-options.
 import { chooseReporters, REPORTER_OPTIONS, type ReporterOptions } from '../reporter-options.ts';
 import { runExhaustive } from '../run-exhaustive.ts';
 import type { Terminal } from '../terminal.ts';
+import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 
 interface RunOptions extends PlanOptions, ReporterOptions {
   readonly seed?: string;
@@ -28,51 +29,59 @@ const DEFAULT_DIRECTORY = 'reports';
 
 const OPTIONS: readonly OptionEntry[] = [
   ...PLAN_OPTIONS,
-  { flags: '--seed <n>', help: 'one seed' },
-  { flags: '--seeds <a..b>', help: `a range of seeds, both ends included (default: ${DEFAULT_SEEDS})` },
+  { flags: '--seed <n>', help: 'a single seed' },
+  { flags: '--seeds <a..b>', help: `inclusive range of seeds (default: ${DEFAULT_SEEDS})` },
   {
     flags: '--out <dir>',
-    help: `write the report there, and cases of failing runs (default: ${DEFAULT_DIRECTORY}, and only when a run fails)`,
+    help: `directory for the report and the cases of failing runs (default: ${DEFAULT_DIRECTORY}, written only if a run fails)`,
   },
   {
     flags: '--guarantee <name>',
-    help: 'judge by this guarantee only (may be given again)',
+    help: 'check only this guarantee (repeatable)',
     isRepeated: true,
   },
   {
     flags: '--exhaustive',
-    help: 'draw nothing: run every schedule of one small system, with --faults as the most faults a schedule has (default: 2) and --ops (default: 2)',
+    help:
+      'run every schedule of one small system instead of random ones; --faults is then the maximum number of ' +
+      'faults per schedule (default: 2) and --ops defaults to 2',
   },
-  { flags: '--nodes <n>', help: 'with --exhaustive: servers (default: 3)' },
+  { flags: '--nodes <n>', help: 'with --exhaustive: number of servers (default: 3)' },
   WORKERS_OPTION,
   ...REPORTER_OPTIONS,
 ];
 
-/** Adds `capcheck run`. */
-export function addRun(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addRun(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
   const command = program
     .command('run')
-    .summary('run systems under chaos and judge what their clients saw')
+    .summary('run systems under faults and check their histories')
     .description(
-      'Runs each system (default: all) for each seed, under faults that its contract allows, and judges every history by the ' +
-        "system's own claim. Of each kind of failure the fastest run leaves a case file, and a line that reproduces it.",
+      'Runs each system (default: all) with each seed, under the faults that its fault model allows, and checks ' +
+        "every history against the system's claim. For each kind of failure, saves the fastest run as a case file " +
+        'and prints a command that reproduces it.',
     )
-    .argument('[system...]', 'names of systems, as `capcheck list` shows them');
+    .argument('[system...]', 'system names (see `capcheck list`), or the path of a test file');
   addOptions(command, OPTIONS).action(async (systems: readonly string[], options: RunOptions) => {
-    exit(await run(systems, options, terminal));
+    exit(await run(await load(), systems, options, terminal));
   });
 }
 
-async function run(systems: readonly string[], options: RunOptions, terminal: Terminal): Promise<number> {
-  if (options.exhaustive === true) return runExhaustive(systems, options, terminal);
+/** Runs the command, and returns its exit code. */
+export async function run(
+  catalog: Catalog,
+  systems: readonly string[],
+  options: RunOptions,
+  terminal: Terminal,
+): Promise<number> {
+  if (options.exhaustive === true) return runExhaustive(catalog.systems, systems, options, terminal);
   if (options.nodes !== undefined)
-    throw new UsageError('--nodes goes with --exhaustive; else each system draws its own.');
-  const settings = settingsThatClaim(chooseSettings(systems, options), options.guarantee);
+    throw new UsageError('--nodes requires --exhaustive; otherwise each system chooses its own cluster size.');
+  const settings = settingsThatClaim(catalog, chooseSettings(catalog, systems, options), options.guarantee);
   const campaign: Campaign = { settings, seeds: chooseSeeds(options), canary: null };
   const workers = parseWorkers(options.workers);
   const reporters = chooseReporters(options);
   if (options.out !== undefined) prepareDirectory(options.out);
-  const finishedRuns = await runInMemory(campaign, { workers, guarantees: options.guarantee }, terminal);
+  const finishedRuns = await runInMemory(catalog, campaign, { workers, guarantees: options.guarantee }, terminal);
   const directory = options.out ?? DEFAULT_DIRECTORY;
   const isReportWanted = options.out !== undefined;
   return finish({ ...finishedRuns, codeVersion: codeVersion(), directory, isReportWanted }, reporters, terminal);
@@ -80,7 +89,7 @@ async function run(systems: readonly string[], options: RunOptions, terminal: Te
 
 function chooseSeeds({ seed, seeds }: RunOptions): SeedRange {
   if (seed === undefined) return parseSeeds('--seeds', seeds ?? DEFAULT_SEEDS);
-  if (seeds !== undefined) throw new UsageError('--seed and --seeds exclude each other; give one of them.');
+  if (seeds !== undefined) throw new UsageError('--seed and --seeds are mutually exclusive.');
   const only = parseSeed('--seed', seed);
   return { first: only, last: only };
 }

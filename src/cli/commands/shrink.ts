@@ -2,11 +2,9 @@ import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
 import type { VerdictKind } from '../../checkers/verdict.ts';
 import { writeHistory } from '../../history/write.ts';
-import { systemNamed } from '../../models/registry.ts';
 import { failureHeadline } from '../../report/case/headline.ts';
 import { countOfFaults } from '../../report/faults.ts';
-import { caseViewOf } from '../../report/case/case-view.ts';
-import { witnessText } from '../../report/case/plain-witness.ts';
+import { type CaseView, caseViewOf, witnessText } from '../../report/case/case-view.ts';
 import { scenarioText } from '../../report/case/scenario-text.ts';
 import { writeCasePage } from '../../report/write-report.ts';
 import { caseCommand } from '../../text/plain-text.ts';
@@ -14,16 +12,18 @@ import { count } from '../../reporters/text/words.ts';
 import { caseOf, writeCase } from '../../search/case-file.ts';
 import { codeVersion } from '../../search/code-version.ts';
 import type { Plan } from '../../search/plan.ts';
-import { type JudgedRun, runPlan } from '../../search/run-plan.ts';
+import { type CheckedRun, runPlan } from '../../search/run-plan.ts';
 import { Journal } from '../../search/shrink/journal.ts';
-import { startProber } from '../../search/shrink/prober.ts';
-import { shrinkPlan, type ShrinkProgress, type Shrunk } from '../../search/shrink/shrink-plan.ts';
+import { inPlaceProber, threadProber } from '../../search/shrink/prober.ts';
+import { DEFAULT_BUDGET, shrinkPlan, type ShrinkProgress, type Shrunk } from '../../search/shrink/shrink-plan.ts';
 import { type PlanSize, type ShrunkFrom, shrunkFrom, sizeOf } from '../../search/shrink/shrunk-from.ts';
 import type { Signature } from '../../search/shrink/signature.ts';
-import { writeWhole } from '../../write-whole.ts';
+import { writeAtomically } from '../../write-atomically.ts';
 import { addOptions, type OptionEntry, parseCount, UsageError } from '../arguments.ts';
 import { type FailingCaseOptions, openFailingCase, loadFailureCase } from '../failing-case.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
+import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
+import type { System } from '../../system/system.ts';
 
 interface ShrinkOptions extends FailingCaseOptions {
   readonly budget: string;
@@ -32,70 +32,67 @@ interface ShrinkOptions extends FailingCaseOptions {
   readonly json?: true;
 }
 
-const DEFAULT_BUDGET = '2000';
-const MOST_RUNS = 1_000_000;
-const MOST_WORKERS = 256;
+const MAX_RUNS = 1_000_000;
+const MAX_WORKERS = 256;
 
 const OPTIONS: readonly OptionEntry[] = [
   {
     flags: '--guarantee <name>',
-    help: 'keep the failure of this guarantee (default: the one that the variant breaks)',
+    help: 'preserve the violation of this guarantee (default: the one that the variant breaks)',
   },
-  { flags: '--budget <runs>', help: 'most runs to try', byDefault: DEFAULT_BUDGET },
-  { flags: '--out <file>', help: 'the shrunk case (default: beside CASE, with .shrunk in its name)' },
+  { flags: '--budget <runs>', help: 'maximum number of runs', byDefault: String(DEFAULT_BUDGET) },
+  { flags: '--out <file>', help: 'output file for the shrunk case (default: next to CASE, with .shrunk in its name)' },
   {
     flags: '--workers <n>',
-    help: 'threads; the result does not depend on them',
+    help: 'number of threads; does not affect the result',
     byDefault: String(availableParallelism()),
   },
-  { flags: '--json', help: 'print one JSON document' },
+  { flags: '--json', help: 'print the result as JSON' },
 ];
 
-/** Adds `capcheck shrink`. */
-export function addShrink(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addShrink(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
   const command = program
     .command('shrink')
-    .summary('make a failing case as small as it gets')
+    .summary('minimize a failing case')
     .description(
-      'Drops faults, operations, clients and servers from a failing case, and simplifies what is left, as long as it still ' +
-        'fails in the same way: the same guarantee, the same kind of anomaly. The smallest case so far is always on disk; ' +
-        'after Ctrl-C the same command goes on where it was.',
+      'Removes faults, operations, clients and servers from a failing case and simplifies the rest, as long as ' +
+        'it still violates the same guarantee with the same kind of anomaly. The smallest case so far is always on ' +
+        'disk; after Ctrl-C, run the same command to resume.',
     )
     .argument('<case>', 'path of a case file');
   addOptions(command, OPTIONS).action(async (path: string, options: ShrinkOptions) => {
-    exit(await shrink(path, options, terminal));
+    exit(await shrink(await load(), path, options, terminal));
   });
 }
 
-async function shrink(path: string, options: ShrinkOptions, terminal: Terminal): Promise<number> {
-  const budget = parseCount('--budget', options.budget, MOST_RUNS);
-  const workers = parseCount('--workers', options.workers, MOST_WORKERS);
-  const { recorded, signature } = openFailingCase(path, options);
+async function shrink(catalog: Catalog, path: string, options: ShrinkOptions, terminal: Terminal): Promise<number> {
+  const budget = parseCount('--budget', options.budget, MAX_RUNS);
+  const workers = parseCount('--workers', options.workers, MAX_WORKERS);
+  const { system, recorded, signature } = openFailingCase(catalog.systems, path, options);
   const { plan } = recorded;
-  const files = new ShrinkFiles(options.out ?? shrunkPathOf(path), plan, signature);
-  const shrunk = await search(plan, signature, files, { budget, workers, terminal });
+  const files = new ShrinkFiles(system, options.out ?? shrunkPathOf(path), plan, signature);
+  const shrunk = await search(system, plan, signature, files, { budget, workers, modules: catalog.modules, terminal });
   if (shrunk === undefined)
     throw new UsageError(
-      `${path} shows a ${signature.kind} without the mistake of ${String(plan.variant)} too: what breaks ${signature.guarantee} there is not that mistake.`,
+      `${path} also shows a ${signature.kind} without the bug of ${String(plan.variant)}, so that bug is not what breaks ${signature.guarantee}.`,
     );
-  const { judged, how } = files.keepCase(shrunk);
+  const { checked, how } = files.keepCase(shrunk);
   const { caseFile, scenarioFile, historyFile } = files;
-  const system = systemNamed(plan.system);
-  const told = loadFailureCase(caseFile, { ...caseOf(judged), shrunk: how });
-  const scenario = await files.keepStory(judged, witnessText(caseViewOf(told, system)));
-  const { verdict } = judged.result.judgement;
+  const reported = loadFailureCase(system, caseFile, { ...caseOf(checked), shrunk: how });
+  const scenario = await files.keepStory(caseViewOf(reported, system));
+  const { verdict } = checked.result.claimResult;
   const reproduce = caseCommand('replay', caseFile);
-  const headline = failureHeadline(told, system);
-  const page = writeCasePage(caseFile, told);
+  const headline = failureHeadline(reported, system);
+  const page = writeCasePage(caseFile, reported, system);
   const written = { caseFile, scenarioFile, historyFile, headline, scenario, page, reproduce };
   const document: ShrinkDocument = { verdict, codeVersion: codeVersion(), ...how, ...written };
   terminal.out(options.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatShrunk(document));
   if (shrunk.end !== 'interrupted') return exitCodeOf(verdict);
-  terminal.err(`capcheck: interrupted after ${shrunk.runs} runs; the same command goes on there.\n`);
+  terminal.err(`capcheck: interrupted after ${shrunk.runs} runs; run the same command to resume.\n`);
   return EXIT_INTERRUPTED;
 }
 
-interface ShrinkBudget {
+interface ShrinkBudget extends Pick<Catalog, 'modules'> {
   readonly budget: number;
   readonly workers: number;
   readonly terminal: Terminal;
@@ -103,16 +100,17 @@ interface ShrinkBudget {
 
 /** Resumes the search from its journal, and saves the smallest case so far. */
 async function search(
+  system: System,
   plan: Plan,
   signature: Signature,
   files: ShrinkFiles,
-  { budget, workers, terminal }: ShrinkBudget,
+  { budget, workers, modules, terminal }: ShrinkBudget,
 ): Promise<Shrunk | undefined> {
   const journal = new Journal(files.journalFile, plan, signature);
-  const prober = startProber(workers);
+  const prober = workers > 1 ? threadProber(modules, workers) : inPlaceProber(system);
   const reporter = reportShrinking(terminal);
   try {
-    const shrunk = await shrinkPlan(plan, {
+    const shrunk = await shrinkPlan(system, plan, {
       signature,
       budget,
       prober,
@@ -122,7 +120,7 @@ async function search(
         journal.add(key);
       },
       onDecision: (progress, isSmaller) => {
-        reporter.tell(progress);
+        reporter.report(progress);
         if (isSmaller) files.keepCase({ ...progress, end: 'interrupted' });
       },
     });
@@ -151,7 +149,7 @@ export interface ShrinkDocument extends ShrunkFrom {
 
 const ENDS: Readonly<Record<ShrunkFrom['end'], string>> = {
   minimal: 'nothing smaller was found',
-  budget: 'the budget is spent',
+  budget: 'the budget is exhausted',
   interrupted: 'interrupted',
 };
 
@@ -161,7 +159,7 @@ function formatShrunk(document: ShrinkDocument): string {
   return [
     `from ${describeSize(before)}`,
     `to ${describeSize(after)}, in ${count(runs, 'run')}: ${ENDS[end]}`,
-    ...(kinds.length === 0 ? [] : [`not needed: ${kinds.join(', ')}`]),
+    ...(kinds.length === 0 ? [] : [`not required: ${kinds.join(', ')}`]),
     '',
     document.headline,
     ...scenario.map((sentence) => `  ${sentence}`),
@@ -191,33 +189,35 @@ class ShrinkFiles {
   readonly scenarioFile: string;
   readonly historyFile: string;
   readonly journalFile: string;
+  readonly #system: System;
   readonly #original: Plan;
   readonly #signature: Signature;
 
-  constructor(caseFile: string, original: Plan, signature: Signature) {
+  constructor(system: System, caseFile: string, original: Plan, signature: Signature) {
     const base = caseFile.replace(/\.json$/, '');
     this.caseFile = caseFile;
     this.scenarioFile = `${base}.txt`;
     this.historyFile = `${base}.history.jsonl`;
     this.journalFile = `${base}.journal`;
+    this.#system = system;
     this.#original = original;
     this.#signature = signature;
   }
 
   /** Writes the case atomically. */
-  keepCase(shrunk: Shrunk): { readonly judged: JudgedRun; readonly how: ShrunkFrom } {
-    const judged = runPlan(shrunk.plan);
+  keepCase(shrunk: Shrunk): { readonly checked: CheckedRun; readonly how: ShrunkFrom } {
+    const checked = runPlan(this.#system, shrunk.plan);
     const how = shrunkFrom(this.#original, shrunk, this.#signature);
-    writeCase(this.caseFile, { ...caseOf(judged), shrunk: how });
-    return { judged, how };
+    writeCase(this.caseFile, { ...caseOf(checked), shrunk: how });
+    return { checked, how };
   }
 
   /** Writes the events as text and the history. Returns the text. */
-  async keepStory({ run }: JudgedRun, witness: string): Promise<readonly string[]> {
+  async keepStory(view: CaseView): Promise<readonly string[]> {
     const { guarantee, kind } = this.#signature;
-    const story = [...scenarioText(run.history), `So ${guarantee} is violated (${kind}): ${witness}`];
-    writeWhole(this.scenarioFile, `${story.join('\n')}\n`);
-    await writeHistory(this.historyFile, run.history);
+    const story = [...scenarioText(view), `So ${guarantee} is violated (${kind}): ${witnessText(view)}`];
+    writeAtomically(this.scenarioFile, `${story.join('\n')}\n`);
+    await writeHistory(this.historyFile, view.history);
     return story;
   }
 }
@@ -233,28 +233,28 @@ const CLEAR_LINE = '\r\u001B[K';
 
 /** Reports the progress of a search on standard error. */
 export interface ShrinkReporter {
-  tell(progress: ShrinkProgress): void;
+  report(progress: ShrinkProgress): void;
   stop(): void;
 }
 
 /** On a terminal, updates one line. In a log, writes a line for each successful pass. */
 function reportShrinking(terminal: Terminal): ShrinkReporter {
-  let toldSize = '';
-  let toldPass = '';
+  let reportedSize = '';
+  let reportedPass = '';
   return {
-    tell: ({ plan, runs, pass }) => {
+    report: ({ plan, runs, pass }) => {
       const size = describeSize(sizeOf(plan));
       const line = `${count(runs, 'run')}: ${size}; trying fewer or simpler ${pass}`;
-      if (terminal.isWatched) {
+      if (terminal.isInteractive) {
         terminal.err(`${CLEAR_LINE}${line}`);
         return;
       }
-      if ((pass === toldPass || size === toldSize) && runs % RUNS_PER_LINE !== 0) return;
+      if ((pass === reportedPass || size === reportedSize) && runs % RUNS_PER_LINE !== 0) return;
       terminal.err(`${line}\n`);
-      [toldPass, toldSize] = [pass, size];
+      [reportedPass, reportedSize] = [pass, size];
     },
     stop: () => {
-      if (terminal.isWatched) terminal.err(CLEAR_LINE);
+      if (terminal.isInteractive) terminal.err(CLEAR_LINE);
     },
   };
 }

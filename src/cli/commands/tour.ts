@@ -3,7 +3,6 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { tuneV8 } from '../../search/engine/engine.ts';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
-import { defaultSystems, systemNamed, variantNamed } from '../../models/registry.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { failureHeadline } from '../../report/case/headline.ts';
 import type { FailureCase } from '../../report/report-view.ts';
@@ -27,7 +26,12 @@ import { summarize, reportProblems } from '../finish.ts';
 import { addOptions, type OptionEntry, parseSeeds } from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
 import { chooseSettings } from '../plan-options.ts';
-import { makeFolderFor } from '../../write-whole.ts';
+import { makeFolderFor } from '../../write-atomically.ts';
+import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
+import type { System } from '../../system/system.ts';
+import { systemNamed, variantNamed } from '../../system/look-up.ts';
+import { drawPlan } from '../../search/draw-plan.ts';
+import { words } from '../../text/plain-text.ts';
 
 interface TourOptions {
   readonly out: string;
@@ -36,47 +40,48 @@ interface TourOptions {
 }
 
 const OPTIONS: readonly OptionEntry[] = [
-  { flags: '--out <dir>', help: 'write the report there', byDefault: 'reports' },
-  { flags: '--seeds <a..b>', help: 'seeds of each system under each kind of chaos', byDefault: '1..3' },
+  { flags: '--out <dir>', help: 'directory for the report', byDefault: 'reports' },
+  { flags: '--seeds <a..b>', help: 'number of seeds per system and fault preset', byDefault: '1..3' },
   { flags: '--workers <n>', help: 'threads', byDefault: String(availableParallelism()) },
 ];
 
 /** Adds `capcheck tour`, which `npm start` runs. */
-export function addTour(program: Command, terminal: Terminal, exit: (code: number) => void): void {
+export function addTour(program: Command, terminal: Terminal, exit: (code: number) => void, load: LoadCatalog): void {
   const command = program
     .command('tour')
-    .summary('what a CAP choice buys and costs, shown in about a minute')
+    .summary('a one-minute demonstration of the CAP trade-off')
     .description(
-      'Cuts the same server off from a store that refuses and from one that answers, and counts what clients got. Then finds ' +
-        'a planted mistake in each system, with a page for each, and runs all systems under every chaos that they promise to survive.',
+      'Partitions the same server from a CP store and from an AP store, and compares what their clients see. ' +
+        'Then detects an injected bug in each system, with a report for each, and runs all systems under every ' +
+        'fault preset they support.',
     );
   addOptions(command, OPTIONS).action(async (options: TourOptions) => {
-    exit(await tour(options, wrapping(terminal)));
+    exit(await tour(await load(), options, wrapping(terminal)));
   });
 }
 
-async function tour(options: TourOptions, terminal: Terminal): Promise<number> {
+async function tour(catalog: Catalog, options: TourOptions, terminal: Terminal): Promise<number> {
   const workers = parseWorkers(options.workers);
   const seeds = parseSeeds('--seeds', options.seeds);
   const directory = options.out;
+  const settings = chooseSettings(catalog, [], {});
   prepareDirectory(directory);
-  tuneV8({ hasFewRuns: true });
-  await comparePrices(workers, terminal);
-  const planted = terminal.signal.aborted ? [] : await findPlantedMistakes(directory, workers, terminal);
-  const settings = chooseSettings([], {});
+  tuneV8();
+  await compareCosts(catalog, workers, terminal);
+  const injected = terminal.signal.aborted ? [] : await findInjectedBugs(catalog, directory, workers, terminal);
   if (terminal.signal.aborted) {
     terminal.err('capcheck: interrupted.\n');
     return EXIT_INTERRUPTED;
   }
-  terminal.out('\nThe systems as they are, under every chaos that they promise to survive:\n\n');
-  const finishedRuns = await runInMemory({ settings, seeds, canary: null }, { workers }, terminal);
-  const told = { ...finishedRuns, codeVersion: codeVersion(), directory, isReportWanted: true, planted };
-  const summary = await summarize(told, terminal.signal);
+  terminal.out('\nThe correct systems, under every fault preset they support:\n\n');
+  const finishedRuns = await runInMemory(catalog, { settings, seeds, canary: null }, { workers }, terminal);
+  const reported = { ...finishedRuns, codeVersion: codeVersion(), directory, isReportWanted: true, injected };
+  const summary = await summarize(reported, terminal.signal);
   terminal.out(describeSystems(summary));
   return reportProblems(summary, terminal);
 }
 
-/** The same terminal, with lines that are broken between words. */
+/** Wraps a terminal so that long lines break between words. */
 function wrapping(terminal: Terminal): Terminal {
   const { columns = Infinity } = terminal;
   const wrap = (line: string): readonly string[] => wrapLine(line, columns, line.search(/\S|$/) + 2);
@@ -91,46 +96,54 @@ function wrapping(terminal: Terminal): Terminal {
 const SPLIT_SEEDS = 10;
 const OPERATIONS = 200;
 
-const SPLIT: Scenario = {
-  format: 'capcheck-scenario/1',
-  name: 'one-server-cut-off',
-  description: 'One server and its clients are cut off from the others for four seconds.',
-  steps: [{ at: '2s', for: '4s', fault: 'partition', target: { servers: ['n1'] } }],
-};
+/** Cuts off the first server of a system. */
+function split({ systems }: Catalog, system: string): Scenario {
+  const { servers } = drawPlan(systemNamed(systems, system), { seed: 1, preset: 'none' }).topology;
+  return {
+    format: 'capcheck-scenario/1',
+    name: 'one-server-cut-off',
+    description: 'One server and its clients are cut off from the others for four seconds.',
+    steps: [{ at: '2s', for: '4s', fault: 'partition', target: { servers: [servers[0]!.name] } }],
+  };
+}
 
 /**
  * Compares a store that refuses requests during a partition with one that answers them, and prints their clients'
  * results.
  */
-async function comparePrices(workers: number, terminal: Terminal): Promise<void> {
+async function compareCosts(catalog: Catalog, workers: number, terminal: Terminal): Promise<void> {
+  const [cp, ap] = ['CP', 'AP'].map((cap) => catalog.defaults.find(({ claim }) => claim.cap === cap)?.name);
+  if (cp === undefined || ap === undefined) return;
   terminal.out(
-    'When the network splits, a store must choose: refuse, or answer and perhaps be wrong. What does the choice cost?\n' +
-      `One server and its clients are cut off for four seconds, in ${SPLIT_SEEDS} runs of each store:\n\n`,
+    'During a partition, a store must either reject requests or risk wrong answers. What does each choice ' +
+      `cost?\nOne server and its clients are cut off for four seconds, in ${SPLIT_SEEDS} runs of each store:\n\n`,
   );
   const [refusing, answering, undisturbed] = await scoreAll(
-    [{ system: 'spanner', scenario: SPLIT }, { system: 'dynamo', scenario: SPLIT }, { system: 'dynamo' }],
+    catalog,
+    [{ system: cp, scenario: split(catalog, cp) }, { system: ap, scenario: split(catalog, ap) }, { system: ap }],
     workers,
     terminal.signal,
   );
   if (refusing === undefined || answering === undefined || undisturbed === undefined) return;
   terminal.out(
-    `  spanner (CP) answered ${askedThere(refusing)}: only a majority may decide. Nothing had to be repaired afterwards.\n` +
-      `  dynamo (AP) answered ${askedThere(answering)}. The price: ${priceOfAnswers(answering, undisturbed)}.\n`,
+    `  ${cp} (CP) answered ${minorityRequests(refusing)}: only a majority may decide. Nothing had to be repaired afterwards.\n` +
+      `  ${ap} (AP) answered ${minorityRequests(answering)}. The cost: ${costOfAnswers(answering, undisturbed)}.\n`,
   );
 }
 
-/** The scores of several settings over the same seeds; empty after an interruption. */
+/** The scores of several settings over the same seeds; empty if interrupted. */
 async function scoreAll(
+  catalog: Catalog,
   settings: readonly Pick<PlanRequest, 'system' | 'scenario'>[],
   workers: number,
   signal: AbortSignal,
 ): Promise<readonly (Score | undefined)[]> {
   const requests = settings.flatMap((setting) =>
-    Array.from({ length: SPLIT_SEEDS }, (_, nth): PlanRequest => {
-      return { ...setting, seed: nth + 1, variant: null, preset: 'none', pastContract: null, operations: OPERATIONS };
+    Array.from({ length: SPLIT_SEEDS }, (_, i): PlanRequest => {
+      return { ...setting, seed: i + 1, variant: null, preset: 'none', pastContract: null, operations: OPERATIONS };
     }),
   );
-  const engine = localEngine(workers, requests.length);
+  const engine = localEngine(catalog, workers, requests.length);
   const results: SeedResult[] = [];
   try {
     await runCampaign(requests, {
@@ -150,38 +163,37 @@ async function scoreAll(
   );
 }
 
-function askedThere({ price: { minorityAnswered, minorityOperations } }: Score): string {
+function minorityRequests({ availabilityCost: { minorityAnswered, minorityOperations } }: Score): string {
   return minorityAnswered === minorityOperations
-    ? `all ${minorityOperations} requests there`
-    : `${minorityAnswered} of ${minorityOperations} requests there`;
+    ? `all ${minorityOperations} requests on the minority side`
+    : `${minorityAnswered} of ${minorityOperations} requests on the minority side`;
 }
 
 /** Anomalies that clients of the available store saw during the partition, compared with runs without one. */
-function priceOfAnswers(split: Score, undisturbed: Score): string {
+function costOfAnswers(split: Score, undisturbed: Score): string {
   const seen = ({ tradeoffs }: Score, name: string): number =>
     tradeoffs.find((tradeoff) => tradeoff.name === name)?.observed ?? 0;
-  const stale = seen(split, 'stale-own-reads');
-  const back = seen(split, 'resurrected-items');
-  return (
-    `a client missed its own update ${count(stale, 'time')} (${seen(undisturbed, 'stale-own-reads')} without the split), ` +
-    `and ${count(back, 'removed item')} came back into a cart (${seen(undisturbed, 'resurrected-items')} without it)`
-  );
+  const costs = split.tradeoffs
+    .filter(({ name, observed }) => observed > seen(undisturbed, name))
+    .map(({ name, observed }) => `${words(name)} ${observed} (${seen(undisturbed, name)} without the split)`);
+  return costs.join(', ') || 'none that its trade-offs measure';
 }
 
 const SEARCHED_SEEDS = 300;
-/** Enough to shrink each case completely: only then is its cause known. */
+/** Large enough to shrink each case completely, which is required to know its cause. */
 const SHRINK_BUDGET = 1000;
 
-/** Finds the bug of each system's first variant, and writes a page for each at once. */
-async function findPlantedMistakes(
+/** Detects the bug of each system's first variant, and writes each page as soon as it is found. */
+async function findInjectedBugs(
+  { defaults, modules }: Catalog,
   directory: string,
   workers: number,
   terminal: Terminal,
 ): Promise<readonly FailureCase[]> {
-  terminal.out('\nWould anybody notice a mistake? One is planted in each system:\n\n');
+  terminal.out('\nDo the checkers catch bugs? One is injected into each system:\n\n');
   const found: FailureCase[] = [];
   await recall(
-    defaultSystems().map((system) => ({ ...system, variants: system.variants.slice(0, 1) })),
+    defaults.map((system) => ({ ...system, variants: system.variants.slice(0, 1) })),
     {
       ranges: 1,
       seeds: SEARCHED_SEEDS,
@@ -189,16 +201,18 @@ async function findPlantedMistakes(
       cleanSeeds: 0,
       shrinkBudget: SHRINK_BUDGET,
       workers,
+      modules,
       signal: terminal.signal,
       onDone: (task, outcome) => {
         if (!('detect' in task && 'detection' in outcome)) return;
-        const failure = keepFound(directory, outcome.detection);
+        const system = systemNamed(defaults, task.detect.system);
+        const failure = keepFound(system, directory, outcome.detection);
         if (failure === undefined) {
           terminal.out(`  ${task.detect.system}: ${task.detect.variant} was not found in ${SEARCHED_SEEDS} seeds.\n`);
           return;
         }
         found.push(failure);
-        terminal.out(describeFound(task.detect, failure, writeCasePage(failure.caseFile, failure)));
+        terminal.out(describeFound(system, task.detect, failure, writeCasePage(failure.caseFile, failure, system)));
       },
     },
   );
@@ -206,29 +220,33 @@ async function findPlantedMistakes(
 }
 
 /** Runs the shrunk plan again with a trace, and writes its case. */
-function keepFound(directory: string, detection: Detection): FailureCase | undefined {
+function keepFound(system: System, directory: string, detection: Detection): FailureCase | undefined {
   if (detection.shrunk === null) return undefined;
   const { plan, cpuMicros: _, ...shrunk } = detection.shrunk;
-  const judged = runPlan(plan, { trace: true });
+  const checked = runPlan(system, plan, { trace: true });
   const caseFile = join(directory, 'cases', caseName(plan));
   makeFolderFor(caseFile);
-  writeCase(caseFile, { ...caseOf(judged), shrunk });
-  return { caseFile, codeVersion: codeVersion(), result: judged.result, run: judged.run, shrunk };
+  writeCase(caseFile, { ...caseOf(checked), shrunk });
+  return { caseFile, codeVersion: codeVersion(), result: checked.result, run: checked.run, shrunk };
 }
 
-function describeFound({ system: name, variant }: DetectTask, failure: FailureCase, page: string): string {
-  const system = systemNamed(name);
-  const { mistake } = variantNamed(system, variant);
-  return `  ${name}: ${mistake}\n    Found with seed ${failure.result.seed}: ${failureHeadline(failure, system)}\n    ${page}\n`;
+function describeFound(
+  system: System,
+  { system: name, variant }: DetectTask,
+  failure: FailureCase,
+  page: string,
+): string {
+  const { bug } = variantNamed(system, variant);
+  return `  ${name}: ${bug}\n    Found with seed ${failure.result.seed}: ${failureHeadline(failure, system)}\n    ${page}\n`;
 }
 
 /** One line for each system, and the next commands to try. */
 function describeSystems({ systems, failures, finished, report }: CampaignSummary): string {
-  const rows = systems.map(({ system, score }) => {
-    const { operations, answered } = score.price;
+  const rows = systems.map(({ system, cap, score }) => {
+    const { operations, answered } = score.availabilityCost;
     return [
       system,
-      systemNamed(system).claim.cap,
+      cap ?? '',
       paintVerdict(score.verdict),
       count(score.guarantees.length, 'guarantee'),
       `${((100 * answered) / operations).toFixed(1)} % of ${operations} requests answered`,
@@ -238,13 +256,12 @@ function describeSystems({ systems, failures, finished, report }: CampaignSummar
   const closing =
     broken.length > 0
       ? broken
-      : [
-          `Every guarantee held in ${count(finished, 'run')}. All numbers and pages: ${report ?? 'no report was written'}`,
-        ];
+      : [`Every guarantee held in ${count(finished, 'run')}. Full report: ${report ?? 'no report was written'}`];
   const next = [
-    'Next: npx capcheck list                                  what there is to run',
-    '      npx capcheck run dynamo --faults split-brain --seeds 1..300',
-    '      npx capcheck check history.jsonl --spec register   a history of your own system',
+    'Next: npx capcheck list                                  list systems, presets and incidents',
+    `      npx capcheck run ${(systems.find(({ cap }) => cap === 'AP') ?? systems[0])?.system} --faults split-brain --seeds 1..300`,
+    '      npx capcheck run examples/lock/lock.ts             in a checkout: test an unmodified Node service',
+    '      npx capcheck check history.jsonl --spec register   check a history of your own system',
   ];
   return [...formatTable(rows, '  '), '', ...closing, '', ...next, ''].join('\n');
 }

@@ -85,15 +85,15 @@ export class EdnParser {
 
   #discard(): void {
     this.source.position += 2;
-    this.#form('a form behind #_');
+    this.#form('a form after #_');
   }
 
   /** Parses a required form. */
   #form(expected: string): unknown {
     if (++this.#depth > NESTING_LIMIT) throw this.fail(`nests deeper than ${NESTING_LIMIT} levels`);
     const form = this.#read();
-    if (form === END_OF_TEXT) throw this.fail(`the file ends where ${expected} is expected`);
-    if (form === CLOSING) throw this.fail(`${show(this.#currentCharacter())} in the place of ${expected}`);
+    if (form === END_OF_TEXT) throw this.fail(`unexpected end of file; expected ${expected}`);
+    if (form === CLOSING) throw this.fail(`unexpected ${show(this.#currentCharacter())}; expected ${expected}`);
     this.#depth--;
     return form;
   }
@@ -109,7 +109,7 @@ export class EdnParser {
     source.position++;
     for (;;) {
       const item = this.#read();
-      if (item === END_OF_TEXT) throw this.fail(`the file ends before ${show(closerOf(opener))}`);
+      if (item === END_OF_TEXT) throw this.fail(`unexpected end of file; expected ${show(closerOf(opener))}`);
       if (item === CLOSING) break;
       items.push(item);
     }
@@ -122,7 +122,7 @@ export class EdnParser {
   close(opener: number): void {
     const { source } = this;
     if (source.peek() !== closers[opener])
-      throw this.fail(`${show(this.#currentCharacter())} where ${show(closerOf(opener))} is expected`);
+      throw this.fail(`unexpected ${show(this.#currentCharacter())}; expected ${show(closerOf(opener))}`);
     source.position++;
   }
 
@@ -130,7 +130,7 @@ export class EdnParser {
     const entries = this.#sequence(BRACE);
     if (entries.length % 2 === 1) throw this.fail('a map has a key without a value');
     const map = mapOf(entries);
-    if (map === undefined) throw this.fail('a map has a key twice');
+    if (map === undefined) throw this.fail('a map has a duplicate key');
     return map;
   }
 
@@ -144,7 +144,7 @@ export class EdnParser {
     if (end < 0) throw this.fail('the file ends inside a string');
     const content = source.text.slice(start, end);
     const text = !isPattern && content.includes('\\') ? parseString(content) : content;
-    if (text === undefined) throw this.fail(`${show(content)} has an escape that EDN does not have`);
+    if (text === undefined) throw this.fail(`${show(content)} has an invalid escape sequence`);
     source.position = end + 1;
     return text;
   }
@@ -184,9 +184,9 @@ export class EdnParser {
   }
 
   #namespacedMap(namespace: string): object {
-    const map = this.#form(`a map behind #:${namespace}`);
+    const map = this.#form(`a map after #:${namespace}`);
     if (typeof map !== 'object' || map === null || Array.isArray(map))
-      throw this.fail(`#:${namespace} stands before no map`);
+      throw this.fail(`#:${namespace} is not followed by a map`);
     return qualifyKeys(map, namespace);
   }
 
@@ -194,7 +194,7 @@ export class EdnParser {
   #keyword(): string {
     const token = this.#token();
     const name = token.slice(token.charCodeAt(1) === COLON ? 2 : 1);
-    if (name === '') throw this.fail('":" is no keyword; in JSON it stands behind a key, and this is read as EDN');
+    if (name === '') throw this.fail('":" is not a valid keyword; the file is read as EDN, but may be JSON');
     return name;
   }
 

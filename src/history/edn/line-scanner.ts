@@ -1,4 +1,4 @@
-import { literal, LineScanner, NOT_THERE, type ScannedValue, typeLiterals } from '../line-scanner.ts';
+import { literal, LineScanner, NO_MATCH, type ScannedValue, typeLiterals } from '../line-scanner.ts';
 
 const [SPACE, COMMA, COLON, LETTER_F, OPEN_BRACE, CLOSE_BRACE, ASCII_END] = [32, 44, 58, 102, 123, 125, 128];
 
@@ -15,11 +15,11 @@ const [F, TYPE, TIME, VALUE, INDEX, PROCESS] = [1, 2, 4, 8, 16, 32];
 const REQUIRED = F | TYPE | VALUE | PROCESS;
 
 /**
- * The usual line of Jepsen's `history.edn`: `{:index 0, :time 0, :type :invoke, :process 0, :f :read, :value nil}`, its fields in any order, index and time
- * perhaps missing. A value may be a keyword, too.
+ * Scans a typical line of Jepsen's `history.edn`: `{:index 0, :time 0, :type :invoke, :process 0, :f :read, :value
+ * nil}`, with fields in any order; index and time are optional. The value may also be a keyword.
  */
 export class EdnLineScanner extends LineScanner {
-  /** Behind the field that was read last. */
+  /** The position after the last field that was read. */
   #position = 0;
 
   constructor(pairs: boolean) {
@@ -27,7 +27,7 @@ export class EdnLineScanner extends LineScanner {
   }
 
   protected readOperation(start: number): number {
-    if (this.bytes[start] !== OPEN_BRACE) return NOT_THERE;
+    if (this.bytes[start] !== OPEN_BRACE) return NO_MATCH;
     this.#position = start + 1;
     this.index = -1;
     this.time = -1;
@@ -35,12 +35,12 @@ export class EdnLineScanner extends LineScanner {
     let seen = 0;
     for (;;) {
       const field = this.#readField(this.#position);
-      if (field === 0 || this.#position === NOT_THERE || (seen & field) !== 0) return NOT_THERE;
+      if (field === 0 || this.#position === NO_MATCH || (seen & field) !== 0) return NO_MATCH;
       seen |= field;
       const next = this.bytes[this.#position++];
-      if (next === CLOSE_BRACE) return (seen & REQUIRED) === REQUIRED ? this.#position : NOT_THERE;
+      if (next === CLOSE_BRACE) return (seen & REQUIRED) === REQUIRED ? this.#position : NO_MATCH;
       if (next === COMMA && this.bytes[this.#position] === SPACE) this.#position++;
-      else if (next !== SPACE) return NOT_THERE;
+      else if (next !== SPACE) return NO_MATCH;
     }
   }
 
@@ -51,10 +51,10 @@ export class EdnLineScanner extends LineScanner {
     const end = this.#skipWord(start);
     if (this.bytes[end] !== SPACE) return 0;
     const [length, content] = [end - start, end + 1];
-    // By length and a letter first, since most lines are long and many.
+    // Dispatches on the length and one letter, since this runs for every field of every line.
     if (length === 1 && this.bytes[start] === LETTER_F) return this.#readName(content);
     if (length === 4 && this.skip(TYPE_NAME, start) === end) {
-      this.#position = this.bytes[content] === COLON ? this.readType(content + 1) : NOT_THERE;
+      this.#position = this.bytes[content] === COLON ? this.readType(content + 1) : NO_MATCH;
       return TYPE;
     }
     if (length === 5 && this.skip(VALUE_NAME, start) === end) {
@@ -76,7 +76,7 @@ export class EdnLineScanner extends LineScanner {
     return INDEX;
   }
 
-  /** Goes to what ends a keyword. */
+  /** Advances to the end of a keyword. */
   #skipWord(position: number): number {
     const { bytes } = this;
     let at = position;
@@ -84,10 +84,10 @@ export class EdnLineScanner extends LineScanner {
     return at;
   }
 
-  /** A keyword without its colon, from its first letter on; one of no letters, or of two colons, is not there. */
+  /** A keyword without its colon, from its first letter on; an empty one, or one with two colons, does not match. */
   #readKeyword(position: number): number {
     const end = this.#skipWord(position);
-    return end > position && this.bytes[position] !== COLON ? end : NOT_THERE;
+    return end > position && this.bytes[position] !== COLON ? end : NO_MATCH;
   }
 
   #readName(position: number): number {

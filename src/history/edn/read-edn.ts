@@ -2,10 +2,10 @@ import { CLOSING, EdnParser, EdnText, END_OF_TEXT, NEED_MORE } from './edn-parse
 import { EdnLineScanner } from './line-scanner.ts';
 import type { RecordSink } from '../format.ts';
 import { locate } from '../history-error.ts';
-import { NOT_THERE } from '../line-scanner.ts';
+import { NO_MATCH } from '../line-scanner.ts';
 import { INVOKE } from '../operation.ts';
 import { type LineFormat, readLines } from '../rows.ts';
-import { decodeText, isLongOperation, refuseLongOperation } from '../source.ts';
+import { decodeText, isLongOperation, rejectLongOperation } from '../source.ts';
 
 const [PARENTHESIS, BRACKET] = [40, 91];
 
@@ -18,12 +18,12 @@ export async function readEdn(chunks: AsyncIterable<Buffer>, sink: RecordSink): 
     pending += text;
     const unread = source.text.length - source.position;
     // An incomplete form is parsed again only once the text has doubled or is too long, so that a huge form takes
-    // linear time.
-    if (pending.length < unread && !isLongOperation(unread + pending.length)) continue;
+    // linear time. An empty chunk is a pause of the input.
+    if (text !== '' && pending.length < unread && !isLongOperation(unread + pending.length)) continue;
     source.append(pending);
     pending = '';
     forms.drain();
-    refuseLongOperation(source.text.length - source.position, { line: source.lineAt(source.position) });
+    rejectLongOperation(source.text.length - source.position, { line: source.lineAt(source.position) });
   }
   source.append(pending);
   source.ended = true;
@@ -36,11 +36,11 @@ const NEWLINE = 10;
  * Whether a file has one map on each line, starting with an invocation, as Jepsen writes it. `ednLines` can then read
  * it.
  */
-export function isOneMapALine(head: Buffer): boolean {
+export function isOneMapPerLine(head: Buffer): boolean {
   const scanner = new EdnLineScanner(false);
   scanner.open(head);
   for (let start = 0, end = head.indexOf(NEWLINE); end >= 0; start = end + 1, end = head.indexOf(NEWLINE, start))
-    if (scanner.scan(start) !== NOT_THERE) return scanner.type === INVOKE;
+    if (scanner.scan(start) !== NO_MATCH) return scanner.type === INVOKE;
   return false;
 }
 
@@ -57,9 +57,9 @@ export const ednLines: LineFormat = {
         throw locate(error, { line });
       }
     });
-    const readUsual = (start: number): number => {
-      const next = source.isOpen || forms.isClosed ? NOT_THERE : usual.readUsual(start);
-      if (next !== NOT_THERE) forms.begin();
+    const readUsual = (start: number, line: number): number => {
+      const next = source.isOpen || forms.isClosed ? NO_MATCH : usual.readUsual(start, line);
+      if (next !== NO_MATCH) forms.begin();
       return next;
     };
     await readLines(chunks, { open: (bytes) => usual.open(bytes), readUsual }, (text, line) => {
@@ -103,7 +103,10 @@ class EdnForms {
     return this.#closed;
   }
 
-  /** The first form was a map, read elsewhere: a bracket from now on opens no collection of records. */
+  /**
+   * Records that the first form was a map and was read elsewhere, so a later bracket does not open a collection of
+   * records.
+   */
   begin(): void {
     this.#started = true;
   }
@@ -128,7 +131,7 @@ class EdnForms {
     if (!this.#started) return this.#start(line);
     const form = this.#parser.next();
     if (form === END_OF_TEXT) return this.#finish();
-    if (this.#closed) throw this.#parser.fail('something follows the collection of operations; expected the end');
+    if (this.#closed) throw this.#parser.fail('unexpected content after the collection of operations');
     if (form === CLOSING) return this.#close();
     this.#sink(unwrapRecord(form), line);
     return true;
@@ -145,7 +148,7 @@ class EdnForms {
   }
 
   #close(): boolean {
-    if (this.#opener === undefined) throw this.#parser.fail('a closing bracket that closes nothing');
+    if (this.#opener === undefined) throw this.#parser.fail('unmatched closing bracket');
     this.#parser.close(this.#opener);
     this.#closed = true;
     return true;
@@ -154,7 +157,7 @@ class EdnForms {
   #finish(): boolean {
     if (this.#opener === undefined || this.#closed) return false;
     const bracket = String.fromCharCode(this.#opener);
-    throw this.#parser.fail(`the file is cut off: "${bracket}" of line ${this.#openedOn} is not closed`);
+    throw this.#parser.fail(`the file is truncated: "${bracket}" of line ${this.#openedOn} is not closed`);
   }
 }
 

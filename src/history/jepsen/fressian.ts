@@ -133,7 +133,7 @@ export class FressianReader {
       case 0xff:
         return -1;
       default:
-        throw new HistoryError(`has a value of a kind that is not known (code ${code})`);
+        throw new HistoryError(`has a value of an unknown type (code ${code})`);
     }
   }
 
@@ -146,7 +146,7 @@ export class FressianReader {
 
   #take(length: number): Buffer {
     const taken = this.#bytes.subarray(this.#position, this.#position + length);
-    if (taken.length < length) throw new RangeError('the bytes end inside a value');
+    if (taken.length < length) throw new RangeError('unexpected end of data inside a value');
     this.#position += length;
     return taken;
   }

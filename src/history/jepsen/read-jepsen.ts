@@ -2,6 +2,7 @@ import { CLOSING, EdnParser, EdnText, END_OF_TEXT } from '../edn/edn-parser.ts';
 import { OPERATION_START, type RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { forEachLine } from '../source.ts';
+import { NANOS_PER_MILLI } from '../../units.ts';
 
 /**
  * The prefix of an operation in Jepsen's console log: `INFO  jepsen.util - `, `… INFO [worker] jepsen.util: ` or `…
@@ -11,10 +12,12 @@ const LOG_PREFIX = /^.*?\bjepsen\.(?:util|print)\b(?:\s+-(?=\s)|:)?\s*/;
 
 /** The time of a line of the log. */
 const LOG_TIME = /(\d{4}-\d\d-\d\d) (\d\d:\d\d:\d\d),(\d{3})/;
-const NANOS_PER_MILLI = 1_000_000;
 
-/** A line whose second word is a keyword is meant to be an operation. */
-const KEYWORD_SECOND = /^\S+\s+:/;
+/** A line that is meant as an operation, even if it is damaged: a process, then a keyword in a separate column. */
+const OPERATION_LIKE = /^(?:-?\d+|:nemesis)(?:\t:|\s+:\S+\s+:)/;
+
+/** A line that is an operation even within an error text, where `:type :ok` may be a line of a printed map. */
+const WITH_FUNCTION = /^\S+\s+\S+\s+\S/;
 
 const FIELDS = ['process', 'type', 'f', 'value'];
 
@@ -23,14 +26,15 @@ const FIELDS = ['process', 'type', 'f', 'value'];
  * or `info` may be unquoted text that continues over further lines, which are skipped.
  */
 export function readJepsenText(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
-  let mayGoOn = false;
+  let isInError = false;
   return forEachLine(chunks, (text, line) => {
-    if (!OPERATION_START.test(text)) {
-      if (mayGoOn && !KEYWORD_SECOND.test(text)) return;
-      throw new HistoryError('is not an operation; expected process, type, f, value and perhaps error', { line });
-    }
+    const isOperation = OPERATION_START.test(text);
+    if (isInError && !(isOperation && WITH_FUNCTION.test(text)) && !OPERATION_LIKE.test(text)) return;
+    if (!isOperation)
+      throw new HistoryError('is not an operation; expected process, type, f, value and an optional error', { line });
     const { record, message } = parseOperation(text, line);
-    mayGoOn = message !== undefined && record['error'] === message;
+    // The first line of a text may happen to be valid EDN, but a lone keyword is a complete error.
+    isInError = message !== undefined && hasError(record) && !/^:\S+$/.test(message);
     sink(record, line);
   });
 }
@@ -55,12 +59,14 @@ export async function readJepsenLog(chunks: AsyncIterable<Buffer>, sink: RecordS
     if (day === undefined) return sink(record, line);
     const at = Date.parse(`${day}T${clock}.${millis}Z`);
     first ??= at;
-    // Workers write their lines a little later than they take the time.
+    // Workers write a line slightly after they read the clock.
     latest = Math.max(latest, (at - first) * NANOS_PER_MILLI);
     sink({ ...record, time: latest }, line);
   });
   if (found === 0 && lines > 0)
-    throw new HistoryError('no line of the log is an operation; expected "jepsen.util - 0 :invoke :read nil"');
+    throw new HistoryError(
+      'the log contains no operations; expected lines such as "jepsen.util - 0 :invoke :read nil"',
+    );
 }
 
 interface ParsedOperation {
@@ -76,7 +82,7 @@ function parseOperation(text: string, line: number): ParsedOperation {
     for (const field of FIELDS) {
       const form = parser.next();
       if (form === END_OF_TEXT) return { record };
-      if (form === CLOSING) throw parser.fail('a closing bracket that closes nothing');
+      if (form === CLOSING) throw parser.fail('unmatched closing bracket');
       record[field] = form;
     }
     parser.skipBlank();
@@ -85,15 +91,18 @@ function parseOperation(text: string, line: number): ParsedOperation {
   }
   const message = text.slice(source.position);
   if (message === '') return { record };
-  const hasCause = record['type'] === 'fail' || record['type'] === 'info';
   const form = parseWhole(message);
-  const error = form === undefined && hasCause ? message : form;
+  const error = form === undefined && hasError(record) ? message : form;
   if (error === undefined)
-    throw new HistoryError('is not one form of EDN; only the error of fail or info may be a text without quotes', {
+    throw new HistoryError('is not a single EDN form; only the error of a fail or info may be unquoted text', {
       line,
       field: 'error',
     });
   return { record: { ...record, error }, message };
+}
+
+function hasError({ type }: ParsedOperation['record']): boolean {
+  return type === 'fail' || type === 'info';
 }
 
 /**

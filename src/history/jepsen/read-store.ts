@@ -27,7 +27,7 @@ export async function readJepsenStore(chunks: AsyncIterable<Buffer>, sink: Recor
     const store = new Store(Buffer.concat(pieces));
     store.eachOperation((operation, number) => sink(operation, number));
   } catch (error) {
-    throw error instanceof RangeError ? new HistoryError('the store file is cut off or damaged') : error;
+    throw error instanceof RangeError ? new HistoryError('the store file is truncated or corrupt') : error;
   }
 }
 
@@ -90,11 +90,11 @@ class Store {
     const length = Number(this.#bytes.readBigUInt64BE(offset));
     const type = this.#bytes.readUInt16BE(offset + 12);
     if (offset + length > this.#bytes.length || (expected !== undefined && type !== expected))
-      throw new RangeError('a block is not where it should be');
+      throw new RangeError('a block is not at its recorded offset');
     const data = this.#bytes.subarray(offset + HEADER_BYTES, offset + length);
-    // The checksum runs over the data, then over the header with zeros in its own place.
+    // The checksum covers the data, then over the header with the checksum field zeroed.
     const header = Buffer.from(this.#bytes.subarray(offset, offset + HEADER_BYTES)).fill(0, 8, 12);
-    if (crc32(header, crc32(data)) !== this.#bytes.readUInt32BE(offset + 8)) throw new RangeError('wrong checksum');
+    if (crc32(header, crc32(data)) !== this.#bytes.readUInt32BE(offset + 8)) throw new RangeError('checksum mismatch');
     return data;
   }
 }

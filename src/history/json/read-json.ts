@@ -1,6 +1,6 @@
 import { HistoryError } from '../history-error.ts';
 import type { RecordSink } from '../format.ts';
-import { decodeText, refuseLongOperation } from '../source.ts';
+import { decodeText, rejectLongOperation } from '../source.ts';
 import { parseJson } from './exact-json.ts';
 
 const [NEWLINE, SPACE, QUOTE, COMMA, BACKSLASH] = [10, 32, 34, 44, 92];
@@ -50,13 +50,13 @@ class Elements {
       }
     }
     if (this.#depth > 0) this.#element += text.slice(start);
-    refuseLongOperation(this.#element.length, { line: this.#elementLine });
+    rejectLongOperation(this.#element.length, { line: this.#elementLine });
   }
 
   finish(): void {
     if (this.#depth === 0 && (this.#finished || this.#isSeries)) return;
     const open = this.#isSeries ? `the object of line ${this.#elementLine}` : 'the array';
-    throw new HistoryError(`the file is cut off: ${open} is not closed`, { line: this.line });
+    throw new HistoryError(`the file is truncated: ${open} is not closed`, { line: this.line });
   }
 
   #scanString(code: number): void {
@@ -66,7 +66,7 @@ class Elements {
   }
 
   #open(code: number): void {
-    if (this.#finished) throw new HistoryError('something follows the array; expected the end', { line: this.line });
+    if (this.#finished) throw new HistoryError('unexpected content after the array', { line: this.line });
     if (code === OPEN_BRACE) {
       this.#isSeries = true;
       this.#depth = 2;
@@ -84,7 +84,7 @@ class Elements {
     if (code === QUOTE) this.#inString = true;
     else if (code === OPEN_BRACKET || code === OPEN_BRACE) this.#depth++;
     else if (code === CLOSE_BRACKET || code === CLOSE_BRACE) this.#depth--;
-    if (this.#depth < 1) throw new HistoryError('a closing brace that closes nothing', { line: this.line });
+    if (this.#depth < 1) throw new HistoryError('unmatched closing brace', { line: this.line });
     return this.#isSeries && this.#depth === 1;
   }
 
@@ -101,7 +101,7 @@ class Elements {
   #parse(text: string): void {
     const blank = text.length - text.trimStart().length;
     const line = this.#elementLine + (text.slice(0, blank).match(/\n/g)?.length ?? 0);
-    if (text.trim() === '') throw new HistoryError('a comma has no operation on one of its sides', { line });
+    if (text.trim() === '') throw new HistoryError('missing operation before or after a comma', { line });
     let element: unknown;
     try {
       element = parseJson(text);

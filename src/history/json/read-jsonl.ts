@@ -16,12 +16,12 @@ export function parseLine(text: string, line: number, ended: boolean): unknown {
     return parseJson(text);
   } catch (error) {
     if (error instanceof HistoryError) throw error.within({ line });
-    if (!ended) throw new HistoryError('the last line is cut off: it has no end and is no whole JSON', { line });
+    if (!ended) throw new HistoryError('the last line is truncated: it has no newline and is not valid JSON', { line });
     throw new HistoryError(`is not JSON: ${(error as Error).message}`, { line });
   }
 }
 
-/** JSON lines whose usual ones are read from their bytes. */
+/** JSON lines, with a byte-level fast path for typical lines. */
 export const jsonLines: LineFormat = {
   scanner: (pairs) => new JsonLineScanner(pairs),
   parse: parseJson,

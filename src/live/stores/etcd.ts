@@ -15,7 +15,10 @@ interface Reply {
 /** Sends a request to etcd's JSON gateway, which needs no client library. */
 async function post({ address }: LiveNode, path: string, body: object): Promise<Reply> {
   const url = `http://${address}:${CLIENT_PORT}/v3/${path}`;
-  const response = await fetch(url, { method: 'POST', body: JSON.stringify(body) });
+  // Without redirects there is only one request, so the cause of an error shows whether it was sent.
+  const response = await fetch(url, { method: 'POST', body: JSON.stringify(body), redirect: 'manual' }).catch(
+    (error: Error) => Promise.reject(new Error(error.message, { cause: error.cause })),
+  );
   if (!response.ok) throw new Error(`${response.status}: ${await response.text()}`);
   return (await response.json()) as Reply;
 }
@@ -25,8 +28,8 @@ export const ETCD: Store = defineStore({
   electionMillis: 2_000,
   requires: [{ program: 'etcd', install: 'apt-get install etcd-server' }],
   settings: {
-    linearizable: { description: 'reads go through the leader and a quorum, as by default', expect: 'holds' },
-    serializable: { description: 'each node answers reads from what it has', expect: 'violated' },
+    linearizable: { description: 'reads go through the leader and a quorum (the default)', expect: 'holds' },
+    serializable: { description: 'each node serves reads from its local state', expect: 'violated' },
   },
   command: ({ name, bind, address }, nodes) => ({
     run: 'etcd',

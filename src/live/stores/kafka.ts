@@ -8,7 +8,7 @@ const CONTROLLER_PORT = 9093;
 const TOPIC = 'records';
 const PARTITIONS = 3;
 const CLUSTER_ID = 'AAAAAAAAQACAAAAAAAAAAA';
-const DOWNLOAD = 'download it from https://kafka.apache.org/downloads and put its folder bin on the PATH';
+const DOWNLOAD = 'download it from https://kafka.apache.org/downloads and add its bin directory to the PATH';
 
 /** For three servers on one machine: little memory, and a fast compiler. */
 const JVM: Readonly<Record<string, string>> = {
@@ -17,7 +17,7 @@ const JVM: Readonly<Record<string, string>> = {
   LOG_DIR: 'logs',
 };
 
-/** The used part of the package kafkajs. */
+/** The subset of the client library's API that is used here. */
 interface Connected {
   connect(): Promise<void>;
   disconnect(): Promise<void>;
@@ -49,13 +49,16 @@ interface KafkaJs {
   readonly default: { readonly Kafka: new (options: object) => Kafka };
 }
 
-async function clientOf({ address }: LiveNode): Promise<Kafka> {
+const TIMEOUTS = { connectionTimeout: 800, requestTimeout: 1_500 };
+/** Brokers that have just started can take many seconds to create a topic. */
+const SETUP_TIMEOUTS = { connectionTimeout: 20_000, requestTimeout: 20_000 };
+
+async function clientOf({ address }: LiveNode, timeouts = TIMEOUTS): Promise<Kafka> {
   const { default: kafkajs } = await importPackage<KafkaJs>('kafkajs');
   return new kafkajs.Kafka({
     brokers: [`${address}:${PORT}`],
     logLevel: 0,
-    connectionTimeout: 800,
-    requestTimeout: 1_500,
+    ...timeouts,
     // A retry could append a record twice.
     retry: { retries: 0 },
   });
@@ -94,7 +97,8 @@ function configOf(node: LiveNode, nodes: readonly LiveNode[]): string {
     'log.index.size.max.bytes=65536',
     'broker.heartbeat.interval.ms=500',
     'broker.session.timeout.ms=3000',
-    // A server that hears nothing, but is heard, stays an in-sync replica for this long, and no record is acknowledged.
+    // A server that can send but not receive stays an in-sync replica for this long, during which no record is
+    // acknowledged.
     'replica.lag.time.max.ms=3000',
     // Otherwise a server may wait up to ten seconds after a partition before it reconnects.
     'socket.connection.setup.timeout.ms=1000',
@@ -103,7 +107,7 @@ function configOf(node: LiveNode, nodes: readonly LiveNode[]): string {
   ].join('\n');
 }
 
-/** The file that `kafka-storage.sh format` writes, without the start of a JVM, which takes seconds. */
+/** The file that `kafka-storage.sh format` would write. Writing it directly avoids a JVM start, which takes seconds. */
 function identityOf(node: LiveNode, nodes: readonly LiveNode[]): string {
   const directory = randomBytes(16).toString('base64url');
   return `version=1\ncluster.id=${CLUSTER_ID}\nnode.id=${idOf(node, nodes)}\ndirectory.id=${directory}\n`;
@@ -116,18 +120,16 @@ function idOf({ name }: LiveNode, nodes: readonly LiveNode[]): number {
 export const KAFKA: Store = defineStore({
   name: 'kafka',
   electionMillis: 4_000,
-  twin: 'kafka',
   requires: [
     { program: 'kafka-server-start.sh', install: DOWNLOAD },
     { package: 'kafkajs', install: 'npm install kafkajs' },
   ],
   settings: {
-    'acks-all': { description: 'all replicas in sync acknowledge a record, two at least', expect: 'holds' },
+    'acks-all': { description: 'all in-sync replicas (at least two) acknowledge each record', expect: 'holds' },
     'acks-1': {
-      description: 'the leader alone acknowledges a record',
+      description: 'only the leader acknowledges each record',
       expect: 'violated',
       faults: ['partition'],
-      twin: 'acks-one',
     },
   },
   command: (node, nodes) => ({
@@ -137,9 +139,11 @@ export const KAFKA: Store = defineStore({
     files: { 'server.properties': configOf(node, nodes), 'data/meta.properties': identityOf(node, nodes) },
   }),
   async setUp([node]) {
-    const kafka = await clientOf(node!);
+    const kafka = await clientOf(node!, SETUP_TIMEOUTS);
     const topics = [{ topic: TOPIC, numPartitions: PARTITIONS, replicationFactor: 3 }];
-    await using(kafka.admin(), (admin) => admin.createTopics({ topics, waitForLeaders: true }));
+    await using(kafka.admin(), (admin) =>
+      admin.createTopics({ topics, waitForLeaders: true, timeout: SETUP_TIMEOUTS.requestTimeout }),
+    );
   },
   /** The leader of the first partition. */
   async leader(nodes) {
@@ -176,7 +180,8 @@ async function readLogs(kafka: Kafka): Promise<readonly (readonly PlacedRecord[]
   const logs: PlacedRecord[][] = Array.from({ length: PARTITIONS }, () => []);
   const groupId = randomBytes(8).toString('hex');
   let isOver = false;
-  // A consumer that is disconnected while it recovers from an error restarts, and would read as long as this process lives.
+  // A consumer that is disconnected while it recovers from an error restarts, and would keep reading until this process
+  // exits.
   const retry = { retries: 10, restartOnFailure: async () => !isOver };
   const consumer = kafka.consumer({ groupId, maxWaitTimeInMs: 100, retry });
   return using(kafka.admin(), (admin) =>

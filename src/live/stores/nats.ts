@@ -7,7 +7,7 @@ const ROUTE_PORT = 6222;
 const STREAM = 'elements';
 const READ_MILLIS = 10_000;
 
-/** The used part of the packages @nats-io/transport-node and @nats-io/jetstream. */
+/** The subset that is used of @nats-io/transport-node and @nats-io/jetstream. */
 interface Connection {
   close(): Promise<void>;
 }
@@ -63,12 +63,12 @@ export const NATS: Store = defineStore({
   ],
   settings: {
     default: {
-      description: 'a stream with three replicas, whose messages reach the disks within two minutes; power fails',
+      description: 'a stream with three replicas that syncs to disk every two minutes, under power loss',
       expect: 'violated',
       faults: ['power-loss'],
     },
     'sync-always': {
-      description: 'each message reaches the disks before it is acknowledged (nats-server 2.10 or later); power fails',
+      description: 'each message is synced before it is acknowledged (nats-server 2.10 or later), under power loss',
       expect: 'holds',
       faults: ['power-loss'],
     },
@@ -114,7 +114,7 @@ export const NATS: Store = defineStore({
       await infoOf(connection);
     } catch (error) {
       await connection.close();
-      throw new Refused('the node has no JetStream yet', { cause: error });
+      throw new Refused('JetStream is not ready on this node', { cause: error });
     }
     return {
       add: (value) => client.publish(STREAM, String(value)),

@@ -1,19 +1,18 @@
-import { execFileSync } from 'node:child_process';
-import { appendFileSync, cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
+import { appendFileSync, cpSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outcomeOf, Refused } from '../client-errors.ts';
-import { asNobody, importPackage } from '../machine.ts';
+import { importPackage } from '../machine.ts';
+import { initdb, pathOf } from '../postgres-programs.ts';
 import { defineStore, type LiveNode, type MicroOperation, type Store } from '../store.ts';
 
 const PORT = 5432;
-const DEBIAN_PROGRAMS = '/usr/lib/postgresql';
 
 const LEVELS: Readonly<Record<string, string>> = {
   'repeatable-read': 'repeatable read',
   'read-committed': 'read committed',
 };
 
-/** The used part of the package pg. */
+/** The subset of the client library's API that is used here. */
 interface Client {
   connect(): Promise<void>;
   query<Row>(sql: string, values?: readonly unknown[]): Promise<{ readonly rows: readonly Row[] }>;
@@ -22,13 +21,6 @@ interface Client {
 }
 interface Pg {
   readonly default: { readonly Client: new (options: object) => Client };
-}
-
-/** Path of a server program. On Debian they are not on the PATH, but in a folder for each version. */
-function pathOf(program: string): string {
-  if (!existsSync(DEBIAN_PROGRAMS)) return program;
-  const [newest] = readdirSync(DEBIAN_PROGRAMS).sort((a, b) => Number(b) - Number(a));
-  return newest === undefined ? program : join(DEBIAN_PROGRAMS, newest, 'bin', program);
 }
 
 async function open({ address }: LiveNode): Promise<Client> {
@@ -80,19 +72,19 @@ export const POSTGRES: Store = defineStore({
   ],
   settings: {
     serializable: {
-      description: 'transactions at level serializable',
+      description: 'serializable transactions',
       expect: 'holds',
       faults: [],
       isolation: 'serializable',
     },
     'repeatable-read': {
-      description: 'transactions at level repeatable read, which is snapshot isolation: write skew is possible',
+      description: 'repeatable read transactions (snapshot isolation): write skew is possible',
       expect: 'violated',
       faults: [],
       isolation: 'serializable',
     },
     'read-committed': {
-      description: 'transactions at level read committed, the default: updates can be lost',
+      description: 'read committed transactions (the default): updates can be lost',
       expect: 'violated',
       faults: [],
       isolation: 'serializable',
@@ -104,7 +96,7 @@ export const POSTGRES: Store = defineStore({
       isolation: 'strict-serializable',
     },
     'asynchronous-standby': {
-      description: 'a commit waits for no standby, as by default, and the primary is lost',
+      description: 'commits do not wait for a standby (the default), and the primary is lost',
       expect: 'violated',
       faults: ['fail-over'],
       isolation: 'strict-serializable',
@@ -115,9 +107,7 @@ export const POSTGRES: Store = defineStore({
     const [primary, ...standbys] = nodes;
     if (primary === undefined) return;
     const data = join(primary.data, 'data');
-    const flags = ['-D', data, '-A', 'trust', '-U', 'postgres', '--no-sync', '-E', 'UTF8', '--locale=C'];
-    const [program = '', ...args] = [...asNobody(), pathOf('initdb'), ...flags];
-    execFileSync(program, args, { stdio: ['ignore', 'ignore', 'pipe'] });
+    initdb(data);
     const names = standbys.map(({ name }) => name).join(', ');
     const settings = [
       'shared_buffers = 16MB',
@@ -165,7 +155,7 @@ export const POSTGRES: Store = defineStore({
   },
   async connect(_node, nodes, setting) {
     const primary = await primaryOf(nodes);
-    if (primary === undefined) throw new Refused('no node takes writes');
+    if (primary === undefined) throw new Refused('no node accepts writes');
     const client = await open(primary);
     let isUnreplicated = false;
     client.on('notice', ({ message }) => (isUnreplicated ||= message?.includes('synchronous replication') === true));

@@ -42,10 +42,10 @@ export const REDIS: Store = defineStore({
     { package: 'ioredis', install: 'npm install ioredis' },
   ],
   settings: {
-    default: { description: 'a master acknowledges a write before any replica has it', expect: 'violated' },
+    default: { description: 'the master acknowledges writes before they are replicated', expect: 'violated' },
     'min-replicas': {
       description:
-        'a master without a replica in reach refuses writes after a second; it narrows the window and does not close it',
+        'a master with no reachable replica rejects writes after a second, which narrows the window but does not close it',
       expect: 'violated',
     },
   },
@@ -79,7 +79,7 @@ export const REDIS: Store = defineStore({
       },
     ];
   },
-  /** Waits until each sentinel knows the others and both replicas, which a fail-over requires. */
+  /** Waits until each sentinel knows the others and both replicas, which a failover requires. */
   async setUp(nodes) {
     for (const { address } of nodes) {
       const sentinel = await connect(address, SENTINEL_PORT);
@@ -112,8 +112,8 @@ export const REDIS: Store = defineStore({
           if (f === 'append') transaction.rpush(key, value);
           else transaction.lrange(key, 0, -1);
         const answers = (await transaction.exec()) ?? [];
-        return operations.map((operation, nth): MicroOperation => {
-          const [error, answer] = answers[nth] ?? [new Error('no answer')];
+        return operations.map((operation, i): MicroOperation => {
+          const [error, answer] = answers[i] ?? [new Error('no answer')];
           if (error !== null) throw error;
           return operation[0] === 'append' ? operation : ['r', operation[1], (answer as readonly string[]).map(Number)];
         });

@@ -23,7 +23,7 @@ class ZooKeeperError extends Error {
   readonly code: number;
 
   constructor(code: number) {
-    super(`ZooKeeper answers with error ${code}`);
+    super(`ZooKeeper returned error ${code}`);
     this.code = code;
   }
 }
@@ -43,7 +43,7 @@ export class ZooKeeperSession {
   #received = Buffer.alloc(0);
   #requests = 0;
 
-  /** @throws Error when the server can't be reached, or has no majority */
+  /** @throws Error when the server cannot be reached, or has no majority */
   static async open(host: string, port: number): Promise<ZooKeeperSession> {
     const session = new ZooKeeperSession(connect({ host, port, noDelay: true }));
     const [protocol, lastSeen, id, password, readOnly] = [

@@ -20,10 +20,10 @@ export const ZOOKEEPER: Store = defineStore({
   electionMillis: 4_000,
   requires: [{ program: PROGRAM, install: 'apt-get install zookeeper' }],
   settings: {
-    default: { description: 'each server answers reads from what it has', expect: 'violated' },
-    // `sync` doesn't suffice, since a replaced leader that doesn't know it yet answers it too.
+    default: { description: 'each server serves reads from its local state', expect: 'violated' },
+    // `sync` is not enough: a deposed leader that does not know it yet also acknowledges it.
     'write-before-read': {
-      description: 'a client writes before each read, after which its server has all that was committed before',
+      description: 'a client writes before each read, which brings its server up to date',
       expect: 'holds',
     },
   },
@@ -35,7 +35,7 @@ export const ZOOKEEPER: Store = defineStore({
       'admin.enableServer=false',
       // The leader drops a follower after four ticks without an answer.
       ...['tickTime=500', 'initLimit=20', 'syncLimit=4', 'maxSessionTimeout=60000'],
-      ...nodes.map((node, nth) => `server.${nth + 1}=${node.name === name ? bind : node.address}:2888:3888`),
+      ...nodes.map((node, i) => `server.${i + 1}=${node.name === name ? bind : node.address}:2888:3888`),
     ];
     const id = nodes.findIndex((node) => node.name === name) + 1;
     return {

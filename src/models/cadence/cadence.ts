@@ -1,25 +1,33 @@
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  isDiskDamage,
+  positiveSettings,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { TripClient } from './client.ts';
 import { type HostGroup, HistoryServer } from './history-server.ts';
 import { PaymentProvider } from './provider.ts';
 import { storeServer } from './store-server.ts';
-import { CADENCE_VARIANTS, mechanismsOf } from './variants.ts';
 import { Worker } from './worker.ts';
 import { drawCadenceOperations, drawTopology, PHASES, PROVIDER } from './workload.ts';
-import { positiveSettings, type System, type SystemPlan } from '../system.ts';
-import { isDiskDamage } from '../../nemesis/faults/catalogue.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { FREE_MEALS_2019 } from './incidents/free-meals-2019.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 /** Clock faults affect only servers that hold or grant leases. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
 
 /** Durable workflows: event histories in shards under range ids, deterministic replay, activities, timers and signals. */
-export const CADENCE: System = {
+export const CADENCE: DefinedSystem<Mechanisms> = defineSystem({
   name: 'cadence',
-  title: 'workflows that survive every crash, by replaying their history',
+  title: 'durable workflows that replay their history after a crash',
   claim: CLAIM,
-  variants: CADENCE_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
+  incidents: [FREE_MEALS_2019],
   phases: PHASES,
   faultTargets(kind, { servers }) {
     const isOfStore = CLOCK_FAULTS.includes(kind) || isDiskDamage(kind);
@@ -29,11 +37,10 @@ export const CADENCE: System = {
   drawSettings: (random) => ({ shards: random.pick([2, 6]) }),
   drawOperations: (random, topology, _settings, count) => drawCadenceOperations(random, topology, count),
   build: buildCadence,
-};
+});
 
-function buildCadence(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildCadence(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const named = (prefix: string): readonly string[] =>
     topology.servers.map(({ name }) => name).filter((name) => name.startsWith(prefix));
   const { shards } = positiveSettings(['shards'], settings);

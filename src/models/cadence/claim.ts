@@ -1,22 +1,33 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { DETERMINISTIC_REPLAY } from './checks/deterministic-replay.ts';
+import { EXACTLY_ONCE_PAYMENT } from './checks/exactly-once-payment.ts';
+import { punctualTimers } from './checks/punctual-timers.ts';
+import { SIGNAL_DELIVERY } from './checks/signal-delivery.ts';
+import { SINGLE_HISTORY } from './checks/single-history.ts';
+import { workflowProgress } from './checks/workflow-progress.ts';
+import { VOCABULARY } from './operations.ts';
 
 const SECOND_MICROS = 1_000_000;
 
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'A workflow has one history, which only grows, whatever crashes: each step is in it once, no accepted signal and no timer is lost. What an activity does outside may happen more than once, unless it carries a token. Without a majority of the store nothing goes on. Idle hosts may take 90 minutes to replace a dead one, whose timers wait that long.',
+    'A workflow has a single, append-only history that survives any crash: each step appears once, and no ' +
+    "accepted signal or timer is lost. An activity's side effects may be repeated unless it uses an " +
+    'idempotency token. Nothing makes progress without a majority of the store. Idle hosts may take 90 minutes ' +
+    'to replace a dead host, which delays its timers by as much.',
+  ...VOCABULARY,
   guarantees: [
-    'single-history',
-    'signal-delivery',
-    'punctual-timers',
-    'workflow-progress',
-    'exactly-once-payment',
-    'deterministic-replay',
-    'lease-disjointness',
-    'minority-refuses',
-    'liveness',
+    SINGLE_HISTORY,
+    SIGNAL_DELIVERY,
+    punctualTimers({ graceMicros: 60 * SECOND_MICROS }),
+    workflowProgress({ graceMicros: 60 * SECOND_MICROS }),
+    EXACTLY_ONCE_PAYMENT,
+    DETERMINISTIC_REPLAY,
+    LEASE_DISJOINTNESS,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    LIVENESS,
   ],
   tradeoffs: [],
   contract: {

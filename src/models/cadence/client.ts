@@ -1,21 +1,22 @@
-import { LeaderSession } from '../parts/leader-session.ts';
+import { LeaderSession } from 'capcheck/parts';
+import {
+  type Client,
+  type Completion,
+  type Host,
+  timeoutOf,
+  type PlannedOperation,
+  type Task,
+} from 'capcheck/simulation';
 import { HOST_TIMEOUT_MICROS, HOST_TRY_MICROS, IMPATIENT_TIMEOUT_MICROS } from './config.ts';
-import type { ClientMessage, HostReply } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import { patienceOf } from '../../workloads/patience.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { CadenceMessage, ClientMessage, HostReply } from './messages.ts';
 
-/**
- * A service that starts trips, sends them signals, and reads their histories. It repeats requests under the same id.
- */
+/** A service that starts trips, sends them signals, and reads their histories. It retries requests with the same id. */
 export class TripClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<CadenceMessage>;
   readonly #hosts: readonly string[];
 
   /** @param hosts all hosts, starting with the client's local one */
-  constructor(host: Host, hosts: readonly string[]) {
+  constructor(host: Host<CadenceMessage>, hosts: readonly string[]) {
     this.#host = host;
     this.#hosts = hosts;
   }
@@ -23,7 +24,7 @@ export class TripClient implements Client {
   *perform(operation: PlannedOperation): Task<Completion> {
     const { f, value } = operation;
     const message = { kind: f, ...(value as object) } as ClientMessage;
-    const timeoutMicros = patienceOf(operation, HOST_TIMEOUT_MICROS, IMPATIENT_TIMEOUT_MICROS);
+    const timeoutMicros = timeoutOf(operation, HOST_TIMEOUT_MICROS, IMPATIENT_TIMEOUT_MICROS);
     const reply = yield* this.#ask(message, timeoutMicros);
     if (reply?.status === 'refused') return { type: 'fail', value, error: reply.why };
     if (reply?.status !== 'done') return { type: f === 'read-history' ? 'fail' : 'info', value, error: 'timeout' };
@@ -37,9 +38,9 @@ export class TripClient implements Client {
     const session = new LeaderSession(this.#host, this.#hosts);
     const deadline = this.#host.now() + timeoutMicros;
     for (;;) {
-      const patience = deadline - this.#host.now();
-      if (patience <= 0) return undefined;
-      const reply = yield* session.ask<HostReply>(message, HOST_TRY_MICROS, patience);
+      const timeout = deadline - this.#host.now();
+      if (timeout <= 0) return undefined;
+      const reply = yield* session.ask(message, HOST_TRY_MICROS, timeout);
       if (reply?.status !== 'unavailable') return reply;
     }
   }

@@ -16,7 +16,7 @@ export const IMPATIENT_TIMEOUT_MICROS = 700_000;
 /** Hosts ping each other. An idle host does so rarely. */
 export const PING_MICROS = 400_000;
 export const PING_TRY_MICROS = 150_000;
-export const PATIENCE_ROUNDS = 2;
+export const TIMEOUT_ROUNDS = 2;
 /** Number of rounds after which a host asks the store whether it still owns its shards. */
 export const CONFIRM_ROUNDS = 10;
 export const IDLE_AFTER_MICROS: number = 10 * SECOND_MICROS;
@@ -30,7 +30,7 @@ export const LONGEST_POLL_MICROS: number = HOUR_MICROS / 2;
 export const TASK_TIMEOUT_MICROS = 900_000;
 /**
  * Number of attempts after which the timeout of a task doubles with each further one. A workflow with broken code waits
- * until the code is repaired.
+ * until the code is fixed.
  */
 export const PROMPT_ATTEMPTS = 6;
 export const LONGEST_TASK_MICROS: number = HOUR_MICROS / 2;

@@ -1,6 +1,6 @@
-import { Mutex } from '../parts/mutex.ts';
+import { Mutex } from 'capcheck/parts';
+import type { Host } from 'capcheck/simulation';
 import type { Command, WorkflowEvent } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
 
 type Activity = Extract<Command, { type: 'schedule-activity' }>;
 

@@ -1,10 +1,18 @@
-import { FailureDetector } from '../parts/gossip.ts';
-import { LeaderSession } from '../parts/leader-session.ts';
+import { FailureDetector, LeaderSession } from 'capcheck/parts';
+import {
+  Condition,
+  type Future,
+  hashText,
+  type Host,
+  type Program,
+  type Request,
+  type Task,
+} from 'capcheck/simulation';
 import {
   CONFIRM_ROUNDS,
   IDLE_AFTER_MICROS,
   IDLE_PING_MICROS,
-  PATIENCE_ROUNDS,
+  TIMEOUT_ROUNDS,
   PING_MICROS,
   PING_TRY_MICROS,
   STORE_TIMEOUT_MICROS,
@@ -13,24 +21,18 @@ import {
 import type { Execution } from './execution.ts';
 import type {
   AcquireShard,
+  CadenceMessage,
   ClientMessage,
   HostMessage,
   HostReply,
   Ping,
-  StoreReply,
+  StoreMessage,
   WorkerMessage,
   WorkflowEvent,
 } from './messages.ts';
 import { activityName, type Change, decisionName, Shard } from './shard.ts';
 import { TaskQueue } from './task-queue.ts';
 import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** The hosts of workflows, and their common store. */
 export interface HostGroup {
@@ -44,11 +46,11 @@ export interface HostGroup {
  * disagree, they take the shard from each other repeatedly, which costs time but is safe.
  */
 export class HistoryServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<CadenceMessage>;
   readonly #group: HostGroup;
   readonly #mechanisms: Mechanisms;
-  readonly #store: LeaderSession;
-  readonly #detector = new FailureDetector(PATIENCE_ROUNDS);
+  readonly #store: LeaderSession<StoreMessage>;
+  readonly #detector = new FailureDetector(TIMEOUT_ROUNDS);
   readonly #tasks: TaskQueue;
   readonly #shards = new Map<number, Shard>();
   /** Shards that are currently being acquired. */
@@ -56,20 +58,20 @@ export class HistoryServer implements Program {
   /** Notified when another host turns out to have taken a shard. */
   readonly #lost: Condition;
   /**
-   * Results of tasks that are being written. Workers repeat them when they wait too long, and a queue of repetitions
-   * would make them wait still longer.
+   * Results of tasks that are being written. Workers resend a result after a timeout, and queueing the duplicates would
+   * add to the delay.
    */
-  readonly #underWay = new Map<string, Future<HostReply>>();
-  #askedAt: number;
+  readonly #inProgress = new Map<string, Future<HostReply>>();
+  #lastRequestAt: number;
 
-  constructor(host: Host, group: HostGroup, mechanisms: Mechanisms) {
+  constructor(host: Host<CadenceMessage>, group: HostGroup, mechanisms: Mechanisms) {
     this.#host = host;
     this.#group = group;
     this.#mechanisms = mechanisms;
     this.#store = new LeaderSession(host, group.stores);
     this.#tasks = new TaskQueue(host);
     this.#lost = new Condition(host, 'a shard to be lost');
-    this.#askedAt = host.now();
+    this.#lastRequestAt = host.now();
   }
 
   start(): void {
@@ -77,27 +79,26 @@ export class HistoryServer implements Program {
     this.#host.spawn('keep shards', this.#keepShards());
   }
 
-  receive(request: Request): void {
-    const message = request.message as HostMessage;
-    if (message.kind === 'ping') {
+  receive(request: Request<HostMessage>): void {
+    const { kind, message } = request;
+    if (kind === 'ping') {
       this.#detector.heardFrom(request.from);
       return request.reply(true);
     }
-    if (message.kind === 'heartbeat')
-      return this.#tasks.heartbeat(activityName(message, message.number), message.details);
-    if (message.kind === 'poll-task') {
+    if (kind === 'heartbeat') return this.#tasks.heartbeat(activityName(message, message.number), message.details);
+    if (kind === 'poll-task') {
       const poll = this.#tasks.poll(message.patienceMicros);
       this.#host.spawn('poll', poll).onResolved((offer) => request.reply(offer ?? null));
       return;
     }
-    this.#askedAt = this.#host.now();
+    this.#lastRequestAt = this.#host.now();
     const name = nameOfResult(message);
-    const underWay = name === undefined ? undefined : this.#underWay.get(name);
-    if (underWay !== undefined) return underWay.onResolved((reply) => request.reply(reply));
-    const served = this.#host.spawn(message.kind, this.#serve(message));
-    if (name !== undefined) this.#underWay.set(name, served);
+    const inProgress = name === undefined ? undefined : this.#inProgress.get(name);
+    if (inProgress !== undefined) return inProgress.onResolved((reply) => request.reply(reply));
+    const served = this.#host.spawn(kind, this.#serve(message));
+    if (name !== undefined) this.#inProgress.set(name, served);
     served.onResolved((reply) => {
-      if (name !== undefined) this.#underWay.delete(name);
+      if (name !== undefined) this.#inProgress.delete(name);
       request.reply(reply);
     });
   }
@@ -168,12 +169,12 @@ export class HistoryServer implements Program {
       return { refused: 'decided before' };
     const last = commands.at(-1);
     const isEnd = last?.type === 'complete-workflow' || last?.type === 'continue-as-new';
-    this.#host.sometimes('cadence: a run was about to end with a signal unseen', isEnd && news.length > 0);
+    this.#host.sometimes('cadence: a run was about to end with an unhandled signal', isEnd && news.length > 0);
     if (isEnd && news.length > 0 && this.#mechanisms.isUnseenSignalRefused) return [];
     const decided: WorkflowEvent = { type: 'decision-completed', seen, commands, at };
     const [started] = eventsOfRun;
     if (last?.type !== 'continue-as-new' || started?.type !== 'workflow-started') return [decided];
-    this.#host.reachable('cadence: a workflow went on in a new run');
+    this.#host.reachable('cadence: a workflow continued as a new run');
     return [decided, { ...started, input: last.input, at }];
   }
 
@@ -181,7 +182,7 @@ export class HistoryServer implements Program {
     if (this.#taking.has(number)) return;
     this.#taking.add(number);
     const message: AcquireShard = { kind: 'acquire-shard', shard: number };
-    const reply = yield* this.#store.ask<StoreReply>(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
+    const reply = yield* this.#store.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     this.#taking.delete(number);
     if (reply?.status !== 'acquired') return;
     this.#host.sometimes('cadence: a shard was taken from another host', reply.range > 1);
@@ -224,7 +225,7 @@ export class HistoryServer implements Program {
   *#ping(other: string): Task<void> {
     const message: Ping = { kind: 'ping' };
     for (;;) {
-      const isThere = yield* this.#host.call<true>(other, message, PING_TRY_MICROS);
+      const isThere = yield* this.#host.call(other, message, PING_TRY_MICROS);
       if (isThere === true) this.#detector.heardFrom(other);
       else this.#detector.missed(other);
       yield* this.#host.sleep(this.#isIdle ? IDLE_PING_MICROS : PING_MICROS);
@@ -232,7 +233,7 @@ export class HistoryServer implements Program {
   }
 
   get #isIdle(): boolean {
-    return this.#host.now() - this.#askedAt > IDLE_AFTER_MICROS;
+    return this.#host.now() - this.#lastRequestAt > IDLE_AFTER_MICROS;
   }
 
   /** The owner of a shard: the first host in the shard's order that appears to be alive. */
@@ -254,7 +255,7 @@ function refusalOf({ run, isClosed }: Execution): Extract<Change, { refused: str
   return isClosed ? { refused: 'workflow is over' } : undefined;
 }
 
-/** Equal for all repetitions of one result; undefined for other requests. */
+/** Equal for all retries of one result; undefined for other requests. */
 function nameOfResult(message: ClientMessage | WorkerMessage): string | undefined {
   if (message.kind === 'complete-activity') return activityName(message, message.number);
   if (message.kind !== 'complete-decision') return undefined;

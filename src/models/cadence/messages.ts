@@ -1,5 +1,5 @@
-import type { NotLeading } from '../parts/leader-session.ts';
-import type { Message } from '../../simulation/request.ts';
+import type { NotLeading } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
 
 /** A command of workflow code. Commands are numbered in order. */
 export type Command =
@@ -25,20 +25,18 @@ export type WorkflowEvent = { readonly at: number } &
 
 /** Client → host. All requests name a workflow; the owner of its shard must answer. */
 export type ClientMessage =
-  | (Message & {
-      readonly kind: 'start-workflow';
+  | (Message<'start-workflow', HostReply> & {
       readonly workflow: string;
       readonly workflowType: string;
       readonly input: unknown;
     })
-  | (Message & {
-      readonly kind: 'signal-workflow';
+  | (Message<'signal-workflow', HostReply> & {
       readonly workflow: string;
       readonly signal: string;
       readonly request: string;
     })
-  | (Message & { readonly kind: 'cancel-workflow'; readonly workflow: string; readonly request: string })
-  | (Message & { readonly kind: 'read-history'; readonly workflow: string });
+  | (Message<'cancel-workflow', HostReply> & { readonly workflow: string; readonly request: string })
+  | (Message<'read-history', HostReply> & { readonly workflow: string });
 
 /** A run of a workflow, counted from 1. Command numbers start again in each run. */
 export interface Run {
@@ -48,20 +46,17 @@ export interface Run {
 
 /** Worker → host: the result of a task. */
 export type WorkerMessage =
-  | (Message &
-      Run & { readonly kind: 'complete-decision'; readonly seen: number; readonly commands: readonly Command[] })
-  | (Message & Run & { readonly kind: 'complete-activity'; readonly number: number; readonly result: unknown });
+  | (Message<'complete-decision', HostReply> & Run & { readonly seen: number; readonly commands: readonly Command[] })
+  | (Message<'complete-activity', HostReply> & Run & { readonly number: number; readonly result: unknown });
 
 /** Worker → the host that assigned an activity: heartbeat. */
-export interface Heartbeat extends Message, Run {
-  readonly kind: 'heartbeat';
+export interface Heartbeat extends Message<'heartbeat'>, Run {
   readonly number: number;
   readonly details: unknown;
 }
 
 /** Worker → host: requests a task, and waits up to this time for one. */
-export interface PollTask extends Message {
-  readonly kind: 'poll-task';
+export interface PollTask extends Message<'poll-task', TaskOffer | null> {
   readonly patienceMicros: number;
 }
 
@@ -78,9 +73,7 @@ export type TaskOffer =
     });
 
 /** Host → host: liveness check. */
-export interface Ping extends Message {
-  readonly kind: 'ping';
-}
+export type Ping = Message<'ping', true>;
 
 /** `refused`: no effect, now or later. `unavailable`: the outcome is unknown. */
 export type HostReply =
@@ -92,8 +85,7 @@ export type HostReply =
 export type HostMessage = ClientMessage | WorkerMessage | Heartbeat | PollTask | Ping;
 
 /** Host → store: acquires a shard under a new range id, and reads its workflows. */
-export interface AcquireShard extends Message {
-  readonly kind: 'acquire-shard';
+export interface AcquireShard extends Message<'acquire-shard', StoreReply> {
   readonly shard: number;
 }
 
@@ -101,8 +93,7 @@ export interface AcquireShard extends Message {
  * Host → store: appends events to a history, if the range id is still the newest of the shard. Without events, it only
  * checks the range id.
  */
-export interface AppendEvents extends Message {
-  readonly kind: 'append-events';
+export interface AppendEvents extends Message<'append-events', StoreReply> {
   readonly shard: number;
   readonly range: number;
   readonly workflow: string;
@@ -130,14 +121,14 @@ export type StoreMessage = AcquireShard | AppendEvents;
 /**
  * Worker → payment provider: charges a rider. A known token never moves money again. Answered by one of several texts.
  */
-export interface Charge extends Message {
-  readonly kind: 'charge';
+export interface Charge extends Message<'charge', string> {
   readonly token: string;
   readonly workflow: string;
 }
 
-/** Worker → payment provider: requests whether money was moved under a token. */
-export interface LookUpCharge extends Message {
-  readonly kind: 'look-up-charge';
+/** Worker → payment provider: checks whether money was moved under a token. */
+export interface LookUpCharge extends Message<'look-up-charge', boolean> {
   readonly token: string;
 }
+
+export type CadenceMessage = HostMessage | StoreMessage | Charge | LookUpCharge;

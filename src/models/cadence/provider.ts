@@ -1,10 +1,6 @@
-import { AuditLog } from '../parts/audit-log.ts';
+import { AuditLog } from 'capcheck/parts';
+import { type Future, hashText, type Host, type Program, type Request } from 'capcheck/simulation';
 import type { Charge, LookUpCharge } from './messages.ts';
-import type { Future } from '../../simulation/future.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
 
 interface Payment {
   readonly token: string;
@@ -30,22 +26,22 @@ export class PaymentProvider implements Program {
     for (const { token } of this.#ledger.entries) this.#charged.set(token, settled);
   }
 
-  receive(request: Request): void {
-    const message = request.message as Charge | LookUpCharge;
+  receive(request: Request<Charge | LookUpCharge>): void {
+    const { kind, message } = request;
     const { token } = message;
     const known = this.#charged.get(token);
-    if (message.kind === 'look-up-charge') {
+    if (kind === 'look-up-charge') {
       if (known === undefined) return request.reply(false);
       return known.onResolved(() => request.reply(true));
     }
     const { workflow } = message;
     if (isWalletEmpty(workflow)) {
-      // A repeated request for a refused charge gets another answer, which the workers do not know.
+      // Retrying a refused charge gets a different response, which the workers do not recognize.
       request.reply(this.#refused.has(token) ? 'charge was closed' : 'no funds');
       this.#refused.add(token);
       return;
     }
-    this.#host.sometimes('cadence: the provider knew a token', known !== undefined);
+    this.#host.sometimes('cadence: the provider recognized a token', known !== undefined);
     const charged = known ?? this.#host.spawn('charge', this.#ledger.append([{ token, workflow }]));
     this.#charged.set(token, charged);
     charged.onResolved(() => request.reply('paid'));

@@ -1,5 +1,5 @@
+import { sameValue } from 'capcheck/checkers';
 import type { Command, WorkflowEvent } from './messages.ts';
-import { sameValue } from '../../history/canonical.ts';
 
 /** An activity, a timer or a signal that workflow code waits for. */
 export interface Awaited {
@@ -94,9 +94,9 @@ interface ReplayedDecision {
 }
 
 export interface Replay {
-  /** Up to the first decision that came out otherwise. */
+  /** Up to the first decision that diverged. */
   readonly decisions: readonly ReplayedDecision[];
-  /** The new commands; undefined if a decision came out otherwise. */
+  /** The new commands; undefined if a decision diverged. */
   readonly commands: readonly Command[] | undefined;
 }
 
@@ -138,7 +138,7 @@ export function replay(code: WorkflowCode, events: readonly WorkflowEvent[], clo
   return { decisions, commands: decide(events.length) };
 }
 
-/** Equal commands nearly always have their fields in the same order, which spares their canonical texts. */
+/** Fast path: equal commands nearly always have the same field order, which avoids building their canonical texts. */
 function areSame(a: readonly Command[], b: readonly Command[]): boolean {
   return JSON.stringify(a) === JSON.stringify(b) || sameValue(a, b);
 }

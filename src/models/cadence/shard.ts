@@ -1,12 +1,10 @@
-import type { LeaderSession } from '../parts/leader-session.ts';
+import type { LeaderSession } from 'capcheck/parts';
+import type { Condition, Host, Task } from 'capcheck/simulation';
 import { MINUTE_MICROS, STORE_TIMEOUT_MICROS, STORE_TRY_MICROS } from './config.ts';
 import { Execution } from './execution.ts';
-import type { AppendEvents, EventRow, HostReply, Run, StoreReply, WorkflowEvent } from './messages.ts';
+import type { AppendEvents, EventRow, HostReply, Run, StoreMessage, StoreReply, WorkflowEvent } from './messages.ts';
 import type { TaskQueue } from './task-queue.ts';
 import { CORRECT, type Mechanisms } from './variants.ts';
-import type { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Time until a host that has overlooked a timer reads all timers again. */
 const TIMER_SCAN_MICROS = 5 * MINUTE_MICROS;
@@ -21,7 +19,7 @@ export type Change = readonly WorkflowEvent[] | { readonly refused: string };
 export class Shard {
   readonly number: number;
   readonly #host: Host;
-  readonly #store: LeaderSession;
+  readonly #store: LeaderSession<StoreMessage>;
   readonly #tasks: TaskQueue;
   readonly #mechanisms: Mechanisms;
   readonly #lost: Condition;
@@ -37,7 +35,7 @@ export class Shard {
     number: number,
     acquired: Extract<StoreReply, { status: 'acquired' }>,
     parts: {
-      readonly store: LeaderSession;
+      readonly store: LeaderSession<StoreMessage>;
       readonly tasks: TaskQueue;
       readonly mechanisms: Mechanisms;
       /** Notified when the shard turns out to be lost. */
@@ -93,7 +91,7 @@ export class Shard {
       from,
       events,
     };
-    const reply = yield* this.#store.ask<StoreReply>(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
+    const reply = yield* this.#store.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     // The next acquisition of the shard shows whether the events were written, because the new range id fences late
     // copies of the request.
     if (reply?.status !== 'appended') {
@@ -137,7 +135,7 @@ export class Shard {
       if (this.#timing.has(name) || !areTimersResumed) continue;
       this.#timing.add(name);
       const now = this.#host.now();
-      this.#host.sometimes('cadence: a timer came due while its shard had no owner', due < now);
+      this.#host.sometimes('cadence: a timer became due while its shard had no owner', due < now);
       const at = due < now && !areOverdueTimersFired ? now + TIMER_SCAN_MICROS : due - this.#mechanisms.timerLeadMicros;
       this.#host.spawn('timer', this.#fire({ workflow, run }, number, at));
     }

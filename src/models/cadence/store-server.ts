@@ -1,9 +1,8 @@
-import { ProcedureStore } from '../parts/procedure-store.ts';
-import type { RowStore } from '../parts/row-store.ts';
+import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/parts';
+import type { Host } from 'capcheck/simulation';
 import { IDLE_LEASE_MICROS } from './config.ts';
-import type { AppendEvents, EventRow, StoreMessage, StoreReply } from './messages.ts';
+import type { AppendEvents, EventRow, StoreMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
 
 const RANGES = 'ranges';
 
@@ -16,17 +15,17 @@ function tableOf(shard: number): string {
  * id.
  */
 export function storeServer(
-  host: Host,
+  host: Host<PrimaryBackupMessage>,
   members: readonly string[],
   { isRangeChecked }: Mechanisms,
-): ProcedureStore<StoreMessage, StoreReply> {
-  return new ProcedureStore<StoreMessage, StoreReply>(host, {
+): ProcedureStore<StoreMessage> {
+  return new ProcedureStore<StoreMessage>(host, {
     group: 'store',
     members,
     idleLeaseMicros: IDLE_LEASE_MICROS,
     isStandbySynchronous: true,
     kinds: ['acquire-shard', 'append-events'],
-    takeover: 'cadence: store led by another server',
+    takeover: 'cadence: store leader changed',
     run(rows, message) {
       const { shard } = message;
       const newest = rows.get<number>(RANGES, String(shard)) ?? 0;
@@ -34,7 +33,7 @@ export function storeServer(
         rows.put(RANGES, String(shard), newest + 1);
         return { status: 'acquired', range: newest + 1, rows: rows.rows<EventRow>(tableOf(shard)) };
       }
-      host.sometimes('cadence: a host came under an old range id', message.range !== newest);
+      host.sometimes('cadence: a host used a stale range id', message.range !== newest);
       if (message.range !== newest && isRangeChecked) return { status: 'fenced' };
       appendEvents(rows, message);
       return { status: 'appended' };
@@ -43,8 +42,8 @@ export function storeServer(
 }
 
 function appendEvents(rows: RowStore, { shard, workflow, from, events }: AppendEvents): void {
-  events.forEach((event, nth) => {
-    const row: EventRow = { workflow, position: from + nth, event };
+  events.forEach((event, i) => {
+    const row: EventRow = { workflow, position: from + i, event };
     rows.put(tableOf(shard), `${workflow}/${row.position}`, row);
   });
 }

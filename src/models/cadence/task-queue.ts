@@ -1,8 +1,6 @@
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 import { LONGEST_TASK_MICROS, PROMPT_ATTEMPTS, TASK_TIMEOUT_MICROS } from './config.ts';
 import type { TaskOffer } from './messages.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 interface Entry {
   /**
@@ -42,7 +40,7 @@ export class TaskQueue {
   heartbeat(name: string, details: unknown): void {
     const entry = this.#entries.get(name);
     if (entry === undefined) return;
-    // Nothing watches a task that waits for a worker: with a deadline, it would never be offered again.
+    // Only assigned tasks are watched, so a queued task that kept its deadline would never be offered again.
     if (entry.deadline !== undefined) entry.deadline = this.#host.now() + TASK_TIMEOUT_MICROS;
     entry.details = details;
   }
@@ -52,9 +50,9 @@ export class TaskQueue {
     const until = this.#host.now() + patienceMicros;
     for (;;) {
       const offer = this.#take();
-      const patience = until - this.#host.now();
-      if (offer !== undefined || patience <= 0) return offer;
-      yield* this.#added.wait(patience);
+      const timeout = until - this.#host.now();
+      if (offer !== undefined || timeout <= 0) return offer;
+      yield* this.#added.wait(timeout);
     }
   }
 
@@ -79,7 +77,7 @@ export class TaskQueue {
       const rest = entry.deadline - this.#host.now();
       if (rest > 0) yield* this.#host.sleep(rest);
       else {
-        this.#host.reachable('cadence: a task timed out and was given away again');
+        this.#host.reachable('cadence: a task timed out and was reassigned');
         entry.deadline = undefined;
         this.#added.notify();
       }

@@ -7,7 +7,7 @@ const TRIP_MICROS: number = 8 * HOUR_MICROS;
 const RATING_MICROS: number = 15 * MINUTE_MICROS;
 
 interface Input {
-  /** Replaces all three maximum times, so that timers also come due during the seconds in which there are faults. */
+  /** Replaces all three maximum times, so that timers also become due during the fault phase. */
   readonly patienceMicros?: number;
 }
 
@@ -28,7 +28,7 @@ export const trip: WorkflowCode = function* trip(context, input) {
 };
 
 /** A trip with code that reads the worker's clock, which differs in each replay. */
-export const hastyTrip: WorkflowCode = function* hastyTrip(context, input) {
+export const nonDeterministicTrip: WorkflowCode = function* nonDeterministicTrip(context, input) {
   yield [context.activity('find-driver', input)];
   const arrival = context.signal('driver-arrived');
   const until = context.clock() + ARRIVAL_MICROS;

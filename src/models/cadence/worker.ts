@@ -1,4 +1,5 @@
-import { LeaderSession } from '../parts/leader-session.ts';
+import { LeaderSession } from 'capcheck/parts';
+import type { Host, Program, Task } from 'capcheck/simulation';
 import {
   FIRST_POLL_MICROS,
   HOST_TIMEOUT_MICROS,
@@ -8,9 +9,9 @@ import {
   PROVIDER_TRY_MICROS,
 } from './config.ts';
 import type {
+  CadenceMessage,
   Charge,
   Heartbeat,
-  HostReply,
   LookUpCharge,
   PollTask,
   TaskOffer,
@@ -19,9 +20,6 @@ import type {
 } from './messages.ts';
 import { replay, type WorkflowCode } from './replay.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const DRIVERS = ['ann', 'bo', 'cy'] as const;
 const SEARCH_STEPS = 3;
@@ -29,12 +27,12 @@ const SEARCH_STEP_MICROS = 20_000;
 
 /** A machine that runs workflow code and activities. It has no state: each decision replays the whole history. */
 export class Worker implements Program {
-  readonly #host: Host;
+  readonly #host: Host<CadenceMessage>;
   readonly #hosts: readonly string[];
   readonly #provider: string;
   readonly #mechanisms: Mechanisms;
 
-  constructor(host: Host, hosts: readonly string[], provider: string, mechanisms: Mechanisms) {
+  constructor(host: Host<CadenceMessage>, hosts: readonly string[], provider: string, mechanisms: Mechanisms) {
     this.#host = host;
     this.#hosts = hosts;
     this.#provider = provider;
@@ -46,14 +44,14 @@ export class Worker implements Program {
   }
 
   receive(): void {
-    throw new Error('a worker was sent a message that it did not ask for');
+    throw new Error('a worker received an unexpected message');
   }
 
   *#poll(name: string): Task<void> {
     let patienceMicros = FIRST_POLL_MICROS;
     for (;;) {
       const message: PollTask = { kind: 'poll-task', patienceMicros };
-      const offer = yield* this.#host.call<TaskOffer | null>(name, message, patienceMicros + PING_MICROS);
+      const offer = yield* this.#host.call(name, message, patienceMicros + PING_MICROS);
       if (offer === undefined) yield* this.#host.sleep(PING_MICROS);
       const isEmpty = offer === undefined || offer === null;
       patienceMicros = isEmpty ? Math.min(2 * patienceMicros, LONGEST_POLL_MICROS) : FIRST_POLL_MICROS;
@@ -66,22 +64,22 @@ export class Worker implements Program {
     const { workflow, run, events } = offer;
     const { decisions, commands } = replay(this.#codeOf(events), events, () => this.#host.now());
     if (decisions.length > 0) this.#host.observe('replayed', { workflow, run, decisions });
-    // Without commands, the workflow is stuck and retried until its code is repaired.
+    // Without commands, the workflow is stuck and retried until its code is fixed.
     if (commands !== undefined)
-      yield* this.#tell({ kind: 'complete-decision', workflow, run, seen: events.length, commands });
+      yield* this.#sendResult({ kind: 'complete-decision', workflow, run, seen: events.length, commands });
   }
 
   #codeOf([started]: readonly WorkflowEvent[]): WorkflowCode {
     const type = started?.type === 'workflow-started' ? started.workflowType : '';
     const code = this.#mechanisms.codes[type];
-    if (code === undefined) throw new RangeError(`no code for workflows of type "${type}"`);
+    if (code === undefined) throw new RangeError(`unknown workflow type "${type}"`);
     return code;
   }
 
   *#act(offer: Extract<TaskOffer, { kind: 'activity' }>, giver: string): Task<void> {
     const { workflow, run, number, activity } = offer;
     const result = activity === 'charge' ? yield* this.#charge(offer) : yield* this.#findDriver(offer, giver);
-    if (result !== undefined) yield* this.#tell({ kind: 'complete-activity', workflow, run, number, result });
+    if (result !== undefined) yield* this.#sendResult({ kind: 'complete-activity', workflow, run, number, result });
   }
 
   /** Searches in steps, and sends a heartbeat after each one, so that another attempt can continue from there. */
@@ -90,7 +88,7 @@ export class Worker implements Program {
     giver: string,
   ): Task<string | undefined> {
     const begun = typeof details === 'number' ? details : 0;
-    this.#host.sometimes('cadence: an activity went on where another worker had stopped', begun > 0);
+    this.#host.sometimes("cadence: an activity resumed from another worker's progress", begun > 0);
     for (let step = begun; step < SEARCH_STEPS; step++) {
       yield* this.#host.sleep(1 + this.#host.randomBelow(SEARCH_STEP_MICROS));
       const heartbeat: Heartbeat = { kind: 'heartbeat', workflow, run, number, details: step + 1 };
@@ -104,18 +102,18 @@ export class Worker implements Program {
     const own = `${this.#host.name}.${this.#host.restarts}.${attempt}.${this.#host.now()}`;
     const token = `${workflow}/${this.#mechanisms.isTokenStable ? `${run}/${number}` : own}`;
     const message: Charge = { kind: 'charge', token, workflow };
-    const answer = yield* this.#host.call<string>(this.#provider, message, PROVIDER_TRY_MICROS);
+    const answer = yield* this.#host.call(this.#provider, message, PROVIDER_TRY_MICROS);
     if (answer === undefined || answer === 'paid' || answer === 'no funds') return answer;
-    // The answer is unknown. The provider's ledger shows whether money was moved.
-    this.#host.reachable('cadence: the provider gave an answer that nobody knows');
+    // The response is unrecognized. The provider's ledger shows whether money was moved.
+    this.#host.reachable('cadence: the provider returned an unrecognized response');
     if (this.#mechanisms.isUnknownAnswerSuccess) return 'paid';
     const lookUp: LookUpCharge = { kind: 'look-up-charge', token };
-    const isPaid = yield* this.#host.call<boolean>(this.#provider, lookUp, PROVIDER_TRY_MICROS);
+    const isPaid = yield* this.#host.call(this.#provider, lookUp, PROVIDER_TRY_MICROS);
     return isPaid === undefined ? undefined : isPaid ? 'paid' : 'no funds';
   }
 
-  *#tell(message: WorkerMessage): Task<void> {
+  *#sendResult(message: WorkerMessage): Task<void> {
     const session = new LeaderSession(this.#host, this.#hosts);
-    yield* session.ask<HostReply>(message, HOST_TRY_MICROS, HOST_TIMEOUT_MICROS);
+    yield* session.ask(message, HOST_TRY_MICROS, HOST_TIMEOUT_MICROS);
   }
 }

@@ -1,10 +1,18 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedClient,
+  type PlannedOperation,
+  type Random,
+  serverRow,
+  type Topology,
+  zonePlace,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { HOUR_MICROS } from './config.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 const ZONES = 3;
 const CLIENTS = 5;
@@ -15,18 +23,11 @@ export const PROVIDER = 'payments';
 /** Three zones with a store server, a host and a worker each, and the payment provider. */
 export function drawTopology(random: Random): Topology {
   const isSpread = random.percent(25);
-  const placeIn = (zone: number): Omit<PlannedServer, 'name' | 'votes'> => ({
-    rack: `zone-${zone + 1}-rack`,
-    zone: `zone-${zone + 1}`,
-    region: isSpread ? `region-${zone + 1}` : 'region-1',
-  });
-  const row = (name: string, votes: boolean): PlannedServer[] =>
-    Array.from({ length: ZONES }, (_, zone) => ({ name: `${name}-${zone + 1}`, votes, ...placeIn(zone) }));
-  const clients = Array.from({ length: CLIENTS }, (_, nth): PlannedClient => {
-    return { name: `c${nth + 1}`, home: `host-${(nth % ZONES) + 1}`, ...placeIn(nth % ZONES) };
-  });
-  const provider = { name: PROVIDER, votes: false, ...placeIn(0) };
-  return { servers: [...row('store', true), ...row('host', false), ...row('worker', false), provider], clients };
+  const stores = serverRow('store-', ZONES, { isSpread });
+  const hosts = serverRow('host-', ZONES, { votes: false, isSpread });
+  const workers = serverRow('worker-', ZONES, { votes: false, isSpread });
+  const provider = { name: PROVIDER, votes: false, ...zonePlace(0) };
+  return buildTopology([...stores, ...hosts, ...workers, provider], { homes: hosts, clients: CLIENTS });
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -96,15 +97,15 @@ export function drawCadenceOperations(
 /** Starts a trip without signals, so that all of its timers expire. Hours later, all histories are read. */
 function drawFinal(clients: readonly PlannedClient[], count: number, begun: readonly string[]): PlannedOperation[] {
   const operations: PlannedOperation[] = [];
-  const plan = (nth: number, thinkMicros: number, f: string, value: unknown): void => {
-    const client = clients[nth % clients.length]?.name ?? '';
+  const plan = (i: number, thinkMicros: number, f: string, value: unknown): void => {
+    const client = clients[i % clients.length]?.name ?? '';
     operations.push({ id: count + operations.length, client, phase: 'final', thinkMicros, f, value });
   };
   const workflow = `trip-${count}`;
   plan(0, 0, 'start-workflow', { workflow, workflowType: 'trip', input: { rider: 'the last rider' } });
   plan(0, SECOND_MICROS, 'signal-workflow', { workflow, signal: 'driver-arrived', request: `s${count}` });
-  [workflow, ...begun].forEach((name, nth) =>
-    plan(nth, nth < clients.length ? ALL_OVER_MICROS : 1_000, 'read-history', { workflow: name }),
+  [workflow, ...begun].forEach((name, i) =>
+    plan(i, i < clients.length ? ALL_OVER_MICROS : 1_000, 'read-history', { workflow: name }),
   );
   return operations;
 }

@@ -1,11 +1,9 @@
-import { hashText } from '../../simulation/hash.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import { identityOf } from '../parts/dotted-versions.ts';
-import { childrenOf, LEAF_LEVEL, MerkleTree } from '../parts/merkle-tree.ts';
+import { hashText, type Host, type Task } from 'capcheck/simulation';
+import { identityOf } from './dotted-versions.ts';
+import { childrenOf, LEAF_LEVEL, MerkleTree } from './merkle-tree.ts';
 import type { Config } from './config.ts';
 import type { Membership } from './membership.ts';
-import type { Entry, Exchange, Hashes } from './messages.ts';
+import type { DynamoMessage, Entry, Exchange, Hashes } from './messages.ts';
 import type { ReplicaStore } from './replica.ts';
 
 interface CachedTree {
@@ -18,13 +16,13 @@ interface CachedTree {
  * entries that differ.
  */
 export class AntiEntropy {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #membership: Membership;
   readonly #store: ReplicaStore;
   readonly #trees = new Map<string, CachedTree>();
 
-  constructor(host: Host, config: Config, membership: Membership, store: ReplicaStore) {
+  constructor(host: Host<DynamoMessage>, config: Config, membership: Membership, store: ReplicaStore) {
     this.#host = host;
     this.#config = config;
     this.#membership = membership;
@@ -36,7 +34,7 @@ export class AntiEntropy {
     for (let turn = this.#host.randomBelow(peers.length); ; turn++) {
       yield* this.#host.sleep(this.#config.antiEntropyMicros);
       const peer = peers[turn % peers.length];
-      if (peer !== undefined && this.#isWorthAsking(peer)) yield* this.#compareWith(peer);
+      if (peer !== undefined && this.#shouldCompare(peer)) yield* this.#compareWith(peer);
     }
   }
 
@@ -51,7 +49,7 @@ export class AntiEntropy {
     return own;
   }
 
-  #isWorthAsking(peer: string): boolean {
+  #shouldCompare(peer: string): boolean {
     return this.#membership.ownsKeys(peer) && this.#membership.isReachable(peer);
   }
 
@@ -59,15 +57,15 @@ export class AntiEntropy {
     let nodes: readonly number[] = [0];
     for (let level = 0; level <= LEAF_LEVEL; level++) {
       const question: Hashes = { kind: 'hashes', level, nodes };
-      const theirs = yield* this.#host.call<readonly number[]>(peer, question, this.#config.replicaTimeoutMicros);
+      const theirs = yield* this.#host.call(peer, question, this.#config.replicaTimeoutMicros);
       if (theirs === undefined) return this.#membership.detector.missed(peer);
       const mine = this.#treeWith(peer).hashes(level, nodes);
-      const differing = nodes.filter((_, nth) => theirs[nth] !== mine[nth]);
+      const differing = nodes.filter((_, i) => theirs[i] !== mine[i]);
       if (differing.length === 0) return;
       nodes = level === LEAF_LEVEL ? differing : differing.flatMap((node) => childrenOf(node));
     }
     const exchange: Exchange = { kind: 'exchange', leaves: nodes, entries: this.#entriesBelow(peer, nodes) };
-    const theirs = yield* this.#host.call<readonly Entry[]>(peer, exchange, this.#config.replicaTimeoutMicros);
+    const theirs = yield* this.#host.call(peer, exchange, this.#config.replicaTimeoutMicros);
     if (theirs === undefined) return this.#membership.detector.missed(peer);
     this.#host.reachable('anti-entropy found a difference');
     this.#store.absorb(theirs);

@@ -1,24 +1,35 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS, faultsOf } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
+import { EVERYDAY_FAULTS, faultsOf } from 'capcheck/simulation';
+import { CONVERGENCE, NO_PHANTOM_VALUES, REPLICA_AGREEMENT } from './checks/agreement.ts';
+import { BOUNDED_SIBLINGS } from './checks/bounded-siblings.ts';
+import { CONFIGURED_REPLICATION } from './checks/configured-replication.ts';
+import { LOST_SINGLE_COPIES, NO_LOST_ADDITION } from './checks/no-lost-addition.ts';
+import { READ_YOUR_WRITES, STALE_OWN_READS } from './checks/own-updates.ts';
+import { RESURRECTED_ITEMS } from './checks/resurrected-items.ts';
+import { VOCABULARY } from './operations.ts';
 
 const SECOND_MICROS = 1_000_000;
 
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Every server that a client can reach takes its reads and writes, however the network is split. An acknowledged addition to a cart survives the loss of any one disk, unless its coordinator could reach no other server: then it is as safe as the one disk that has it, until the network is back. Replicas agree soon after the faults end. Removed items may come back.',
+    'Any server that a client can reach accepts its reads and writes, under any partition. An acknowledged ' +
+    'addition to a cart survives the loss of any one disk, unless its coordinator could not reach another ' +
+    'server; it then depends on that single disk until the network heals. Replicas converge soon after the ' +
+    'faults end. Removed items may reappear.',
+  ...VOCABULARY,
   guarantees: [
-    'total-availability',
-    'no-lost-addition',
-    'convergence',
-    'replica-agreement',
-    'configured-replication',
-    'read-your-writes',
-    'no-phantom-values',
-    'bounded-siblings',
-    'liveness',
+    TOTAL_AVAILABILITY,
+    NO_LOST_ADDITION,
+    CONVERGENCE,
+    REPLICA_AGREEMENT,
+    CONFIGURED_REPLICATION,
+    READ_YOUR_WRITES,
+    NO_PHANTOM_VALUES,
+    BOUNDED_SIBLINGS,
+    LIVENESS,
   ],
-  tradeoffs: ['resurrected-items', 'stale-own-reads', 'lost-single-copies'],
+  tradeoffs: [RESURRECTED_ITEMS, STALE_OWN_READS, LOST_SINGLE_COPIES],
   contract: {
     faults: [
       ...EVERYDAY_FAULTS,
@@ -37,7 +48,7 @@ export const CLAIM: Claim = {
   pastContract: [
     {
       name: 'disks-of-all-replicas',
-      description: 'Five of six servers lose their disks at once, among them all replicas of some keys.',
+      description: 'Five of six servers lose their disks at once, including all replicas of some keys.',
       breaks: 'no-lost-addition',
       kind: 'disk-loss',
       amount: 5,
@@ -51,14 +62,14 @@ export const CLAIM: Claim = {
     },
     {
       name: 'lying-disks',
-      description: 'Disks acknowledge syncs without doing them, and then all servers lose power.',
+      description: 'Disks acknowledge syncs without performing them, and then all servers lose power.',
       breaks: 'no-lost-addition',
       kind: 'lying-fsync',
       amount: 6,
     },
     {
       name: 'rotten-replicas',
-      description: 'A record is damaged on every disk, and everything after it is lost.',
+      description: 'A record is corrupted on every disk, and everything after it is lost.',
       breaks: 'no-lost-addition',
       kind: 'bit-rot',
       amount: 6,

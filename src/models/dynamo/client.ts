@@ -1,21 +1,17 @@
+import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import {
-  type Get,
+  type ClientMessage,
+  type DynamoMessage,
   type GetReply,
   type Ping,
-  type Put,
   type PutReply,
   type Refusal,
-  type Reserve,
   TOMBSTONE,
 } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import { onHotKey } from './workload.ts';
-import { addDot, type Dot, type DotSet, NO_DOTS } from '../parts/dotted-versions.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import { addDot, type Dot, type DotSet, NO_DOTS } from './dotted-versions.ts';
 
 interface CartChange {
   readonly cart: string;
@@ -24,13 +20,13 @@ interface CartChange {
 
 /** A shop. Carts are sets of items whose siblings the client merges by union; registers return all siblings. */
 export class ShopClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #session: Session;
   readonly #mechanisms: Mechanisms;
   /** Causal context of this client's last read or write of each register. */
   readonly #seen = new Map<string, DotSet>();
 
-  constructor(host: Host, session: Session, mechanisms: Mechanisms) {
+  constructor(host: Host<DynamoMessage>, session: Session, mechanisms: Mechanisms) {
     this.#host = host;
     this.#session = session;
     this.#mechanisms = mechanisms;
@@ -61,7 +57,7 @@ export class ShopClient implements Client {
         return this.#read(key, value, (values) => [key, values]);
       }
       default:
-        throw new RangeError(`a shop can't perform "${f}"; it can add, remove, cart, put, delete and get`);
+        throw new RangeError(`unknown operation "${f}". Available: add, remove, cart, put, delete, get`);
     }
   }
 
@@ -69,11 +65,11 @@ export class ShopClient implements Client {
     return onHotKey(operation);
   }
 
-  *#read(key: string, asked: unknown, show: (values: readonly unknown[]) => unknown): Task<Completion> {
+  *#read(key: string, argument: unknown, show: (values: readonly unknown[]) => unknown): Task<Completion> {
     const reply = yield* this.#session.get(key);
-    if ('refused' in reply) return { type: 'fail', value: asked, error: reply.refused };
+    if ('refused' in reply) return { type: 'fail', value: argument, error: reply.refused };
     this.#host.sometimes('a client saw siblings', reply.values.length > 1);
-    this.#host.recordMax('siblings that a client saw at once', reply.values.length);
+    this.#host.recordMax('siblings in one read', reply.values.length);
     this.#seen.set(key, reply.context);
     return { type: 'ok', value: show(reply.values) };
   }
@@ -111,12 +107,12 @@ const LAST_TRIES = 2;
 
 /** A client's connection to the cluster. Retries alternate between the local coordinator and the others. */
 export class Session {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #coordinators: readonly string[];
   #preferred = 0;
 
-  constructor(host: Host, config: Config, coordinators: readonly string[]) {
+  constructor(host: Host<DynamoMessage>, config: Config, coordinators: readonly string[]) {
     this.#host = host;
     this.#config = config;
     this.#coordinators = coordinators;
@@ -142,18 +138,22 @@ export class Session {
     return this.#request({ kind: 'reserve', key }, this.#preferred, this.#config.requestTimeoutMicros);
   }
 
-  *#request<R extends object>(message: Get | Reserve | Put, first: number, timeoutMicros: number): Task<R | Refusal> {
+  *#request<K extends ClientMessage['kind']>(
+    message: MessageOf<ClientMessage, K>,
+    first: number,
+    timeoutMicros: number,
+  ): Task<ReplyTo<ClientMessage, K> | Refusal> {
     const { tryTimeoutMicros } = this.#config;
     let refusal: Refusal = { refused: 'no coordinator answered' };
     for (let turn = 0; turn * tryTimeoutMicros < timeoutMicros; turn++) {
       const isLate = turn > 0 && (turn + LAST_TRIES) * tryTimeoutMicros >= timeoutMicros;
-      const nth = isLate ? yield* this.#findLive() : this.#nthAsked(first, turn);
-      if (nth === undefined) continue;
-      const coordinator = this.#coordinators[nth] ?? this.#host.name;
-      this.#preferred = nth;
-      const reply = yield* this.#host.call<R | Refusal>(coordinator, message, tryTimeoutMicros);
+      const i = isLate ? yield* this.#findLive() : this.#requestCount(first, turn);
+      if (i === undefined) continue;
+      const coordinator = this.#coordinators[i] ?? this.#host.name;
+      this.#preferred = i;
+      const reply = yield* this.#host.call(coordinator, message, tryTimeoutMicros);
       if (reply === undefined) continue;
-      this.#host.sometimes(`a ${message.kind} was answered after an earlier coordinator was not heard`, turn > 0);
+      this.#host.sometimes(`a ${message.kind} succeeded after an earlier coordinator timed out`, turn > 0);
       if (!('refused' in reply)) return reply;
       refusal = reply;
       if (turn + 1 >= this.#coordinators.length) break;
@@ -161,7 +161,10 @@ export class Session {
     return refusal;
   }
 
-  /** Index of the first coordinator that answers a ping. Tries in turn can miss them all, if servers fail and return in turn. */
+  /**
+   * Index of the first coordinator that answers a ping. Sequential attempts can miss them all if servers fail and
+   * recover one after another.
+   */
   *#findLive(): Task<number | undefined> {
     const ping: Ping = { kind: 'ping' };
     const { accepted } = yield* this.#host.quorum(
@@ -178,7 +181,7 @@ export class Session {
    * Index of the coordinator for a try. Every second try goes to the first one again, because only messages may have
    * been lost.
    */
-  #nthAsked(first: number, turn: number): number {
+  #requestCount(first: number, turn: number): number {
     const count = this.#coordinators.length;
     if (turn % 2 === 0 || count === 1) return first;
     return (first + 1 + ((turn >> 1) % (count - 1))) % count;

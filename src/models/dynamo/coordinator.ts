@@ -1,6 +1,8 @@
+import type { Future, Host, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import type { Membership } from './membership.ts';
 import {
+  type DynamoMessage,
   type Fetch,
   type Get,
   type GetReply,
@@ -13,10 +15,7 @@ import {
 } from './messages.ts';
 import type { Replica } from './replica.ts';
 import type { Mechanisms } from './variants.ts';
-import { contextOf, type Dot, identityOf, type Siblings } from '../parts/dotted-versions.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import { contextOf, type Dot, identityOf, type Siblings } from './dotted-versions.ts';
 
 /**
  * Coordinates a put: sends a copy to each owner of the key, or with a hint to a stand-in. Acknowledges once W servers
@@ -24,7 +23,7 @@ import type { Task } from '../../simulation/task.ts';
  * sections 4.5 and 4.6), and the write is only on its disk until the hints are delivered.
  */
 export class WriteCoordinator {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #membership: Membership;
@@ -33,7 +32,13 @@ export class WriteCoordinator {
   /** Number of versions of each key that this actor has named. */
   readonly #counts = new Map<string, number>();
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, membership: Membership, replica: Replica) {
+  constructor(
+    host: Host<DynamoMessage>,
+    config: Config,
+    mechanisms: Mechanisms,
+    membership: Membership,
+    replica: Replica,
+  ) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
@@ -87,13 +92,19 @@ export class WriteCoordinator {
     const host = this.#host;
     const missing = owners.find((owner) => !holders.has(owner)) ?? null;
     const others = [host.name, ...this.#membership.peers()].filter((name) => !holders.has(name));
-    const asked = others.map((name) => {
+    const contacted = others.map((name) => {
       const copy: Store = { kind: 'store', key, siblings, hintFor: owners.includes(name) ? null : missing };
-      return [name, host.ask<true>(name, copy)] as const;
+      return [name, host.ask(name, copy)] as const;
     });
     const { writeQuorum, replicaTimeoutMicros } = this.#config;
     const isKept = (reply: true): boolean => reply;
-    const late = yield* host.collect(asked, writeQuorum - holders.size, replicaTimeoutMicros, isKept, 'late copies');
+    const late = yield* host.collect(
+      contacted,
+      writeQuorum - holders.size,
+      replicaTimeoutMicros,
+      isKept,
+      'late copies',
+    );
     for (const { from } of late.accepted) holders.add(from);
   }
 
@@ -112,16 +123,17 @@ export class WriteCoordinator {
     if (!this.#mechanisms.isSloppy) return undefined;
     const hint: Store = { ...copy, hintFor: owner };
     for (;;) {
-      // The coordinator may count as a stand-in for others. A hint for itself would come back, and leave one copy of two.
+      // The coordinator may stand in for other owners, but not for itself: that hint would come back and leave one copy
+      // instead of two.
       const standIn = (owner === host.name ? undefined : standIns.shift()) ?? host.name;
       if (!(yield* this.#isKept(standIn, hint))) continue;
-      host.reachable(standIn === host.name ? 'a hint stayed with its coordinator' : 'a stand-in took a hint');
+      host.reachable(standIn === host.name ? 'a hint stayed with its coordinator' : 'a fallback server took a hint');
       return standIn;
     }
   }
 
   *#isKept(server: string, store: Store): Task<boolean> {
-    const isKept = yield* this.#host.call<true>(server, store, this.#config.replicaTimeoutMicros);
+    const isKept = yield* this.#host.call(server, store, this.#config.replicaTimeoutMicros);
     if (isKept === undefined) this.#membership.detector.missed(server);
     return isKept === true;
   }
@@ -134,16 +146,22 @@ interface Answer {
 
 /**
  * Coordinates a get: asks the first N reachable servers of the preference list, answers with the merged versions of R of them
- * (or of fewer, after a time-out), and repairs stale replicas afterwards (Dynamo, sections 4.5 and 5).
+ * (or of fewer, after a timeout), and repairs stale replicas afterwards (Dynamo, sections 4.5 and 5).
  */
 export class ReadCoordinator {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #membership: Membership;
   readonly #replica: Replica;
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, membership: Membership, replica: Replica) {
+  constructor(
+    host: Host<DynamoMessage>,
+    config: Config,
+    mechanisms: Mechanisms,
+    membership: Membership,
+    replica: Replica,
+  ) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
@@ -155,36 +173,37 @@ export class ReadCoordinator {
     const host = this.#host;
     const { replicas, readQuorum, replicaTimeoutMicros } = this.#config;
     const list = this.#membership.preferenceList(key).filter((name) => this.#membership.isReachable(name));
-    const asked = list.slice(0, replicas);
+    const contacted = list.slice(0, replicas);
     const answers: Answer[] = [];
     const enough = host.future<true>();
     const all = host.future<true>();
     const fetch: Fetch = { kind: 'fetch', key };
     const settle = (): void => {
-      if (answers.length >= Math.min(readQuorum, asked.length)) enough.resolve(true);
-      if (answers.length === asked.length) all.resolve(true);
+      if (answers.length >= Math.min(readQuorum, contacted.length)) enough.resolve(true);
+      if (answers.length === contacted.length) all.resolve(true);
     };
     settle();
-    for (const from of asked)
-      host.ask<Siblings<unknown>>(from, fetch).onResolved((siblings) => {
+    for (const from of contacted)
+      host.ask(from, fetch).onResolved((siblings) => {
         answers.push({ from, siblings });
         settle();
       });
     yield* host.wait(enough, replicaTimeoutMicros, `${readQuorum} replicas to answer for ${key}`);
-    host.spawn(`repair of ${key}`, this.#repair(key, asked, answers, all));
+    host.spawn(`repair of ${key}`, this.#repair(key, contacted, answers, all));
     const isQuorum = answers.length >= readQuorum;
     if (!isQuorum && !this.#mechanisms.isSloppy) return { refused: 'fewer than R replicas answered' };
     host.sometimes('a read was answered by fewer than R servers', !isQuorum);
     const merged = this.#merge(answers, this.#replica.lookUp(key));
     const values = liveValues(merged);
-    host.sometimes('a read met a tombstone', values.length < merged.length);
+    host.sometimes('a read found a tombstone', values.length < merged.length);
     return { values, context: contextOf(merged) };
   }
 
   /** Read repair: waits for the remaining answers, and sends the merged versions to owners that lack them. */
-  *#repair(key: string, asked: readonly string[], answers: readonly Answer[], all: Future<true>): Task<void> {
+  *#repair(key: string, contacted: readonly string[], answers: readonly Answer[], all: Future<true>): Task<void> {
     yield* this.#host.wait(all, this.#config.replicaTimeoutMicros, `all replicas to answer for ${key}`);
-    for (const name of asked) if (answers.every(({ from }) => from !== name)) this.#membership.detector.missed(name);
+    for (const name of contacted)
+      if (answers.every(({ from }) => from !== name)) this.#membership.detector.missed(name);
     const merged = this.#merge(answers, []);
     const siblings = this.#mechanisms.repairWith(
       answers.map((answer) => answer.siblings),

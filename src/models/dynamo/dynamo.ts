@@ -1,21 +1,20 @@
+import { addClients, type DefinedSystem, defineSystem, type Simulation, type SystemPlan } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { Session, ShopClient } from './client.ts';
 import { DEFAULT_CONFIG, readConfig } from './config.ts';
 import type { Seed } from './membership.ts';
 import { Operator, OPERATOR } from './ring-change.ts';
 import { DynamoServer } from './server.ts';
-import { DYNAMO_VARIANTS, type Mechanisms, mechanismsOf } from './variants.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 import { drawOperations, drawTopology, PHASES, smallWorkloads } from './workload.ts';
-import type { System, SystemPlan } from '../system.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import { addClients } from '../../workloads/client-program.ts';
 
 /** Dynamo's key-value store with a shopping cart on top (DeCandia et al., SOSP 2007). */
-export const DYNAMO: System = {
+export const DYNAMO: DefinedSystem<Mechanisms> = defineSystem({
   name: 'dynamo',
-  title: 'a shopping cart that always takes additions, and merges later',
+  title: 'a shopping cart that always accepts additions and merges later',
   claim: CLAIM,
-  variants: DYNAMO_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
   phases: PHASES,
   /** All servers except W-1, so that a copy of every acknowledged write is among them. */
   drawCore: (random, { servers }) =>
@@ -27,13 +26,12 @@ export const DYNAMO: System = {
   drawSettings: () => ({ ...DEFAULT_CONFIG }),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   smallWorkloads,
-  build(simulation, plan) {
-    const mechanisms = mechanismsOf(plan.variant);
+  build(simulation, plan, mechanisms) {
     addServers(simulation, plan, mechanisms);
     addShops(simulation, plan, mechanisms);
     addOperator(simulation, plan);
   },
-};
+});
 
 /** Adds the servers. Those that join later start outside the ring. */
 function addServers(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {

@@ -1,11 +1,10 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Host, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import { type Membership, MEMBERS } from './membership.ts';
-import type { Entry, Handoff } from './messages.ts';
+import type { DynamoMessage, Entry, Handoff } from './messages.ts';
 import type { Replica } from './replica.ts';
 
-/** Undeliverable entries are copied to the owners that are in reach once in so many rounds. */
+/** Number of rounds between copies of undeliverable entries to the reachable owners. */
 const ROUNDS_BETWEEN_COPIES = 8;
 
 /**
@@ -13,12 +12,12 @@ const ROUNDS_BETWEEN_COPIES = 8;
  * durable there.
  */
 export class HandOff {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #membership: Membership;
   readonly #replica: Replica;
 
-  constructor(host: Host, config: Config, membership: Membership, replica: Replica) {
+  constructor(host: Host<DynamoMessage>, config: Config, membership: Membership, replica: Replica) {
     this.#host = host;
     this.#config = config;
     this.#membership = membership;
@@ -37,7 +36,7 @@ export class HandOff {
     }
   }
 
-  /** Makes another server's entries durable here. Returns whether this server owned them all when they came. */
+  /** Makes another server's entries durable here. Returns whether this server owned them all on arrival. */
   *take({ entries }: Handoff): Task<boolean> {
     const isOwner = entries.every(({ key }) => this.#membership.owns(key));
     yield* this.#replica.receive(entries);
@@ -64,14 +63,14 @@ export class HandOff {
       for (const owner of owners) if ((yield* this.#send(owner, [entry])) === true) takers.add(owner);
       if (this.#membership.revision !== revision) return;
       if (takers.size < owners.length || store.get(entry.key) !== entry.siblings) continue;
-      this.#host.reachable('a key went to its new owners');
+      this.#host.reachable('a key moved to its new owners');
       this.#replica.releaseKey(entry.key, owners);
     }
   }
 
   /**
-   * A hint or a foreign key may be the only copy in reach, and only reads that ask this server see it. They would differ
-   * from other reads for as long as one owner is away.
+   * A hint or a foreign key may be the only reachable copy, visible only to reads that query this server. Without this
+   * step, such reads would differ from others for as long as one owner is down.
    */
   *#copyUndelivered(): Task<void> {
     const { hints } = this.#replica;
@@ -96,7 +95,7 @@ export class HandOff {
   /** Returns the answer of `take`; undefined if there is none in time. */
   *#send(owner: string, entries: readonly Entry[]): Task<boolean | undefined> {
     const handoff: Handoff = { kind: 'handoff', entries };
-    const isOwner = yield* this.#host.call<boolean>(owner, handoff, this.#config.replicaTimeoutMicros);
+    const isOwner = yield* this.#host.call(owner, handoff, this.#config.replicaTimeoutMicros);
     if (isOwner === undefined) this.#membership.detector.missed(owner);
     return isOwner;
   }

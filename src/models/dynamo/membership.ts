@@ -1,10 +1,8 @@
+import { FailureDetector, HashRing, hasLaterStatus, type Member, MemberTable, type RingMember } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
-import type { Gossip, Status } from './messages.ts';
+import type { DynamoMessage, Gossip, Status } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { FailureDetector, hasLaterStatus, type Member, MemberTable } from '../parts/gossip.ts';
-import { HashRing, type RingMember } from '../parts/hash-ring.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A server of the initial cluster. Every server gets the same list. */
 export interface Seed extends RingMember {
@@ -19,7 +17,7 @@ export class Membership {
   /** Counts changes of the ring. */
   revision = 0;
   readonly detector: FailureDetector;
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #seeds: readonly Seed[];
@@ -29,7 +27,7 @@ export class Membership {
   #ring: HashRing | undefined = undefined;
   readonly #preferences = new Map<string, readonly string[]>();
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, seeds: readonly Seed[]) {
+  constructor(host: Host<DynamoMessage>, config: Config, mechanisms: Mechanisms, seeds: readonly Seed[]) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
@@ -48,14 +46,14 @@ export class Membership {
     return this.#own.status;
   }
 
-  /** The number of the last order that this server is known to have got; 0 before the first. */
+  /** The number of the last order that this server is known to have received; 0 before the first. */
   get order(): number {
     return this.#own.order;
   }
 
   get #own(): Member<Status> {
     const own = this.#table.get(this.#host.name);
-    if (own === undefined) throw new Error(`${this.#host.name} is not among the seeds`);
+    if (own === undefined) throw new Error(`${this.#host.name} is not a seed node`);
     return own;
   }
 
@@ -82,7 +80,9 @@ export class Membership {
     return this.#table.get(name)?.status === 'member';
   }
 
-  /** Whether a server owns keys: a member, or one that does until the ring has N members again. */
+  /**
+   * Whether a server owns keys: a member, or a former member that keeps its keys until the ring has N members again.
+   */
   ownsKeys(name: string): boolean {
     return this.#ownersAmong((other) => this.isMember(other)).some((seed) => seed.name === name);
   }
@@ -132,7 +132,7 @@ export class Membership {
   hear(members: readonly Member<Status>[]): void {
     const own = members.find(({ name }) => name === this.#host.name);
     if (own !== undefined && (this.#isAmnesic || hasLaterStatus(own, this.#own))) {
-      this.#host.reachable('an emptied server learned from others what it was');
+      this.#host.reachable('a wiped server relearned its membership from its peers');
       this.#isAmnesic = false;
       this.#restate(own);
     }
@@ -182,11 +182,11 @@ export class Membership {
 
 /** Gossip: each round sends to one reachable peer, and to one suspected peer that may be reachable again. */
 export class Gossiper {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #membership: Membership;
 
-  constructor(host: Host, config: Config, membership: Membership) {
+  constructor(host: Host<DynamoMessage>, config: Config, membership: Membership) {
     this.#host = host;
     this.#config = config;
     this.#membership = membership;
@@ -199,22 +199,22 @@ export class Gossiper {
       yield* this.#host.sleep(this.#config.gossipMicros);
       this.#membership.beat();
       const peers = this.#membership.peers();
-      this.#tellOneOf(peers.filter((name) => this.#membership.isReachable(name)));
-      this.#tellOneOf(peers.filter((name) => !this.#membership.isReachable(name)));
+      this.#gossipWithOneOf(peers.filter((name) => this.#membership.isReachable(name)));
+      this.#gossipWithOneOf(peers.filter((name) => !this.#membership.isReachable(name)));
     }
   }
 
   receive(from: string, gossip: Gossip): void {
     this.#membership.hear(gossip.members);
-    if (gossip.wantsAnswer) this.#tell(from, false);
+    if (gossip.wantsAnswer) this.#gossipWith(from, false);
   }
 
-  #tellOneOf(names: readonly string[]): void {
+  #gossipWithOneOf(names: readonly string[]): void {
     const name = names[this.#host.randomBelow(names.length)];
-    if (name !== undefined) this.#tell(name, true);
+    if (name !== undefined) this.#gossipWith(name, true);
   }
 
-  #tell(name: string, wantsAnswer: boolean): void {
+  #gossipWith(name: string, wantsAnswer: boolean): void {
     const gossip: Gossip = { kind: 'gossip', members: this.#membership.entries(), wantsAnswer };
     this.#host.send(name, gossip);
   }

@@ -1,9 +1,8 @@
+import { HINTS, HintStore } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import { type Entry, liveValues, type Store, TOMBSTONE } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { identityOf, type Siblings } from '../parts/dotted-versions.ts';
-import { HINTS, HintStore } from '../parts/hint-store.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import { identityOf, type Siblings } from './dotted-versions.ts';
 
 /** A server's storage: the keys it owns, and hints for others. */
 export class Replica {

@@ -1,24 +1,20 @@
+import { type Host, type PlannedOperation, type Program, type Task, untilOk } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import { type Membership, MEMBERS } from './membership.ts';
-import type { Entry, News, RingChangeOrder, Status, Transfer } from './messages.ts';
+import type { DynamoMessage, Entry, News, RingChangeOrder, Status, Transfer } from './messages.ts';
 import { type Replica, STORE } from './replica.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import { untilOk } from '../../workloads/until-ok.ts';
 
 /**
  * Joining and leaving the ring. A joining server first copies its future key ranges from every member, and then becomes
- * a member. A leaving server changes its status first; hand-off then moves its keys.
+ * a member. A leaving server changes its status first; handoff then moves its keys.
  */
 export class RingChange {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #membership: Membership;
   readonly #replica: Replica;
 
-  constructor(host: Host, config: Config, membership: Membership, replica: Replica) {
+  constructor(host: Host<DynamoMessage>, config: Config, membership: Membership, replica: Replica) {
     this.#host = host;
     this.#config = config;
     this.#membership = membership;
@@ -37,9 +33,9 @@ export class RingChange {
   }
 
   /**
-   * Executes an operator's order, unless it has got this one or a later one before. The number is recorded also if the status
-   * stays: after a disk fault, others may know a different one. Returns true once the status is durable on W servers; undefined
-   * if too few confirm in time.
+   * Executes an operator's order, unless this or a later one was already received. The number is recorded even if the
+   * status is unchanged: after a disk fault, others may know a different one. Returns true once the status is durable
+   * on W servers; undefined if too few confirm in time.
    */
   *order({ kind, number }: RingChangeOrder): Task<true | undefined> {
     if (number > this.#membership.order) this.#membership.become(this.#statusAfter(kind), number);
@@ -70,8 +66,14 @@ export class RingChange {
     const news: News = { kind: 'news', members: this.#membership.entries() };
     const { writeQuorum, tryTimeoutMicros } = this.#config;
     const isKept = (reply: boolean): boolean => reply;
-    const told = yield* this.#host.quorum(this.#membership.peers(), news, writeQuorum - 1, tryTimeoutMicros, isKept);
-    return told.isReached ? true : undefined;
+    const reported = yield* this.#host.quorum(
+      this.#membership.peers(),
+      news,
+      writeQuorum - 1,
+      tryTimeoutMicros,
+      isKept,
+    );
+    return reported.isReached ? true : undefined;
   }
 
   /** Stores another server's new status. Returns false if this server knows of a later change than the sender itself. */
@@ -98,8 +100,8 @@ export class RingChange {
     for (const peer of this.#membership.peers().filter((name) => this.#membership.isMember(name))) {
       let entries: readonly Entry[] | undefined;
       while (entries === undefined && this.#membership.isMember(peer))
-        entries = yield* this.#host.call<readonly Entry[]>(peer, transfer, this.#config.tryTimeoutMicros);
-      this.#host.sometimes('a range went to a joining server', entries !== undefined && entries.length > 0);
+        entries = yield* this.#host.call(peer, transfer, this.#config.tryTimeoutMicros);
+      this.#host.sometimes('a range moved to a joining server', entries !== undefined && entries.length > 0);
       this.#replica.store.absorb(entries ?? []);
     }
     yield* this.#host.sync(STORE);
@@ -120,10 +122,10 @@ const RETRY_MICROS = 500_000;
  * history.
  */
 export class Operator implements Program {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #operations: readonly PlannedOperation[];
 
-  constructor(host: Host, operations: readonly PlannedOperation[]) {
+  constructor(host: Host<DynamoMessage>, operations: readonly PlannedOperation[]) {
     this.#host = host;
     this.#operations = operations;
   }
@@ -133,16 +135,16 @@ export class Operator implements Program {
   }
 
   receive(): void {
-    throw new Error('the operator was sent a message that it did not ask for');
+    throw new Error('the operator received an unexpected message');
   }
 
   *#orderAll(): Task<void> {
-    for (const [nth, { thinkMicros, f, value }] of this.#operations.entries()) {
+    for (const [i, { thinkMicros, f, value }] of this.#operations.entries()) {
       yield* this.#host.sleep(thinkMicros);
-      const order: RingChangeOrder = { kind: f === 'join' ? 'join' : 'leave', number: nth + 1 };
+      const order: RingChangeOrder = { kind: f === 'join' ? 'join' : 'leave', number: i + 1 };
       const server = String(value);
       this.#host.observe(f, server);
-      yield* untilOk(() => this.#host.call<true>(server, order, RETRY_MICROS));
+      yield* untilOk(() => this.#host.call(server, order, RETRY_MICROS));
     }
   }
 }

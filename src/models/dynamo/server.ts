@@ -1,3 +1,4 @@
+import type { Host, Program, Request } from 'capcheck/simulation';
 import { AntiEntropy } from './anti-entropy.ts';
 import type { Config } from './config.ts';
 import { ReadCoordinator, WriteCoordinator } from './coordinator.ts';
@@ -7,15 +8,11 @@ import { type DynamoMessage, liveValues } from './messages.ts';
 import { Replica } from './replica.ts';
 import { RingChange } from './ring-change.ts';
 import type { Mechanisms } from './variants.ts';
-import { contextOf, formatDots } from '../parts/dotted-versions.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import { contextOf, formatDots } from './dotted-versions.ts';
 
 /** A Dynamo node. Every node coordinates requests for any key, and stores the keys that the ring assigns to it. */
 export class DynamoServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #membership: Membership;
   readonly #replica: Replica;
@@ -27,7 +24,7 @@ export class DynamoServer implements Program {
   readonly #ringChange: RingChange;
   readonly #hasAntiEntropy: boolean;
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, seeds: readonly Seed[]) {
+  constructor(host: Host<DynamoMessage>, config: Config, mechanisms: Mechanisms, seeds: readonly Seed[]) {
     this.#host = host;
     this.#config = config;
     const membership = new Membership(host, config, mechanisms, seeds);
@@ -50,30 +47,30 @@ export class DynamoServer implements Program {
     this.#host.spawn('joining', this.#ringChange.run());
   }
 
-  receive(request: Request): void {
-    const message = request.message as DynamoMessage;
+  receive(request: Request<DynamoMessage>): void {
+    const { kind, message } = request;
     this.#membership.detector.heardFrom(request.from);
-    switch (message.kind) {
+    switch (kind) {
       case 'get':
-        return this.#answerWhenDone(request, this.#reads.get(message));
+        return this.#host.serve(request, this.#reads.get(message));
       case 'ping':
         return request.reply(true);
       case 'reserve':
         return request.reply(this.#writes.nextDot(message.key));
       case 'put':
-        return this.#answerWhenDone(request, this.#writes.put(message));
+        return this.#host.serve(request, this.#writes.put(message));
       case 'fetch':
         return request.reply(this.#replica.lookUp(message.key));
       case 'store':
-        return this.#answerWhenDone(request, this.#replica.keep(message));
+        return this.#host.serve(request, this.#replica.keep(message));
       case 'repair':
         return this.#replica.store.repair(message);
       case 'handoff':
-        return this.#answerWhenDone(request, this.#handOff.take(message));
+        return this.#host.serve(request, this.#handOff.take(message));
       case 'gossip':
         return this.#gossiper.receive(request.from, message);
       case 'news':
-        return this.#answerWhenDone(request, this.#ringChange.hear(request.from, message));
+        return this.#host.serve(request, this.#ringChange.hear(request.from, message));
       case 'hashes':
         return request.reply(this.#antiEntropy.hashes(request.from, message));
       case 'exchange':
@@ -82,7 +79,7 @@ export class DynamoServer implements Program {
         return request.reply(this.#ringChange.transferTo(request.from));
       case 'join':
       case 'leave':
-        return this.#answerWhenDone(request, this.#ringChange.order(message));
+        return this.#host.serve(request, this.#ringChange.order(message));
     }
   }
 
@@ -108,9 +105,5 @@ export class DynamoServer implements Program {
     this.#host.observe('replica-state', { keys: Object.fromEntries(states) });
     const { replicas, writeQuorum } = this.#config;
     this.#host.observe('replication', { members: this.#membership.members(), replicas, writeQuorum });
-  }
-
-  #answerWhenDone(request: Request, task: Task<unknown>): void {
-    this.#host.spawn(request.message.kind, task).onResolved((reply) => request.reply(reply));
   }
 }

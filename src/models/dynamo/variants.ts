@@ -1,27 +1,18 @@
+import type { Journal, RingHash } from 'capcheck/parts';
+import { hashText, type Host, type Task, type VariantDefinition } from 'capcheck/simulation';
 import type { GetReply, Refusal } from './messages.ts';
-import type { Session } from './client.ts';
-import {
-  compareVersions,
-  type DotSet,
-  identityOf,
-  mergeSiblings,
-  NO_DOTS,
-  type Siblings,
-} from '../parts/dotted-versions.ts';
-import type { RingHash } from '../parts/hash-ring.ts';
-import type { Journal } from '../parts/hint-store.ts';
-import type { Variant } from '../system.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import { compareVersions, type DotSet, identityOf, mergeSiblings, NO_DOTS, type Siblings } from './dotted-versions.ts';
 
-/** The mechanisms that the claim depends on. Each variant replaces one by a wrong version. */
+/** A client's reads: with retries at other coordinators, or a single attempt. */
+type Reader = Record<'get' | 'getOnce', (key: string) => Task<GetReply | Refusal>>;
+
+/** The mechanisms that the claim depends on. Each variant breaks one. */
 export interface Mechanisms {
   /** The hash by which a server places nodes and keys on the ring. */
   ringHash(host: Host): RingHash;
   /** The name under which a starting server counts versions. It must be new, since the counts are not on disk. */
   actorOf(host: Host): string;
-  /** How long tombstones are kept: longer than any replica is away. */
+  /** How long tombstones are kept: longer than any replica stays unreachable. */
   readonly graceMicros: number;
   /** Merges incoming versions into the stored ones. */
   merge(stored: Siblings<unknown>, incoming: Siblings<unknown>): Siblings<unknown>;
@@ -38,7 +29,7 @@ export interface Mechanisms {
   /** The causal context of a put; `known` returns that of the coordinator. */
   contextOfPut(context: DotSet | null, known: () => DotSet): DotSet;
   /** The read before a read-modify-write. */
-  readForWrite(session: Session, key: string): Task<WriteBasis | Refusal>;
+  readForWrite(session: Reader, key: string): Task<WriteBasis | Refusal>;
 }
 
 /** The values that a write modifies, with their causal context. */
@@ -51,7 +42,7 @@ interface WriteBasis {
 const TEN_DAYS_MICROS = 864_000_000_000;
 const ACTORS = 2 ** 30;
 
-const CORRECT: Mechanisms = {
+export const CORRECT: Mechanisms = {
   ringHash: () => hashText,
   actorOf: (host) => `${host.name}-${host.randomBelow(ACTORS).toString(36)}`,
   graceMicros: TEN_DAYS_MICROS,
@@ -65,16 +56,12 @@ const CORRECT: Mechanisms = {
   readForWrite: (session, key): Task<GetReply | Refusal> => session.get(key),
 };
 
-interface DynamoVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
 /** Maximum number of copies of one version, so that runs of this variant end. */
-const MOST_COPIES = 24;
-const VARIANTS: readonly DynamoVariant[] = [
+const MAX_COPIES = 24;
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'last-writer-wins',
-    mistake: 'Of two concurrent versions, a replica keeps the one with the later wall-clock time and drops the other.',
+    bug: 'A replica resolves concurrent versions by wall-clock time and drops the older one.',
     anomaly: 'lost addition',
     guarantee: 'no-lost-addition',
     preset: 'everything',
@@ -82,8 +69,7 @@ const VARIANTS: readonly DynamoVariant[] = [
   },
   {
     name: 'blind-put',
-    mistake:
-      'After a read that timed out, a client writes without saying which version it has seen, and the write replaces them all.',
+    bug: 'After a read times out, a client writes without a version context, and the write replaces all versions.',
     anomaly: 'lost addition',
     guarantee: 'no-lost-addition',
     preset: 'chaos-monkey',
@@ -94,7 +80,7 @@ const VARIANTS: readonly DynamoVariant[] = [
   },
   {
     name: 'equal-clocks-concurrent',
-    mistake: 'Comparing two equal version vectors gives "concurrent", so a version becomes its own sibling.',
+    bug: 'Two equal version vectors compare as concurrent, so a version becomes its own sibling.',
     anomaly: 'sibling explosion',
     guarantee: 'bounded-siblings',
     preset: 'everything',
@@ -102,8 +88,7 @@ const VARIANTS: readonly DynamoVariant[] = [
   },
   {
     name: 'hash-per-process',
-    mistake:
-      'Each process places keys on the ring by a hash with a random seed of its own, as the standard hashes of many languages have.',
+    bug: 'Each process places keys on the ring with a randomly seeded hash function, the default in many languages.',
     anomaly: 'nodes disagree on who owns a key',
     guarantee: 'replica-agreement',
     preset: 'none',
@@ -113,7 +98,7 @@ const VARIANTS: readonly DynamoVariant[] = [
   },
   {
     name: 'hints-in-memory',
-    mistake: 'A hint, the copy kept for a server that is away, is only in memory, but counts as a written copy.',
+    bug: 'Hints (copies kept for an unreachable server) are held only in memory, but count toward the write quorum.',
     anomaly: 'lost addition',
     guarantee: 'no-lost-addition',
     preset: 'gameday',
@@ -121,23 +106,23 @@ const VARIANTS: readonly DynamoVariant[] = [
   },
   {
     name: 'no-anti-entropy',
-    mistake: 'Replicas never compare their data (no anti-entropy).',
-    anomaly: 'replicas that differ for good',
+    bug: 'Replicas never compare their data (no anti-entropy).',
+    anomaly: 'replicas diverge permanently',
     guarantee: 'convergence',
     preset: 'everything',
     mechanisms: { hasAntiEntropy: false },
   },
   {
     name: 'strict-quorum',
-    mistake: 'A request is refused when too few owners of its key can be reached, instead of asking other servers.',
-    anomaly: 'refused although a live server was reached',
+    bug: 'A request is rejected when too few owners of its key are reachable, instead of falling back to other servers.',
+    anomaly: 'a request is rejected although a live server was reached',
     guarantee: 'total-availability',
     preset: 'flapping',
     mechanisms: { isSloppy: false },
   },
   {
     name: 'repair-writes-older',
-    mistake: 'Read repair compares the wrong way round and overwrites the newer replicas with the older version.',
+    bug: 'Read repair has its comparison reversed and overwrites newer replicas with the older version.',
     anomaly: 'lost addition',
     guarantee: 'no-lost-addition',
     preset: 'everything',
@@ -145,8 +130,7 @@ const VARIANTS: readonly DynamoVariant[] = [
   },
   {
     name: 'actor-reused',
-    mistake:
-      'A restarted server counts versions from one again under its old name, so replicas take new writes for old ones.',
+    bug: 'A restarted server restarts its version counter under its old name, so replicas discard new writes as obsolete.',
     anomaly: 'lost addition',
     guarantee: 'no-lost-addition',
     preset: 'chaos-monkey',
@@ -154,20 +138,13 @@ const VARIANTS: readonly DynamoVariant[] = [
   },
   {
     name: 'tombstones-collected-early',
-    mistake: 'The record of a deletion is dropped after half a second, before a replica that was away has seen it.',
+    bug: 'A tombstone is dropped after half a second, before an unreachable replica has seen it.',
     anomaly: 'a deleted value comes back',
     guarantee: 'bounded-siblings',
     preset: 'split-brain',
     mechanisms: { graceMicros: 500_000 },
   },
 ];
-
-export const DYNAMO_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}
 
 function keepLatest(stored: Siblings<unknown>, incoming: Siblings<unknown>): Siblings<unknown> {
   const [held] = stored;
@@ -177,13 +154,13 @@ function keepLatest(stored: Siblings<unknown>, incoming: Siblings<unknown>): Sib
   return identityOf(incoming) > identityOf(stored) ? incoming : stored;
 }
 
-function* readOnceOrNothing(session: Session, key: string): Task<WriteBasis | Refusal> {
+function* readOnceOrNothing(session: Reader, key: string): Task<WriteBasis | Refusal> {
   const reply = yield* session.getOnce(key);
   return 'refused' in reply ? { values: [], context: null } : reply;
 }
 
 function keepEqualOnes(stored: Siblings<unknown>, incoming: Siblings<unknown>): Siblings<unknown> {
-  if (stored.length >= MOST_COPIES) return CORRECT.merge(stored, incoming);
+  if (stored.length >= MAX_COPIES) return CORRECT.merge(stored, incoming);
   return mergeSiblings(stored, incoming, (a, b) => {
     const causality = compareVersions(a, b);
     return causality === 'equal' ? 'concurrent' : causality;

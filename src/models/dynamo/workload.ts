@@ -1,14 +1,20 @@
+import { everySmallWorld, smallTopology } from 'capcheck/parts';
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  type SmallWorkload,
+  type TimeWindow,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { DEFAULT_CONFIG } from './config.ts';
 import { OPERATOR } from './ring-change.ts';
-import { everySmallWorld, smallTopology } from '../parts/small-scope.ts';
-import type { SmallWorkload } from '../system.ts';
-import type { TimeWindow } from '../../simulation/deviations.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 const ZONES = [
   { zone: 'east-1', region: 'east' },
@@ -21,15 +27,11 @@ const CLIENTS = 5;
 
 /** Six servers, two in each zone in separate racks, and five clients that are local to different servers. */
 export function drawTopology(random: Random): Topology {
-  const servers = Array.from({ length: SERVERS }, (_, nth): PlannedServer => {
-    const { zone, region } = ZONES[nth % ZONES.length] ?? ZONES[0];
-    return { name: `n${nth + 1}`, rack: `${zone}-${nth < ZONES.length ? 'a' : 'b'}`, zone, region, votes: true };
+  const servers = Array.from({ length: SERVERS }, (_, i): PlannedServer => {
+    const { zone, region } = ZONES[i % ZONES.length] ?? ZONES[0];
+    return { name: `n${i + 1}`, rack: `${zone}-${i < ZONES.length ? 'a' : 'b'}`, zone, region, votes: true };
   });
-  const homes = random.shuffle(servers).slice(0, CLIENTS);
-  const clients = homes.map(({ name: home, rack, zone, region }, nth): PlannedClient => {
-    return { name: `c${nth + 1}`, home, rack, zone, region };
-  });
-  return { servers, clients };
+  return buildTopology(servers, { homes: random.shuffle(servers).slice(0, CLIENTS) });
 }
 
 export const PHASES: Phases = phasesOf({
@@ -42,9 +44,9 @@ const CARTS = ['cart-a', 'cart-b', 'cart-c'] as const;
 const REGISTERS = ['register-x', 'register-y'] as const;
 
 /** Registers that are read only at the end, so that only anti-entropy can repair their stale replicas. */
-const COLD_REGISTERS = Array.from({ length: 10 }, (_, nth) => `cold-${nth}`);
+const COLD_REGISTERS = Array.from({ length: 10 }, (_, i) => `cold-${i}`);
 
-/** Removals pick one of this number of latest additions. */
+/** Number of recent additions from which removals pick. */
 const RECENT = 8;
 
 /** Redirects an operation to the hot cart or register. Removals keep their item. */
@@ -115,11 +117,11 @@ function drawFinal(topology: Topology, count: number): PlannedOperation[] {
   const carts = CARTS.map((cart) => ({ f: 'cart', value: { cart, items: null } }));
   const registers = REGISTERS.map((key) => ({ f: 'get', value: [key, null] }));
   const reads = clients.flatMap((client) => [...carts, ...registers].map((read) => ({ client, ...read })));
-  const coldReads = COLD_REGISTERS.map((key, nth) => {
-    return { client: clients[nth % clients.length] ?? '', f: 'get', value: [key, null] };
+  const coldReads = COLD_REGISTERS.map((key, i) => {
+    return { client: clients[i % clients.length] ?? '', f: 'get', value: [key, null] };
   });
-  return [...reads, ...coldReads].map((read, nth): PlannedOperation => {
-    return { id: count + 10 + nth, phase: 'final', thinkMicros: 1_000, ...read };
+  return [...reads, ...coldReads].map((read, i): PlannedOperation => {
+    return { id: count + 10 + i, phase: 'final', thinkMicros: 1_000, ...read };
   });
 }
 

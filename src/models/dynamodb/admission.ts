@@ -1,5 +1,5 @@
-import { TokenBucket } from '../parts/token-bucket.ts';
-import type { Host } from '../../simulation/host.ts';
+import { TokenBucket } from 'capcheck/parts';
+import type { Host } from 'capcheck/simulation';
 
 /**
  * Admission control: admits this number of writes for each second, with bursts of the same size. Decides once for each

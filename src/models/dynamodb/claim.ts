@@ -1,28 +1,54 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import {
+  AVAILABLE_READS,
+  type Claim,
+  goodputRecovery,
+  LEASE_DISJOINTNESS,
+  LIVENESS,
+  minorityRefuses,
+  regionalAvailability,
+  sessionAnomalies,
+  staleReads,
+  strictSerializability,
+} from 'capcheck/checkers';
+import { lostUpdates, replicaAgreement, replicaConvergence, resurrectedEntries } from 'capcheck/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { INDEX_AGREEMENT, ITEM_OPERATIONS, LINEARIZABLE_REGIONS, NO_PHANTOM_VALUES } from './checks/items.ts';
+import { noNeedlessThrottling } from './checks/no-needless-throttling.ts';
+import { timelyExpiry } from './checks/timely-expiry.ts';
+import { CLOCK_ERROR_MICROS, DELETED_WITHIN_MICROS, OBJECTIVE } from './config.ts';
+import { VOCABULARY } from './operations.ts';
 
 /** DynamoDB's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Reads are answered by any server that a client can reach, and may be of the past; each region goes on writing while the others are cut off, and all agree afterwards: the last writer wins, and concurrent updates are lost. On request, reads and conditions see every write of their own region, and transactions change or read several items at once.',
+    'Any server that a client can reach answers reads, which may be stale. Each region keeps accepting writes ' +
+    'while the others are unreachable, and all regions converge afterwards: the last writer wins, so ' +
+    'concurrent updates are lost. Consistent reads and conditional writes see every write of their own region, ' +
+    'and transactions read or change several items atomically.',
+  ...VOCABULARY,
   guarantees: [
-    'available-reads',
-    'regional-availability',
-    'no-needless-throttling',
-    'linearizable-regions',
-    'strict-serializability',
-    'convergence',
-    'replica-agreement',
-    'index-agreement',
-    'timely-expiry',
-    'no-phantom-values',
-    'lease-disjointness',
-    'minority-refuses',
-    'liveness',
-    'goodput-recovery',
+    AVAILABLE_READS,
+    regionalAvailability({ settleMicros: 3_000_000 }),
+    noNeedlessThrottling({ clockErrorPercent: 1 }),
+    LINEARIZABLE_REGIONS,
+    strictSerializability({ txn: 'txn' }),
+    replicaConvergence('replica-state', ITEM_OPERATIONS),
+    replicaAgreement('replica-state'),
+    INDEX_AGREEMENT,
+    timelyExpiry({ clockErrorMicros: CLOCK_ERROR_MICROS, deletedWithinMicros: DELETED_WITHIN_MICROS }),
+    NO_PHANTOM_VALUES,
+    LEASE_DISJOINTNESS,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    LIVENESS,
+    goodputRecovery(OBJECTIVE),
   ],
-  tradeoffs: ['stale-reads', 'lost-updates', 'resurrected-entries', 'session-anomalies'],
+  tradeoffs: [
+    staleReads({ operations: ITEM_OPERATIONS }),
+    lostUpdates(ITEM_OPERATIONS),
+    resurrectedEntries(ITEM_OPERATIONS),
+    sessionAnomalies(ITEM_OPERATIONS),
+  ],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,
@@ -33,7 +59,7 @@ export const CLAIM: Claim = {
   pastContract: [
     {
       name: 'all-disks-lost',
-      description: 'All disks of all regions are lost at once.',
+      description: 'All disks in all regions are lost at once.',
       breaks: 'linearizable-regions',
       kind: 'disk-loss',
       amount: 6,

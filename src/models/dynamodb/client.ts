@@ -1,14 +1,11 @@
-import { FIRST_BACK_OFF_MICROS, READ_PATIENCE_MICROS } from './config.ts';
+import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import { FIRST_BACK_OFF_MICROS, READ_TIMEOUT_MICROS } from './config.ts';
 import type { Endpoint } from './endpoint.ts';
 import type { GetItem, ItemReply, PutItem, Query } from './messages.ts';
 import { GROUPS } from './replicator.ts';
 import type { Answer, Sdk } from './sdk.ts';
 import type { Mechanisms } from './variants.ts';
 import { onHotKey } from './workload.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 /** A session of a user, which expires. `token` is null if there is none. */
 interface Session {
@@ -23,8 +20,8 @@ interface NewSession extends Session {
 /** A step of a transaction: reads a list, or appends an element. */
 type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unknown];
 
-/** Turns that a read gets even after its deadline. */
-const FEWEST_TURNS = 5;
+/** Minimum number of attempts for a read, even after its deadline. */
+const MIN_TURNS = 5;
 const CANCELLED = 'transaction cancelled';
 const NO_ANSWER = 'no answer, or an internal server error';
 
@@ -68,7 +65,7 @@ export class Application implements Client {
         return this.#replace(key, argument as readonly [old: unknown, value: unknown]);
       default:
         throw new RangeError(
-          `an application can't perform "${f}"; it can get, read, query, write, delete, cas, txn, put-session and get-session`,
+          `unknown operation "${f}". Available: get, read, query, write, delete, cas, txn, put-session, get-session`,
         );
     }
   }
@@ -95,7 +92,7 @@ export class Application implements Client {
     if (reply.status !== 'done')
       return { type: 'fail', value: steps, error: reply.status === 'cancelled' ? CANCELLED : NO_ANSWER };
     const lists = reply.value as readonly unknown[];
-    return { type: 'ok', value: keys.map((key, nth) => ['r', key, lists[nth] ?? []]) };
+    return { type: 'ok', value: keys.map((key, i) => ['r', key, lists[i] ?? []]) };
   }
 
   *#readAnywhere(key: string): Task<Completion> {
@@ -111,13 +108,13 @@ export class Application implements Client {
   }
 
   /**
-   * An eventually consistent read. Any server of any region can answer it, so the application tries them until one does,
-   * whatever is left of the SDK's quota.
+   * An eventually consistent read. Any server of any region can answer it, so the application tries them until one
+   * does, regardless of the SDK's retry quota.
    */
   *#askAnyone(action: GetItem | Query): Task<Extract<ItemReply, { readonly status: 'done' }> | undefined> {
-    const deadline = this.#host.now() + READ_PATIENCE_MICROS;
-    // Time in which the client itself stood still must not cost it attempts.
-    for (let turn = 0; turn < FEWEST_TURNS || this.#host.now() < deadline; turn++) {
+    const deadline = this.#host.now() + READ_TIMEOUT_MICROS;
+    // Time during which the client itself was paused must not cost it attempts.
+    for (let turn = 0; turn < MIN_TURNS || this.#host.now() < deadline; turn++) {
       const reply = yield* this.#readOnce(turn, action);
       if (reply?.status === 'done') return reply;
       yield* this.#host.sleep(1 + this.#host.randomBelow(FIRST_BACK_OFF_MICROS));
@@ -126,8 +123,8 @@ export class Application implements Client {
   }
 
   /**
-   * Asks the nearest server in the first turn, and then all servers of all regions at once. One after the other, the
-   * timeouts of dead servers would use up the time in which a live one can be reached.
+   * Tries the nearest server first, and then all servers of all regions at once. Trying them sequentially would spend
+   * the whole timeout on dead servers.
    */
   *#readOnce(turn: number, action: GetItem | Query): Task<ItemReply | undefined> {
     const addresses = [...(yield* this.#region.resolve())];
@@ -149,10 +146,10 @@ export class Application implements Client {
     return { type: 'fail', value: [key, null], error: NO_ANSWER };
   }
 
-  *#putSession(asked: NewSession): Task<Completion> {
-    const { session: key, token: value, lifeMicros } = asked;
+  *#putSession(argument: NewSession): Task<Completion> {
+    const { session: key, token: value, lifeMicros } = argument;
     const action: PutItem = { type: 'put', key, value, condition: null, expiresAt: this.#host.now() + lifeMicros };
-    return this.#outcome(asked, yield* this.#sdk.send(action, this.#resolve, { isRepeatable: false }));
+    return this.#outcome(argument, yield* this.#sdk.send(action, this.#resolve, { isRepeatable: false }));
   }
 
   /** Expired items remain readable until they are deleted, so the reader has to filter them. */
@@ -165,7 +162,8 @@ export class Application implements Client {
   }
 
   /**
-   * An unconditional put must not be repeated if it may have had an effect: it could overwrite later updates of others.
+   * An unconditional put must not be retried if it may have had an effect: it could overwrite later updates by other
+   * clients.
    */
   *#write(key: string, value: unknown): Task<Completion> {
     const action: PutItem = { type: 'put', key, value, condition: null };
@@ -173,7 +171,7 @@ export class Application implements Client {
     return this.#outcome([key, value], yield* this.#sdk.send(action, this.#resolve, { isRepeatable }));
   }
 
-  /** A put that expects no item is as little repeatable: after a delete, it would succeed again. */
+  /** A put that expects no item must not be retried either: after a delete, it would succeed again. */
   *#replace(key: string, [old, value]: readonly [old: unknown, value: unknown]): Task<Completion> {
     const action: PutItem = {
       type: 'put',

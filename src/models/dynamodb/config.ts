@@ -1,5 +1,8 @@
+import type { LogOptions } from 'capcheck/parts';
 import type { Mechanisms } from './variants.ts';
-import type { LogOptions } from '../parts/replicated-log/replicated-log.ts';
+
+/** The storage nodes of a table, by region. */
+export type Regions = Readonly<Record<string, readonly string[]>>;
 
 /**
  * Writes per second of a region and of one partition, of which each run draws a pair. The workload reaches both
@@ -24,7 +27,7 @@ const IDLE_HEARTBEAT_MICROS = 30_000_000;
 /** Number of commands after which a snapshot replaces a partition's log. */
 const SNAPSHOT_EVERY = 24;
 
-/** A request router's timeout for a request to storage nodes, and for one node that it asks for a value or a merge. */
+/** A request router's timeout for a request to the storage nodes, and for a read or merge on a single node. */
 export const STORAGE_TRY_MICROS = 600_000;
 export const STORAGE_READ_MICROS = 200_000;
 /**
@@ -37,7 +40,7 @@ export const LOOK_UP_MICROS = 25_000;
 export const MAP_REFRESH_MICROS = 2_000_000;
 /** A router's delay before it retries a search for a partition or its leader. */
 export const ROUTER_PAUSE_MICROS = 15_000;
-/** Age after which a coordinator finishes the transaction of another one. */
+/** Age after which a coordinator finishes another coordinator's transaction. */
 export const TAKE_OVER_MICROS = 1_000_000;
 /** Interval in which a leader counts requests before it decides whether to split its partition. */
 export const HEAT_MICROS = 2_000_000;
@@ -45,7 +48,7 @@ export const HEAT_MICROS = 2_000_000;
 export const COPY_MICROS = 400_000;
 /**
  * Interval in which a leader looks for expired items, its delay before it deletes them, and the maximum time from the
- * expiry to the deletion. In reality, this takes up to some days.
+ * expiry to the deletion. In reality, this takes up to a few days.
  */
 export const EXPIRY_SCAN_MICROS = 1_000_000;
 export const DELETION_MICROS = 500_000;
@@ -54,12 +57,12 @@ export const DELETED_WITHIN_MICROS = 5_000_000;
 export const CONNECTION_IDLE_MICROS = 500_000;
 /** Timeout, number and delays of the SDK's attempts for one request. */
 export const ATTEMPT_MICROS = 800_000;
-export const MOST_ATTEMPTS = 4;
+export const MAX_ATTEMPTS = 4;
 export const FIRST_BACK_OFF_MICROS = 25_000;
-export const MOST_BACK_OFF_MICROS = 20_000_000;
+export const MAX_BACK_OFF_MICROS = 20_000_000;
 /**
- * Timeout of an attempt at a transaction, whose router asks storage nodes several times in a row, and of the only attempt
- * at a write that must not be repeated, whose router may have to follow its key to a new partition.
+ * Timeout for a transaction attempt, which needs several round trips to storage nodes, and for the only attempt of a
+ * non-retryable write, whose key may have moved to a new partition.
  */
 export const LONG_ATTEMPT_MICROS = 1_600_000;
 /** Retry quotas, of which each run draws one: the SDK's default, and one that a run is long enough to use up. */
@@ -83,16 +86,16 @@ export const LEASE_TRY_MICROS = 400_000;
 /** Time in which the control plane checks a host without a valid lease, and renews a valid one. */
 export const HOST_CHECK_MICROS = 200_000;
 export const HOST_RENEWAL_MICROS = 2_000;
-/** Time after which operators throttle and restart a manager of leases that answers only too late. */
+/** Time after which operators throttle and restart a lease manager whose responses all arrive too late. */
 export const THROTTLE_MICROS = 2_500_000;
 /** Time to propagate the network state of a host with a new lease, and time without it after which health checks fail. */
 export const PROPAGATION_MICROS = 900_000;
 export const HEALTH_GRACE_MICROS = 2_700_000;
 
 /** Total timeout of an application for an eventually consistent read. */
-export const READ_PATIENCE_MICROS = 6_000_000;
+export const READ_TIMEOUT_MICROS = 6_000_000;
 
-/** From two seconds after an incident, 90 of 100 requests are answered within two seconds. */
+/** Recovery objective: from two seconds after an incident, 90% of requests are answered within two seconds. */
 export const OBJECTIVE = { percent: 90, withinMicros: 2_000_000, recoveryMicros: 2_000_000 } as const;
 
 /** Replication between regions: timeout and batch size. */
@@ -104,7 +107,7 @@ export function logOptions(
   group: string,
   members: readonly string[],
   {
-    mechanisms: { log, isLeaseHeeded },
+    mechanisms: { log, isLeaseRespected },
     leaseMicros,
     idleMicros,
   }: { mechanisms: Mechanisms; leaseMicros: number; idleMicros(): number },
@@ -116,7 +119,7 @@ export function logOptions(
     // The lease survives one lost heartbeat.
     heartbeatMicros: Math.ceil(0.35 * leaseMicros),
     electionMicros: Math.ceil(0.5 * leaseMicros),
-    ...(isLeaseHeeded ? { resignMicros: 1.5 * leaseMicros } : {}),
+    ...(isLeaseRespected ? { resignMicros: 1.5 * leaseMicros } : {}),
     // A region has three seconds for elections. After a restart, that is not enough to wait out a second lease.
     isLostVoteWithdrawn: true,
     mechanisms: log,

@@ -1,3 +1,4 @@
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import {
   HEALTH_GRACE_MICROS,
   HOST_CHECK_MICROS,
@@ -8,12 +9,8 @@ import {
   REPAIR_MICROS,
   THROTTLE_MICROS,
 } from './config.ts';
-import type { ActivatePlan, ControlMessage, DeletePlans, Lease, RenewLease } from './messages.ts';
+import type { ActivatePlan, ControlMessage, DeletePlans, RenewLease } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** The node with the control plane of a region. */
 export function controlPlaneOf(region: string): string {
@@ -21,8 +18,8 @@ export function controlPlaneOf(region: string): string {
 }
 
 /**
- * The services on which the machines of a region depend: DNS with the addresses of the region's endpoint, the planner of
- * these addresses, the manager of the hosts' leases, and the manager of their network state.
+ * The control plane of a region: DNS for the region's endpoint, the DNS planner, the host lease manager and the network
+ * state manager.
  */
 export class ControlPlane implements Program {
   readonly #host: Host;
@@ -35,7 +32,7 @@ export class ControlPlane implements Program {
   /** Number of the plan to which the endpoint refers. */
   #active = 0;
   #busyUntil = 0;
-  /** Since when all leases have been granted too late. */
+  /** Start of the period in which all leases have been granted too late. */
   #lateSince = Infinity;
   #isThrottled = false;
   /** For each host, the last interval in which its network state was out of date. */
@@ -50,9 +47,9 @@ export class ControlPlane implements Program {
     this.#plans.set(0, addresses);
   }
 
-  receive(request: Request): void {
-    const message = request.message as ControlMessage;
-    switch (message.kind) {
+  receive(request: Request<ControlMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'resolve':
         return request.reply(this.#resolved.filter((address) => this.#isHealthy(address)));
       case 'renew-lease':
@@ -80,7 +77,7 @@ export class ControlPlane implements Program {
   /** Replaces the active plan. Fails if it does not exist, since a change must name the records that it replaces. */
   #activate({ plan }: ActivatePlan): void {
     const isOutdated = plan < this.#active;
-    this.#host.sometimes('dynamodb: an old plan of addresses comes late', isOutdated);
+    this.#host.sometimes('dynamodb: a stale DNS plan arrives late', isOutdated);
     if (!this.#plans.has(this.#active) || (isOutdated && this.#mechanisms.isWorkCheckedAgain)) return;
     this.#active = plan;
     this.#noticeOutage();
@@ -104,10 +101,10 @@ export class ControlPlane implements Program {
   }
 
   /**
-   * Renews the lease of one host after the other. A host without a valid lease is checked first, which takes longer. The
-   * leases are in a table behind the region's endpoint, so no request succeeds while the endpoint has no addresses.
+   * Renews host leases one at a time. A host without a valid lease is checked first, which takes longer. The leases are
+   * in a table behind the region's endpoint, so no request succeeds while the endpoint has no addresses.
    */
-  #renew({ isValid }: RenewLease, request: Request): void {
+  #renew({ isValid }: RenewLease, request: Request<RenewLease>): void {
     const now = this.#host.now();
     const doneAt = Math.max(now, this.#busyUntil) + (isValid ? HOST_RENEWAL_MICROS : HOST_CHECK_MICROS);
     if ((this.#mechanisms.isWorkCheckedAgain || this.#isThrottled) && doneAt > now + LEASE_TRY_MICROS) return;
@@ -115,16 +112,16 @@ export class ControlPlane implements Program {
     this.#host.spawn('renew a lease', this.#grant(doneAt - now, isValid, request));
   }
 
-  *#grant(micros: number, isValid: boolean, request: Request): Task<void> {
+  *#grant(micros: number, isValid: boolean, request: Request<RenewLease>): Task<void> {
     const wasThrottled = this.#isThrottled;
     yield* this.#host.sleep(micros);
     if (this.#resolved.length === 0 || wasThrottled !== this.#isThrottled) return;
     if (!isValid) this.#propagate(request.from);
-    request.reply({ newestPlan: this.#plan(), activePlan: this.#active } satisfies Lease);
+    request.reply({ newestPlan: this.#plan(), activePlan: this.#active });
     this.#noticeCollapse(micros > LEASE_TRY_MICROS);
   }
 
-  /** Operators end a collapse of the manager of leases: they throttle it, and restart it with an empty queue. */
+  /** Operators end a collapse of the lease manager by throttling it and restarting it with an empty queue. */
   #noticeCollapse(isLate: boolean): void {
     const now = this.#host.now();
     this.#lateSince = isLate ? Math.min(this.#lateSince, now) : Infinity;

@@ -1,25 +1,34 @@
+import { groupBy } from 'capcheck/checkers';
+import { PARTITION_2016 } from 'capcheck/parts';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  positiveSettings,
+  type Simulation,
+  type SystemPlan,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { Application } from './client.ts';
-import { CAPACITIES, LEADER_LEASES_MICROS, RETRY_QUOTAS } from './config.ts';
+import { CAPACITIES, LEADER_LEASES_MICROS, type Regions, RETRY_QUOTAS } from './config.ts';
 import { ControlPlane, controlPlaneOf } from './control-plane.ts';
 import { Endpoint } from './endpoint.ts';
-import type { Regions } from './partition-replica.ts';
 import { Sdk } from './sdk.ts';
 import { DynamodbServer } from './server.ts';
-import { DYNAMODB_VARIANTS, type Mechanisms, mechanismsOf } from './variants.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 import { drawOperations, drawTopology, PHASES } from './workload.ts';
-import { groupBy } from '../../group-by.ts';
-import { positiveSettings, type System, type SystemPlan } from '../system.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import type { Topology } from '../../simulation/topology.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { METADATA_OVERLOAD_2015 } from './incidents/metadata-overload-2015.ts';
+import { DNS_RACE_2025 } from './incidents/dns-race-2025.ts';
 
 /** A global table of DynamoDB (Elhemali et al., "Amazon DynamoDB", USENIX ATC 2022). */
-export const DYNAMODB: System = {
+export const DYNAMODB: DefinedSystem<Mechanisms> = defineSystem({
   name: 'dynamodb',
-  title: 'a global table: strong in a region, last writer wins beyond it',
+  title: 'a global table: strong in a region, last writer wins across',
   claim: CLAIM,
-  variants: DYNAMODB_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
+  incidents: [METADATA_OVERLOAD_2015, PARTITION_2016, DNS_RACE_2025],
   phases: PHASES,
   /** A majority of every region. */
   drawCore: (random, { servers }) =>
@@ -39,15 +48,14 @@ export const DYNAMODB: System = {
   }),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   build: buildDynamodb,
-};
+});
 
 /**
  * Builds the system. Clocks within a region agree, also those of its clients; those of each further region are ahead by
  * `clockGapMicros`.
  */
-function buildDynamodb(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildDynamodb(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const regions = regionsOf(topology);
   const { retryQuota, ...limits } = positiveSettings(
     ['writesPerSecond', 'partitionWritesPerSecond', 'splitAfter', 'leaseMicros', 'retryQuota'],

@@ -1,19 +1,18 @@
+import type { Host, Task } from 'capcheck/simulation';
 import { DNS_CACHE_MICROS, RESOLVE_MICROS } from './config.ts';
 import { controlPlaneOf } from './control-plane.ts';
-import type { Resolve } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { DynamodbMessage, Resolve } from './messages.ts';
 
 /** The endpoint of a region, whose addresses a client gets by DNS and caches. */
 export class Endpoint {
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #control: string;
   readonly #home: string;
   #addresses: readonly string[] = [];
   #expiresAt = -Infinity;
 
   /** @param home the server in the client's own zone, which it prefers */
-  constructor(host: Host, region: string, home: string) {
+  constructor(host: Host<DynamodbMessage>, region: string, home: string) {
     this.#host = host;
     this.#control = controlPlaneOf(region);
     this.#home = home;
@@ -24,7 +23,7 @@ export class Endpoint {
     const now = this.#host.now();
     if (now < this.#expiresAt) return this.#addresses;
     const message: Resolve = { kind: 'resolve' };
-    const addresses = yield* this.#host.call<readonly string[]>(this.#control, message, RESOLVE_MICROS);
+    const addresses = yield* this.#host.call(this.#control, message, RESOLVE_MICROS);
     if (addresses === undefined) return this.#addresses;
     const isNear = (address: string): boolean => address === this.#home;
     this.#addresses = [...addresses.filter(isNear), ...addresses.filter((address) => !isNear(address))];

@@ -1,13 +1,12 @@
+import type { Host, Task } from 'capcheck/simulation';
 import { DELETION_MICROS, EXPIRY_SCAN_MICROS } from './config.ts';
 import type { WriteResult, PutItem } from './messages.ts';
 import type { Table } from './table.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
- * Deletes items some time after their time to live is over, on the leader of their partition. Such a deletion is a write
- * like others: it is in the stream, and the other regions get it.
+ * Runs on a partition's leader and deletes items some time after they expire. The deletion is an ordinary write, so it
+ * is replicated to the other regions.
  */
 export class ExpiryScan {
   readonly #host: Host;

@@ -1,3 +1,4 @@
+import type { Host, Task } from 'capcheck/simulation';
 import {
   APPLY_PLAN_MICROS,
   CLEAN_UP_MICROS,
@@ -6,20 +7,18 @@ import {
   LEASE_TRY_MICROS,
 } from './config.ts';
 import { controlPlaneOf } from './control-plane.ts';
-import type { ActivatePlan, DeletePlans, Lease, RenewLease } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { ActivatePlan, DeletePlans, DynamodbMessage, RenewLease } from './messages.ts';
 
 /**
  * Connects a machine to the control plane of its region: renews the lease without which it serves no clients, and
  * applies plans of addresses for its zone.
  */
 export class HostAgent {
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #control: string;
   #leasedUntil: number;
 
-  constructor(host: Host) {
+  constructor(host: Host<DynamodbMessage>) {
     this.#host = host;
     this.#control = controlPlaneOf(host.region);
     this.#leasedUntil =
@@ -37,10 +36,10 @@ export class HostAgent {
   *#keepLease(): Task<void> {
     for (;;) {
       const message: RenewLease = { kind: 'renew-lease', isValid: this.isLeased };
-      const askedAt = this.#host.now();
-      const lease = yield* this.#host.call<Lease>(this.#control, message, LEASE_TRY_MICROS);
+      const sentAt = this.#host.now();
+      const lease = yield* this.#host.call(this.#control, message, LEASE_TRY_MICROS);
       if (lease === undefined) continue;
-      this.#leasedUntil = askedAt + HOST_LEASE_MICROS;
+      this.#leasedUntil = sentAt + HOST_LEASE_MICROS;
       this.#host.replace('host-lease', [this.#leasedUntil]);
       if (lease.newestPlan > lease.activePlan) this.#host.spawn('apply plan', this.#apply(lease.newestPlan));
       yield* this.#host.sleep(LEASE_RENEWAL_MICROS);

@@ -1,8 +1,19 @@
+import type { Connection, LogMessage, NotLeading, Reconnect } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
 import type { KeyRange } from './partition-map.ts';
-import type { Item } from './table.ts';
-import type { Connection, Reconnect } from '../parts/connections.ts';
-import type { NotLeading } from '../parts/leader-session.ts';
-import type { Message } from '../../simulation/request.ts';
+
+/** Time and region of an item's last write. The latest time wins; the region breaks ties. */
+export interface Stamp {
+  readonly at: number;
+  readonly region: string;
+}
+
+/** An item; a deleted one has the value null. */
+export interface Item {
+  readonly value: unknown;
+  readonly stamp: Stamp;
+  readonly expiresAt?: number;
+}
 
 /**
  * GetItem. A consistent read returns every write acknowledged in its region; any other read may return an older state.
@@ -62,7 +73,7 @@ export interface FinishItem {
   readonly isCommitted: boolean;
 }
 
-/** Reads an item and its reservation; answered by `ItemState`. */
+/** Reads an item and its reservation. */
 export interface InspectItem {
   readonly type: 'inspect';
   readonly key: string;
@@ -85,9 +96,8 @@ export type Write = PutItem | MergeItem | PrepareItem | FinishItem;
 /** A request of a client. */
 export type Action = GetItem | Query | PutItem | TransactGetItems | TransactWriteItems;
 
-/** Client → request router; answered by `ItemReply` or `Reconnect`. */
-export interface ItemRequest extends Message {
-  readonly kind: 'item';
+/** Client → request router. */
+export interface ItemRequest extends Message<'item', ItemReply | Reconnect> {
   readonly connection: Connection;
   readonly action: Action | Connect;
 }
@@ -99,11 +109,8 @@ export type ItemReply =
   | { readonly status: 'done'; readonly value: unknown; readonly expiresAt?: number }
   | { readonly status: 'condition-failed' | 'throttled' | 'cancelled' | 'unknown' };
 
-export type RouterReply = ItemReply | Reconnect;
-
 /** Request router → leader of a partition. `id` stays the same if the network delivers the message repeatedly. */
-export interface StorageRequest extends Message {
-  readonly kind: 'storage';
+export interface StorageRequest extends Message<'storage', StorageReply> {
   readonly partition: string;
   readonly id: string;
   readonly action: GetItem | InspectItem | Write;
@@ -123,14 +130,12 @@ export interface Conflict {
 export type StorageReply = ItemReply | Conflict | Moved | NotLeading;
 
 /** Leader of a partition → request router of another region; answered by true once all items are merged. */
-export interface Replicate extends Message {
-  readonly kind: 'replicate';
+export interface Replicate extends Message<'replicate', boolean> {
   readonly items: readonly MergeItem[];
 }
 
 /** Leader of a partition that is being split → leader of the new one, which starts to serve after the last message. */
-export interface Adopt extends Message {
-  readonly kind: 'adopt';
+export interface Adopt extends Message<'adopt', AdoptReply> {
   readonly partition: string;
   readonly origin: string;
   readonly range: KeyRange;
@@ -146,32 +151,25 @@ export type AdoptReply = { readonly status: 'adopted' | 'taken' | 'unknown' } | 
 export type WriteResult = 'done' | 'condition-failed' | 'conflict' | 'moved';
 
 /** Leader of a partition → metadata service: the partition's key range. */
-export interface Publish extends Message {
-  readonly kind: 'publish';
+export interface Publish extends Message<'publish'> {
   readonly ranges: readonly KeyRange[];
 }
 
 /** Request router → metadata service; answered by all known ranges. */
-export interface Locate extends Message {
-  readonly kind: 'locate';
-}
+export type Locate = Message<'locate', readonly KeyRange[]>;
 
-/** Request router → global admission control: requests admission of a write. Answered by a boolean. */
-export interface Admit extends Message {
-  readonly kind: 'admit';
+/** Request router → global admission control: requests admission of a write. */
+export interface Admit extends Message<'admit', boolean> {
   readonly id: string;
   /** The time from which the router no longer waits for the answer. */
   readonly expiresAt: number;
 }
 
 /** Client → control plane; answered by the addresses of the region's endpoint. */
-export interface Resolve extends Message {
-  readonly kind: 'resolve';
-}
+export type Resolve = Message<'resolve', readonly string[]>;
 
-/** Machine → control plane, with whether it has a valid lease; answered by `Lease`. */
-export interface RenewLease extends Message {
-  readonly kind: 'renew-lease';
+/** Machine → control plane, with whether it has a valid lease. */
+export interface RenewLease extends Message<'renew-lease', Lease> {
   readonly isValid: boolean;
 }
 
@@ -182,17 +180,17 @@ export interface Lease {
 }
 
 /** Machine → control plane: makes the region's endpoint refer to the addresses of a plan. */
-export interface ActivatePlan extends Message {
-  readonly kind: 'activate-plan';
+export interface ActivatePlan extends Message<'activate-plan'> {
   readonly plan: number;
 }
 
 /** Machine → control plane: deletes all plans before this one. */
-export interface DeletePlans extends Message {
-  readonly kind: 'delete-plans';
+export interface DeletePlans extends Message<'delete-plans'> {
   readonly before: number;
 }
 
 export type ControlMessage = Resolve | RenewLease | ActivatePlan | DeletePlans;
 
-export type DynamodbMessage = ItemRequest | StorageRequest | Replicate | Adopt | Publish | Locate | Admit;
+export type ServerMessage = ItemRequest | StorageRequest | Replicate | Adopt | Publish | Locate | Admit | LogMessage;
+
+export type DynamodbMessage = ServerMessage | ControlMessage;

@@ -1,12 +1,11 @@
+import type { Host, Request, Task } from 'capcheck/simulation';
 import { LOOK_UP_MICROS } from './config.ts';
+import type { Locate } from './messages.ts';
 import { FIRST_RANGES, PartitionMap } from './partition-map.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
- * A node of the metadata service. It answers one request after the other, so requests above its capacity wait, and their answers
- * come after the timeout of whoever asked.
+ * A node of the metadata service. It serves one request at a time, so requests above its capacity queue up and are
+ * answered after their callers have timed out.
  */
 export class MetadataNode {
   readonly map: PartitionMap = new PartitionMap();
@@ -18,11 +17,11 @@ export class MetadataNode {
     if (host.restarts === 0) this.map.learn(FIRST_RANGES);
   }
 
-  receive(request: Request): void {
+  receive(request: Request<Locate>): void {
     this.#host.spawn('locate', this.#answer(request));
   }
 
-  *#answer(request: Request): Task<void> {
+  *#answer(request: Request<Locate>): Task<void> {
     const now = this.#host.now();
     this.#busyUntil = Math.max(now, this.#busyUntil) + LOOK_UP_MICROS;
     this.#host.sometimes('dynamodb: the metadata service has a queue', this.#busyUntil > now + LOOK_UP_MICROS);

@@ -9,7 +9,7 @@ export interface KeyRange {
   readonly version: number;
 }
 
-/** Index entries have keys behind those of all items, so that the index is a partition of its own. */
+/** Index keys sort after all item keys, so the index is a separate partition. */
 const INDEX_PREFIX = '~';
 export const INDEX_PARTITION = 'index';
 
@@ -22,7 +22,7 @@ export const FIRST_RANGES: readonly KeyRange[] = [
 export const SPARE_PARTITION = 'p3';
 export const PARTITIONS: readonly string[] = [...FIRST_RANGES.map(({ partition }) => partition), SPARE_PARTITION];
 
-/** Outcomes of transactions have keys before those of all items. */
+/** Ledger keys sort before all item keys. */
 const LEDGER_PREFIX = '#';
 
 /** The key under which the ledger has the outcome of a transaction. */
@@ -39,7 +39,7 @@ export function indexKeyOf(key: string): string {
   return `${INDEX_PREFIX}${key}`;
 }
 
-/** The key of the item that an index entry is about; undefined for an item's own key. */
+/** The key of the item that an index entry is about; undefined for an ordinary item key. */
 export function indexedKeyOf(key: string): string | undefined {
   return key.startsWith(INDEX_PREFIX) ? key.slice(INDEX_PREFIX.length) : undefined;
 }

@@ -1,15 +1,18 @@
+import { boundedClock, type LogOwner, ReplicatedLog } from 'capcheck/parts';
+import type { Host, Request, Task } from 'capcheck/simulation';
 import { Admission } from './admission.ts';
-import { CLOCK_ERROR_MICROS, logOptions, MAP_REFRESH_MICROS, STORAGE_TRY_MICROS } from './config.ts';
+import { CLOCK_ERROR_MICROS, logOptions, MAP_REFRESH_MICROS, type Regions, STORAGE_TRY_MICROS } from './config.ts';
 import type {
   Adopt,
   AdoptReply,
+  DynamodbMessage,
   GetItem,
   InspectItem,
-  WriteResult,
   Publish,
   StorageReply,
   StorageRequest,
   Write,
+  WriteResult,
 } from './messages.ts';
 import { ExpiryScan } from './expiry.ts';
 import { FIRST_RANGES, INDEX_PARTITION, isInLedger } from './partition-map.ts';
@@ -17,15 +20,6 @@ import { Replicator } from './replicator.ts';
 import { Splitter } from './splitter.ts';
 import { type Command, type LocalCopy, Table, type TableSnapshot } from './table.ts';
 import type { Mechanisms } from './variants.ts';
-import type { NotLeading } from '../parts/leader-session.ts';
-import { type LogOwner, ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
-import { boundedClock } from '../parts/true-time.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-
-/** The storage nodes of a table, by region. */
-export type Regions = Readonly<Record<string, readonly string[]>>;
 
 /** Parameters that all partitions of a server share. */
 export interface StorageOptions {
@@ -33,7 +27,7 @@ export interface StorageOptions {
   readonly mechanisms: Mechanisms;
   /** Write capacity of a region, in writes per second. */
   readonly writesPerSecond: number;
-  /** The ceiling of one partition, below the capacity of its region. */
+  /** The write limit of one partition, below the capacity of its region. */
   readonly partitionWritesPerSecond: number;
   /** Number of requests in an interval after which a partition is split. */
   readonly splitAfter: number;
@@ -48,7 +42,7 @@ export interface StorageOptions {
  */
 export class PartitionReplica implements LogOwner {
   readonly log: ReplicatedLog;
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #options: StorageOptions;
   readonly #members: readonly string[];
   readonly #copy: LocalCopy;
@@ -60,7 +54,7 @@ export class PartitionReplica implements LogOwner {
   #isServing = false;
   #deletions = 0;
 
-  constructor(host: Host, partition: string, copy: LocalCopy, options: StorageOptions) {
+  constructor(host: Host<DynamodbMessage>, partition: string, copy: LocalCopy, options: StorageOptions) {
     const { regions, mechanisms, writesPerSecond, partitionWritesPerSecond, splitAfter } = options;
     this.#host = host;
     this.#options = options;
@@ -72,7 +66,7 @@ export class PartitionReplica implements LogOwner {
     const logged = logOptions(group, this.#members, options);
     this.log = new ReplicatedLog(host, boundedClock(host, CLOCK_ERROR_MICROS), logged, this);
     const limit = mechanisms.partitionLimit(partitionWritesPerSecond, writesPerSecond);
-    this.#admission = new Admission(host, limit, 'dynamodb: a partition is at its ceiling');
+    this.#admission = new Admission(host, limit, 'dynamodb: a partition is at its throughput limit');
     this.#replicator = new Replicator(host, partition, this.#table, regions, mechanisms);
     const propose = (command: Command): Task<boolean> => this.log.propose(command);
     this.#splitter = new Splitter(
@@ -87,19 +81,17 @@ export class PartitionReplica implements LogOwner {
     );
   }
 
-  receive(request: Request): void {
+  receive(request: Request<StorageRequest | Adopt>): void {
     if (!this.#isServing) {
       const { leaderHint = null } = this.log;
       const leader = leaderHint === this.#host.name ? null : leaderHint;
       return request.reply({
         status: 'not-leading',
         leader,
-      } satisfies NotLeading);
+      });
     }
-    const message = request.message as StorageRequest | Adopt;
-    const task: Task<StorageReply | AdoptReply> =
-      message.kind === 'storage' ? this.#serve(message) : this.#adopt(message);
-    this.#host.spawn(message.kind, task).onResolved((reply) => request.reply(reply));
+    if (request.kind === 'storage') this.#host.serve(request, this.#serve(request.message));
+    else this.#host.serve(request, this.#adopt(request.message));
   }
 
   apply(_slot: number, line: unknown): void {
@@ -120,7 +112,7 @@ export class PartitionReplica implements LogOwner {
 
   elected(): void {
     this.#isServing = true;
-    this.#host.sometimes('dynamodb: another replica leads a partition', this.log.chosenUpTo > 1);
+    this.#host.sometimes('dynamodb: a partition leader changed', this.log.chosenUpTo > 1);
     const { leadership } = this.log;
     const isCurrent = (): boolean => this.log.leadership === leadership;
     this.#host.spawn(`publish ${this.log.options.group}`, this.#keepPublished(isCurrent));
@@ -157,7 +149,7 @@ export class PartitionReplica implements LogOwner {
 
   *#read({ type, key }: GetItem | InspectItem): Task<StorageReply> {
     const isSure =
-      !this.#options.mechanisms.isLeaseHeeded ||
+      !this.#options.mechanisms.isLeaseRespected ||
       this.log.holdsLease ||
       (yield* this.log.propose({ type: 'look' } satisfies Command));
     if (!isSure) return { status: 'unknown' };
@@ -204,7 +196,7 @@ export class PartitionReplica implements LogOwner {
 
   #moved(): StorageReply {
     const { range, leaving } = this.#table;
-    this.#host.reachable('dynamodb: a router asks a partition for a key that it no longer has');
+    this.#host.reachable('dynamodb: a router sends a key to a partition that no longer owns it');
     return {
       status: 'moved',
       ranges: [range, leaving].filter((known) => known !== undefined),

@@ -1,12 +1,9 @@
-import { STREAM_BATCH, STREAM_TRY_MICROS } from './config.ts';
-import type { MergeItem, Replicate } from './messages.ts';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
+import { type Regions, STREAM_BATCH, STREAM_TRY_MICROS } from './config.ts';
+import type { DynamodbMessage, MergeItem, Replicate } from './messages.ts';
 import { INDEX_PARTITION, indexKeyOf } from './partition-map.ts';
-import type { Regions } from './partition-replica.ts';
 import type { Table } from './table.ts';
 import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Selects the changes that a follower needs. */
 type Select = (changes: readonly MergeItem[]) => readonly MergeItem[];
@@ -20,7 +17,7 @@ export interface IndexEntry {
   readonly value: unknown;
 }
 
-/** The index has items with a number only. A deletion reaches it, too, and removes the entry. */
+/** Only items with a numeric value are indexed. Deletions are sent too, and remove the entry. */
 function isIndexed({ item }: MergeItem): boolean {
   return typeof item.value === 'number' || item.value === null;
 }
@@ -38,12 +35,12 @@ function lastOfEachKey(changes: readonly MergeItem[]): readonly MergeItem[] {
 }
 
 /**
- * The leader of a partition sends its changes to each follower independently: to every other region of a global table
- * what was written in this one, to the region's secondary index everything. A new leader continues at the position that
- * the log records for its predecessor, so some changes may be sent twice, but none is skipped.
+ * The leader of a partition streams its changes to each follower independently: local writes to every other region of a
+ * global table, and all writes to the region's secondary index. A new leader resumes at the position that the log
+ * records for its predecessor, so some changes may be sent twice, but none is skipped.
  */
 export class Replicator {
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #partition: string;
   readonly #table: Table;
   readonly #regions: Regions;
@@ -51,7 +48,7 @@ export class Replicator {
   readonly #news: Condition;
   #sent: Readonly<Record<string, number>> = {};
 
-  constructor(host: Host, partition: string, table: Table, regions: Regions, mechanisms: Mechanisms) {
+  constructor(host: Host<DynamodbMessage>, partition: string, table: Table, regions: Regions, mechanisms: Mechanisms) {
     this.#host = host;
     this.#partition = partition;
     this.#table = table;
@@ -90,29 +87,28 @@ export class Replicator {
     const deadline = this.#host.now() + timeoutMicros;
     const others = Object.keys(this.#regions).filter((region) => region !== this.#host.region);
     while (others.some((region) => (this.#sent[region] ?? 0) < length)) {
-      const patience = deadline - this.#host.now();
-      if (patience <= 0) return false;
-      yield* this.#news.wait(patience);
+      const timeout = deadline - this.#host.now();
+      if (timeout <= 0) return false;
+      yield* this.#news.wait(timeout);
     }
     return true;
   }
 
   *#feed(follower: string, servers: readonly string[], select: Select, isCurrent: () => boolean): Task<void> {
-    for (let nth = 0; isCurrent();) {
+    for (let i = 0; isCurrent();) {
       const position = this.#sent[follower] ?? 0;
       const changes = this.#table.stream.slice(position, position + STREAM_BATCH);
       if (changes.length === 0) {
         yield* this.#news.waitFor(() => this.#table.stream.length > position, Infinity);
         continue;
       }
-      const router = servers[nth % servers.length] ?? '';
+      const router = servers[i % servers.length] ?? '';
       const message: Replicate = { kind: 'replicate', items: lastOfEachKey(select(changes)) };
-      const isMerged =
-        message.items.length === 0 || (yield* this.#host.call<boolean>(router, message, STREAM_TRY_MICROS));
-      this.#host.sometimes('dynamodb: a router does not answer to a stream', isMerged === undefined);
+      const isMerged = message.items.length === 0 || (yield* this.#host.call(router, message, STREAM_TRY_MICROS));
+      this.#host.sometimes('dynamodb: a router does not respond to a stream', isMerged === undefined);
       const isOver = isMerged === true || !this.#mechanisms.isRepeatedFor(follower);
       if (isOver && isCurrent()) this.#advance(follower, position + changes.length);
-      else nth++;
+      else i++;
     }
   }
 

@@ -1,3 +1,5 @@
+import { Connections } from 'capcheck/parts';
+import type { Host, Request, Task } from 'capcheck/simulation';
 import {
   LOCATE_MICROS,
   MAP_REFRESH_MICROS,
@@ -8,6 +10,7 @@ import {
 import type {
   Admit,
   Conflict,
+  DynamodbMessage,
   GetItem,
   ItemReply,
   ItemRequest,
@@ -20,18 +23,14 @@ import type {
   TransactGetItems,
   TransactWriteItems,
 } from './messages.ts';
-import { indexedKeyOf, type KeyRange, PartitionMap, PARTITIONS } from './partition-map.ts';
+import { indexedKeyOf, PartitionMap, PARTITIONS } from './partition-map.ts';
 import type { IndexEntry } from './replicator.ts';
 import type { LocalCopy } from './table.ts';
 import { TransactionCoordinator } from './transactions.ts';
 import type { Mechanisms } from './variants.ts';
-import { Connections } from '../parts/connections.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** The longest delay between two refusals, as a multiple of `ROUTER_PAUSE_MICROS`. */
-const MOST_PAUSES = 8;
+const MAX_PAUSES = 8;
 
 /**
  * Forwards requests to storage nodes: to the leader of a partition, or to a local replica. It learns the partition of a
@@ -39,7 +38,7 @@ const MOST_PAUSES = 8;
  * 6.6).
  */
 export class RequestRouter {
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #connections: Connections;
   readonly #members: readonly string[];
   readonly #copy: LocalCopy;
@@ -51,10 +50,10 @@ export class RequestRouter {
   /** Partitions for which the metadata service did not answer in time. */
   readonly #outdated = new Set<string>();
   #requests = 0;
-  /** Counts polls of the metadata service from a random start. Random choices could hit a dead node again and again. */
+  /** Counts polls of the metadata service from a random start. Random choices could hit a dead node repeatedly. */
   #polls: number | undefined = undefined;
 
-  constructor(host: Host, members: readonly string[], copy: LocalCopy, mechanisms: Mechanisms) {
+  constructor(host: Host<DynamodbMessage>, members: readonly string[], copy: LocalCopy, mechanisms: Mechanisms) {
     this.#host = host;
     this.#connections = new Connections(host, 'dynamodb');
     this.#members = members;
@@ -66,25 +65,22 @@ export class RequestRouter {
   }
 
   start(): void {
-    // One answer has the whole map. The variant of 2015 asks for each partition all the same.
+    // One response contains the whole map, but the 2015 variant still sends a request per partition.
     const partitions = this.#mechanisms.isServingWithoutMetadata ? ['all partitions'] : PARTITIONS;
     for (const partition of partitions) this.#host.spawn(`renew ${partition}`, this.#renew(partition));
   }
 
-  receive(request: Request): void {
-    const message = request.message as ItemRequest | Replicate;
-    if (message.kind === 'replicate') {
-      this.#host.spawn('merge', this.#mergeAll(message)).onResolved((isMerged) => request.reply(isMerged));
-      return;
-    }
+  receive(request: Request<ItemRequest | Replicate>): void {
+    const { kind, message } = request;
+    if (kind === 'replicate') return this.#host.serve(request, this.#mergeAll(message), 'merge');
     const { connection, action } = message;
     if (!this.#connections.admit(request, connection)) return;
     if (this.#outdated.size > 0 && !this.#mechanisms.isServingWithoutMetadata)
-      return request.reply({ status: 'unknown' } satisfies ItemReply);
-    if (action.type === 'connect') return request.reply({ status: 'done', value: null } satisfies ItemReply);
+      return request.reply({ status: 'unknown' });
+    if (action.type === 'connect') return request.reply({ status: 'done', value: null });
     if (action.type === 'query') return request.reply(this.#find(action));
     if (action.type === 'get' && !this.#mechanisms.needsLeader(action)) return request.reply(this.#readNearby(action));
-    this.#host.spawn(action.type, this.#serve(action)).onResolved((reply) => request.reply(reply));
+    this.#host.serve(request, this.#serve(action), action.type);
   }
 
   #readNearby({ key }: GetItem): ItemReply {
@@ -115,7 +111,7 @@ export class RequestRouter {
    */
   *#isAdmitted(id: string): Task<boolean> {
     const message: Admit = { kind: 'admit', id, expiresAt: this.#host.now() + LOCATE_MICROS };
-    const isAdmitted = yield* this.#host.call<boolean>(this.#members[0] ?? '', message, LOCATE_MICROS);
+    const isAdmitted = yield* this.#host.call(this.#members[0] ?? '', message, LOCATE_MICROS);
     return isAdmitted !== false;
   }
 
@@ -131,8 +127,8 @@ export class RequestRouter {
 
   /**
    * Sends a request to the partition's leader. A write goes to another node only after a refusal, because a node that
-   * does not answer may have served it. Reads and merges may be served twice, so they pass by a silent node. The
-   * time begins again, once, if the key has moved: the search for its new leader takes as long as the first one.
+   * timed out may have served it. Reads and merges are idempotent, so they skip a silent node. The timeout restarts
+   * once if the key has moved, because finding its new leader takes as long as the first search.
    */
   *#askLeader(id: string, action: StorageRequest['action']): Task<ItemReply | Conflict> {
     let deadline = this.#host.now() + STORAGE_TRY_MICROS;
@@ -140,30 +136,31 @@ export class RequestRouter {
     const isRepeatable = action.type === 'get' || action.type === 'inspect' || action.type === 'merge';
     const tryMicros = isRepeatable ? STORAGE_READ_MICROS : STORAGE_TRY_MICROS;
     let refusals = 0;
-    let askedNearby: string | undefined = undefined;
-    for (let nth = this.#host.randomBelow(this.#members.length); this.#host.now() < deadline; nth++) {
+    let triedLocallyFor: string | undefined = undefined;
+    for (let i = this.#host.randomBelow(this.#members.length); this.#host.now() < deadline; i++) {
       const partition = this.#map.find(action.key);
       if (partition === undefined) {
         yield* this.#refreshMap();
         if (this.#map.find(action.key) === undefined) yield* this.#backOff(++refusals);
         continue;
       }
-      // The node of this machine is not dead, and mostly knows the leader.
-      const nearby = partition === askedNearby ? undefined : this.#members.find((name) => name === this.#host.name);
-      const server = this.#leaders.get(partition) ?? nearby ?? this.#members[nth % this.#members.length] ?? '';
-      if (server === nearby) askedNearby = partition;
+      // The local node is alive and usually knows the leader.
+      const nearby = partition === triedLocallyFor ? undefined : this.#members.find((name) => name === this.#host.name);
+      const server = this.#leaders.get(partition) ?? nearby ?? this.#members[i % this.#members.length] ?? '';
+      if (server === nearby) triedLocallyFor = partition;
       const message: StorageRequest = {
         kind: 'storage',
         partition,
         id,
         action,
       };
-      const patience = Math.min(tryMicros, deadline - this.#host.now());
-      const reply = yield* this.#host.call<StorageReply>(server, message, patience);
+      const timeout = Math.min(tryMicros, deadline - this.#host.now());
+      const reply = yield* this.#host.call(server, message, timeout);
       if (reply === undefined) this.#leaders.delete(partition);
-      else if (reply.status === 'not-leading') yield* this.#heed(partition, reply.leader, refusals++);
+      else if (reply.status === 'not-leading') yield* this.#followHint(partition, reply.leader, refusals++);
       else {
-        // Only a leader says `moved`. During a split it soon has the key, and another search would use up the time.
+        // Only a leader replies `moved`. During a split it soon has the key, and another search would exhaust the
+        // timeout.
         this.#leaders.set(partition, server);
         if (reply.status !== 'moved') return reply;
         if (!hasMoved) deadline = this.#host.now() + STORAGE_TRY_MICROS;
@@ -174,18 +171,21 @@ export class RequestRouter {
     return { status: 'unknown' };
   }
 
-  /** Notes a hint. After more than one refusal an election is going on, or hints lead in a circle, so it backs off. */
-  *#heed(partition: string, leader: string | null, refusals: number): Task<void> {
+  /**
+   * Records a leader hint. Repeated refusals mean that an election is in progress or the hints form a cycle, so the
+   * router backs off.
+   */
+  *#followHint(partition: string, leader: string | null, refusals: number): Task<void> {
     if (leader === null) this.#leaders.delete(partition);
     else this.#leaders.set(partition, leader);
     if (refusals > 0) yield* this.#backOff(refusals);
   }
 
   *#backOff(refusals: number): Task<void> {
-    yield* this.#host.sleep(Math.min(2 ** refusals, MOST_PAUSES) * ROUTER_PAUSE_MICROS);
+    yield* this.#host.sleep(Math.min(2 ** refusals, MAX_PAUSES) * ROUTER_PAUSE_MICROS);
   }
 
-  /** Renews what is known of partitions. */
+  /** Refreshes the cached partition map. */
   *#renew(partition: string): Task<void> {
     yield* this.#host.sleep(this.#host.randomBelow(MAP_REFRESH_MICROS));
     for (;;) {
@@ -202,7 +202,7 @@ export class RequestRouter {
     const others = this.#members.filter((name) => name !== this.#host.name);
     this.#polls ??= this.#host.randomBelow(others.length);
     const server = others[this.#polls++ % others.length] ?? '';
-    const answer = this.#host.ask<readonly KeyRange[]>(server, message);
+    const answer = this.#host.ask(server, message);
     answer.onResolved((ranges) => void this.#map.learn(ranges));
     return (yield* this.#host.wait(answer, LOCATE_MICROS, `${server} to answer locate`)) !== undefined;
   }

@@ -1,16 +1,14 @@
+import { backOffMicros, Connector } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import {
   ATTEMPT_MICROS,
   CONNECTION_IDLE_MICROS,
   FIRST_BACK_OFF_MICROS,
   LONG_ATTEMPT_MICROS,
-  MOST_ATTEMPTS,
-  MOST_BACK_OFF_MICROS,
+  MAX_ATTEMPTS,
+  MAX_BACK_OFF_MICROS,
 } from './config.ts';
-import type { Action, ItemReply, ItemRequest, RouterReply } from './messages.ts';
-import { backOffMicros } from '../parts/back-off.ts';
-import { Connector } from '../parts/connections.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Action, DynamodbMessage, ItemReply, ItemRequest } from './messages.ts';
 
 /** The retry quota of the SDK's standard mode: a retry costs tokens, and a success refunds its cost. */
 const COSTS = { unknown: 14, throttled: 5 } as const;
@@ -28,14 +26,14 @@ export interface Answer {
 
 /** The AWS SDK with its defaults for DynamoDB: four attempts, full jitter, and a retry quota shared by all requests. */
 export class Sdk {
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #connector = new Connector();
   /** Time of the last answer of each endpoint. */
   readonly #heardAt = new Map<string, number>();
   readonly #quota: number;
   #tokens: number;
 
-  constructor(host: Host, quota: number) {
+  constructor(host: Host<DynamodbMessage>, quota: number) {
     this.#host = host;
     this.#quota = quota;
     this.#tokens = quota;
@@ -63,19 +61,19 @@ export class Sdk {
         return answer;
       }
       spent = COSTS[reply.status];
-      if (attempts >= MOST_ATTEMPTS || (reply.status === 'unknown' && !isRepeatable)) return answer;
-      this.#host.sometimes('dynamodb: no quota for a retry is left', this.#tokens < spent);
+      if (attempts >= MAX_ATTEMPTS || (reply.status === 'unknown' && !isRepeatable)) return answer;
+      this.#host.sometimes('dynamodb: the retry quota is exhausted', this.#tokens < spent);
       if (this.#tokens < spent) return answer;
       isRepeated ||= reply.status === 'unknown';
       this.#tokens -= spent;
-      yield* this.#host.sleep(backOffMicros(this.#host, attempts - 1, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+      yield* this.#host.sleep(backOffMicros(this.#host, attempts - 1, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     }
   }
 
   /**
    * Makes one attempt. `unknown` means that no answer came, or an error that does not reveal the effect (HTTP 500).
    * Tests an idle connection first, because a request on a connection that a restart has broken may have been served.
-   * An attempt that is no longer wanted sends nothing more: it could overtake the next request on its connection.
+   * An abandoned attempt sends nothing more: it could overtake the next request on its connection.
    */
   *sendOnce(
     action: Action,
@@ -87,9 +85,9 @@ export class Sdk {
     const deadline = this.#host.now() + (isTransaction || !isRepeatable ? LONG_ATTEMPT_MICROS : ATTEMPT_MICROS);
     let isOpen = this.#host.now() - (this.#heardAt.get(endpoint) ?? -Infinity) < CONNECTION_IDLE_MICROS;
     while (this.#host.now() < deadline) {
-      const asked = isOpen ? action : ({ type: 'connect' } as const);
-      const message: ItemRequest = { kind: 'item', connection: this.#connector.next(endpoint), action: asked };
-      const reply = yield* this.#host.call<RouterReply>(endpoint, message, deadline - this.#host.now());
+      const sent = isOpen ? action : ({ type: 'connect' } as const);
+      const message: ItemRequest = { kind: 'item', connection: this.#connector.next(endpoint), action: sent };
+      const reply = yield* this.#host.call(endpoint, message, deadline - this.#host.now());
       if (reply === undefined || !isWanted()) break;
       this.#heardAt.set(endpoint, this.#host.now());
       if (reply.status !== 'reconnect' && isOpen) return reply;

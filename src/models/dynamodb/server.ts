@@ -1,24 +1,21 @@
+import type { ReplicatedLog } from 'capcheck/parts';
+import type { Host, Program, Request } from 'capcheck/simulation';
 import { Admission } from './admission.ts';
-import { CLOCK_ERROR_MICROS, DELETED_WITHIN_MICROS, OBJECTIVE } from './config.ts';
+import type { Regions } from './config.ts';
 import { HostAgent } from './host-agent.ts';
-import type { DynamodbMessage } from './messages.ts';
+import type { DynamodbMessage, ServerMessage } from './messages.ts';
 import { MetadataNode } from './metadata-service.ts';
 import { FIRST_RANGES, indexedKeyOf, isInLedger, PARTITIONS } from './partition-map.ts';
-import { PartitionReplica, type Regions, type StorageOptions } from './partition-replica.ts';
+import { PartitionReplica, type StorageOptions } from './partition-replica.ts';
 import { RequestRouter } from './request-router.ts';
 import { LocalCopy } from './table.ts';
-import type { LogMessage } from '../parts/replicated-log/messages.ts';
-import type { ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
 
 /**
  * A machine in one zone: a request router, a replica of every partition of its region, and a node of the metadata
  * service. The first machine of a region is also its global admission control.
  */
 export class DynamodbServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #regions: Regions;
   readonly #replicas: ReadonlyMap<string, PartitionReplica>;
   /** The logs of the replicas, by group. */
@@ -29,46 +26,41 @@ export class DynamodbServer implements Program {
   readonly #agent: HostAgent;
   readonly #capacity: object;
   readonly #admission: Admission;
-  #askedAt: number;
+  #lastRequestAt: number;
 
-  constructor(host: Host, settings: Omit<StorageOptions, 'idleMicros'>) {
+  constructor(host: Host<DynamodbMessage>, settings: Omit<StorageOptions, 'idleMicros'>) {
     const { regions, mechanisms, writesPerSecond, partitionWritesPerSecond } = settings;
     this.#host = host;
     this.#regions = regions;
-    this.#askedAt = host.now();
+    this.#lastRequestAt = host.now();
     this.#copy = new LocalCopy(host);
     this.#metadata = new MetadataNode(host);
     this.#agent = new HostAgent(host);
     this.#capacity = { writesPerSecond, partitionWritesPerSecond, partitionsFrom: FIRST_RANGES.map(({ low }) => low) };
     this.#admission = new Admission(host, writesPerSecond, 'dynamodb: a write is throttled');
-    const options = { ...settings, idleMicros: () => this.#host.now() - this.#askedAt };
+    const options = { ...settings, idleMicros: () => this.#host.now() - this.#lastRequestAt };
     this.#replicas = new Map(PARTITIONS.map((name) => [name, new PartitionReplica(host, name, this.#copy, options)]));
     this.#logs = new Map([...this.#replicas.values()].map(({ log }) => [log.options.group, log]));
     this.#router = new RequestRouter(host, regions[host.region] ?? [], this.#copy, mechanisms);
   }
 
   start(): void {
-    if (this.#host.restarts === 0) {
-      this.#host.observe('capacity', this.#capacity);
-      this.#host.observe('objective', OBJECTIVE);
-      const expiry = { clockErrorMicros: CLOCK_ERROR_MICROS, deletedWithinMicros: DELETED_WITHIN_MICROS };
-      this.#host.observe('time-to-live', expiry);
-    }
+    if (this.#host.restarts === 0) this.#host.observe('capacity', this.#capacity);
     this.#agent.start();
     this.#router.start();
     for (const { log } of this.#replicas.values()) log.start();
   }
 
-  receive(request: Request): void {
-    const message = request.message as DynamodbMessage | LogMessage;
-    switch (message.kind) {
+  receive(request: Request<ServerMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'publish':
         this.#metadata.map.learn(message.ranges);
         return;
       case 'locate':
         return this.#metadata.receive(request);
       case 'admit':
-        // After a pause, requests wait here whose writes were done without an answer. They must not use up the capacity.
+        // After a pause, the queue holds requests whose writes were already applied. They must not consume capacity.
         if (this.#host.now() < message.expiresAt) request.reply(this.#admission.admits(message.id));
         return;
       case 'item':
@@ -109,7 +101,7 @@ export class DynamodbServer implements Program {
 
   /** Records a request. Leaders without work send heartbeats rarely. */
   #wake(): void {
-    this.#askedAt = this.#host.now();
+    this.#lastRequestAt = this.#host.now();
     for (const { log } of this.#replicas.values()) log.wanted.notify();
   }
 }

@@ -1,11 +1,10 @@
+import { LeaderSession } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import { COPY_MICROS, HEAT_MICROS, STORAGE_TRY_MICROS } from './config.ts';
-import type { Adopt, AdoptReply, MergeItem } from './messages.ts';
+import type { Adopt, AdoptReply, DynamodbMessage, MergeItem } from './messages.ts';
 import { INDEX_PARTITION, isInLedger, type KeyRange, SPARE_PARTITION } from './partition-map.ts';
 import type { Command, Table } from './table.ts';
 import type { Mechanisms } from './variants.ts';
-import { LeaderSession } from '../parts/leader-session.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Maximum share of requests for a single key, in percent. Above it, a split would not help. */
 const HOTTEST_PERCENT = 80;
@@ -17,21 +16,27 @@ interface Donor {
 }
 
 /**
- * Splits a partition by heat, on its leader: at the median of the requests instead of the middle of the key range, and
- * not at all if they access a single key (Elhemali et al., section 4.4). The new partition first gets a copy of the
+ * Runs on the leader and splits a hot partition: at the median of the requests instead of the middle of the key range,
+ * and not at all if they access a single key (Elhemali et al., section 4.4). The new partition first gets a copy of the
  * items; then the old one stops serving them and sends the changes since.
  */
 export class Splitter {
-  readonly #host: Host;
+  readonly #host: Host<DynamodbMessage>;
   readonly #partition: string;
   readonly #donor: Donor;
   readonly #mechanisms: Mechanisms;
   readonly #splitAfter: number;
-  readonly #receiver: LeaderSession;
+  readonly #receiver: LeaderSession<Adopt>;
   #requests = new Map<string, number>();
   #isSpareTaken = false;
 
-  constructor(host: Host, partition: string, donor: Donor, mechanisms: Mechanisms, splitAfter: number) {
+  constructor(
+    host: Host<DynamodbMessage>,
+    partition: string,
+    donor: Donor,
+    mechanisms: Mechanisms,
+    splitAfter: number,
+  ) {
     this.#host = host;
     this.#partition = partition;
     this.#donor = donor;
@@ -40,13 +45,13 @@ export class Splitter {
     this.#receiver = new LeaderSession(host, donor.members);
   }
 
-  /** Counts a request for a key. Outcomes of transactions are requested once, and their heat does not last. */
+  /** Counts a request for a key. Outcomes of transactions are requested once, so they do not count as load. */
   count(key: string): void {
     if (isInLedger(key)) return;
     this.#requests.set(key, (this.#requests.get(key) ?? 0) + 1);
   }
 
-  /** Monitors the heat while this replica leads. */
+  /** Monitors the load while this replica leads. */
   start(isCurrent: () => boolean): void {
     if (this.#partition !== SPARE_PARTITION && this.#partition !== INDEX_PARTITION)
       this.#host.spawn(`heat of ${this.#partition}`, this.#watch(isCurrent));
@@ -74,7 +79,7 @@ export class Splitter {
     yield* this.#host.sleep(COPY_MICROS);
     if (reply?.status !== 'adopted' || !(yield* propose({ type: 'split', at }))) return;
     if (table.leaving === undefined) return;
-    this.#host.reachable('dynamodb: a partition is split by heat');
+    this.#host.reachable('dynamodb: a hot partition is split');
     this.#host.observe('partition-split', { at: table.leaving.low });
     yield* this.#handOver(table.leaving, copied);
   }
@@ -99,7 +104,7 @@ export class Splitter {
       outcomes,
       isLast,
     };
-    return this.#receiver.ask<AdoptReply>(message, STORAGE_TRY_MICROS, 4 * STORAGE_TRY_MICROS);
+    return this.#receiver.ask(message, STORAGE_TRY_MICROS, 4 * STORAGE_TRY_MICROS);
   }
 }
 
@@ -111,8 +116,8 @@ function splitPoint(requests: ReadonlyMap<string, number>, splitAfter: number): 
   const total = keys.reduce((sum, [, count]) => sum + count, 0);
   if (total < splitAfter || keys.some(([, count]) => 100 * count > HOTTEST_PERCENT * total)) return undefined;
   let before = 0;
-  return keys.find(([, count], nth) => {
-    const isHalf = nth > 0 && 2 * (before + count) > total;
+  return keys.find(([, count], i) => {
+    const isHalf = i > 0 && 2 * (before + count) > total;
     before += count;
     return isHalf;
   })?.[0];

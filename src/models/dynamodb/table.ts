@@ -1,19 +1,16 @@
-import type { Adopt, FinishItem, MergeItem, WriteResult, PrepareItem, PutItem, Write } from './messages.ts';
+import type { Host } from 'capcheck/simulation';
+import type {
+  Adopt,
+  FinishItem,
+  Item,
+  MergeItem,
+  PrepareItem,
+  PutItem,
+  Stamp,
+  Write,
+  WriteResult,
+} from './messages.ts';
 import { contains, isInLedger, type KeyRange, SPARE_PARTITION } from './partition-map.ts';
-import type { Host } from '../../simulation/host.ts';
-
-/** Time and region of an item's last write. The latest time wins; the region breaks ties. */
-export interface Stamp {
-  readonly at: number;
-  readonly region: string;
-}
-
-/** An item; a deleted one has the value null. */
-export interface Item {
-  readonly value: unknown;
-  readonly stamp: Stamp;
-  readonly expiresAt?: number;
-}
 
 /** An item as transactions see it. */
 export interface ItemState {
@@ -46,7 +43,7 @@ export type Command =
 /** Computes the time of a write's stamp from the leader's clock and the time of the replaced version. */
 export type StampWrite = (at: number, heldAt: number | undefined) => number;
 
-/** The whole state of a table. It has the stream, since other regions may still lack a part of that. */
+/** The complete state of a table. It includes the stream, because other regions may still lack part of it. */
 export interface TableSnapshot extends Readonly<Pick<Table, 'sent' | 'range' | 'leaving' | 'origin' | 'outcomes'>> {
   readonly items: readonly (readonly [string, Item])[];
   readonly prepared: readonly (readonly [string, PrepareItem])[];

@@ -1,10 +1,9 @@
+import type { Host, Task } from 'capcheck/simulation';
 import { ROUTER_PAUSE_MICROS, STORAGE_TRY_MICROS, TAKE_OVER_MICROS } from './config.ts';
 import type { ItemReply, StorageReply, StorageRequest, TransactGetItems, TransactWriteItems } from './messages.ts';
 import { ledgerKeyOf } from './partition-map.ts';
 import { type ItemState, prepareIdOf } from './table.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 type Action = StorageRequest['action'];
 
@@ -44,7 +43,9 @@ export class TransactionCoordinator {
     return { status: 'cancelled' };
   }
 
-  /** Reads items until none has changed between two readings. It is cancelled if running transactions keep changing them. */
+  /**
+   * Reads items until none has changed between two reads. It is cancelled if running transactions keep changing them.
+   */
   *read({ keys }: TransactGetItems): Task<ItemReply> {
     const deadline = this.#host.now() + STORAGE_TRY_MICROS;
     let isContended = false;
@@ -67,7 +68,7 @@ export class TransactionCoordinator {
     return prepared !== null && this.#host.now() - prepared.at >= TAKE_OVER_MICROS;
   }
 
-  /** Reads the state of items, and finishes transactions that their coordinators have left. */
+  /** Reads the state of items, and finishes transactions that their coordinators have abandoned. */
   *#inspect(keys: readonly string[]): Task<readonly ItemState[] | undefined> {
     const replies = yield* this.#askAll(keys.map((key) => ({ type: 'inspect', key }) as const));
     const states = replies.flatMap((reply) => (reply.status === 'done' ? [reply.value as ItemState] : []));
@@ -75,7 +76,7 @@ export class TransactionCoordinator {
       if (prepared === null || !this.#isStalled(prepared)) continue;
       const { key, transaction } = prepared;
       const isCommitted = yield* this.#decide(transaction, false);
-      this.#host.reachable('dynamodb: a coordinator finishes the transaction of another one');
+      this.#host.reachable("dynamodb: a coordinator finishes another coordinator's transaction");
       if (isCommitted !== undefined) yield* this.#askLeader({ type: 'finish', key, transaction, isCommitted });
     }
     return states.length === keys.length ? states : undefined;
@@ -94,20 +95,23 @@ export class TransactionCoordinator {
   }
 
   *#askAll(actions: readonly Action[]): Task<readonly StorageReply[]> {
-    const asked = actions.map((action) => {
+    const pending = actions.map((action) => {
       const id = action.type === 'prepare' ? prepareIdOf(action) : undefined;
       return this.#host.spawn(action.type, this.#askLeader(action, id));
     });
     const replies: StorageReply[] = [];
-    for (const answer of asked)
+    for (const answer of pending)
       replies.push((yield* this.#host.wait(answer, Infinity, 'an item')) ?? { status: 'unknown' });
     return replies;
   }
 }
 
-/** Whether one transaction has an item prepared in both readings. Its coordinator may have failed too recently for it to count as stalled. */
+/**
+ * Whether one transaction has an item prepared in both reads. Its coordinator may have failed too recently for it to
+ * count as stalled.
+ */
 function isHeldThroughout(earlier: readonly ItemState[], later: readonly ItemState[]): boolean {
   return later.some(
-    ({ prepared }, nth) => prepared !== null && prepared.transaction === earlier[nth]?.prepared?.transaction,
+    ({ prepared }, i) => prepared !== null && prepared.transaction === earlier[i]?.prepared?.transaction,
   );
 }

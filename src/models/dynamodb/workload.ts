@@ -1,12 +1,18 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  stagger,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { OBJECTIVE } from './config.ts';
 import { GROUPS } from './replicator.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
-import { stagger } from '../../workloads/stagger.ts';
 
 const REGIONS = ['east', 'west'] as const;
 const ZONES = 3;
@@ -14,8 +20,8 @@ const ZONES = 3;
 /** Two regions with three zones of one server each, and a client local to every server. */
 export function drawTopology(): Topology {
   const servers = REGIONS.flatMap((region) =>
-    Array.from({ length: ZONES }, (_, nth): PlannedServer => {
-      const zone = `${region}-${nth + 1}`;
+    Array.from({ length: ZONES }, (_, i): PlannedServer => {
+      const zone = `${region}-${i + 1}`;
       return {
         name: zone,
         rack: `${zone}-rack`,
@@ -26,10 +32,7 @@ export function drawTopology(): Topology {
       };
     }),
   );
-  const clients = servers.map(({ name: home, rack, zone, region }, nth): PlannedClient => {
-    return { name: `c${nth + 1}`, home, rack, zone, region, quorum: region };
-  });
-  return { servers, clients };
+  return buildTopology(servers);
 }
 
 export const PHASES: Phases = phasesOf({
@@ -41,7 +44,7 @@ export const PHASES: Phases = phasesOf({
 /** Two keys of each partition. */
 const KEYS = ['cart', 'door', 'order', 'visit'] as const;
 
-/** Conditional puts expect one of this number of latest values. */
+/** Number of recent values from which conditional puts pick the expected one. */
 const RECENT = 4;
 
 /** The lists that only transactions of one region use. They are in different partitions. */
@@ -64,7 +67,7 @@ function drawTransaction(random: Random, region: string, id: number): DrawnOpera
   return ['txn', listsOf(region).map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
 }
 
-/** Every client has a session of its own, and renews it before or after it expires. */
+/** Each client has its own session, and renews it before or after it expires. */
 function drawSession(random: Random, client: string, id: number): DrawnOperation {
   const session = `session-${client}`;
   if (random.percent(50)) return ['get-session', { session, token: null }];
@@ -115,14 +118,14 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
     ...KEYS.flatMap((key) => ['get', 'read'].map((f) => ({ f, value: [key, null] }))),
     ...Array.from({ length: GROUPS }, (_, group) => ({ f: 'query', value: { group, groups: GROUPS, items: null } })),
   ];
-  const asked = clients.flatMap(({ name: client, region }) => {
+  const finalReads = clients.flatMap(({ name: client, region }) => {
     const lists = { f: 'txn', value: listsOf(region).map((key) => ['r', key, null]) };
     const session = { f: 'get-session', value: { session: `session-${client}`, token: null } };
     const all = [...reads, ...(hasTransactions ? [lists] : []), ...(hasSessions ? [session] : [])];
     return all.map((read) => ({ client, ...read }));
   });
-  const final = asked.map((read, nth): PlannedOperation => {
-    return { id: count + nth, phase: 'final', thinkMicros: 1_000, ...read };
+  const final = finalReads.map((read, i): PlannedOperation => {
+    return { id: count + i, phase: 'final', thinkMicros: 1_000, ...read };
   });
   return [...chaos, ...final];
 }

@@ -1,7 +1,7 @@
+import type { Host } from 'capcheck/simulation';
 import { CLOCK_ERROR_MICROS, type Config } from './config.ts';
 import { type Copy, type Entry, isLater } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
 
 /** A server's cache in memory, with expiry and least-recently-used eviction. It is empty after a restart. */
 export class Cache {
@@ -17,7 +17,7 @@ export class Cache {
   #forgottenUntil = 0;
   /** The same for entries that a restart may have lost. 0 after a copy of them has arrived. */
   #coldUntil: number;
-  /** Such entries that arrived before the copy. Only the copy tells whether they are still the newest. */
+  /** Such entries that arrived before the copy. Only the copy shows whether they are still the newest. */
   readonly #postponed: Entry[] = [];
 
   constructor(host: Host, config: Config, mechanisms: Mechanisms) {
@@ -27,7 +27,6 @@ export class Cache {
     this.#coldUntil = host.restarts === 0 ? 0 : host.now() + CLOCK_ERROR_MICROS;
   }
 
-  /** The unexpired entries. */
   get entries(): readonly Entry[] {
     return [...this.#entries.values()].filter((entry) => !this.#isExpired(entry));
   }
@@ -73,7 +72,7 @@ export class Cache {
   warm(copies: readonly Copy[]): void {
     this.#coldUntil = 0;
     this.#forgottenUntil = Math.max(this.#forgottenUntil, ...copies.map(({ forgottenUntil }) => forgottenUntil));
-    // Without versions, only its absence tells that a key has not been written since the restart.
+    // Without versions, only a missing key is known not to have been written since the restart.
     for (const entry of copies.flatMap(({ entries }) => entries))
       if (this.#mechanisms.hasVersions || !this.#entries.has(entry.key)) this.put(entry);
     for (const entry of this.#postponed.splice(0)) this.put(entry);

@@ -1,21 +1,36 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { AVAILABLE_READS, type Claim, LIVENESS, noPhantomValues, sessionAnomalies } from 'capcheck/checkers';
+import { lostUpdates, resurrectedEntries } from 'capcheck/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { COHERENT_ZONES } from './checks/coherent-zones.ts';
+import { noNeedlessMiss } from './checks/no-needless-miss.ts';
+import { SILENT_SHADOW } from './checks/silent-shadow.ts';
+import { CACHE_OPERATIONS, STALE_HITS, staleWithinLifetime } from './checks/stale-entries.ts';
+import { VOCABULARY } from './operations.ts';
 
 /** The cache's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Reads are answered as long as one server is in reach. What was replaced or deleted may be served for as long as an entry lives, and no longer; soon after the faults end no two zones have different values. Entries may be missing, but not because a single zone has failed.',
+    'Reads are answered as long as one server is reachable. A replaced or deleted value may be served for at ' +
+    'most the lifetime of an entry, and soon after the faults end no two zones have different values. Entries ' +
+    'may be missing, but not because a single zone failed. This model is stronger than the real EVCache: it ' +
+    'adds versions, tombstones and a journal, which the variant as-shipped removes.',
+  ...VOCABULARY,
   guarantees: [
-    'available-reads',
-    'bounded-staleness',
-    'coherent-zones',
-    'no-needless-miss',
-    'silent-shadow',
-    'no-phantom-values',
-    'liveness',
+    AVAILABLE_READS,
+    staleWithinLifetime({ marginMicros: 500_000 }),
+    COHERENT_ZONES,
+    noNeedlessMiss({ clockErrorMicros: 100_000, aftermathMicros: 1_000_000 }),
+    SILENT_SHADOW,
+    noPhantomValues(CACHE_OPERATIONS),
+    LIVENESS,
   ],
-  tradeoffs: ['stale-hits', 'lost-updates', 'resurrected-entries', 'session-anomalies'],
+  tradeoffs: [
+    STALE_HITS,
+    lostUpdates(CACHE_OPERATIONS),
+    resurrectedEntries(CACHE_OPERATIONS),
+    sessionAnomalies(CACHE_OPERATIONS),
+  ],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 3_000,
@@ -26,7 +41,7 @@ export const CLAIM: Claim = {
   pastContract: [
     {
       name: 'clocks-of-writers',
-      description: 'clocks of servers and clients jump by up to five seconds',
+      description: 'The clocks of servers and clients jump by up to five seconds.',
       breaks: 'bounded-staleness',
       kind: 'clock-jump',
       amount: 5_000_000,

@@ -1,19 +1,15 @@
-import { type Config, JOURNAL_COPIES, READ_PATIENCE_MICROS, WRITE_MICROS, SERVER_MICROS, SHADOW } from './config.ts';
-import type { Confirm, Entry, Get, Put, Replay, Version } from './messages.ts';
+import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import { type Config, JOURNAL_COPIES, READ_TIMEOUT_MICROS, WRITE_MICROS, SERVER_MICROS, SHADOW } from './config.ts';
+import type { CacheMessage, Confirm, Entry, Get, Put, Replay, Version } from './messages.ts';
 import type { RegionPlacement } from './placement.ts';
 import type { Mechanisms } from './variants.ts';
 import { onHotKey } from './workload.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 const NO_ANSWER = 'no server answered';
 
-/** EVCache's client: writes to every zone, and reads from its own zone first. */
+/** EVCache's client: writes to every zone, and reads from its local zone first. */
 export class CacheClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<CacheMessage>;
   readonly #zone: string;
   readonly #region: RegionPlacement;
   readonly #elsewhere: readonly RegionPlacement[];
@@ -21,9 +17,9 @@ export class CacheClient implements Client {
   readonly #mechanisms: Mechanisms;
   #lastAt = 0;
 
-  /** @param elsewhere other regions, which serve the client while no server of its own one answers */
+  /** @param elsewhere other regions, which serve the client while no server in its local region responds */
   constructor(
-    host: Host,
+    host: Host<CacheMessage>,
     zone: string,
     region: RegionPlacement,
     elsewhere: readonly RegionPlacement[],
@@ -47,7 +43,7 @@ export class CacheClient implements Client {
       case 'delete':
         return this.#put(key, written);
       default:
-        throw new RangeError(`a cache can't perform "${f}"; it can get, put and delete`);
+        throw new RangeError(`unknown operation "${f}". Available: get, put, delete`);
     }
   }
 
@@ -56,8 +52,8 @@ export class CacheClient implements Client {
   }
 
   /**
-   * Reads a key. Asks the next zone after a miss or a timeout, but does not copy its entry to the client's own zone. If
-   * none of the key's servers answers, any other one confirms that the key is missing.
+   * Reads a key. Tries the next zone after a miss or a timeout, but does not copy its entry to the local zone. If none
+   * of the key's servers answers, any other one confirms that the key is missing.
    */
   *#get(key: string): Task<Completion> {
     const message: Get = { kind: 'get', key };
@@ -66,16 +62,16 @@ export class CacheClient implements Client {
     if (this.#mechanisms.isShadowAFallback) servers.splice(1, 0, SHADOW);
     this.#host.send(SHADOW, message);
     let isMissing = false;
-    for (let nth = 0; nth * SERVER_MICROS < READ_PATIENCE_MICROS && !(isMissing && nth >= owners.length); nth++) {
-      const server = servers[nth % servers.length] ?? '';
-      const entry = yield* this.#host.call<Entry | null>(server, message, SERVER_MICROS);
+    for (let i = 0; i * SERVER_MICROS < READ_TIMEOUT_MICROS && !(isMissing && i >= owners.length); i++) {
+      const server = servers[i % servers.length] ?? '';
+      const entry = yield* this.#host.call(server, message, SERVER_MICROS);
       if (entry === undefined && this.#mechanisms.isTimeoutAMiss) return { type: 'ok', value: [key, []] };
       if (entry === undefined) continue;
       isMissing = true;
       if (entry === null) continue;
-      this.#host.sometimes('evcache: another zone has what the own one misses', nth > 0);
+      this.#host.sometimes('evcache: a local miss is a hit in another zone', i > 0);
       this.#lastAt = Math.max(this.#lastAt, entry.version.at);
-      if (nth > 0 && this.#mechanisms.fillsOwnZone) {
+      if (i > 0 && this.#mechanisms.fillsOwnZone) {
         const filling: Replay = { kind: 'replay', entry: { ...entry, version: this.#nextVersion() } };
         this.#host.send(owners[0] ?? '', filling);
       }
@@ -85,8 +81,8 @@ export class CacheClient implements Client {
   }
 
   /**
-   * Writes to all zones. The write policy determines only the number of answers to wait for, and refusals are answers. So
-   * the policy does not tell whether the write has succeeded.
+   * Writes to all zones. The write policy only sets how many responses to wait for, and rejections count as responses,
+   * so a satisfied policy does not imply success.
    */
   *#put(key: string, value: number | null): Task<Completion> {
     const entry: Entry = { key, value, version: this.#nextVersion() };
@@ -95,10 +91,10 @@ export class CacheClient implements Client {
       ? this.#mechanisms.quorumOf(owners.length)
       : Math.max(JOURNAL_COPIES, owners.length - this.#config.missingAnswers);
     const message: Put = { kind: 'put', entry };
-    const asked = owners.map((server) => [server, this.#host.ask<boolean>(server, message)] as const);
+    const pending = owners.map((server) => [server, this.#host.ask(server, message)] as const);
     this.#host.send(SHADOW, message);
-    this.#host.spawn('confirm', this.#confirm(entry, asked));
-    const { accepted: answers } = yield* this.#host.collect(asked, need, WRITE_MICROS, () => true, message.kind);
+    this.#host.spawn('confirm', this.#confirm(entry, pending));
+    const { accepted: answers } = yield* this.#host.collect(pending, need, WRITE_MICROS, () => true, message.kind);
     const refusedBy = answers.filter(({ reply }) => !reply).map(({ from }) => from);
     const successes = answers.length - (this.#mechanisms.areRefusalsSuccesses ? 0 : refusedBy.length);
     const extra = refusedBy.length > 0 && { extra: { refusedBy } };
@@ -106,9 +102,9 @@ export class CacheClient implements Client {
     return { type: 'info', value: [key, value], error: 'too few zones answered', ...extra };
   }
 
-  /** Tells the servers with an entry which others have it, once all have answered or the timeout has passed. */
-  *#confirm({ key, version }: Entry, asked: readonly (readonly [string, Future<boolean>])[]): Task<void> {
-    const answers = yield* this.#host.collect(asked, asked.length, WRITE_MICROS, () => true, 'put');
+  /** Notifies the servers that stored an entry of which others have it, once all have responded or timed out. */
+  *#confirm({ key, version }: Entry, pending: readonly (readonly [string, Future<boolean>])[]): Task<void> {
+    const answers = yield* this.#host.collect(pending, pending.length, WRITE_MICROS, () => true, 'put');
     const servers = answers.accepted.filter(({ reply }) => reply).map(({ from }) => from);
     const confirm: Confirm = { kind: 'confirm', key, version, servers };
     for (const server of servers) this.#host.send(server, confirm);

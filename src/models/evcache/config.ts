@@ -1,4 +1,4 @@
-import { positiveSettings, type Settings } from '../system.ts';
+import { positiveSettings, type Settings } from 'capcheck/simulation';
 
 /** Parameters of a cache and its clients, by the names in the plan's settings. */
 export interface Config {
@@ -25,7 +25,7 @@ export const CLOCK_ERROR_MICROS = 50_000;
 /** Timeouts for a server's answer to a read and a write, and for a whole read. */
 export const SERVER_MICROS = 200_000;
 export const WRITE_MICROS = 800_000;
-export const READ_PATIENCE_MICROS = 6_000_000;
+export const READ_TIMEOUT_MICROS = 6_000_000;
 /** Time for which a write may wait for the journal's disk before the server refuses further ones. */
 export const STALLED_MICROS = 100_000;
 /** Number of zones that must have a write in a journal before it is acknowledged. */

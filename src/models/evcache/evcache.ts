@@ -1,19 +1,19 @@
+import { addClients, type DefinedSystem, defineSystem } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { CacheClient } from './client.ts';
 import { JOURNAL_COPIES, readConfig, SHADOW } from './config.ts';
 import { type Placement, placementOf, regionOf } from './placement.ts';
 import { CacheServer, ShadowServer } from './server.ts';
-import { EVCACHE_VARIANTS, mechanismsOf } from './variants.ts';
 import { drawOperations, drawTopology, PHASES } from './workload.ts';
-import type { System } from '../system.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
-/** A cache with a copy in every zone, after Netflix's EVCache. */
-export const EVCACHE: System = {
+/** A cache with a copy in every zone, based on Netflix's EVCache. Stronger than the original: see the variant `as-shipped`. */
+export const EVCACHE: DefinedSystem<Mechanisms> = defineSystem({
   name: 'evcache',
-  title: 'a cache in every zone that always answers, even if out of date',
+  title: 'a cache replicated across zones; stronger than real EVCache',
   claim: CLAIM,
-  variants: EVCACHE_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
   phases: PHASES,
   /** The clocks that matter are those of the writers. */
   faultTargets: (kind, { servers, clients }) =>
@@ -32,9 +32,8 @@ export const EVCACHE: System = {
     waitsForQuorum: random.percent(33),
   }),
   drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
-  build(simulation, plan) {
+  build(simulation, plan, mechanisms) {
     const { servers } = plan.topology;
-    const mechanisms = mechanismsOf(plan.variant);
     const config = readConfig(plan.settings);
     const placement = placementOf(servers);
     const others = (region: string): Placement => new Map([...placement].filter(([name]) => name !== region));
@@ -51,4 +50,4 @@ export const EVCACHE: System = {
       return new CacheClient(host, zone, regionOf(placement, region), elsewhere, config, mechanisms);
     });
   },
-};
+});

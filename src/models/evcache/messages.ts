@@ -1,4 +1,4 @@
-import type { Message } from '../../simulation/request.ts';
+import type { Message } from 'capcheck/simulation';
 
 /** Time and writer of an entry, by the writer's clock. */
 export interface Version {
@@ -14,53 +14,52 @@ export interface Entry {
   readonly key: string;
   readonly value: number | null;
   readonly version: Version;
-  /** Whether nobody knows the value any more. Such an entry only removes older ones. */
+  /** Whether the value is no longer known. Such an entry only removes older ones. */
   readonly isLost?: true;
-  /** In a journal: held for the region that the entry came from. If that were asked to announce it too, it would never end. */
+  /**
+   * In a journal: held for the region that the entry came from. That region must not announce it again, or it would
+   * loop forever.
+   */
   readonly isEcho?: true;
 }
 
 /** Client → server; answered by the entry, or null for a miss. */
-export interface Get extends Message {
-  readonly kind: 'get';
+export interface Get extends Message<'get', Entry | null> {
   readonly key: string;
 }
 
 /** Client → the key's server in every zone; answered by true once it is in the journal, or by false if it is refused. */
-export interface Put extends Message {
-  readonly kind: 'put';
+export interface Put extends Message<'put', boolean> {
   readonly entry: Entry;
 }
 
 /** Client → servers with an entry: the servers that have it and do not need a replay. */
-export interface Confirm extends Message {
-  readonly kind: 'confirm';
+export interface Confirm extends Message<'confirm'> {
   readonly key: string;
   readonly version: Version;
   readonly servers: readonly string[];
 }
 
-/** Server → server of another zone that missed an entry; answered by true. */
-export interface Replay extends Message {
-  readonly kind: 'replay';
+/** Server → server of another zone that missed an entry. */
+export interface Replay extends Message<'replay', true> {
   readonly entry: Entry;
-  /** If only the sender's journal has it: the servers and regions that miss it, too. The receiver then holds it for them. */
+  /**
+   * Set if only the sender's journal has the entry: the other servers and regions that lack it. The receiver then holds
+   * it for them.
+   */
   readonly missedBy?: readonly string[];
 }
 
 /** Server → server of another region: a key that has changed, without the value. Answered by whether it is up to date. */
-export interface Relay extends Message {
-  readonly kind: 'relay';
+export interface Relay extends Message<'relay', boolean> {
   readonly key: string;
   readonly version: Version;
-  /** Whether the sender's other zones may all miss it. The receiver then announces it to them in its turn. */
+  /** Whether the sender's other zones may all lack the entry. The receiver then announces it to them. */
   readonly isOnlyCopy: boolean;
 }
 
-/** Restarted server → servers of other zones; answered by `Copy`. */
-export interface CopyRequest extends Message {
-  readonly kind: 'copy';
-}
+/** Restarted server → servers of other zones. */
+export type CopyRequest = Message<'copy', Copy>;
 
 /** All entries of a server, and the time up to which it may have lost others. */
 export interface Copy {

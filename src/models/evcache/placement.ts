@@ -1,7 +1,6 @@
-import { groupBy } from '../../group-by.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { PlannedServer } from '../../simulation/topology.ts';
-import { HashRing } from '../parts/hash-ring.ts';
+import { groupBy } from 'capcheck/checkers';
+import { HashRing } from 'capcheck/parts';
+import { hashText, type PlannedServer } from 'capcheck/simulation';
 
 const VIRTUAL_NODES = 16;
 
@@ -25,7 +24,7 @@ export class RegionPlacement {
     return this.serversFor(key, zone).slice(0, this.#zones.length);
   }
 
-  /** All servers, starting with the owners of a key. The others can only answer that they miss it. */
+  /** All servers, starting with the owners of a key. The others can only report a miss. */
   serversFor(key: string, zone = ''): readonly string[] {
     const place = `${zone}/${key}`;
     let list = this.#lists.get(place);
@@ -50,6 +49,6 @@ export function placementOf(servers: readonly PlannedServer[]): Placement {
 /** @throws RangeError when there is no such region. */
 export function regionOf(placement: Placement, name: string): RegionPlacement {
   const region = placement.get(name);
-  if (region === undefined) throw new RangeError(`there is no server in region ${name}`);
+  if (region === undefined) throw new RangeError(`no server in region ${name}`);
   return region;
 }

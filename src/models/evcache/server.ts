@@ -1,3 +1,5 @@
+import { HINTS, HintStore } from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { Cache } from './cache.ts';
 import { type Config, JOURNAL_COPIES, RELAY_MICROS, REPLAY_MICROS, SERVER_MICROS, STALLED_MICROS } from './config.ts';
 import {
@@ -14,18 +16,13 @@ import {
 import type { Placement, RegionPlacement } from './placement.ts';
 import type { Mechanisms } from './variants.ts';
 import { warmUp } from './warm-up.ts';
-import { HINTS, HintStore } from '../parts/hint-store.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
  * A server with a part of its zone's copy of the cache. Its journal has entries that the key's servers in other zones
  * may have missed, and those of which other regions do not know yet.
  */
 export class CacheServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<CacheMessage>;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #region: RegionPlacement;
@@ -36,7 +33,13 @@ export class CacheServer implements Program {
   /** The times of arrival of the writes that wait for the disk, the oldest first. */
   readonly #queue: number[] = [];
 
-  constructor(host: Host, region: RegionPlacement, otherRegions: Placement, config: Config, mechanisms: Mechanisms) {
+  constructor(
+    host: Host<CacheMessage>,
+    region: RegionPlacement,
+    otherRegions: Placement,
+    config: Config,
+    mechanisms: Mechanisms,
+  ) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
@@ -56,21 +59,19 @@ export class CacheServer implements Program {
     this.#host.spawn('replay', this.#replay());
   }
 
-  receive(request: Request): void {
-    const message = request.message as CacheMessage;
-    switch (message.kind) {
+  receive(request: Request<CacheMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'get':
         return request.reply(this.#cache.get(message.key) ?? null);
       case 'put':
-        this.#host.spawn('put', this.#put(message)).onResolved((isDone) => request.reply(isDone));
-        return;
+        return this.#host.serve(request, this.#put(message), 'put');
       case 'confirm':
         return this.#confirm(message);
       case 'replay':
         return this.#takeReplayed(message, request);
       case 'relay':
-        this.#host.spawn('fetch', this.#fetch(message, request.from)).onResolved((isDone) => request.reply(isDone));
-        return;
+        return this.#host.serve(request, this.#fetch(message, request.from), 'fetch');
       case 'copy':
         return request.reply(this.#copy());
     }
@@ -113,7 +114,7 @@ export class CacheServer implements Program {
     return { entries: shared, forgottenUntil, isPartial: shared.length < entries.length };
   }
 
-  #takeReplayed({ entry, missedBy }: Replay, request: Request): void {
+  #takeReplayed({ entry, missedBy }: Replay, request: Request<Replay>): void {
     this.#cache.put(entry);
     if (missedBy === undefined) return request.reply(true);
     this.#host.spawn('second journal', request.replyWith(this.#holdDurably(missedBy, entry)));
@@ -126,8 +127,8 @@ export class CacheServer implements Program {
   }
 
   /**
-   * Whether no other zone of the region is known to have an entry. If this server passes it to some and then fails for
-   * good, they have to pass it to the rest.
+   * Whether no other zone of the region is known to have an entry. If this server forwards it to some zones and then
+   * fails permanently, they must forward it to the rest.
    */
   #isOnlyHere(entry: Entry): boolean {
     const peers = this.#peersFor(entry);
@@ -138,7 +139,7 @@ export class CacheServer implements Program {
     return this.#region.ownersOf(key).filter((server) => server !== this.#host.name);
   }
 
-  /** Forgets for whom an entry was held. Only the first of its servers tell other regions. */
+  /** Releases the hints for an entry. Only its first servers notify other regions. */
   #confirm({ key, version, servers }: Confirm): void {
     const isRelaying = servers.indexOf(this.#host.name) < JOURNAL_COPIES;
     for (const target of isRelaying ? servers : [...servers, ...this.#otherRegions.keys()]) {
@@ -164,23 +165,23 @@ export class CacheServer implements Program {
         .targets()
         .filter((other) => other !== server && this.#journal.heldFor(other).has(key));
       const message: Replay = { kind: 'replay', entry, ...(this.#isOnlyHere(entry) && { missedBy }) };
-      if ((yield* this.#host.call<true>(server, message, SERVER_MICROS)) !== true) return;
-      this.#host.reachable('evcache: a server gets what it has missed');
+      if ((yield* this.#host.call(server, message, SERVER_MICROS)) !== true) return;
+      this.#host.reachable('evcache: a server receives the writes that it missed');
       this.#journal.release(server, key, entry);
     }
   }
 
   /**
-   * Tells another region which keys have changed. Like a write, a change is safe there only in two journals: one server may
-   * fail before it has passed it on.
+   * Notifies another region of changed keys. Like a write, a change is safe there only once it is in two journals,
+   * because one server may fail before forwarding it.
    */
   *#relayTo(name: string, region: RegionPlacement, turn: number): Task<void> {
     for (const [key, entry] of [...this.#journal.heldFor(name)]) {
       const owners = region.ownersOf(key);
       const isOnlyCopy = entry.isEcho !== true && this.#isOnlyHere(entry);
       const message: Relay = { kind: 'relay', key, version: entry.version, isOnlyCopy };
-      const asked = owners.filter((_, nth) => (nth + turn) % owners.length < JOURNAL_COPIES);
-      const votes = yield* this.#host.quorum<boolean>(asked, message, asked.length, RELAY_MICROS, (isDone) => isDone);
+      const targets = owners.filter((_, i) => (i + turn) % owners.length < JOURNAL_COPIES);
+      const votes = yield* this.#host.quorum(targets, message, targets.length, RELAY_MICROS, (isDone) => isDone);
       if (votes.isReached) this.#journal.release(name, key, entry);
       else if (votes.accepted.length === 0) return;
     }
@@ -189,7 +190,7 @@ export class CacheServer implements Program {
   /** Reads a changed value from the region that announced it. Returns false if there is no answer. */
   *#fetch({ key, version, isOnlyCopy }: Relay, from: string): Task<boolean> {
     const message: Get = { kind: 'get', key };
-    const found = yield* this.#host.call<Entry | null>(from, message, SERVER_MICROS);
+    const found = yield* this.#host.call(from, message, SERVER_MICROS);
     if (found === undefined) return false;
     const isGone = found === null || (this.#mechanisms.hasVersions && isLater(version, found.version));
     this.#host.sometimes('evcache: a changed value is gone before another region reads it', isGone);
@@ -203,12 +204,15 @@ function hintsFor(targets: readonly string[], entry: Entry): readonly (readonly 
   return targets.map((target) => [target, entry]);
 }
 
-/** A cluster on trial, with a copy of all traffic. Nobody waits for it or repairs it, so nobody may read from it. */
+/**
+ * A test cluster that receives a copy of all traffic. It is never awaited or repaired, so clients must not read from
+ * it.
+ */
 export class ShadowServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<CacheMessage>;
   readonly #cache: Cache;
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms) {
+  constructor(host: Host<CacheMessage>, config: Config, mechanisms: Mechanisms) {
     this.#host = host;
     this.#cache = new Cache(host, config, mechanisms);
   }
@@ -217,9 +221,9 @@ export class ShadowServer implements Program {
     this.#host.observe('shadow', null);
   }
 
-  receive(request: Request): void {
-    const message = request.message as Get | Put;
-    if (message.kind === 'put') this.#cache.put(message.entry);
+  receive(request: Request<Get | Put>): void {
+    const { kind, message } = request;
+    if (kind === 'put') this.#cache.put(message.entry);
     else request.reply(this.#cache.get(message.key) ?? null);
   }
 }

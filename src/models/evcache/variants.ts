@@ -1,14 +1,13 @@
+import type { Host, VariantDefinition } from 'capcheck/simulation';
 import { JOURNAL_COPIES } from './config.ts';
 import type { Entry } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Variant } from '../system.ts';
 
-/** The mechanisms that the claim depends on. Each variant replaces one by a wrong version. */
+/** The mechanisms that the claim depends on. Each variant breaks one. */
 export interface Mechanisms {
   readonly doEntriesExpire: boolean;
   /** Whether the latest version wins and a delete leaves a tombstone. Otherwise the last arrival wins. */
   readonly hasVersions: boolean;
-  /** Whether a write succeeds with enough answers, even if they are refusals. */
+  /** Whether rejections count toward the write policy as successes. */
   readonly areRefusalsSuccesses: boolean;
   /** The number of answers for which the policy QUORUM waits. */
   quorumOf(zones: number): number;
@@ -16,21 +15,21 @@ export interface Mechanisms {
   readonly areEvictionsRemembered: boolean;
   /** Whether a server stores entries that others may have missed. */
   readonly hasJournal: boolean;
-  /** Whether a reader copies an entry from another zone to its own, under a new version. */
+  /** Whether a reader copies an entry from another zone into its local zone, with a new version. */
   readonly fillsOwnZone: boolean;
   /** An entry that a restarted server has copied, with the version under which it is stored. */
   stampCopied(entry: Entry, host: Host): Entry;
   /** The same for an entry from another region. */
   stampRelayed(entry: Entry, host: Host): Entry;
-  /** Whether a reader gives up when its own zone does not answer. */
+  /** Whether a reader reports a miss when its local zone times out. */
   readonly isTimeoutAMiss: boolean;
   /** Whether a restarted server copies the entries of other zones. */
   readonly hasWarmUp: boolean;
-  /** Whether readers take the shadow cluster for one more zone. */
+  /** Whether readers treat the shadow cluster as a fallback zone. */
   readonly isShadowAFallback: boolean;
 }
 
-const CORRECT: Mechanisms = {
+export const CORRECT: Mechanisms = {
   doEntriesExpire: true,
   hasVersions: true,
   areRefusalsSuccesses: false,
@@ -49,32 +48,26 @@ function asNew(entry: Entry, host: Host): Entry {
   return { ...entry, version: { at: host.now(), writer: host.name } };
 }
 
-interface EvcacheVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
-const VARIANTS: readonly EvcacheVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'as-shipped',
-    mistake:
-      'EVCache as it is: no versions, no tombstones and no journal, so the last arrival wins; and a write policy that any answers meet.',
-    anomaly: 'zones that differ until the entry expires, and a missed delete that the fall-back read undoes',
+    bug: 'EVCache as shipped: no versions, tombstones or journal, so the last write to arrive wins, and any response satisfies the write policy.',
+    anomaly: 'zones differ until the entry expires, and a fallback read undoes a missed delete',
     guarantee: 'coherent-zones',
     preset: 'split-brain',
     mechanisms: { hasVersions: false, hasJournal: false, areRefusalsSuccesses: true, quorumOf: () => 1 },
   },
   {
     name: 'refusals-count',
-    mistake: 'A write is acknowledged when enough zones have answered, even if they have refused it.',
-    anomaly: 'an acknowledged write is in one zone, or in none',
+    bug: 'A write is acknowledged once enough zones have responded, even if they rejected it.',
+    anomaly: 'an acknowledged write is in at most one zone',
     guarantee: 'no-needless-miss',
     preset: 'janitor',
     mechanisms: { areRefusalsSuccesses: true },
   },
   {
     name: 'quorum-of-one',
-    mistake:
-      'The policy QUORUM computes its majority while the list of zones is still empty, and so waits for one, as in EVCache.',
+    bug: 'The QUORUM policy computes its majority while the zone list is still empty, so it waits for only one zone, as in EVCache.',
     anomaly: 'an acknowledged "quorum" write is in one zone only',
     guarantee: 'no-needless-miss',
     preset: 'split-brain',
@@ -82,23 +75,23 @@ const VARIANTS: readonly EvcacheVariant[] = [
   },
   {
     name: 'no-journal',
-    mistake: 'A write that did not reach every zone is acknowledged and never repeated, as in EVCache itself.',
-    anomaly: 'zones that differ until the entry expires',
+    bug: 'A write that did not reach every zone is acknowledged and never retried, as in EVCache.',
+    anomaly: 'zones differ until the entry expires',
     guarantee: 'coherent-zones',
     preset: 'split-brain',
     mechanisms: { hasJournal: false },
   },
   {
     name: 'no-expiry',
-    mistake: 'Cache entries never expire.',
-    anomaly: 'a zone that was cut off serves what was replaced long ago',
+    bug: 'Cache entries never expire.',
+    anomaly: 'a zone that was cut off serves a value that was replaced long ago',
     guarantee: 'bounded-staleness',
     preset: 'split-brain',
     mechanisms: { doEntriesExpire: false },
   },
   {
     name: 'fills-own-zone',
-    mistake: 'A reader copies a value of another zone into its own as if it had just been written, over a newer one.',
+    bug: 'A reader copies a value from another zone into its local zone as a new write, overwriting a newer value.',
     anomaly: 'stale set: an old value replaces a newer one',
     guarantee: 'coherent-zones',
     preset: 'gameday',
@@ -106,7 +99,7 @@ const VARIANTS: readonly EvcacheVariant[] = [
   },
   {
     name: 'forgets-evictions',
-    mistake: 'A server takes any entry for a key that it has evicted, even an older one.',
+    bug: 'A server accepts any entry for a key that it has evicted, even an older one.',
     anomaly: 'stale set: a late replay brings back a replaced value',
     guarantee: 'coherent-zones',
     preset: 'gameday',
@@ -114,23 +107,23 @@ const VARIANTS: readonly EvcacheVariant[] = [
   },
   {
     name: 'copies-as-new',
-    mistake: 'A restarted server stores what it copies from others as if it were written at that moment.',
-    anomaly: 'stale set: a copied value wins against a newer write',
+    bug: 'A restarted server stores the entries that it copies from its peers with the current time as their version.',
+    anomaly: 'stale set: a copied value overwrites a newer write',
     guarantee: 'coherent-zones',
     preset: 'gameday',
     mechanisms: { stampCopied: asNew },
   },
   {
     name: 'relays-as-new',
-    mistake: 'A region stores what it reads from another one as if it were written at that moment, as EVCache does.',
-    anomaly: 'stale read: a replaced value from another region is served for longer than an entry may live',
+    bug: 'A region stores the entries that it reads from another region with the current time as their version, as EVCache does.',
+    anomaly: "stale read: a replaced value from another region is served for longer than an entry's lifetime",
     guarantee: 'bounded-staleness',
     preset: 'split-brain',
     mechanisms: { stampRelayed: asNew },
   },
   {
     name: 'timeout-is-a-miss',
-    mistake: 'A reader whose own zone does not answer reports a miss, instead of asking another zone.',
+    bug: 'A reader whose local zone times out reports a miss instead of trying another zone.',
     anomaly: 'miss storm: while one zone is down, all its reads go to the database',
     guarantee: 'no-needless-miss',
     preset: 'chaos-gorilla',
@@ -138,25 +131,18 @@ const VARIANTS: readonly EvcacheVariant[] = [
   },
   {
     name: 'no-warm-up',
-    mistake: 'A restarted server begins empty, and waits for new writes.',
-    anomaly: 'a cold zone: its hit rate does not recover',
+    bug: 'A restarted server starts empty and waits for new writes.',
+    anomaly: 'cold zone: its hit rate does not recover',
     guarantee: 'no-needless-miss',
     preset: 'chaos-gorilla',
     mechanisms: { hasWarmUp: false },
   },
   {
     name: 'reads-from-shadow',
-    mistake: 'The shadow cluster is in the list of zones on which readers fall back.',
-    anomaly: 'a cluster on trial serves real users',
+    bug: 'The shadow cluster is in the list of fallback zones for reads.',
+    anomaly: 'a test cluster serves real users',
     guarantee: 'silent-shadow',
     preset: 'chaos-gorilla',
     mechanisms: { isShadowAFallback: true },
   },
 ];
-
-export const EVCACHE_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

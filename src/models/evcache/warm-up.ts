@@ -1,18 +1,17 @@
+import type { HintStore } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import type { Cache } from './cache.ts';
 import { REPLAY_MICROS, SERVER_MICROS } from './config.ts';
-import type { Copy, CopyRequest, Entry } from './messages.ts';
+import type { CacheMessage, CopyRequest, Entry } from './messages.ts';
 import type { RegionPlacement } from './placement.ts';
 import type { Mechanisms } from './variants.ts';
-import type { HintStore } from '../parts/hint-store.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
  * Fills the cache of a restarted server from the other zones. Any one of them may have missed the latest write of a key,
  * so all must answer. The server's own journal may have writes that no other zone has.
  */
 export function* warmUp(
-  host: Host,
+  host: Host<CacheMessage>,
   region: RegionPlacement,
   cache: Cache,
   journal: HintStore<Entry>,
@@ -23,7 +22,7 @@ export function* warmUp(
   // Read first: a replay may deliver and release an entry after a zone has made its copy.
   const own = journal.targets().flatMap((target) => [...journal.heldFor(target).values()]);
   for (;;) {
-    const answers = yield* host.quorum<Copy>(others, message, others.length, SERVER_MICROS, () => true);
+    const answers = yield* host.quorum(others, message, others.length, SERVER_MICROS, () => true);
     if (answers.accepted.length === others.length) {
       const copies = answers.accepted.map(({ reply: { entries, forgottenUntil } }) => {
         const wanted = entries.filter(({ key }) => region.ownersOf(key).includes(host.name));
@@ -31,7 +30,7 @@ export function* warmUp(
       });
       cache.warm([...copies, { entries: own, forgottenUntil: 0 }]);
       host.sometimes('evcache: a restarted server gets its entries back', cache.entries.length > 0);
-      // Nobody replays a write that this server confirmed before its restart, so it has to come with a copy.
+      // A write that this server confirmed before its restart is never replayed, so it must come from a copy.
       if (answers.accepted.every(({ reply }) => reply.isPartial !== true)) return;
     }
     yield* host.sleep(REPLAY_MICROS);

@@ -1,10 +1,16 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import type { Config } from './config.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 const CLIENTS = 6;
 
@@ -21,17 +27,13 @@ const SHAPES = [
 export function drawTopology(random: Random): Topology {
   const [regions, zones, size] = random.pick(SHAPES);
   const servers = ['east', 'west'].slice(0, regions).flatMap((region) =>
-    Array.from({ length: zones * size }, (_, nth): PlannedServer => {
-      const zone = `${region}-${Math.floor(nth / size) + 1}`;
-      const name = size === 1 ? zone : `${zone}-${(nth % size) + 1}`;
+    Array.from({ length: zones * size }, (_, i): PlannedServer => {
+      const zone = `${region}-${Math.floor(i / size) + 1}`;
+      const name = size === 1 ? zone : `${zone}-${(i % size) + 1}`;
       return { name, rack: `${name}-rack`, zone, region, votes: true };
     }),
   );
-  const clients = Array.from({ length: CLIENTS }, (_, nth): PlannedClient => {
-    const { name: home = '', rack = '', zone = '', region = '' } = servers[nth % servers.length] ?? {};
-    return { name: `c${nth + 1}`, home, rack, zone, region };
-  });
-  return { servers, clients };
+  return buildTopology(servers, { clients: CLIENTS });
 }
 
 export const PHASES: Phases = phasesOf({
@@ -48,11 +50,11 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
 }
 
 /**
- * Draws mostly reads, as usual for a cache. One key after the other gets no more updates, since each update repairs what
- * went wrong before. At the end, every client reads every key. Values are unique.
+ * Draws mostly reads, as is typical for a cache. Keys stop receiving updates one by one, because each update would
+ * repair earlier damage. At the end, every client reads every key. Values are unique.
  *
- * A cache that is too small gets mostly updates, since only they evict. They end at once for all keys, during the faults:
- * later evictions would remove the wrong entries, too.
+ * An undersized cache gets mostly updates, because only they evict. They stop for all keys at once, during the faults:
+ * later evictions would also remove the incorrect entries.
  */
 export function drawOperations(
   random: Random,
@@ -75,8 +77,8 @@ export function drawOperations(
     return { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros), f, value };
   });
   const reads = clients.flatMap(({ name: client }) => KEYS.map((key) => ({ client, value: [key, null] })));
-  const final = reads.map(({ client, value }, nth): PlannedOperation => {
-    return { id: count + nth, client, phase: 'final', thinkMicros: 1_000, f: 'get', value };
+  const final = reads.map(({ client, value }, i): PlannedOperation => {
+    return { id: count + i, client, phase: 'final', thinkMicros: 1_000, f: 'get', value };
   });
   return [...chaos, ...final];
 }

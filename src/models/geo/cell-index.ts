@@ -1,8 +1,7 @@
+import type { Host, Task } from 'capcheck/simulation';
 import { cellToBoundary, cellToLatLng, cellToParent, greatCircleDistance, gridDisk, latLngToCell } from 'h3-js';
 import type { Circle, Location, Placed, Point } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** H3 resolution of the indexed cells: hexagons with edges of 200 metres. */
 export const CELL_RESOLUTION = 9;
@@ -22,7 +21,7 @@ type Bucket = Map<string, Placed>;
  * that a lookup does not scan all drivers. Drivers are moved one by one; meanwhile, lookups read both sides.
  */
 interface District {
-  readonly whole: Bucket;
+  readonly unsplit: Bucket;
   readonly quarters: Map<string, Bucket>;
   isSplit: boolean;
   isMoving: boolean;
@@ -79,7 +78,7 @@ export class CellIndex {
     );
   }
 
-  /** The drivers that went home, as far as the index remembers them. */
+  /** The drivers that signed off, as far as the index remembers them. */
   gone(): readonly Location[] {
     return [...this.#latest.values()].filter(({ cell }) => cell === null);
   }
@@ -90,7 +89,7 @@ export class CellIndex {
     const name = cellToParent(cell, DISTRICT_RESOLUTION);
     let district = this.#districts.get(name);
     if (district === undefined) {
-      district = { whole: new Map(), quarters: new Map(), isSplit: false, isMoving: false };
+      district = { unsplit: new Map(), quarters: new Map(), isSplit: false, isMoving: false };
       this.#districts.set(name, district);
     }
     this.#byCell.set(cell, district);
@@ -98,7 +97,7 @@ export class CellIndex {
   }
 
   #bucketFor(district: District, location: Placed): Bucket {
-    if (!district.isSplit) return district.whole;
+    if (!district.isSplit) return district.unsplit;
     const quarter = this.#mechanisms.quarterOf(location, QUARTER_RESOLUTION);
     const bucket = district.quarters.get(quarter) ?? new Map<string, Placed>();
     district.quarters.set(quarter, bucket);
@@ -109,9 +108,9 @@ export class CellIndex {
     const district = this.#districts.get(place.district);
     if (district === undefined) return [];
     const quarter = district.quarters.get(place.quarter);
-    const isWholeRead = !district.isSplit || (district.isMoving && this.#mechanisms.isReadTwice);
+    const isUnsplitRead = !district.isSplit || (district.isMoving && this.#mechanisms.isReadTwice);
     const isQuarterRead = district.isSplit || (district.isMoving && this.#mechanisms.isReadTwice);
-    return [...(isWholeRead ? [district.whole] : []), ...(isQuarterRead && quarter !== undefined ? [quarter] : [])];
+    return [...(isUnsplitRead ? [district.unsplit] : []), ...(isQuarterRead && quarter !== undefined ? [quarter] : [])];
   }
 
   #remove({ driver, cell }: Placed): void {
@@ -136,7 +135,7 @@ export class CellIndex {
   *#move(district: District): Task<void> {
     for (;;) {
       yield* this.#host.sleep(MOVE_MICROS);
-      const from = district.isSplit ? [district.whole] : [...district.quarters.values()];
+      const from = district.isSplit ? [district.unsplit] : [...district.quarters.values()];
       const next = from.flatMap((bucket) => [...bucket.values()])[0];
       if (next === undefined) break;
       for (const bucket of from) bucket.delete(next.driver);
@@ -152,9 +151,9 @@ export function nameOf({ at, radiusMeters }: Circle): string {
   return `${at.join()} ${radiusMeters}`;
 }
 
-/** Pure geometry, which H3 is slow at. Riders search in the same places repeatedly. */
+/** Cached because H3 is slow at this, and riders search in the same places repeatedly. */
 const knownQuarters = new Map<string, readonly Quarter[]>();
-const MOST_KNOWN = 256;
+const MAX_KNOWN = 256;
 
 /** The quarters of the cells that cover a circle. */
 function quartersOf(circle: Circle, isCircleCovered: boolean): readonly Quarter[] {
@@ -166,14 +165,14 @@ function quartersOf(circle: Circle, isCircleCovered: boolean): readonly Quarter[
   const cells = gridDisk(cell, isCircleCovered ? ringsFor(cell, radiusMeters) : 1);
   const quarters = new Set(cells.map((each) => cellToParent(each, QUARTER_RESOLUTION)));
   const places = [...quarters].map((quarter) => ({ quarter, district: cellToParent(quarter, DISTRICT_RESOLUTION) }));
-  if (knownQuarters.size === MOST_KNOWN) knownQuarters.clear();
+  if (knownQuarters.size === MAX_KNOWN) knownQuarters.clear();
   knownQuarters.set(key, places);
   return places;
 }
 
 /**
  * The number of rings around a cell that cover a radius from any of its points: k rings reach at least 1.5 k − 0.5
- * edges. Cells differ in size over the earth and are not regular, so the nearest corner counts, less a twentieth.
+ * edges. Cells are irregular and vary in size, so this uses the distance to the nearest corner, minus 5%.
  */
 function ringsFor(cell: string, radiusMeters: number): number {
   const centre = cellToLatLng(cell);
@@ -185,6 +184,6 @@ function metersBetween(a: Point, b: Point): number {
   return greatCircleDistance([...a], [...b], 'm');
 }
 
-function bucketsOf({ whole, quarters }: District): readonly Bucket[] {
-  return [whole, ...quarters.values()];
+function bucketsOf({ unsplit, quarters }: District): readonly Bucket[] {
+  return [unsplit, ...quarters.values()];
 }

@@ -1,23 +1,34 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
+import { missedDrivers } from 'capcheck/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { exactGeometry } from './checks/exact-geometry.ts';
+import { freshLocations } from './checks/fresh-locations.ts';
+import { LOCATION_AGREEMENT } from './checks/location-agreement.ts';
+import { REGIONAL_REFUSAL } from './checks/regional-refusal.ts';
+import { STEADY_INDEX } from './checks/steady-index.ts';
+import { VOCABULARY } from './operations.ts';
+import { OBJECTIVE } from './server.ts';
 
 const SECOND_MICROS = 1_000_000;
 
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Every server that a client can reach takes locations, shows who is near and books trips inside its region, however the network is split. Each index soon has the last location of every driver. A region that is cut off refuses trips into others.',
+    'Any server that a client can reach accepts locations, finds nearby drivers and books trips within its ' +
+    "region, under any partition. Every index soon has each driver's latest location. A region that is cut off " +
+    'refuses trips into other regions.',
+  ...VOCABULARY,
   guarantees: [
-    'location-agreement',
-    'steady-index',
-    'exact-geometry',
-    'fresh-locations',
-    'total-availability',
-    'regional-refusal',
-    'goodput-recovery',
-    'liveness',
+    LOCATION_AGREEMENT,
+    STEADY_INDEX,
+    exactGeometry({ toleranceMeters: 1 }),
+    freshLocations({ staleMicros: OBJECTIVE.staleMicros, repeatMicros: OBJECTIVE.repeatMicros }),
+    TOTAL_AVAILABILITY,
+    REGIONAL_REFUSAL,
+    goodputRecovery(OBJECTIVE),
+    LIVENESS,
   ],
-  tradeoffs: ['missed-drivers'],
+  tradeoffs: [missedDrivers({ report: 'locate', lookup: 'nearby' })],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: SECOND_MICROS,

@@ -1,31 +1,16 @@
-import type { AppMessage, BookReply, Circle, LocateReply, MapData, NearbyReply, Point } from './messages.ts';
+import { Failover } from 'capcheck/parts';
+import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
+import type { AppMessage, Circle, GeoMessage, MapData } from './messages.ts';
 import { canBeDrawn } from './street-map.ts';
 import type { Mechanisms } from './variants.ts';
-import { atStadium, BLOCK } from './workload.ts';
-import { Failover } from '../parts/failover.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import { atStadium, BLOCK, type Report } from './workload.ts';
 
 const TRY_MICROS = 500_000;
 const TRIES = 12;
-/** The retry budget for map data, without which an app can go on. */
+/** The retry budget for map data, without which an app can continue. */
 const MAP_TRIES = 2;
-/** The circuit breaker for map data opens after so many failures in a row, and admits a probe after its sleep. */
+/** The circuit breaker for map data opens after this many consecutive failures, and admits a probe after its sleep. */
 const BREAKER = { failures: 2, sleepMicros: 2_000_000 } as const;
-
-/**
- * Value of `locate`. The cell is derived from the point, for readers of the history. Both are null when the driver goes
- * home.
- */
-export interface Report {
-  readonly driver: string;
-  /** Increases with each report of the driver. */
-  readonly version: number;
-  readonly at: Point | null;
-  readonly cell: string | null;
-}
 
 /** Value of `nearby`. */
 interface NearbyQuery extends Circle {
@@ -46,8 +31,8 @@ interface Journey {
  * The apps of all people in a block. They draw the city from the newest usable map data.
  */
 export class PhoneClient implements Client {
-  readonly #host: Host;
-  readonly #servers: Failover;
+  readonly #host: Host<GeoMessage>;
+  readonly #servers: Failover<AppMessage>;
   readonly #mechanisms: Mechanisms;
   /** Versions of map data: the newest that a server has, the newest that was read, and the one that is drawn. */
   readonly #map = { known: 0, seen: 0, drawn: 0 };
@@ -55,7 +40,7 @@ export class PhoneClient implements Client {
   #isCrashing = false;
 
   /** @param servers all servers: the client's local one, then the others of its region, then the rest */
-  constructor(host: Host, servers: readonly string[], mechanisms: Mechanisms) {
+  constructor(host: Host<GeoMessage>, servers: readonly string[], mechanisms: Mechanisms) {
     this.#host = host;
     this.#mechanisms = mechanisms;
     this.#servers = new Failover(host, servers);
@@ -73,7 +58,7 @@ export class PhoneClient implements Client {
       case 'publish-map':
         return this.#publish(value as MapData);
       default:
-        throw new RangeError(`a phone can't perform "${f}"; it can locate, nearby, ride, travel and publish-map`);
+        throw new RangeError(`unknown operation "${f}". Available: locate, nearby, ride, travel, publish-map`);
     }
   }
 
@@ -83,7 +68,7 @@ export class PhoneClient implements Client {
 
   *#locate(value: Report): Task<Completion> {
     const { driver, version, at } = value;
-    const reply = yield* this.#ask<LocateReply>({ kind: 'locate', driver, version, at });
+    const reply = yield* this.#ask({ kind: 'locate', driver, version, at });
     if (reply?.status === 'accepted') return { type: 'ok', value, extra: { node: this.#servers.preferred } };
     if (reply !== undefined) return { type: 'fail', value, error: reply.why };
     return { type: 'info', value, error: 'no server answered' };
@@ -93,7 +78,7 @@ export class PhoneClient implements Client {
     const message = { kind: 'nearby', at: value.at, radiusMeters: value.radiusMeters } as const;
     for (let other = 1; other < (value.crowd ?? 1); other++)
       this.#host.spawn('somebody else', this.#ask(message, this.#mechanisms.triesOfCrowd));
-    const reply = yield* this.#ask<NearbyReply>(message);
+    const reply = yield* this.#ask(message);
     if (reply === undefined) return { type: 'fail', value, error: 'no server answered' };
     const { map, ...found } = reply;
     this.#map.known = Math.max(this.#map.known, map);
@@ -104,7 +89,7 @@ export class PhoneClient implements Client {
   *#book(value: Journey): Task<Completion> {
     if (this.#map.known > this.#map.seen) yield* this.#readMap();
     if (this.#isCrashing) return { type: 'fail', value, error: 'the app has crashed' };
-    const reply = yield* this.#ask<BookReply>({ kind: 'book', ...value });
+    const reply = yield* this.#ask({ kind: 'book', ...value });
     if (reply?.status === 'booked') return { type: 'ok', value, extra: { map: this.#map.drawn } };
     return reply === undefined
       ? { type: 'info', value, error: 'no server answered' }
@@ -112,23 +97,23 @@ export class PhoneClient implements Client {
   }
 
   *#publish(value: MapData): Task<Completion> {
-    const isThere = yield* this.#ask<true>({ kind: 'publish-map', ...value });
+    const isThere = yield* this.#ask({ kind: 'publish-map', ...value });
     return isThere === true ? { type: 'ok', value } : { type: 'info', value, error: 'no server answered' };
   }
 
-  /** Reads the newest map data. If they can't be drawn, the app keeps the previous map. */
+  /** Reads the newest map data. If it can't be drawn, the app keeps the previous map. */
   *#readMap(): Task<void> {
     const breaker = this.#breaker;
     const { isMapChecked, hasMapBreaker } = this.#mechanisms;
     if (hasMapBreaker && this.#host.now() < breaker.openUntil) return;
-    const data = yield* this.#ask<MapData | null>({ kind: 'read-map' }, hasMapBreaker ? MAP_TRIES : TRIES);
+    const data = yield* this.#ask({ kind: 'read-map' }, hasMapBreaker ? MAP_TRIES : TRIES);
     if (data === null) return;
     const isUsable = data !== undefined && canBeDrawn(data);
     breaker.failures = isUsable ? 0 : breaker.failures + 1;
     if (breaker.failures >= BREAKER.failures) breaker.openUntil = this.#host.now() + BREAKER.sleepMicros;
     if (data === undefined) return;
     if (!isUsable && !isMapChecked) return this.#crash();
-    this.#host.sometimes('geo: an app went on with its old map', !isUsable);
+    this.#host.sometimes('geo: an app kept its old map', !isUsable);
     this.#map.seen = data.version;
     if (isUsable) this.#map.drawn = data.version;
   }
@@ -142,13 +127,16 @@ export class PhoneClient implements Client {
 
   *#startAgain(): Task<void> {
     while (this.#isCrashing) {
-      const data = yield* this.#ask<MapData | null>({ kind: 'read-map' });
+      const data = yield* this.#ask({ kind: 'read-map' });
       if (data !== undefined && data !== null && canBeDrawn(data)) this.#isCrashing = false;
     }
   }
 
   /** Sends a request to one server after another. */
-  #ask<R>(message: AppMessage, tries = TRIES): Task<R | undefined> {
-    return this.#servers.ask(message, { tryMicros: TRY_MICROS, mayTry: (nth) => nth < tries });
+  #ask<K extends AppMessage['kind']>(
+    message: MessageOf<AppMessage, K>,
+    tries = TRIES,
+  ): Task<ReplyTo<AppMessage, K> | undefined> {
+    return this.#servers.ask(message, { tryMicros: TRY_MICROS, mayTry: (i) => i < tries });
   }
 }

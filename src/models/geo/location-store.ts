@@ -1,10 +1,9 @@
+import { BroadcastLog } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import type { CellIndex } from './cell-index.ts';
-import type { Feed, Location } from './messages.ts';
+import type { GeoMessage, Location } from './messages.ts';
 import type { StreetMap } from './street-map.ts';
 import type { Mechanisms } from './variants.ts';
-import { BroadcastLog } from '../parts/broadcast-log.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** The locations that this server accepted. The indexes of all servers follow them. */
 export class LocationStore {
@@ -12,13 +11,14 @@ export class LocationStore {
   readonly #log: BroadcastLog<Location>;
 
   /** @param map sent to the other servers together with the locations */
-  constructor(host: Host, mechanisms: Mechanisms, index: CellIndex, map: StreetMap) {
+  constructor(host: Host<GeoMessage>, mechanisms: Mechanisms, index: CellIndex, map: StreetMap) {
     this.#index = index;
     this.#log = new BroadcastLog<Location>(host, {
       ...mechanisms,
       name: 'locations',
-      feed: (locations): Feed => ({ kind: 'feed', map: map.newest ?? null, locations }),
-      mark: 'geo: an index was fed anew after a restart',
+      feed: (server, locations, micros) =>
+        host.call(server, { kind: 'feed', map: map.newest ?? null, locations }, micros),
+      mark: 'geo: an index was rebuilt after a restart',
     });
     for (const location of this.#log.entries) index.put(location);
   }

@@ -1,4 +1,4 @@
-import type { Message } from '../../simulation/request.ts';
+import type { Message } from 'capcheck/simulation';
 
 /** Latitude and longitude in degrees. */
 export type Point = readonly [latitude: number, longitude: number];
@@ -13,7 +13,7 @@ export interface Placed {
 }
 
 /**
- * The tombstone of a driver who went home. It is needed because earlier reports may still be in flight to other
+ * The tombstone of a driver who signed off. It is needed because earlier reports may still be in flight to other
  * servers.
  */
 export interface Tombstone {
@@ -33,11 +33,10 @@ export interface MapData {
 }
 
 /**
- * Driver → any server: the current location, or null when going home. Answered by `accepted` once it is durable, or
+ * Driver → any server: the current location, or null on signing off. Answered by `accepted` once it is durable, or
  * `invalid`.
  */
-export interface Locate extends Message {
-  readonly kind: 'locate';
+export interface Locate extends Message<'locate', LocateReply> {
   readonly driver: string;
   readonly version: number;
   readonly at: Point | null;
@@ -52,9 +51,7 @@ export interface Circle {
 }
 
 /** Rider → any server: requests the drivers in a circle. */
-export interface Nearby extends Message, Circle {
-  readonly kind: 'nearby';
-}
+export interface Nearby extends Message<'nearby', NearbyReply>, Circle {}
 
 export interface NearbyReply {
   readonly drivers: readonly (readonly [driver: string, version: number])[];
@@ -62,23 +59,18 @@ export interface NearbyReply {
   readonly index: string;
   /** Whether the answer is an earlier one, repeated because of overload. */
   readonly isStale: boolean;
-  /** Version of the newest map data; 0 if there are none. */
+  /** Version of the newest map data; 0 if there is none. */
   readonly map: number;
 }
 
 /** Map producer → any server; answered by true once it is durable. */
-export interface PublishMap extends Message, MapData {
-  readonly kind: 'publish-map';
-}
+export interface PublishMap extends Message<'publish-map', true>, MapData {}
 
 /** App → any server; answered by the newest `MapData`, or null. */
-export interface ReadMap extends Message {
-  readonly kind: 'read-map';
-}
+export type ReadMap = Message<'read-map', MapData | null>;
 
 /** Rider → any server: books a trip within a region or between regions. */
-export interface Book extends Message {
-  readonly kind: 'book';
+export interface Book extends Message<'book', BookReply> {
   readonly trip: string;
   readonly from: string;
   readonly to: string;
@@ -86,17 +78,15 @@ export interface Book extends Message {
 
 export type BookReply = { readonly status: 'booked' } | { readonly status: 'refused'; readonly why: string };
 
-/** Server → a server of the destination region: announces a trip. Answered by true. */
-export interface Expect extends Message {
-  readonly kind: 'expect';
+/** Server → a server of the destination region: announces a trip. */
+export interface Expect extends Message<'expect', true> {
   readonly trip: string;
 }
 
 /**
  * Outbox of one server → index of another. Answered by the receiver's restart count, because its index is in memory.
  */
-export interface Feed extends Message {
-  readonly kind: 'feed';
+export interface Feed extends Message<'feed', number> {
   readonly map: MapData | null;
   readonly locations: readonly Location[];
 }

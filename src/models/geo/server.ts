@@ -1,3 +1,5 @@
+import { Processor, TokenBucket } from 'capcheck/parts';
+import type { Configurable, Future, Host, Request, Task } from 'capcheck/simulation';
 import { latLngToCell } from 'h3-js';
 import { CELL_RESOLUTION, CellIndex, nameOf } from './cell-index.ts';
 import { LocationStore } from './location-store.ts';
@@ -10,19 +12,14 @@ import type {
   Locate,
   LocateReply,
   Location,
+  MapData,
   Nearby,
   NearbyReply,
   Point,
+  PublishMap,
 } from './messages.ts';
 import { StreetMap } from './street-map.ts';
 import type { Mechanisms } from './variants.ts';
-import { Processor } from '../parts/processor.ts';
-import { TokenBucket } from '../parts/token-bucket.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Configurable } from '../../nemesis/faults/process.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Rate limit for searches of the index. Above it, a server repeats earlier answers. */
 const SEARCHES_PER_SECOND = 15;
@@ -42,13 +39,13 @@ const EXPECT_MICROS = 250_000;
  * Recovery objective: from two seconds after the last fault, 90 percent of all requests are answered within one second.
  * Without faults, an index is at most two seconds behind, and an answer is repeated for at most one more.
  */
-const OBJECTIVE = {
+export const OBJECTIVE = {
   percent: 90,
   withinMicros: 1_000_000,
   recoveryMicros: 2_000_000,
   staleMicros: 2_000_000,
   repeatMicros: 1_000_000,
-};
+} as const;
 
 export interface Neighbour {
   readonly name: string;
@@ -57,7 +54,7 @@ export interface Neighbour {
 
 /** A server of one region. It accepts reports and lookups from any client, and indexes all drivers. */
 export class GeoServer implements Configurable {
-  readonly #host: Host;
+  readonly #host: Host<GeoMessage>;
   readonly #mechanisms: Mechanisms;
   readonly #neighbours: readonly Neighbour[];
   readonly #index: CellIndex;
@@ -67,7 +64,7 @@ export class GeoServer implements Configurable {
   readonly #searches: TokenBucket;
   /** By circle: the latest answer with its time, and the latest search that waits for the processor. */
   readonly #answers = new Map<string, { readonly answer: NearbyReply; readonly at: number }>();
-  readonly #waiting = new Map<string, Future<unknown>>();
+  readonly #waiting = new Map<string, Future<NearbyReply>>();
   /**
    * Time of the last contact with each region, in microseconds of the local clock; initially the start of this server.
    */
@@ -75,7 +72,7 @@ export class GeoServer implements Configurable {
   /** Regions that have been cut off at least once. */
   readonly #lost = new Set<string>();
 
-  constructor(host: Host, neighbours: readonly Neighbour[], mechanisms: Mechanisms) {
+  constructor(host: Host<GeoMessage>, neighbours: readonly Neighbour[], mechanisms: Mechanisms) {
     this.#host = host;
     this.#mechanisms = mechanisms;
     this.#neighbours = neighbours;
@@ -88,16 +85,15 @@ export class GeoServer implements Configurable {
   }
 
   start(): void {
-    if (this.#host.restarts === 0) this.#host.observe('objective', OBJECTIVE);
     for (const { name, region } of this.#neighbours) {
       const heard = (): void => void this.#heardAt.set(region, this.#host.now());
       this.#host.spawn(`relay to ${name}`, this.#store.relay(name, heard));
     }
   }
 
-  receive(request: Request): void {
-    const message = request.message as GeoMessage;
-    switch (message.kind) {
+  receive(request: Request<GeoMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'expect':
         return request.reply(true);
       case 'feed':
@@ -106,33 +102,37 @@ export class GeoServer implements Configurable {
         return request.reply(this.#host.restarts);
       case 'nearby':
         return this.#search(message, request);
-      default:
-        this.#host.spawn(message.kind, this.#serve(message)).onResolved((reply) => request.reply(reply));
+      case 'locate':
+        return this.#host.serve(request, this.#locate(message));
+      case 'book':
+        return this.#host.serve(request, this.#book(message));
+      case 'read-map':
+        return this.#host.serve(request, this.#readMap());
+      case 'publish-map':
+        return this.#host.serve(request, this.#publishMap(message));
     }
   }
 
-  /** The maker of the map releases malformed data, or corrected ones. The time of a release is its version. */
+  /** The map vendor releases malformed or corrected data. The release time is its version. */
   misconfigure(isBad: boolean): void {
     const data = { version: this.#host.now(), streets: isBad ? null : ['Market Street'] };
     this.#host.spawn('adopt a map', this.#map.adopt(data));
   }
 
-  *#serve(message: AppMessage): Task<unknown> {
-    yield* this.#processor.work(WORK_MICROS[message.kind]);
-    switch (message.kind) {
-      case 'locate':
-        return yield* this.#locate(message);
-      case 'nearby':
-        return this.#look(message);
-      case 'book':
-        return yield* this.#book(message);
-      case 'read-map':
-        return this.#map.newest ?? null;
-      case 'publish-map': {
-        yield* this.#map.adopt({ version: message.version, streets: message.streets });
-        return true;
-      }
-    }
+  *#nearby(message: Nearby): Task<NearbyReply> {
+    yield* this.#processor.work(WORK_MICROS.nearby);
+    return this.#look(message);
+  }
+
+  *#readMap(): Task<MapData | null> {
+    yield* this.#processor.work(WORK_MICROS['read-map']);
+    return this.#map.newest ?? null;
+  }
+
+  *#publishMap({ version, streets }: PublishMap): Task<true> {
+    yield* this.#processor.work(WORK_MICROS['publish-map']);
+    yield* this.#map.adopt({ version, streets });
+    return true;
   }
 
   /** Records the stored and the indexed location of each driver. */
@@ -144,6 +144,7 @@ export class GeoServer implements Configurable {
   }
 
   *#locate({ driver, version, at }: Locate): Task<LocateReply> {
+    yield* this.#processor.work(WORK_MICROS.locate);
     if (at === null) {
       yield* this.#store.accept({ driver, version, at, cell: null });
       return { status: 'accepted' };
@@ -154,20 +155,20 @@ export class GeoServer implements Configurable {
   }
 
   /**
-   * Queues a search. An overloaded server repeats a recent answer instead. If it has none, all who ask the same share
-   * one search: otherwise each expiry of an answer would let a whole crowd into the queue.
+   * Queues a search. An overloaded server returns a cached response instead. On a cache miss, identical requests share
+   * one search; otherwise every expiry would admit a whole crowd to the queue.
    */
-  #search(message: Nearby, request: Request): void {
+  #search(message: Nearby, request: Request<Nearby>): void {
     const { isLoadShed, doAnswersExpire } = this.#mechanisms;
     const name = nameOf(message);
     const now = this.#host.now();
     const isShed = this.#searches.take(now) > 0 && isLoadShed;
     const earlier = this.#answers.get(name);
     if (isShed && earlier !== undefined && (now - earlier.at <= OBJECTIVE.repeatMicros || !doAnswersExpire)) {
-      this.#host.reachable('geo: an earlier answer was repeated under load');
+      this.#host.reachable('geo: a cached response was served under load');
       return request.reply({ ...earlier.answer, isStale: true });
     }
-    const search = (isShed ? this.#waiting.get(name) : undefined) ?? this.#host.spawn('nearby', this.#serve(message));
+    const search = (isShed ? this.#waiting.get(name) : undefined) ?? this.#host.spawn('nearby', this.#nearby(message));
     this.#waiting.set(name, search);
     search.onResolved((reply) => {
       if (this.#waiting.get(name) === search) this.#waiting.delete(name);
@@ -185,18 +186,19 @@ export class GeoServer implements Configurable {
 
   /** Books a trip. A trip to another region requires an answer from a server there. */
   *#book({ trip, from, to }: Book): Task<BookReply> {
+    yield* this.#processor.work(WORK_MICROS.book);
     if (from === to || to === this.#host.region) return { status: 'booked' };
     if (this.#isCutOff(to)) return { status: 'refused', why: `${to} is cut off` };
     const servers = this.#neighbours.filter(({ region }) => region === to).map(({ name }) => name);
     const message: Expect = { kind: 'expect', trip };
-    const answers = yield* this.#host.quorum<true>(servers, message, 1, EXPECT_MICROS, () => true);
+    const answers = yield* this.#host.quorum(servers, message, 1, EXPECT_MICROS, () => true);
     if (answers.isReached || !this.#mechanisms.isExpectedAbroad) return { status: 'booked' };
     return { status: 'refused', why: `${to} did not answer` };
   }
 
   #isCutOff(region: string): boolean {
     const isSilent = this.#host.now() - (this.#heardAt.get(region) ?? 0) > SILENCE_MICROS;
-    this.#host.sometimes('geo: a server serves its own region only', isSilent);
+    this.#host.sometimes('geo: a server serves only its own region', isSilent);
     if (isSilent) this.#lost.add(region);
     return isSilent || (!this.#mechanisms.isRejoining && this.#lost.has(region));
   }

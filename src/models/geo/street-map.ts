@@ -1,10 +1,9 @@
+import type { Host, Task } from 'capcheck/simulation';
 import type { MapData } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const LOG = 'maps';
 
-/** The newest map data of a server, on disk. Servers forward any data, valid or not, because they never draw them. */
+/** The newest map data of a server, on disk. Servers forward any data, valid or not, because they never draw it. */
 export class StreetMap {
   readonly #host: Host;
   #newest: MapData | undefined;
@@ -14,7 +13,7 @@ export class StreetMap {
     for (const data of host.read<MapData>(LOG)) this.#take(data);
   }
 
-  /** Undefined until map data are published. */
+  /** Undefined until map data is published. */
   get newest(): MapData | undefined {
     return this.#newest;
   }

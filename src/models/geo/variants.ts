@@ -1,6 +1,6 @@
+import type { VariantDefinition } from 'capcheck/simulation';
 import { cellToParent, latLngToCell } from 'h3-js';
 import type { Location, Placed } from './messages.ts';
-import type { Variant } from '../system.ts';
 
 /** Mechanisms on which the claim depends. Each variant breaks one. */
 export interface Mechanisms {
@@ -24,7 +24,7 @@ export interface Mechanisms {
   readonly isExpectedAbroad: boolean;
   /** Whether a server books trips to a region again after the region was cut off. */
   readonly isRejoining: boolean;
-  /** Whether an index keeps the last version of drivers who went home. */
+  /** Whether an index keeps the last version of drivers who signed off. */
   readonly areTombstonesKept: boolean;
   /** Whether apps validate map data before they draw it. */
   readonly isMapChecked: boolean;
@@ -38,7 +38,7 @@ export interface Mechanisms {
   readonly triesOfCrowd: number;
 }
 
-const CORRECT: Mechanisms = {
+export const CORRECT: Mechanisms = {
   isNewer: (location, than) => location.version > than.version,
   quarterOf: ({ cell }, resolution) => cellToParent(cell, resolution),
   isReadTwice: true,
@@ -57,22 +57,18 @@ const CORRECT: Mechanisms = {
   triesOfCrowd: 2,
 };
 
-interface GeoVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
-const VARIANTS: readonly GeoVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'dual-write',
-    mistake: 'A server writes a location to its store and sends it to each index once, without an outbox.',
-    anomaly: 'index unlike its store',
+    bug: 'A server writes a location to its store and sends it to each index once, without an outbox.',
+    anomaly: 'the index disagrees with its store',
     guarantee: 'location-agreement',
     preset: 'split-brain',
     mechanisms: { hasOutbox: false },
   },
   {
     name: 'acknowledged-before-synced',
-    mistake: 'A server acknowledges a location that is not yet on its disk.',
+    bug: 'A server acknowledges a location that is not yet on its disk.',
     anomaly: 'lost location',
     guarantee: 'location-agreement',
     preset: 'chaos-monkey',
@@ -80,7 +76,7 @@ const VARIANTS: readonly GeoVariant[] = [
   },
   {
     name: 'applied-as-they-come',
-    mistake: 'An index accepts every location that it is sent, even if it already has a later one.',
+    bug: 'An index accepts every location that it receives, even if it already has a newer one.',
     anomaly: 'newer location replaced by an older one',
     guarantee: 'steady-index',
     preset: 'everything',
@@ -88,7 +84,7 @@ const VARIANTS: readonly GeoVariant[] = [
   },
   {
     name: 'split-without-hand-over',
-    mistake: 'While a crowded cell is split, lookups read only the new parts, to which not all drivers have moved yet.',
+    bug: 'While a crowded cell is being split, lookups read only the child cells, before all drivers have moved to them.',
     anomaly: 'drivers vanish during a split',
     guarantee: 'steady-index',
     preset: 'none',
@@ -96,8 +92,7 @@ const VARIANTS: readonly GeoVariant[] = [
   },
   {
     name: 'quarters-from-coordinates',
-    mistake:
-      'When a cell is split, the part of a driver is computed from his coordinates, although parts of a hexagon reach beyond its border.',
+    bug: "When a cell is split, a driver's child cell is computed from the coordinates, although a hexagon's children extend beyond its border.",
     anomaly: 'drivers vanish after a split',
     guarantee: 'steady-index',
     preset: 'none',
@@ -105,15 +100,15 @@ const VARIANTS: readonly GeoVariant[] = [
   },
   {
     name: 'one-ring',
-    mistake: 'A lookup reads the cell of its rider and the six around it, whatever its radius.',
-    anomaly: 'drivers within the radius are overlooked',
+    bug: "A lookup reads the rider's cell and its six neighbors, regardless of the radius.",
+    anomaly: 'drivers within the radius are missed',
     guarantee: 'exact-geometry',
     preset: 'none',
     mechanisms: { isCircleCovered: false },
   },
   {
     name: 'no-distance-filter',
-    mistake: 'A lookup shows every driver in the parts of the index that it reads.',
+    bug: 'A lookup returns every driver in the cells that it reads, without filtering by distance.',
     anomaly: 'drivers beyond the radius are shown',
     guarantee: 'exact-geometry',
     preset: 'none',
@@ -121,31 +116,31 @@ const VARIANTS: readonly GeoVariant[] = [
   },
   {
     name: 'unchecked-coordinates',
-    mistake: 'A server stores every point for which H3 returns a cell.',
-    anomaly: 'a driver at a latitude that does not exist',
+    bug: 'A server stores every point for which H3 returns a cell.',
+    anomaly: 'a driver at an invalid latitude',
     guarantee: 'exact-geometry',
     preset: 'none',
     mechanisms: { arePointsChecked: false },
   },
   {
     name: 'answers-never-expire',
-    mistake: 'An overloaded server repeats its last answer, however old that is.',
-    anomaly: 'riders see where drivers were long ago',
+    bug: 'An overloaded server repeats its last response, however stale.',
+    anomaly: 'riders see long-outdated driver locations',
     guarantee: 'fresh-locations',
     preset: 'new-years-eve-2016',
     mechanisms: { doAnswersExpire: false },
   },
   {
     name: 'booked-blindly',
-    mistake: 'A trip into another region is booked although nobody there has answered.',
-    anomaly: 'promise on behalf of a region that was out of reach',
+    bug: 'A trip into another region is booked although that region has not responded.',
+    anomaly: 'a booking on behalf of an unreachable region',
     guarantee: 'regional-refusal',
     preset: 'split-brain',
     mechanisms: { isExpectedAbroad: false },
   },
   {
     name: 'stays-local',
-    mistake: 'A server that has once found a region cut off never books trips into it again.',
+    bug: 'A server that once found a region unreachable never books trips into it again.',
     anomaly: 'requests refused long after the heal',
     guarantee: 'liveness',
     preset: 'chaos-kong',
@@ -153,33 +148,26 @@ const VARIANTS: readonly GeoVariant[] = [
   },
   {
     name: 'no-tombstones',
-    mistake: 'When a driver goes home, an index forgets him completely, so that a late report puts him back.',
-    anomaly: 'a driver who went home is offered to riders',
+    bug: 'When a driver signs off, an index keeps no tombstone, so a late report adds the driver back.',
+    anomaly: 'a driver who signed off is offered to riders',
     guarantee: 'location-agreement',
     preset: 'chaos-monkey',
     mechanisms: { areTombstonesKept: false },
   },
   {
     name: 'unvalidated-map-data',
-    mistake: 'Apps don’t validate map data: malformed data crash them, and they ask for the same again at once.',
-    anomaly: 'malformed map data put an end to dispatch',
+    bug: 'Apps do not validate map data: malformed data crashes them, and they immediately request it again.',
+    anomaly: 'malformed map data stops all dispatch',
     guarantee: 'total-availability',
     preset: 'none',
     mechanisms: { isMapChecked: false, hasMapBreaker: false },
   },
   {
     name: 'no-load-shedding',
-    mistake: 'Servers never reject requests, however long the queue, and apps retry until they are answered.',
-    anomaly: 'a crowd that has long gone keeps the system down',
+    bug: 'Servers never reject requests, however long the queue, and apps retry until they are answered.',
+    anomaly: 'metastable failure: the system stays down long after the surge has ended',
     guarantee: 'goodput-recovery',
     preset: 'new-years-eve-2016',
     mechanisms: { isLoadShed: false, triesOfCrowd: Infinity },
   },
 ];
-
-export const GEO_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

@@ -1,13 +1,30 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  type Topology,
+} from 'capcheck/simulation';
 import { latLngToCell } from 'h3-js';
 import { CELL_RESOLUTION } from './cell-index.ts';
 import { CLAIM } from './claim.ts';
-import type { Report } from './client.ts';
-import type { MapData, Placed } from './messages.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
+import type { MapData, Placed, Point } from './messages.ts';
+
+/**
+ * Value of `locate`. The cell is derived from the point, for readers of the history. Both are null when the driver
+ * signs off.
+ */
+export interface Report {
+  readonly driver: string;
+  /** Increases with each report of the driver. */
+  readonly version: number;
+  readonly at: Point | null;
+  readonly cell: string | null;
+}
 
 const REGIONS = ['west', 'east'] as const;
 const SERVERS_PER_REGION = 3;
@@ -15,15 +32,12 @@ const SERVERS_PER_REGION = 3;
 /** Two regions with three zones each. Each zone has one server and one client. */
 export function drawTopology(): Topology {
   const servers = REGIONS.flatMap((region) =>
-    Array.from({ length: SERVERS_PER_REGION }, (_, nth): PlannedServer => {
-      const zone = `${region}-${nth + 1}`;
+    Array.from({ length: SERVERS_PER_REGION }, (_, i): PlannedServer => {
+      const zone = `${region}-${i + 1}`;
       return { name: zone, rack: `${zone}-rack`, zone, region, votes: true, quorum: region };
     }),
   );
-  const clients = servers.map(({ name: home, rack, zone, region }, nth): PlannedClient => {
-    return { name: `c${nth + 1}`, home, rack, zone, region, quorum: region };
-  });
-  return { servers, clients };
+  return buildTopology(servers);
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -39,9 +53,9 @@ const SPREAD = 18_000;
 const MILLION = 1_000_000;
 const DRIVERS_PER_CLIENT = 2;
 
-/** The least radius of a search includes the whole cell of its rider. */
-const LEAST_RADIUS_METERS = 500;
-const MOST_RADIUS_METERS = 750;
+/** The minimum search radius covers the rider's whole cell. */
+const MIN_RADIUS_METERS = 500;
+const MAX_RADIUS_METERS = 750;
 
 type Place = Pick<Placed, 'at' | 'cell'>;
 
@@ -55,7 +69,7 @@ export function atStadium(operation: PlannedOperation): PlannedOperation {
   if (f === 'locate' && (value as Report).at !== null)
     return { ...operation, value: { ...(value as Report), ...stadium } };
   return f === 'nearby'
-    ? { ...operation, value: { ...stadium, radiusMeters: LEAST_RADIUS_METERS, crowd: BLOCK } }
+    ? { ...operation, value: { ...stadium, radiusMeters: MIN_RADIUS_METERS, crowd: BLOCK } }
     : operation;
 }
 
@@ -70,13 +84,13 @@ export function drawOperations(
   const stands = Array.from({ length: 3 }, () => drawPlace(random));
   const circles = stands.map((stand) => ({
     ...stand,
-    radiusMeters: random.between(LEAST_RADIUS_METERS, MOST_RADIUS_METERS),
+    radiusMeters: random.between(MIN_RADIUS_METERS, MAX_RADIUS_METERS),
   }));
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
-    const nth = id % clients.length;
-    const { name: client = '', region = '' } = clients[nth] ?? {};
+    const i = id % clients.length;
+    const { name: client = '', region = '' } = clients[i] ?? {};
     const [f, value] = mix<DrawnOperation>(random, [
-      [43, () => ['locate', drawReport(random, nth, id + 1, stands)]],
+      [43, () => ['locate', drawReport(random, i, id + 1, stands)]],
       [33, () => ['nearby', random.pick(circles)]],
       [4, () => ['publish-map', drawMap(random, id + 1, malformedPercent)]],
       [10, () => ['ride', { trip: `t${id}`, from: region, to: region }]],
@@ -84,14 +98,14 @@ export function drawOperations(
     ]);
     return { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros), f, value };
   });
-  const final = clients.flatMap(({ name, region }, nth) => [
+  const final = clients.flatMap(({ name, region }, i) => [
     ...circles.map((value) => ({ client: name, f: 'nearby', value })),
-    { client: name, f: 'travel', value: { trip: `final-${nth + 1}`, from: region, to: otherRegion(region) } },
+    { client: name, f: 'travel', value: { trip: `final-${i + 1}`, from: region, to: otherRegion(region) } },
   ]);
   return [
     ...chaos,
-    ...final.map((operation, nth): PlannedOperation => {
-      return { id: count + nth, phase: 'final', thinkMicros: 1_000, ...operation };
+    ...final.map((operation, i): PlannedOperation => {
+      return { id: count + i, phase: 'final', thinkMicros: 1_000, ...operation };
     }),
   ];
 }
@@ -116,7 +130,7 @@ function drawPlace(random: Random): Place {
   return placeAt(random.below(SPREAD), random.below(SPREAD));
 }
 
-/** Latitude and longitude in the wrong order, which makes a latitude of −122 degrees. H3 has a cell for it. */
+/** Latitude and longitude swapped, which gives a latitude of −122 degrees. H3 still returns a cell for it. */
 function exchanged({ at: [latitude, longitude] }: Place): Place {
   return { at: [longitude, latitude], cell: latLngToCell(longitude, latitude, CELL_RESOLUTION) };
 }

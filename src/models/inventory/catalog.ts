@@ -1,6 +1,5 @@
+import { hashText, positiveSettings, type Settings } from 'capcheck/simulation';
 import { LIFE_MICROS } from './config.ts';
-import { positiveSettings, type Settings } from '../system.ts';
-import { hashText } from '../../simulation/hash.ts';
 
 /** Kinds of items: the first part of an item's name. */
 type ItemKind = 'hot' | 'shelf' | 'flash' | 'last';

@@ -1,22 +1,36 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, idempotentReplies, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { LINEARIZABLE_STOCK } from './checks/linearizable-stock.ts';
+import { NO_LOST_RESERVATION } from './checks/no-lost-reservation.ts';
+import { NO_OVERSELL } from './checks/no-oversell.ts';
+import { nothingStranded } from './checks/nothing-stranded.ts';
+import { RESERVATION_LIFE_CYCLE } from './checks/reservation-life-cycle.ts';
+import { STOCK_CONSERVATION } from './checks/stock-conservation.ts';
+import { VOCABULARY } from './operations.ts';
 
 /** The inventory's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'What is reserved and sold never exceeds the stock. A reservation is kept for its time, then its units return exactly once; a request gets one answer, however often it is asked. When in doubt, shops refuse.',
+    'Reserved and sold units never exceed the stock. A reservation is held until it expires, and its units are ' +
+    'then returned exactly once. A request gets the same answer however often it is retried. When in doubt, ' +
+    'shops refuse.',
+  ...VOCABULARY,
   guarantees: [
-    'no-oversell',
-    'stock-conservation',
-    'linearizable-stock',
-    'reservation-life-cycle',
-    'no-lost-reservation',
-    'idempotent-replies',
-    'nothing-stranded',
-    'lease-disjointness',
-    'minority-refuses',
-    'liveness',
+    NO_OVERSELL,
+    STOCK_CONSERVATION,
+    LINEARIZABLE_STOCK,
+    RESERVATION_LIFE_CYCLE,
+    NO_LOST_RESERVATION,
+    idempotentReplies({
+      f: ['reserve', 'confirm', 'cancel'],
+      key: ({ request }: { request: string }, { f }) => [f, request],
+      finalErrors: ['sold out', 'withdrawn before it came', 'no such reservation', 'its time is over'],
+    }),
+    nothingStranded({ returnMicros: 2_000_000 }),
+    LEASE_DISJOINTNESS,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    LIVENESS,
   ],
   tradeoffs: [],
   contract: {

@@ -1,18 +1,20 @@
+import { backOffMicros, Connector, type Reconnect } from 'capcheck/parts';
+import {
+  type Client,
+  type Completion,
+  type Host,
+  hasShortTimeout,
+  type PlannedOperation,
+  type Task,
+} from 'capcheck/simulation';
 import {
   CLIENT_TIMEOUT_MICROS,
   FIRST_BACK_OFF_MICROS,
-  MOST_BACK_OFF_MICROS,
+  MAX_BACK_OFF_MICROS,
   READER_TIMEOUT_MICROS,
   SHOP_TRY_MICROS,
 } from './config.ts';
-import type { CustomerRequest, ShopReply } from './messages.ts';
-import { backOffMicros } from '../parts/back-off.ts';
-import { Connector, type Reconnect } from '../parts/connections.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import { isImpatient } from '../../workloads/patience.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { CustomerRequest, InventoryMessage, ShopReply } from './messages.ts';
 
 /** Value of a reserve operation. `request` identifies it over all attempts. */
 export interface ReserveValue {
@@ -34,15 +36,15 @@ export class Customer implements Client {
   readonly #shops: ShopSession;
 
   /** @param shops all shops, starting with the client's local one */
-  constructor(host: Host, shops: readonly string[]) {
+  constructor(host: Host<InventoryMessage>, shops: readonly string[]) {
     this.#shops = new ShopSession(host, shops);
   }
 
   *perform(operation: PlannedOperation): Task<Completion> {
     const { f, value } = operation;
-    const isReaderInHaste = f === 'stock' && isImpatient(operation);
+    const isReaderInHaste = f === 'stock' && hasShortTimeout(operation);
     const timeoutMicros = isReaderInHaste ? READER_TIMEOUT_MICROS : CLIENT_TIMEOUT_MICROS;
-    const answer = yield* this.#shops.ask(questionOf(f, value), timeoutMicros, !isImpatient(operation));
+    const answer = yield* this.#shops.ask(questionOf(f, value), timeoutMicros, !hasShortTimeout(operation));
     if (answer.status === 'done')
       return {
         type: 'ok',
@@ -73,33 +75,33 @@ const CUT_OFF: Answer = { status: 'retry', why: 'the shop went down' };
 
 /** A customer's connections to the shops. Numbers requests, follows redirects to the lock's holder, and retries. */
 export class ShopSession {
-  readonly #host: Host;
+  readonly #host: Host<InventoryMessage>;
   readonly #shops: readonly string[];
   readonly #connector = new Connector();
   #shop: string;
 
   /** @param shops all shops, starting with the client's local one */
-  constructor(host: Host, shops: readonly string[]) {
+  constructor(host: Host<InventoryMessage>, shops: readonly string[]) {
     this.#host = host;
     this.#shops = shops;
     this.#shop = shops[0] ?? '';
   }
 
   /**
-   * Sends a request until its result is final or the timeout has passed. With `isPatient` false, it accepts the first
+   * Sends a request until its result is final or the timeout has passed. With `retriesUnavailable` false, it accepts the first
    * `unavailable`, unless an earlier attempt may have had an effect.
    */
-  *ask(question: CustomerRequest, timeoutMicros: number, isPatient: boolean): Task<Answer> {
+  *ask(question: CustomerRequest, timeoutMicros: number, retriesUnavailable: boolean): Task<Answer> {
     const deadline = this.#host.now() + timeoutMicros;
     let answer: Answer = { status: 'unavailable', why: 'no shop took the order' };
     for (let attempt = 0; this.#host.now() < deadline; attempt++) {
       const reply = yield* this.#try(question, Math.min(SHOP_TRY_MICROS, deadline - this.#host.now()));
       if (reply?.status === 'done' || reply?.status === 'refused') return reply;
-      this.#host.sometimes('inventory: a client asks again', true);
+      this.#host.sometimes('inventory: a client retries', true);
       if (reply?.status === 'not-leading' || reply?.status === 'reconnect') continue;
       if (reply?.status !== 'unavailable' || answer.status !== 'retry') answer = reply ?? SILENCE;
-      if (answer.status === 'unavailable' && !isPatient) return answer;
-      yield* this.#host.sleep(backOffMicros(this.#host, attempt, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+      if (answer.status === 'unavailable' && !retriesUnavailable) return answer;
+      yield* this.#host.sleep(backOffMicros(this.#host, attempt, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     }
     return answer;
   }
@@ -108,7 +110,7 @@ export class ShopSession {
   *#try(question: CustomerRequest, patienceMicros: number): Task<Reply> {
     const shop = this.#shop;
     const message = { connection: this.#connector.next(shop), ...question };
-    const reply = yield* this.#host.call<ShopReply | Reconnect>(shop, message, patienceMicros);
+    const reply = yield* this.#host.call(shop, message, patienceMicros);
     if (reply?.status === 'reconnect') return this.#connector.reconnect(shop, reply) ? CUT_OFF : reply;
     if (reply?.status === 'not-leading') this.#shop = reply.leader ?? this.#nextAfter(shop);
     else if (reply === undefined || reply.status === 'unavailable') this.#shop = this.#nextAfter(shop);

@@ -1,5 +1,4 @@
-import type { LogMechanisms } from '../parts/replicated-log/messages.ts';
-import type { LogOptions } from '../parts/replicated-log/replicated-log.ts';
+import type { LogMechanisms, LogOptions } from 'capcheck/parts';
 
 const SECOND_MICROS = 1_000_000;
 
@@ -14,7 +13,7 @@ export const CLOCK_ERROR_MICROS = 25_000;
 
 /** Duration of the leader leases for the stock and the locks. */
 const LEADER_LEASE_MICROS = 800_000;
-/** A third of the lease, which so survives a lost heartbeat. */
+/** A third of the lease, so that the lease survives a lost heartbeat. */
 const HEARTBEAT_MICROS = 270_000;
 const ELECTION_MICROS = 450_000;
 const IDLE_HEARTBEAT_MICROS: number = 30 * SECOND_MICROS;
@@ -30,12 +29,12 @@ export const STOCK_TIMEOUT_MICROS = 500_000;
 export const YIELD_TRY_MICROS = 150_000;
 export const SHOP_TRY_MICROS = 800_000;
 export const CLIENT_TIMEOUT_MICROS = 2_000_000;
-/** Timeout of impatient readers. */
+/** Timeout of readers that give up early. */
 export const READER_TIMEOUT_MICROS = 600_000;
 export const FIRST_BACK_OFF_MICROS = 20_000;
-export const MOST_BACK_OFF_MICROS = 300_000;
+export const MAX_BACK_OFF_MICROS = 300_000;
 export const EXPIRY_RETRY_MICROS = 100_000;
-/** Pause when a reservation remains although a shop has ended it, as can happen to a store without fencing. */
+/** Delay before retrying when a reservation remains although a shop has ended it, which can happen without fencing. */
 export const REMAINING_RETRY_MICROS: number = 5 * SECOND_MICROS;
 
 /** Reports for how long a server has been idle. */

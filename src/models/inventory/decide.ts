@@ -22,7 +22,7 @@ export type Decision =
   | { readonly do: 'gather' };
 
 /**
- * Knowledge about the units of an item. `sold-out`: the store had too few in all its counters, after the order came.
+ * The known supply of an item's units. `sold-out`: the store had too few in all its counters after the order arrived.
  * `believed`: assume that there are enough, regardless of the counter.
  */
 export type Supply = 'unknown' | 'sold-out' | 'believed';
@@ -37,7 +37,7 @@ export interface Rules {
  * Decides an order, given the contents of its stripe. A final refusal always depends on a durable record, so that a
  * late duplicate of the request gets the same answer.
  *
- * @param supply whether the item's other counters were asked for units
+ * @param supply whether the item's other counters were checked for units
  */
 export function decide(held: HeldStripe, order: Order, rules: Rules, supply: Supply): Decision {
   if (order.kind === 'reserve') return decideReserve(held, order, rules, supply);
@@ -121,9 +121,9 @@ function decideCancel(held: HeldStripe, row: Reservation, order: EndReservation,
   return change(giveBack(held, { ...row, status: 'cancelled', endedBy: request }, rules), answer);
 }
 
-function decideExpire(held: HeldStripe, { reservation: asked }: Expire, rules: Rules): Decision {
+function decideExpire(held: HeldStripe, { reservation: requested }: Expire, rules: Rules): Decision {
   const answer = { value: () => null };
-  const row = rules.mechanisms.isExpiryRechecked ? held.reservations.get(asked.reservation) : asked;
+  const row = rules.mechanisms.isExpiryRechecked ? held.reservations.get(requested.reservation) : requested;
   if (row === undefined || !isHolding(row)) return { do: 'answer', answer };
   const window = { before: null, after: endOf(row) };
   return change(giveBack(held, { ...row, status: 'expired' }, rules), answer, window);

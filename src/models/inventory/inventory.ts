@@ -1,25 +1,31 @@
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  type Host,
+  isDiskDamage,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/simulation';
 import { Catalog } from './catalog.ts';
 import { CLAIM } from './claim.ts';
 import { Customer } from './client.ts';
+import type { InventoryMessage } from './messages.ts';
 import { ShopServer } from './shop-server.ts';
 import { StockServer } from './stock-server.ts';
-import { INVENTORY_VARIANTS, mechanismsOf } from './variants.ts';
 import { drawInventoryOperations, drawTopology, itemsOf, PHASES, smallWorkloads } from './workload.ts';
-import type { System, SystemPlan } from '../system.ts';
-import { isDiskDamage } from '../../nemesis/faults/catalogue.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 /** Clock faults affect only the servers whose clocks matter for decisions. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
 
 /** Reservations that never oversell: counters under fenced locks, in a replicated store. */
-export const INVENTORY: System = {
+export const INVENTORY: DefinedSystem<Mechanisms> = defineSystem({
   name: 'inventory',
-  title: 'reservations that never sell more than is in stock',
+  title: 'reservations that never oversell the stock',
   claim: CLAIM,
-  variants: INVENTORY_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
   conditions: [
     { name: 'divided stock', without: 'every item has one counter', settings: { shards: 1 } },
     { name: 'several locks', without: 'one lock guards all counters', settings: { stripes: 1 } },
@@ -38,16 +44,15 @@ export const INVENTORY: System = {
   drawOperations: drawInventoryOperations,
   smallWorkloads,
   build: buildInventory,
-};
+});
 
-function buildInventory(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings, operations } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildInventory(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings, operations } = plan;
   const catalog = Catalog.of(itemsOf(operations), settings);
   const stores = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const shops = topology.servers.filter(({ votes }) => !votes).map(({ name }) => name);
   for (const { name, votes, ...place } of topology.servers)
-    simulation.addNode(name, place, 'server', (host: Host) =>
+    simulation.addNode(name, place, 'server', (host: Host<InventoryMessage>) =>
       votes
         ? new StockServer(host, stores, shops, catalog, mechanisms)
         : new ShopServer(host, stores, { catalog, mechanisms }),

@@ -1,11 +1,7 @@
+import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capcheck/parts';
+import type { Host, Request, Task } from 'capcheck/simulation';
 import { CLOCK_ERROR_MICROS, LOCK_LEASE_MICROS, logOptions, type IdleCheck } from './config.ts';
-import type { LockMessage, LockReply, RenewLocks } from './messages.ts';
-import { CORRECT_LOG } from '../parts/replicated-log/messages.ts';
-import { type LogOwner, ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
-import { boundedClock } from '../parts/true-time.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { InventoryMessage, LockMessage, LockReply, RenewLocks } from './messages.ts';
 
 export const LOCK_LOG = 'locks';
 
@@ -25,26 +21,26 @@ interface Lock {
  */
 export class LockReplica implements LogOwner {
   readonly log: ReplicatedLog;
-  readonly #host: Host;
+  readonly #host: Host<InventoryMessage>;
   readonly #locks = new Map<number, Lock>();
   readonly #until = new Map<number, number>();
   /** The candidate for each stripe whose grant is not decided yet. */
   readonly #undecided = new Map<number, string>();
   #isServing = false;
 
-  constructor(host: Host, members: readonly string[], activity: IdleCheck) {
+  constructor(host: Host<InventoryMessage>, members: readonly string[], activity: IdleCheck) {
     this.#host = host;
     const clock = boundedClock(host, CLOCK_ERROR_MICROS);
     this.log = new ReplicatedLog(host, clock, logOptions(LOCK_LOG, members, CORRECT_LOG, activity), this);
   }
 
-  receive(request: Request): void {
+  receive(request: Request<LockMessage>): void {
     const hint = this.log.leaderHint;
     const leader = hint === undefined || hint === this.#host.name ? null : hint;
-    if (!this.#isServing) return request.reply({ status: 'not-leading', leader } satisfies LockReply);
-    const message = request.message as LockMessage;
-    if (message.kind === 'renew-locks') return request.reply(this.#renew(message));
-    this.#host.spawn(message.kind, this.#change(message, request.from)).onResolved((reply) => request.reply(reply));
+    if (!this.#isServing) return request.reply({ status: 'not-leading', leader });
+    const { kind, message } = request;
+    if (kind === 'renew-locks') return request.reply(this.#renew(message));
+    this.#host.serve(request, this.#change(message, request.from));
   }
 
   apply(slot: number, command: unknown): void {
@@ -58,7 +54,7 @@ export class LockReplica implements LogOwner {
 
   elected(): void {
     this.#isServing = true;
-    this.#host.sometimes('inventory: another server leads the locks', this.log.chosenUpTo > 1);
+    this.#host.sometimes('inventory: lock leader changed', this.log.chosenUpTo > 1);
     for (const stripe of this.#locks.keys()) this.#extend(stripe);
   }
 
@@ -77,7 +73,7 @@ export class LockReplica implements LogOwner {
     const lock = this.#locks.get(stripe);
     const isBound = lock !== undefined && lock.holder !== from && this.#host.now() < (this.#until.get(stripe) ?? 0);
     if (isBound) return { status: 'held', holder: lock.holder };
-    this.#host.sometimes('inventory: a lock ran out under its holder', lock !== undefined && lock.holder !== from);
+    this.#host.sometimes('inventory: a lock expired while it was held', lock !== undefined && lock.holder !== from);
     this.#undecided.set(stripe, from);
     const isGranted = yield* this.log.propose({ type: 'grant', stripe, holder: from } satisfies LockCommand);
     this.#undecided.delete(stripe);

@@ -1,6 +1,5 @@
-import type { Connection } from '../parts/connections.ts';
-import type { NotLeading, UnderLease } from '../parts/leader-session.ts';
-import type { Message } from '../../simulation/request.ts';
+import type { Connection, LogMessage, NotLeading, Reconnect, UnderLease } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
 
 /**
  * State of a reservation. `closing`: it can no longer be confirmed, but has not certainly expired yet. `refused`: it
@@ -32,36 +31,32 @@ export function endOf({ madeAt, lifeMicros }: Reservation): number {
 }
 
 /** Client → shop: reserves units of an item, under an idempotent request id. */
-export interface Reserve extends Message {
-  readonly kind: 'reserve';
+export interface Reserve extends Message<'reserve', ShopReply | Reconnect> {
   readonly request: string;
   readonly item: string;
   readonly units: number;
 }
 
 /** Client → shop: sells the reserved units, or returns them. */
-export interface EndReservation extends Message {
-  readonly kind: 'confirm' | 'cancel';
+export interface EndReservation extends Message<'confirm' | 'cancel', ShopReply | Reconnect> {
   readonly request: string;
   readonly reservation: string;
   readonly item: string;
 }
 
 /** Client → shop: requests the numbers of available, reserved and sold units of an item. */
-export interface AskStock extends Message {
-  readonly kind: 'stock';
+export interface GetStock extends Message<'stock', ShopReply | Reconnect> {
   readonly item: string;
 }
 
 /** Store → shop: a reservation has expired, and its units must be returned. */
-export interface Expire extends Message {
-  readonly kind: 'expire';
+export interface Expire extends Message<'expire', ShopReply> {
   /** Its state in the store at the expiry. */
   readonly reservation: Reservation;
 }
 
 /** Requests of customers. */
-export type CustomerRequest = Reserve | EndReservation | AskStock;
+export type CustomerRequest = Reserve | EndReservation | GetStock;
 
 export type Order = Reserve | EndReservation | Expire;
 
@@ -77,24 +72,20 @@ export type ShopReply =
   | NotLeading;
 
 /** Shop → shop: requests the release of a lock. */
-export interface YieldStripe extends Message {
-  readonly kind: 'yield-stripe';
+export interface YieldStripe extends Message<'yield-stripe', boolean> {
   readonly stripe: number;
 }
 
 /** Shop → lock service. */
-interface AcquireLock extends Message {
-  readonly kind: 'acquire-lock';
+interface AcquireLock extends Message<'acquire-lock', LockReply> {
   readonly stripe: number;
 }
 
-export interface RenewLocks extends Message {
-  readonly kind: 'renew-locks';
+export interface RenewLocks extends Message<'renew-locks', LockReply> {
   readonly locks: readonly (readonly [stripe: number, token: number])[];
 }
 
-interface ReleaseLock extends Message {
-  readonly kind: 'release-lock';
+interface ReleaseLock extends Message<'release-lock', LockReply> {
   readonly stripe: number;
   readonly token: number;
 }
@@ -109,8 +100,7 @@ export type LockReply =
   | NotLeading;
 
 /** Shop → store: reads a stripe, and fences off all older tokens. */
-interface OpenStripe extends Message {
-  readonly kind: 'open-stripe';
+interface OpenStripe extends Message<'open-stripe', StoreReply> {
   readonly stripe: number;
   readonly token: number;
 }
@@ -126,8 +116,7 @@ export interface StripeChange {
 }
 
 /** Shop → store: changes several stripes atomically. */
-export interface ChangeStripes extends Message {
-  readonly kind: 'change-stripes';
+export interface ChangeStripes extends Message<'change-stripes', StoreReply> {
   readonly changes: readonly StripeChange[];
   /** Latest time for the change: the store's clock must certainly show less. Null for no limit. */
   readonly before: number | null;
@@ -136,8 +125,7 @@ export interface ChangeStripes extends Message {
 }
 
 /** Shop → store: requests the stock of an item. */
-interface ReadItem extends Message {
-  readonly kind: 'read-item';
+interface ReadItem extends Message<'read-item', StoreReply> {
   readonly item: string;
 }
 
@@ -174,3 +162,5 @@ export type ShopMessage = (CustomerRequest & { readonly connection: Connection }
 export type LockMessage = AcquireLock | RenewLocks | ReleaseLock;
 
 export type StoreMessage = OpenStripe | ChangeStripes | ReadItem;
+
+export type InventoryMessage = ShopMessage | LockMessage | StoreMessage | LogMessage;

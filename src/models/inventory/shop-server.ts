@@ -1,45 +1,38 @@
+import { Connections } from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { type Catalog, counterOf } from './catalog.ts';
 import { YIELD_TRY_MICROS } from './config.ts';
-import type { AskStock, Order, Reserve, ShopMessage, ShopReply, YieldStripe } from './messages.ts';
+import type { GetStock, InventoryMessage, Order, Reserve, ShopMessage, ShopReply, YieldStripe } from './messages.ts';
 import { type Answer, decide, type Decision, type Rules, type Supply } from './decide.ts';
 import { ANY_TIME, HeldStripe, NO_CHANGE, Stripes } from './stripes.ts';
-import { Connections } from '../parts/connections.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const WHY = 'the store or the locks did not answer';
 const UNSURE: ShopReply = { status: 'retry', why: WHY };
 /** The reply if no change was requested from the store. */
 const UNAVAILABLE: ShopReply = { status: 'unavailable', why: WHY };
-/** How often a shop gathers units for one order while the store says that there are enough. */
+/** Maximum number of times that a shop gathers units for one order while the store reports enough. */
 const GATHERINGS = 3;
 
 /** A shop: accepts orders, holds locks on stripes, and changes them in the store. It has no durable state. */
 export class ShopServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<InventoryMessage>;
   readonly #rules: Rules;
   readonly #connections: Connections;
   readonly #stripes: Stripes;
 
-  constructor(host: Host, stores: readonly string[], rules: Rules) {
+  constructor(host: Host<InventoryMessage>, stores: readonly string[], rules: Rules) {
     this.#host = host;
     this.#rules = rules;
     this.#connections = new Connections(host, 'inventory');
     this.#stripes = new Stripes(host, stores, rules.catalog.stripes, rules.mechanisms.failsOpen);
   }
 
-  receive(request: Request): void {
-    const message = request.message as ShopMessage;
-    if (message.kind === 'yield-stripe') return this.#answer(request, this.#yield(message));
-    if (message.kind !== 'expire' && !this.#connections.admit(request, message.connection)) return;
-    if (message.kind === 'stock') return this.#answer(request, this.#read(message));
-    this.#answer(request, this.#serve(message));
-  }
-
-  #answer(request: Request, task: Task<unknown>): void {
-    this.#host.spawn(request.message.kind, task).onResolved((reply) => request.reply(reply));
+  receive(request: Request<ShopMessage>): void {
+    const { kind, message } = request;
+    if (kind === 'yield-stripe') return this.#host.serve(request, this.#yield(message));
+    if (kind !== 'expire' && !this.#connections.admit(request, message.connection)) return;
+    if (kind === 'stock') return this.#host.serve(request, this.#read(message));
+    this.#host.serve(request, this.#serve(message));
   }
 
   *#yield({ stripe }: YieldStripe): Task<boolean> {
@@ -49,7 +42,7 @@ export class ShopServer implements Program {
     return true;
   }
 
-  *#read({ item }: AskStock): Task<ShopReply> {
+  *#read({ item }: GetStock): Task<ShopReply> {
     const reply = yield* this.#stripes.askStore({ kind: 'read-item', item });
     if (reply?.status !== 'reading') return UNAVAILABLE;
     return { status: 'done', value: reply.reading, underLease: reply.underLease };
@@ -63,11 +56,11 @@ export class ShopServer implements Program {
   }
 
   /**
-   * Only the store can tell that an item is sold out: other orders take gathered units away, and this shop's copy of a
-   * counter is stale if it has lost that lock.
+   * Only the store can determine that an item is sold out: other orders take gathered units away, and this shop's copy
+   * of a counter is stale if it has lost that lock.
    */
   *#gatherAndReserve(order: Reserve): Task<ShopReply> {
-    for (let nth = 0; nth < GATHERINGS; nth++) {
+    for (let i = 0; i < GATHERINGS; i++) {
       if (!(yield* gather(this.#host, this.#stripes, this.#rules.catalog, order))) break;
       const reply = yield* this.#attempt(order, 'unknown');
       if (reply !== undefined) return reply;
@@ -105,7 +98,7 @@ export class ShopServer implements Program {
     if (decision.do === 'gather') return undefined;
     if (decision.do === 'change') return yield* this.#change(held, order, decision);
     const isRepeated = order.kind !== 'expire' && 'value' in decision.answer;
-    this.#host.sometimes('inventory: a request is answered again', isRepeated);
+    this.#host.sometimes('inventory: a repeated request gets its stored answer', isRepeated);
     // An answer without a change also needs a token that the store still accepts.
     const reply = yield* this.#stripes.change([[held, NO_CHANGE]], ANY_TIME);
     return reply?.status === 'changed' ? replyOf(decision.answer, 0) : UNSURE;
@@ -115,7 +108,7 @@ export class ShopServer implements Program {
     const { draft, window, answer } = decision;
     const reply = yield* this.#stripes.change([[held, draft]], window);
     const isWithdrawn = order.kind !== 'reserve' && draft.reservations.some(({ status }) => status === 'refused');
-    this.#host.sometimes('inventory: a reservation is withdrawn before it comes', isWithdrawn);
+    this.#host.sometimes('inventory: a reservation is cancelled before it arrives', isWithdrawn);
     if (reply?.status === 'too-late') return yield* this.#close(held, order);
     return reply?.status === 'changed' ? replyOf(answer, reply.at) : UNSURE;
   }
@@ -124,7 +117,7 @@ export class ShopServer implements Program {
   *#close(held: HeldStripe, order: Order): Task<ShopReply> {
     const row = order.kind === 'confirm' ? held.reservations.get(order.reservation) : undefined;
     if (row === undefined) return UNSURE;
-    this.#host.reachable('inventory: a reservation is closed before its time is surely over');
+    this.#host.reachable('inventory: a reservation is closed while its expiry is uncertain');
     const draft = { free: [], reservations: [{ ...row, status: 'closing' as const }] };
     const reply = yield* this.#stripes.change([[held, draft]], ANY_TIME);
     return reply?.status === 'changed' ? { status: 'refused', why: 'its time is over' } : UNSURE;
@@ -150,7 +143,12 @@ function replyOf(answer: Answer, at: number): ShopReply {
  * Moves free units to the counter of a request that has too few, in one change under both locks, so that no unit is
  * lost or counted twice. Returns true once the counter has enough or the others are empty; false if that is unknown.
  */
-function* gather(host: Host, stripes: Stripes, catalog: Catalog, { item, request, units }: Reserve): Task<boolean> {
+function* gather(
+  host: Host<InventoryMessage>,
+  stripes: Stripes,
+  catalog: Catalog,
+  { item, request, units }: Reserve,
+): Task<boolean> {
   const shard = catalog.shardOf(item, request);
   for (const other of catalog.shardsOf(item)) {
     if (other === shard) continue;
@@ -172,7 +170,7 @@ type Counter = readonly [held: HeldStripe, counter: string];
 
 /** Moves half of the other counter's units, or more if the request needs them. */
 function* move(
-  host: Host,
+  host: Host<InventoryMessage>,
   stripes: Stripes,
   [from, source]: Counter,
   [to, target]: Counter,
@@ -198,12 +196,12 @@ function* move(
 }
 
 /** Acquires a stripe's lock. If another shop holds it, asks that shop to release it. */
-function* holdAnyway(host: Host, stripes: Stripes, stripe: number): Task<HeldStripe | undefined> {
+function* holdAnyway(host: Host<InventoryMessage>, stripes: Stripes, stripe: number): Task<HeldStripe | undefined> {
   const first = yield* stripes.hold(stripe);
   if (first === undefined || first instanceof HeldStripe) return first;
   const message: YieldStripe = { kind: 'yield-stripe', stripe };
-  const isYielded = yield* host.call<boolean>(first.holder, message, YIELD_TRY_MICROS);
-  host.sometimes('inventory: a shop gives up a lock for another', isYielded === true);
+  const isYielded = yield* host.call(first.holder, message, YIELD_TRY_MICROS);
+  host.sometimes('inventory: a shop releases one lock to take another', isYielded === true);
   if (isYielded !== true) return undefined;
   const second = yield* stripes.hold(stripe);
   return second instanceof HeldStripe ? second : undefined;

@@ -1,3 +1,5 @@
+import { boundedClock, type IntervalClock, LeaderSession, type LogOwner, ReplicatedLog } from 'capcheck/parts';
+import { Condition, type Host, type Request, type Task } from 'capcheck/simulation';
 import type { Catalog } from './catalog.ts';
 import {
   CLOCK_ERROR_MICROS,
@@ -12,21 +14,14 @@ import {
   type ChangeStripes,
   endOf,
   type Expire,
+  type InventoryMessage,
   type Reservation,
-  type ShopReply,
   type StoreMessage,
   type StoreReply,
   type StripeChange,
 } from './messages.ts';
 import { type StockCommand, StockTable } from './stock-table.ts';
 import type { Mechanisms } from './variants.ts';
-import { LeaderSession, type NotLeading } from '../parts/leader-session.ts';
-import { type LogOwner, ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
-import { boundedClock, type IntervalClock } from '../parts/true-time.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const STOCK_LOG = 'stock';
 
@@ -34,7 +29,7 @@ const STOCK_LOG = 'stock';
 export class StockReplica implements LogOwner {
   readonly log: ReplicatedLog;
   readonly table: StockTable;
-  readonly #host: Host;
+  readonly #host: Host<InventoryMessage>;
   readonly #clock: IntervalClock;
   readonly #expirer: Expirer;
   /** Outcomes of commands that this server proposed. */
@@ -43,7 +38,7 @@ export class StockReplica implements LogOwner {
   #questions = 0;
 
   constructor(
-    host: Host,
+    host: Host<InventoryMessage>,
     members: readonly string[],
     shops: readonly string[],
     catalog: Catalog,
@@ -58,21 +53,21 @@ export class StockReplica implements LogOwner {
     this.#expirer = new Expirer(host, this.#clock, this.table, shops);
   }
 
-  receive(request: Request): void {
+  receive(request: Request<StoreMessage>): void {
     if (!this.#isServing) {
       const hint = this.log.leaderHint;
       const leader = hint === undefined || hint === this.#host.name ? null : hint;
-      return request.reply({ status: 'not-leading', leader } satisfies NotLeading);
+      return request.reply({ status: 'not-leading', leader });
     }
-    const message = request.message as StoreMessage;
-    this.#host.spawn(message.kind, this.#serve(message)).onResolved((reply) => request.reply(reply));
+    const { message } = request;
+    this.#host.serve(request, this.#serve(message));
   }
 
   apply(_slot: number, command: unknown): void {
     if (command === null) return;
     const decided = command as StockCommand;
     const isDone = this.table.apply(decided);
-    this.#host.sometimes('inventory: the store refuses an older token', !isDone);
+    this.#host.sometimes('inventory: the store rejects a stale token', !isDone);
     if (this.#outcomes.has(decided.id)) this.#outcomes.set(decided.id, isDone);
     if (!isDone || decided.type !== 'change') return;
     this.#expirer.changed();
@@ -81,7 +76,7 @@ export class StockReplica implements LogOwner {
 
   elected(): void {
     this.#isServing = true;
-    this.#host.sometimes('inventory: another server leads the stock', this.log.chosenUpTo > 1);
+    this.#host.sometimes('inventory: stock leader changed', this.log.chosenUpTo > 1);
     const { leadership } = this.log;
     this.#expirer.begin(() => this.log.leadership === leadership);
   }
@@ -141,7 +136,7 @@ export class StockReplica implements LogOwner {
   #state(reservations: readonly Reservation[]): void {
     for (const { reservation, item, units, status } of reservations)
       if (status === 'expired') {
-        this.#host.reachable('inventory: the time of a reservation ends');
+        this.#host.reachable('inventory: a reservation expires');
         this.#host.observe('expired', { reservation, item, units });
       }
   }
@@ -158,7 +153,7 @@ function stamp(change: StripeChange, madeAt: number): StripeChange {
  * which ends them.
  */
 class Expirer {
-  readonly #host: Host;
+  readonly #host: Host<InventoryMessage>;
   readonly #clock: IntervalClock;
   readonly #table: StockTable;
   readonly #shops: readonly string[];
@@ -167,7 +162,7 @@ class Expirer {
   /** End of the current wait. */
   #waitsUntil = Infinity;
 
-  constructor(host: Host, clock: IntervalClock, table: StockTable, shops: readonly string[]) {
+  constructor(host: Host<InventoryMessage>, clock: IntervalClock, table: StockTable, shops: readonly string[]) {
     this.#host = host;
     this.#clock = clock;
     this.#table = table;
@@ -217,7 +212,7 @@ class Expirer {
   *#have(reservation: Reservation): Task<void> {
     const message: Expire = { kind: 'expire', reservation };
     const session = new LeaderSession(this.#host, this.#shops);
-    const reply = yield* session.ask<ShopReply>(message, STOCK_TRY_MICROS, SHOP_TRY_MICROS);
+    const reply = yield* session.ask(message, STOCK_TRY_MICROS, SHOP_TRY_MICROS);
     if (reply?.status !== 'done') yield* this.#host.sleep(EXPIRY_RETRY_MICROS);
     else if (this.#table.holding.has(reservation.reservation)) yield* this.#host.sleep(REMAINING_RETRY_MICROS);
   }

@@ -1,26 +1,24 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { LogMessage } from '../parts/replicated-log/messages.ts';
+import type { LogMessage } from 'capcheck/parts';
+import type { Host, Program, Request } from 'capcheck/simulation';
 import type { Catalog } from './catalog.ts';
 import { CLOCK_ERROR_MICROS } from './config.ts';
 import { LockReplica, LOCK_LOG } from './lock-replica.ts';
 import type { Mechanisms } from './variants.ts';
-import type { LockMessage, StoreMessage } from './messages.ts';
+import type { InventoryMessage, LockMessage, StoreMessage } from './messages.ts';
 import { StockReplica } from './stock-replica.ts';
 
 /**
  * A server of the store, with a replica of the stock and one of the lock service. The two may have different leaders.
  */
 export class StockServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<InventoryMessage>;
   readonly #catalog: Catalog;
   readonly #stock: StockReplica;
   readonly #locks: LockReplica;
-  #askedAt: number;
+  #lastRequestAt: number;
 
   constructor(
-    host: Host,
+    host: Host<InventoryMessage>,
     members: readonly string[],
     shops: readonly string[],
     catalog: Catalog,
@@ -28,8 +26,8 @@ export class StockServer implements Program {
   ) {
     this.#host = host;
     this.#catalog = catalog;
-    this.#askedAt = host.now();
-    const activity = { idleMicros: () => this.#host.now() - this.#askedAt };
+    this.#lastRequestAt = host.now();
+    const activity = { idleMicros: () => this.#host.now() - this.#lastRequestAt };
     this.#stock = new StockReplica(host, members, shops, catalog, mechanisms, activity);
     this.#locks = new LockReplica(host, members, activity);
   }
@@ -40,13 +38,12 @@ export class StockServer implements Program {
     this.#locks.log.start();
   }
 
-  receive(request: Request): void {
-    const message = request.message as LogMessage | StoreMessage | LockMessage;
-    if ('group' in message) return (message.group === LOCK_LOG ? this.#locks : this.#stock).log.receive(request);
-    this.#asked();
-    const isForStore =
-      message.kind === 'open-stripe' || message.kind === 'change-stripes' || message.kind === 'read-item';
-    (isForStore ? this.#stock : this.#locks).receive(request);
+  receive(request: Request<LogMessage | StoreMessage | LockMessage>): void {
+    if (isForLog(request)) return (request.message.group === LOCK_LOG ? this.#locks : this.#stock).log.receive(request);
+    this.#noteRequest();
+    const { kind } = request;
+    if (kind === 'open-stripe' || kind === 'change-stripes' || kind === 'read-item') this.#stock.receive(request);
+    else this.#locks.receive(request);
   }
 
   isPrimary(): boolean {
@@ -63,9 +60,13 @@ export class StockServer implements Program {
     this.#host.observe('catalog', { stock: Object.fromEntries(stock), clockErrorMicros: CLOCK_ERROR_MICROS });
   }
 
-  #asked(): void {
-    this.#askedAt = this.#host.now();
+  #noteRequest(): void {
+    this.#lastRequestAt = this.#host.now();
     this.#stock.log.wanted.notify();
     this.#locks.log.wanted.notify();
   }
+}
+
+function isForLog(request: Request): request is Request<LogMessage> {
+  return 'group' in request.message;
 }

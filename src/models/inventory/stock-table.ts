@@ -98,7 +98,7 @@ export class StockTable {
 
   #stripeAt(stripe: number): Stripe {
     const state = this.#stripes[stripe];
-    if (state === undefined) throw new RangeError(`there is no stripe ${stripe}`);
+    if (state === undefined) throw new RangeError(`unknown stripe ${stripe}`);
     return state;
   }
 }

@@ -1,6 +1,9 @@
+import { LeaderSession, Mutex } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import { LOCK_IDLE_MICROS, LOCK_RENEWAL_MICROS, STOCK_TIMEOUT_MICROS, STOCK_TRY_MICROS } from './config.ts';
 import type {
   ChangeStripes,
+  InventoryMessage,
   LockMessage,
   LockReply,
   Reservation,
@@ -9,10 +12,6 @@ import type {
   StripeChange,
   StripeContents,
 } from './messages.ts';
-import { LeaderSession } from '../parts/leader-session.ts';
-import { Mutex } from '../parts/mutex.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A change to a stripe, without its fencing token. */
 export type Draft = Pick<StripeChange, 'free' | 'reservations'>;
@@ -62,9 +61,9 @@ type Served<R> = Exclude<R, { readonly status: 'not-leading' }>;
  * starts no change, so that it can refuse orders definitely.
  */
 export class Stripes {
-  readonly #host: Host;
-  readonly #locks: LeaderSession;
-  readonly #store: LeaderSession;
+  readonly #host: Host<InventoryMessage>;
+  readonly #locks: LeaderSession<LockMessage>;
+  readonly #store: LeaderSession<StoreMessage>;
   readonly #held = new Map<number, HeldStripe>();
   readonly #mutexes: readonly Mutex[];
   readonly #failsOpen: boolean;
@@ -74,7 +73,7 @@ export class Stripes {
   /** Whether the lock service left the last request unanswered. */
   #isInDoubt = false;
 
-  constructor(host: Host, servers: readonly string[], count: number, failsOpen: boolean) {
+  constructor(host: Host<InventoryMessage>, servers: readonly string[], count: number, failsOpen: boolean) {
     this.#host = host;
     this.#failsOpen = failsOpen;
     this.#locks = new LeaderSession(host, servers);
@@ -135,8 +134,8 @@ export class Stripes {
       else if (reply?.status !== 'too-early' && reply?.status !== 'too-late') this.#forget(held);
     }
     const isUnknown = reply === undefined || reply.status === 'unknown';
-    this.#host.sometimes('inventory: a change came under an old token', reply?.status === 'fenced');
-    this.#host.sometimes('inventory: a shop does not know what came of a change', isUnknown);
+    this.#host.sometimes('inventory: a change carried a stale token', reply?.status === 'fenced');
+    this.#host.sometimes('inventory: a change has an unknown outcome', isUnknown);
     return reply;
   }
 
@@ -149,13 +148,13 @@ export class Stripes {
   }
 
   askStore(message: StoreMessage): Task<Served<StoreReply> | undefined> {
-    return this.#store.ask<StoreReply>(message, STOCK_TRY_MICROS, STOCK_TIMEOUT_MICROS);
+    return this.#store.ask(message, STOCK_TRY_MICROS, STOCK_TIMEOUT_MICROS);
   }
 
   /** Sends a request to the lock service, with a shorter timeout while it does not answer. */
   *#ask(message: LockMessage): Task<Served<LockReply> | undefined> {
     const patienceMicros = this.#isInDoubt ? STOCK_TRY_MICROS : STOCK_TIMEOUT_MICROS;
-    const reply = yield* this.#locks.ask<LockReply>(message, STOCK_TRY_MICROS, patienceMicros);
+    const reply = yield* this.#locks.ask(message, STOCK_TRY_MICROS, patienceMicros);
     this.#isInDoubt = reply === undefined;
     return reply;
   }
@@ -189,12 +188,12 @@ export class Stripes {
         yield* this.release(stripe);
         this.unlock([stripe]);
       }
-      const asked = [...this.#held.values()];
-      if (asked.length === 0) continue;
-      const locks = asked.map(({ stripe, token }) => [stripe, token] as const);
+      const renewing = [...this.#held.values()];
+      if (renewing.length === 0) continue;
+      const locks = renewing.map(({ stripe, token }) => [stripe, token] as const);
       const reply = yield* this.#ask({ kind: 'renew-locks', locks });
       if (reply?.status !== 'renewed') continue;
-      for (const held of asked) if (!reply.stripes.includes(held.stripe)) this.#forget(held);
+      for (const held of renewing) if (!reply.stripes.includes(held.stripe)) this.#forget(held);
     }
     this.#isRenewing = false;
   }

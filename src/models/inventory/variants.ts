@@ -1,8 +1,8 @@
-import { CORRECT_LOG, type LogMechanisms } from '../parts/replicated-log/messages.ts';
-import type { Variant } from '../system.ts';
+import { CORRECT_LOG, type LogMechanisms } from 'capcheck/parts';
+import type { VariantDefinition } from 'capcheck/simulation';
 import { CLOCK_ERROR_MICROS } from './config.ts';
 
-/** The mechanisms that prevent overselling. Each variant replaces one by a wrong version. */
+/** The mechanisms that prevent overselling. Each variant breaks one. */
 export interface Mechanisms {
   /** Whether the answer "sold out" is stored with its request. */
   readonly isRefusalRecorded: boolean;
@@ -14,7 +14,7 @@ export interface Mechanisms {
   readonly isFenced: boolean;
   /** Whether a reservation can be confirmed only while it has certainly not expired. */
   readonly isConfirmTimed: boolean;
-  /** Bound on the error of the store's clocks that it reckons with when a reservation ends. */
+  /** The clock error bound that the store assumes when a reservation expires. */
   readonly clockErrorMicros: number;
   /** Whether expiry checks again that a reservation is still held. */
   readonly isExpiryRechecked: boolean;
@@ -36,30 +36,26 @@ export const CORRECT: Mechanisms = {
   failsOpen: false,
 };
 
-interface InventoryVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
-const VARIANTS: readonly InventoryVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'check-then-reserve',
-    mistake: 'A shop reads how many units are free, and reserves some later without checking again.',
-    anomaly: 'oversell: two customers are given the last units',
+    bug: 'A shop reads the number of free units and later reserves some without checking again.',
+    anomaly: 'oversell: two customers get the last units',
     guarantee: 'no-oversell',
     preset: 'none',
     mechanisms: { isCheckedUnderLock: false },
   },
   {
     name: 'no-fencing',
-    mistake: 'The store accepts changes from a shop that has lost its lock without noticing (no fencing token).',
-    anomaly: 'oversell: a shop that was paused for longer than its lease gives out units that others have given out',
+    bug: 'The store accepts changes from a shop that has lost its lock without noticing (no fencing token).',
+    anomaly: 'oversell: a shop that was paused for longer than its lease sells units that other shops have sold',
     guarantee: 'no-oversell',
     preset: 'doctor',
     mechanisms: { isFenced: false },
   },
   {
     name: 'expiry-and-confirm-both-win',
-    mistake: 'A reservation that is about to expire can be confirmed, and its units are returned all the same.',
+    bug: 'A reservation that is about to expire can be confirmed and still have its units returned.',
     anomaly: 'two ends: units are sold and returned',
     guarantee: 'reservation-life-cycle',
     preset: 'latency-monkey',
@@ -67,23 +63,23 @@ const VARIANTS: readonly InventoryVariant[] = [
   },
   {
     name: 'trusts-its-clock',
-    mistake: 'The store takes its clock for exact when it decides whether a reservation has expired.',
-    anomaly: 'early expiry: units are given to others before the time is over',
+    bug: 'The store treats its clock as exact when it decides whether a reservation has expired.',
+    anomaly: 'early expiry: units go to other customers before the reservation expires',
     guarantee: 'reservation-life-cycle',
     preset: 'everything',
     mechanisms: { clockErrorMicros: 0 },
   },
   {
     name: 'acknowledged-before-fsync',
-    mistake: 'A server acknowledges an entry of the log before the entry is on its disk.',
-    anomaly: 'lost reservation: what was acknowledged is gone after a power loss',
+    bug: 'A server acknowledges a log entry before the entry is on disk.',
+    anomaly: 'lost reservation: an acknowledged reservation is gone after a power loss',
     guarantee: 'no-lost-reservation',
     preset: 'power-flicker',
     mechanisms: { log: { ...CORRECT_LOG, isAcceptSynced: false } },
   },
   {
     name: 'cancel-not-idempotent',
-    mistake: 'A cancellation that is repeated returns the units once more.',
+    bug: 'A repeated cancellation returns the units again.',
     anomaly: 'units invented',
     guarantee: 'stock-conservation',
     preset: 'none',
@@ -91,7 +87,7 @@ const VARIANTS: readonly InventoryVariant[] = [
   },
   {
     name: 'fails-open',
-    mistake: 'A shop that cannot reach the store answers by the last stock that it knew.',
+    bug: 'A shop that cannot reach the store answers from the last stock level that it saw.',
     anomaly: 'answered in minority',
     guarantee: 'minority-refuses',
     preset: 'flapping',
@@ -99,17 +95,10 @@ const VARIANTS: readonly InventoryVariant[] = [
   },
   {
     name: 'refusal-not-recorded',
-    mistake: 'A shop answers "sold out" without storing that answer.',
-    anomaly: 'a refused request succeeds when it comes again',
+    bug: 'A shop answers "sold out" without storing that answer.',
+    anomaly: 'a rejected request succeeds when it is retried',
     guarantee: 'idempotent-replies',
     preset: 'none',
     mechanisms: { isRefusalRecorded: false },
   },
 ];
-
-export const INVENTORY_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

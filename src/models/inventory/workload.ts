@@ -1,21 +1,27 @@
+import { everySmallWorld } from 'capcheck/parts';
+import {
+  buildTopology,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type Random,
+  serverRow,
+  type Settings,
+  type SmallWorkload,
+  type TimeWindow,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { Catalog } from './catalog.ts';
 import type { EndValue, ReserveValue } from './client.ts';
 import { LIFE_MICROS } from './config.ts';
-import { everySmallWorld } from '../parts/small-scope.ts';
-import type { Settings, SmallWorkload } from '../system.ts';
-import type { TimeWindow } from '../../simulation/deviations.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 const ZONES = 3;
 const CLIENTS = 6;
 
 /** Three zones with a stock server and a shop server each, in one region or in three. */
 export function drawTopology(random: Random): Topology {
-  const homes = Array.from({ length: CLIENTS }, (_, nth) => nth % ZONES);
+  const homes = Array.from({ length: CLIENTS }, (_, i) => i % ZONES);
   return makeTopology(ZONES, random.percent(25), homes);
 }
 
@@ -24,17 +30,8 @@ export function drawTopology(random: Random): Topology {
  * shop with that number, from 0.
  */
 function makeTopology(zones: number, isSpread: boolean, homes: readonly number[]): Topology {
-  const placeIn = (nth: number): Omit<PlannedServer, 'name' | 'votes'> => ({
-    rack: `zone-${nth + 1}-rack`,
-    zone: `zone-${nth + 1}`,
-    region: isSpread ? `region-${nth + 1}` : 'region-1',
-  });
-  const row = (name: string, votes: boolean): PlannedServer[] =>
-    Array.from({ length: zones }, (_, nth) => ({ name: `${name}-${nth + 1}`, votes, ...placeIn(nth) }));
-  const clients = homes.map((home, nth): PlannedClient => {
-    return { name: `c${nth + 1}`, home: `shop-${home + 1}`, ...placeIn(home) };
-  });
-  return { servers: [...row('stock', true), ...row('shop', false)], clients };
+  const shops = serverRow('shop-', zones, { votes: false, isSpread });
+  return buildTopology([...serverRow('stock-', zones, { isSpread }), ...shops], { homes: homes.map((i) => shops[i]!) });
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -55,12 +52,12 @@ export const PHASES: Phases = phasesOf({
 /** Number of operations after which new items replace the old ones. */
 const SEASON = 200;
 
-/** Repeated requests and ended reservations are chosen from this number of latest ones. */
+/** Number of recent requests from which retries, confirmations and cancellations are chosen. */
 const RECENT = 6;
 
-/** Most ends of reservations skip this number of latest ones, which may not exist yet. */
+/** Most confirmations and cancellations skip this many of the latest reservations, which may not exist yet. */
 const PENDING = 6;
-const UNITS_AT_MOST = 3;
+const MAX_UNITS = 3;
 
 /** Maximum distance between a last-moment confirmation and the expiry. */
 const LAST_MOMENT_MICROS = 70_000;
@@ -145,7 +142,7 @@ function drawReserve({ random, catalog, reserved }: Drawing, id: number): Reserv
     return kind < 15 ? again : { ...again, units: again.units + 1 };
   }
   const item = drawItem(random, id);
-  const units = random.between(1, UNITS_AT_MOST);
+  const units = random.between(1, MAX_UNITS);
   const value: ReserveValue = { request: `r${id}`, item, units, lifeMicros: catalog.lifeOf(item) };
   reserved.push(value);
   return value;
@@ -206,7 +203,7 @@ function drawFinal(
   for (const client of [3, 4, 5]) plan(client, 0, 'stock', { item });
   plan(0, 10_000, 'confirm', end('bought'));
   plan(1, 10_000, 'cancel', end('regretted'));
-  items.forEach((name, nth) => plan(3 + (nth % 3), nth < 3 ? ALL_OVER_MICROS : 1_000, 'stock', { item: name }));
+  items.forEach((name, i) => plan(3 + (i % 3), i < 3 ? ALL_OVER_MICROS : 1_000, 'stock', { item: name }));
   plan(2, ALL_OVER_MICROS, 'stock', { item });
   plan(2, 1_000, 'reserve', reserve('again', 6));
   return operations;

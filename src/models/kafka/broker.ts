@@ -1,24 +1,20 @@
+import { Connections } from 'capcheck/parts';
+import type { Host, Program, Request, Responder, Task } from 'capcheck/simulation';
 import { type Config, OFFSETS, TRANSACTIONS } from './config.ts';
 import { Controller, ProducerIds } from './controller.ts';
 import { CommittedOffsets, GroupCoordinator } from './group-coordinator.ts';
-import { produce, read, replicate, retain } from './leadership.ts';
 import type { BrokerHeartbeat, ChangeMetadata, KafkaMessage, LogExtentReply } from './messages.ts';
 import { Metadata, type MetadataCommand, type MetadataImage } from './metadata.ts';
-import { type BrokerContext, Replica } from './replica.ts';
+import { Replica } from './replica.ts';
 import { TransactionCoordinator, writeMarker } from './transaction-coordinator.ts';
-import type { Mechanisms } from './variants.ts';
-import { Connections } from '../parts/connections.ts';
-import type { LogMessage } from '../parts/replicated-log/messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { BrokerContext, Mechanisms } from './mechanisms.ts';
+import { produce, read, replicate, retain } from './leader-requests.ts';
 
 /**
  * A server: a broker with a replica of every partition, and a member of the controller quorum (KRaft's combined mode).
  */
 export class Broker implements Program {
-  readonly #host: Host;
+  readonly #host: Host<KafkaMessage>;
   readonly #config: Config;
   readonly #context: BrokerContext;
   readonly #controller: Controller;
@@ -31,7 +27,13 @@ export class Broker implements Program {
   /** The last controller that answered a heartbeat, and the time of the answer by its clock. */
   #heard: { readonly controller: string; readonly atMicros: number } = { controller: '', atMicros: 0 };
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, members: readonly string[], image: MetadataImage) {
+  constructor(
+    host: Host<KafkaMessage>,
+    config: Config,
+    mechanisms: Mechanisms,
+    members: readonly string[],
+    image: MetadataImage,
+  ) {
     this.#host = host;
     this.#config = config;
     const metadata = new Metadata(image, config.minInsyncReplicas, mechanisms.electLeader);
@@ -70,10 +72,10 @@ export class Broker implements Program {
     return this.#controller.transferLeadership(choice);
   }
 
-  receive(request: Request): void {
-    const message = request.message as KafkaMessage | LogMessage;
-    if ('connection' in message && !this.#connections.admit(request, message.connection)) return;
-    switch (message.kind) {
+  receive(request: Request<KafkaMessage>): void {
+    const { kind, message } = request;
+    if (isOnConnection(request) && !this.#connections.admit(request, request.message.connection)) return;
+    switch (kind) {
       case 'produce':
         return this.#answer(request, produce(this.#context, this.#replicaOf(message.partition), message));
       case 'read-records':
@@ -135,7 +137,7 @@ export class Broker implements Program {
 
   #replicaOf(partition: string): Replica {
     const replica = this.#replicas.get(partition);
-    if (replica === undefined) throw new RangeError(`there is no partition ${partition}`);
+    if (replica === undefined) throw new RangeError(`unknown partition ${partition}`);
     return replica;
   }
 
@@ -181,7 +183,13 @@ export class Broker implements Program {
     }
   }
 
-  #answer(request: Request, task: Task<unknown>): void {
-    this.#host.spawn(`answer ${request.message.kind}`, task).onResolved((reply) => request.reply(reply));
+  #answer<R>(request: Responder<R>, task: Task<R>): void {
+    this.#host.serve(request, task, `answer ${request.kind}`);
   }
+}
+
+function isOnConnection(
+  request: Request<KafkaMessage>,
+): request is Request<Extract<KafkaMessage, { connection: unknown }>> {
+  return 'connection' in request.message;
 }

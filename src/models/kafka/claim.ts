@@ -1,23 +1,26 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { faultsOf } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, LIVENESS, minorityRefuses } from 'capcheck/checkers';
+import { faultsOf } from 'capcheck/simulation';
+import { EXACTLY_ONCE_PROCESSING } from './checks/exactly-once-processing.ts';
+import { LOG_AGREEMENT } from './checks/log-agreement.ts';
+import { MINIMUM_IN_SYNC } from './checks/minimum-in-sync.ts';
+import { LOG_GUARANTEES } from './checks/log-guarantees.ts';
+import { VOCABULARY } from './operations.ts';
 
 /** Kafka's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'A record that was acknowledged with acks=all is never lost while one in-sync replica survives; each partition has one order that all readers see; a record that is sent again is there once. Below the least number of in-sync replicas sends are refused.',
+    'A record acknowledged with acks=all is never lost while one in-sync replica survives. Each partition has ' +
+    'a single order that all readers see, and a retried record appears once. Sends are rejected while fewer ' +
+    'than min.insync.replicas replicas are in sync.',
+  ...VOCABULARY,
   guarantees: [
-    'no-lost-record',
-    'no-duplicate-record',
-    'no-phantom-record',
-    'offset-agreement',
-    'record-order',
-    'log-agreement',
-    'minimum-in-sync',
-    'atomic-transactions',
-    'exactly-once-processing',
-    'minority-refuses',
-    'liveness',
+    ...LOG_GUARANTEES,
+    LOG_AGREEMENT,
+    MINIMUM_IN_SYNC,
+    EXACTLY_ONCE_PROCESSING,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    LIVENESS,
   ],
   tradeoffs: [],
   contract: {
@@ -42,7 +45,7 @@ export const CLAIM: Claim = {
   pastContract: [
     {
       name: 'power-of-all-replicas',
-      description: 'All servers lose power at once, and with it all records that were not yet synced to a disk.',
+      description: 'All servers lose power at once, along with all records that were not yet synced to disk.',
       breaks: 'offset-agreement',
       kind: 'power-loss',
       amount: 3,

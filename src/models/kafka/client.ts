@@ -1,13 +1,10 @@
-import { Worker } from './worker.ts';
+import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import { type Read, Worker } from './worker.ts';
 import type { Config } from './config.ts';
-import type { Fetch, FetchReply } from './messages.ts';
+import type { Fetch, KafkaMessage } from './messages.ts';
 import { Producer, TransactionalProducer } from './producer.ts';
 import { Session } from './session.ts';
-import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { Mechanisms } from './mechanisms.ts';
 
 /**
  * `["send", partition, value]`, and `["send", partition, [offset, value]]` in the completion, as in Jepsen's Kafka
@@ -20,7 +17,7 @@ const ASSIGN_MICROS = 50;
 
 /** An application: sends records and polls partitions. */
 export class KafkaClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<KafkaMessage>;
   readonly #session: Session;
   readonly #producer: Producer;
   readonly #consumer: Consumer;
@@ -28,7 +25,13 @@ export class KafkaClient implements Client {
   readonly #transactional: TransactionalProducer;
   readonly #worker: Worker;
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, servers: readonly string[], home: string) {
+  constructor(
+    host: Host<KafkaMessage>,
+    config: Config,
+    mechanisms: Mechanisms,
+    servers: readonly string[],
+    home: string,
+  ) {
     this.#host = host;
     this.#session = new Session(host, config, servers, home);
     this.#producer = new Producer(host, this.#session);
@@ -52,9 +55,7 @@ export class KafkaClient implements Client {
       case 'assign':
         return this.#assign(operation);
       default:
-        throw new RangeError(
-          `a kafka client can't perform "${operation.f}"; it can send, txn, abort, process, poll and assign`,
-        );
+        throw new RangeError(`unknown operation "${operation.f}". Available: send, txn, abort, process, poll, assign`);
     }
   }
 
@@ -65,7 +66,7 @@ export class KafkaClient implements Client {
     const values = steps.map(([, , value]) => value);
     const answer = yield* this.#producer.send(partition, values, this.#session.deadlineOf(operation));
     if (answer.status === 'ok') {
-      const sent = steps.map(([step, key, value], nth) => [step, key, [answer.offsets[nth], value]]);
+      const sent = steps.map(([step, key, value], i) => [step, key, [answer.offsets[i], value]]);
       return { type: 'ok', value: sent, extra: { acknowledgedBy: answer.leader } };
     }
     return { type: answer.status === 'refused' ? 'fail' : 'info', value: steps, error: answer.why };
@@ -78,7 +79,7 @@ export class KafkaClient implements Client {
     const records = steps.map(([, partition, record]) => ({ partition, value: record }));
     const end = yield* this.#transactional.run(records, f === 'txn', this.#session.deadlineOf(operation));
     if (end.is !== 'committed') return { type: end.is === 'unknown' ? 'info' : 'fail', value, error: end.why };
-    return { type: 'ok', value: steps.map(([step, key, record], nth) => [step, key, [end.offsets[nth], record]]) };
+    return { type: 'ok', value: steps.map(([step, key, record], i) => [step, key, [end.offsets[i], record]]) };
   }
 
   *#poll(operation: PlannedOperation): Task<Completion> {
@@ -98,17 +99,14 @@ export class KafkaClient implements Client {
 
 const PAUSE_MICROS = 50_000;
 
-/** A record as a consumer sees it. */
-export type Read = readonly [offset: number, value: unknown];
-
 /** A consumer: reads assigned partitions from its last position. */
 class Consumer {
-  readonly #host: Host;
+  readonly #host: Host<KafkaMessage>;
   readonly #session: Session;
   readonly #positions = new Map<string, number>();
   #assigned: readonly string[] = [];
 
-  constructor(host: Host, session: Session) {
+  constructor(host: Host<KafkaMessage>, session: Session) {
     this.#host = host;
     this.#session = session;
   }
@@ -146,7 +144,7 @@ class Consumer {
     let offset = this.#positions.get(partition) ?? 0;
     for (;;) {
       const message: Fetch = { kind: 'read-records', partition, offset };
-      const answer = yield* this.#session.ask<FetchReply>(partition, deadline, () => message);
+      const answer = yield* this.#session.ask(partition, deadline, () => message);
       if (answer.status !== 'ok') return undefined;
       records.push(...answer.records);
       const isWaiting = answer.next === offset;

@@ -1,5 +1,4 @@
-import { positiveSettings, type Settings } from '../system.ts';
-import type { Random } from '../../workloads/random.ts';
+import { positiveSettings, type Random, type Settings } from 'capcheck/simulation';
 
 /** Partitions that users produce to and consume from. */
 export const ORDERS: readonly string[] = ['orders-0', 'orders-1', 'orders-2'];
@@ -43,9 +42,9 @@ export interface Config {
   readonly memberSessionMicros: number;
   /** Maximum wait of a rebalance for workers to rejoin. */
   readonly rebalanceTimeoutMicros: number;
-  /** Whether it returns as soon as they are in sync again. */
+  /** Whether leadership returns to a preferred leader as soon as it is back in sync. */
   readonly isFailbackImmediate: boolean;
-  /** A client's timeouts for each attempt and each request, and the latter for impatient clients. */
+  /** A client's timeouts: per attempt, per request, and per request for clients that give up early. */
   readonly tryTimeoutMicros: number;
   readonly requestTimeoutMicros: number;
   readonly impatientTimeoutMicros: number;
@@ -79,10 +78,11 @@ const DURATIONS: Omit<Config, 'isCooperative' | 'isFailbackImmediate' | 'retaine
 };
 
 /**
- * Followers that lag leave the in-sync replicas soon, preferred leaders lead again as soon as they are in sync, and
- * records stay in the page cache for long. Mistakes in failovers need several such events within a moment.
+ * Settings under which lagging followers leave the in-sync replicas quickly, preferred leaders take over as soon as
+ * they are in sync, and records stay in the page cache for a long time. Failover bugs need several such events in quick
+ * succession.
  */
-const RESTLESS: Settings = {
+const FAST_FAILOVERS: Settings = {
   replicaLagMicros: 250_000,
   fetchWaitMicros: 120_000,
   fetchTimeoutMicros: 350_000,
@@ -98,7 +98,7 @@ export function drawConfig(random: Random): Settings {
   const isCooperative = random.percent(50);
   const retention = random.stream('retention');
   const retained = retention.percent(40) ? { retainedRecords: retention.between(6, 14) } : {};
-  const timeouts = random.stream('timeouts').percent(50) ? RESTLESS : {};
+  const timeouts = random.stream('timeouts').percent(50) ? FAST_FAILOVERS : {};
   return { ...DURATIONS, ...timeouts, isCooperative, ...retained };
 }
 

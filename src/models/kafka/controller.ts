@@ -1,12 +1,8 @@
+import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import { type Config, PARTITIONS } from './config.ts';
-import type { BrokerHeartbeat, HeartbeatHeard, LogExtent, LogExtentReply, NewProducerIdReply } from './messages.ts';
+import type { BrokerHeartbeat, HeartbeatHeard, KafkaMessage, LogExtent, NewProducerIdReply } from './messages.ts';
 import type { Metadata, MetadataCommand, MetadataImage } from './metadata.ts';
-import type { Mechanisms } from './variants.ts';
-import { CORRECT_LOG } from '../parts/replicated-log/messages.ts';
-import { type LogOwner, ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
-import { boundedClock } from '../parts/true-time.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** The protocol by which metadata changes are decided and reach the brokers. */
 export interface ControllerProtocol {
@@ -38,12 +34,12 @@ const RESIGN_MICROS = 800_000;
  * broker sessions and decides every change.
  */
 export class Controller implements LogOwner {
-  readonly host: Host;
+  readonly host: Host<KafkaMessage>;
   readonly config: Config;
   readonly members: readonly string[];
   readonly metadata: Metadata;
   readonly log: ReplicatedLog;
-  readonly #mechanisms: Mechanisms;
+  readonly #protocol: ControllerProtocol;
   readonly #changed: () => void;
   readonly #heardAt = new Map<string, number>();
   readonly #undecided = new Set<string>();
@@ -51,9 +47,9 @@ export class Controller implements LogOwner {
 
   /** @param changed called after each change of the metadata */
   constructor(
-    host: Host,
+    host: Host<KafkaMessage>,
     config: Config,
-    mechanisms: Mechanisms,
+    mechanisms: { readonly controllerProtocol: ControllerProtocol },
     members: readonly string[],
     metadata: Metadata,
     changed: () => void,
@@ -62,7 +58,7 @@ export class Controller implements LogOwner {
     this.config = config;
     this.members = members;
     this.metadata = metadata;
-    this.#mechanisms = mechanisms;
+    this.#protocol = mechanisms.controllerProtocol;
     this.#changed = changed;
     const options = {
       group: 'controllers',
@@ -138,7 +134,7 @@ export class Controller implements LogOwner {
   /** Decides a change. Returns false if this controller is not the active one. */
   *decide(command: MetadataCommand): Task<boolean> {
     if (!this.#isActive) return false;
-    return yield* this.#mechanisms.controllerProtocol.decide(this, command);
+    return yield* this.#protocol.decide(this, command);
   }
 
   /** Decides a change, unless the same one is already being decided. */
@@ -156,7 +152,7 @@ export class Controller implements LogOwner {
       yield* this.host.sleep(brokerHeartbeatMicros);
       if (this.log.leadership !== leadership) return;
       this.#fenceSilent();
-      this.#mechanisms.controllerProtocol.keepBrokersInformed(this);
+      this.#protocol.keepBrokersInformed(this);
       this.host.spawn('recover', recoverLeaderless(this));
       if (round % Math.ceil(preferredLeaderMicros / brokerHeartbeatMicros) === 0) this.#preferLeaders();
     }
@@ -219,7 +215,7 @@ function* findFurthest(
 ): Task<string | undefined> {
   const question: LogExtent = { kind: 'log-extent', partition };
   const timeout = config.brokerHeartbeatMicros;
-  const { accepted } = yield* host.quorum<LogExtentReply>(brokers, question, brokers.length, timeout, () => true);
+  const { accepted } = yield* host.quorum(brokers, question, brokers.length, timeout, () => true);
   const current = accepted.filter(({ from, reply }) => metadata.broker(from)?.incarnation === reply.incarnation);
   if (current.length < brokers.length) return undefined;
   const ranked = current.toSorted((a, b) => b.reply.lastEpoch - a.reply.lastEpoch || b.reply.end - a.reply.end);

@@ -1,7 +1,8 @@
+import type { Task } from 'capcheck/simulation';
 import { type LogRecord, NO_PRODUCER } from './partition-log.ts';
-import type { BrokerContext, Replica } from './replica.ts';
+import type { Replica } from './replica.ts';
 import type { Leadership } from './leadership.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { BrokerContext } from './mechanisms.ts';
 
 /**
  * The state of a coordinator, stored in a partition whose leader is the coordinator. Before it serves, it loads the

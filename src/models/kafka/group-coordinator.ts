@@ -1,3 +1,4 @@
+import { Condition, type Task } from 'capcheck/simulation';
 import { ORDERS } from './config.ts';
 import { CoordinatorState } from './coordinator-state.ts';
 import type { Leadership } from './leadership.ts';
@@ -9,9 +10,8 @@ import type {
   JoinGroup,
   JoinGroupReply,
 } from './messages.ts';
-import type { BrokerContext, Replica } from './replica.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Replica } from './replica.ts';
+import type { BrokerContext } from './mechanisms.ts';
 
 /** A member, as the coordinator knows it. */
 interface Member {
@@ -57,9 +57,9 @@ export class GroupCoordinator {
     const barrier = this.#generation;
     while (this.#replica.leadership === leadership && this.#generation === barrier) {
       this.#dropSilent();
-      const patience = (this.#barrierUntil ?? 0) - host.now();
-      if (patience <= 0 || [...this.#members.values()].every(({ hasJoined }) => hasJoined)) this.#endRebalance();
-      else yield* this.#changed.wait(Math.min(patience, config.memberSessionMicros >> 2));
+      const timeout = (this.#barrierUntil ?? 0) - host.now();
+      if (timeout <= 0 || [...this.#members.values()].every(({ hasJoined }) => hasJoined)) this.#endRebalance();
+      else yield* this.#changed.wait(Math.min(timeout, config.memberSessionMicros >> 2));
     }
     if (this.#replica.leadership !== leadership) return this.#redirect();
     const partitions = this.#shares.get(member) ?? [];
@@ -90,7 +90,7 @@ export class GroupCoordinator {
 
   #beginRebalance(): void {
     const { host, config } = this.#context;
-    host.sometimes('kafka: the group of workers is rebalanced', this.#shares.size > 0);
+    host.sometimes('kafka: the consumer group is rebalanced', this.#shares.size > 0);
     this.#barrierUntil = host.now() + config.rebalanceTimeoutMicros;
     for (const member of this.#members.values()) member.hasJoined = false;
   }
@@ -103,7 +103,7 @@ export class GroupCoordinator {
     const wanted = assignPartitions(ORDERS, owned);
     this.#shares = config.isCooperative ? withoutOwnedByOthers(wanted, owned) : wanted;
     this.#isWithholding = [...this.#shares.values()].flat().length < ORDERS.length;
-    host.sometimes('kafka: a partition is withheld until its worker gave it up', this.#isWithholding);
+    host.sometimes('kafka: a partition is withheld until its worker has released it', this.#isWithholding);
     this.#barrierUntil = undefined;
     this.#generation++;
     this.#changed.notify();
@@ -138,7 +138,7 @@ export function assignPartitions(
   owned: ReadonlyMap<string, readonly string[]>,
 ): ReadonlyMap<string, readonly string[]> {
   const members = [...owned.keys()].sort();
-  const most = Math.ceil(partitions.length / Math.max(1, members.length));
+  const max = Math.ceil(partitions.length / Math.max(1, members.length));
   const shares = new Map(members.map((member): [string, string[]] => [member, []]));
   const give = (partition: string, member: string | undefined): void => {
     if (member !== undefined) shares.get(member)?.push(partition);
@@ -146,7 +146,7 @@ export function assignPartitions(
   const sizeOf = (member: string): number => shares.get(member)?.length ?? 0;
   const free: string[] = [];
   for (const partition of partitions) {
-    const owner = members.find((member) => owned.get(member)?.includes(partition) === true && sizeOf(member) < most);
+    const owner = members.find((member) => owned.get(member)?.includes(partition) === true && sizeOf(member) < max);
     if (owner === undefined) free.push(partition);
     else give(partition, owner);
   }
@@ -199,11 +199,11 @@ export class CommittedOffsets {
     if (!isCurrent) return { status: 'unsure', why: 'not known to lead' };
     const stable = this.#replica.lastStableOffset;
     let offset = 0;
-    for (const [nth, { type, value }] of this.#replica.log.slice(0).entries()) {
-      if (type !== 'data' || value === null || this.#replica.producers.isAborted(nth)) continue;
+    for (const [i, { type, value }] of this.#replica.log.slice(0).entries()) {
+      if (type !== 'data' || value === null || this.#replica.producers.isAborted(i)) continue;
       const processed = value as ProcessedUpTo;
       if (processed.partition !== partition) continue;
-      if (nth >= stable) return { status: 'refused', why: 'a transaction is still open', mayRetry: true };
+      if (i >= stable) return { status: 'refused', why: 'a transaction is still open', mayRetry: true };
       offset = processed.next;
     }
     return { status: 'ok', offset };

@@ -1,30 +1,33 @@
+import { PARTITION_2016 } from 'capcheck/parts';
+import { addClients, type DefinedSystem, defineSystem, type Simulation, type SystemPlan } from 'capcheck/simulation';
 import { Broker } from './broker.ts';
 import { CLAIM } from './claim.ts';
 import { KafkaClient } from './client.ts';
 import { drawConfig, PARTITIONS, readConfig } from './config.ts';
 import type { MetadataImage, PartitionState } from './metadata.ts';
-import { KAFKA_VARIANTS, mechanismsOf } from './variants.ts';
 import { drawOperations, drawTopology, PHASES } from './workload.ts';
-import type { System, SystemPlan } from '../system.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { SPLIT_BRAIN_2013 } from './incidents/split-brain-2013.ts';
+import { CORRECT, VARIANTS } from './variants.ts';
+import type { Mechanisms } from './mechanisms.ts';
 
 /** Kafka: the replicated log (Kreps et al., "Kafka", NetDB 2011; KRaft as of KIP-500). */
-export const KAFKA: System = {
+export const KAFKA: DefinedSystem<Mechanisms> = defineSystem({
   name: 'kafka',
   title: 'a replicated log with transactions and consumer groups',
   claim: CLAIM,
-  variants: KAFKA_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
+  incidents: [SPLIT_BRAIN_2013, PARTITION_2016],
+  liveVariants: { 'acks-1': 'acks-one' },
   phases: PHASES,
   drawTopology,
   drawSettings: drawConfig,
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   build: buildKafka,
-};
+});
 
-function buildKafka(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildKafka(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const config = readConfig(settings);
   const members = topology.servers.map(({ name }) => name);
   const image = newCluster(members);
@@ -35,8 +38,8 @@ function buildKafka(simulation: Simulation, plan: SystemPlan): void {
 
 /** Every partition has a replica on every broker, with different preferred leaders. No broker is registered yet. */
 function newCluster(members: readonly string[]): MetadataImage {
-  const partitions = PARTITIONS.map((name, nth) => {
-    const first = nth % members.length;
+  const partitions = PARTITIONS.map((name, i) => {
+    const first = i % members.length;
     const replicas = [...members.slice(first), ...members.slice(0, first)];
     const state: PartitionState = {
       replicas,

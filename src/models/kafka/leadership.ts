@@ -1,18 +1,6 @@
-import { ORDERS } from './config.ts';
-import type {
-  Redirect,
-  Fetch,
-  FetchReply,
-  Produce,
-  ProduceReply,
-  Refused,
-  ReplicaFetch,
-  ReplicaFetchReply,
-} from './messages.ts';
 import type { InsyncReplica, PartitionState } from './metadata.ts';
 import type { PartitionLog } from './partition-log.ts';
-import type { BrokerContext, Replica } from './replica.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { BrokerContext } from './mechanisms.ts';
 
 /** Progress of a follower, by its fetches. */
 interface Progress {
@@ -42,7 +30,7 @@ export class Leadership {
    * The in-sync replicas in the last request to the controller, which may have been admitted, and the metadata version
    * of the request.
    */
-  #asked: { readonly version: number; readonly members: Set<string> };
+  #proposed: { readonly version: number; readonly members: Set<string> };
 
   constructor(context: BrokerContext, partition: string, log: PartitionLog, epoch: number) {
     this.epoch = epoch;
@@ -51,7 +39,7 @@ export class Leadership {
     this.#log = log;
     this.startOffset = log.end;
     this.#startedAt = context.host.now();
-    this.#asked = { version: -1, members: new Set() };
+    this.#proposed = { version: -1, members: new Set() };
   }
 
   get #state(): PartitionState {
@@ -74,7 +62,7 @@ export class Leadership {
     const known = this.#progressOf(follower, brokerEpoch);
     if (offset >= end) known.caughtUpAt = now;
     else if (offset >= known.leaderEnd) known.caughtUpAt = Math.max(known.caughtUpAt, known.fetchedAt);
-    // A late copy of an earlier fetch must not take back what the follower has.
+    // A late copy of an earlier fetch must not lower the follower's offset.
     known.end = Math.max(known.end, offset);
     known.fetchedAt = now;
     known.leaderEnd = end;
@@ -86,17 +74,17 @@ export class Leadership {
    */
   highWatermark(present: number): number {
     const { metadata, host, mechanisms } = this.#context;
-    let least = this.#log.end;
-    if (least <= present) return present;
+    let min = this.#log.end;
+    if (min <= present) return present;
     if (!this.hasEnoughInsyncReplicas()) return present;
     const members = [...this.#state.isr, ...(mechanisms.isAdmissionAwaited ? this.#pending() : [])];
     for (const member of members) {
       if (member === host.name) continue;
       const progress = this.#followers.get(member);
       const isSame = progress?.brokerEpoch === metadata.broker(member)?.epoch;
-      least = Math.min(least, progress !== undefined && isSame ? progress.end : 0);
+      min = Math.min(min, progress !== undefined && isSame ? progress.end : 0);
     }
-    return Math.max(present, least);
+    return Math.max(present, min);
   }
 
   /**
@@ -107,14 +95,14 @@ export class Leadership {
     const { host, metadata } = this.#context;
     const { isr, replicas, version } = this.#state;
     const wanted = [...replicas].filter((broker) => this.#isInSync(broker, highWatermark));
-    const isAsTold = wanted.length === isr.length && wanted.every((broker) => isr.includes(broker));
+    const isUnchanged = wanted.length === isr.length && wanted.every((broker) => isr.includes(broker));
     const mayReachBeyond = [...this.#pending()].some((broker) => !isr.includes(broker));
-    host.sometimes('kafka: an admission to the in-sync replicas is taken back', isAsTold && mayReachBeyond);
-    if (isAsTold && !mayReachBeyond) return;
+    host.sometimes('kafka: an addition to the in-sync replicas is reverted', isUnchanged && mayReachBeyond);
+    if (isUnchanged && !mayReachBeyond) return;
     host.sometimes('kafka: in-sync replicas shrink', wanted.length < isr.length);
     host.sometimes('kafka: in-sync replicas grow', wanted.length > isr.length);
-    if (this.#asked.version !== version) this.#asked = { version, members: new Set() };
-    for (const broker of wanted) this.#asked.members.add(broker);
+    if (this.#proposed.version !== version) this.#proposed = { version, members: new Set() };
+    for (const broker of wanted) this.#proposed.members.add(broker);
     const members = wanted.map((broker): InsyncReplica => ({ broker, epoch: metadata.broker(broker)?.epoch ?? -1 }));
     const { partition, epoch: leaderEpoch } = { partition: this.#partition, epoch: this.epoch };
     this.#context.propose({ type: 'alter-isr', partition, leaderEpoch, version, isr: members });
@@ -136,7 +124,7 @@ export class Leadership {
   }
 
   #pending(): Iterable<string> {
-    return this.#asked.version === this.#state.version ? this.#asked.members : [];
+    return this.#proposed.version === this.#state.version ? this.#proposed.members : [];
   }
 
   #progressOf(follower: string, brokerEpoch: number): Progress {
@@ -146,108 +134,4 @@ export class Leadership {
     this.#followers.set(follower, progress);
     return progress;
   }
-}
-
-const RECORDS_A_FETCH = 200;
-
-/** Handles a produce request: appends records, and answers once they are committed. */
-export function* produce(context: BrokerContext, replica: Replica, request: Produce): Task<ProduceReply> {
-  const { config, mechanisms } = context;
-  const { leadership } = replica;
-  if (leadership === undefined) return redirect(replica);
-  if (mechanisms.acks === 'all' && !leadership.hasEnoughInsyncReplicas()) {
-    context.host.reachable('kafka: refused below the least number of in-sync replicas');
-    return { status: 'refused', why: 'not enough in-sync replicas', mayRetry: true };
-  }
-  const offsets = appendAll(context, replica, request, leadership.epoch);
-  if ('status' in offsets) return offsets;
-  const last = Math.max(...offsets);
-  if (mechanisms.acks === 'leader' || (yield* replica.awaitCommit(last, config.commitTimeoutMicros)))
-    return { status: 'ok', offsets, leader: context.host.name };
-  return { status: 'unsure', why: 'appended, but not known to be replicated' };
-}
-
-/** Appends new records. Repeated ones keep their offsets (idempotent producer). */
-function appendAll(
-  { host, mechanisms }: BrokerContext,
-  replica: Replica,
-  { records, isTransactional }: Produce,
-  leaderEpoch: number,
-): readonly number[] | Refused {
-  const offsets: number[] = [];
-  for (const { producer, value } of records) {
-    const verdict = mechanisms.heedStamp(replica.producers.judge(producer));
-    host.sometimes('kafka: a record was sent again and not appended again', verdict.is === 'repeated');
-    if (verdict.is === 'repeated') offsets.push(verdict.offset);
-    else if (verdict.is === 'next')
-      offsets.push(replica.append({ type: 'data', leaderEpoch, producer, isTransactional, value }));
-    else return { status: 'refused', why: `${verdict.is} sequence number`, mayRetry: false };
-  }
-  return offsets;
-}
-
-/**
- * Handles a follower's fetch: returns new records, after a short wait if there are none, or the point at which the logs
- * diverge.
- */
-export function* replicate(
-  context: BrokerContext,
-  replica: Replica,
-  follower: string,
-  request: ReplicaFetch,
-): Task<ReplicaFetchReply> {
-  const { mechanisms, metadata, config } = context;
-  const { leadership, log } = replica;
-  const { offset, lastEpoch, leaderEpoch, brokerEpoch } = request;
-  if (leadership?.epoch !== leaderEpoch || metadata.broker(follower)?.epoch !== brokerEpoch)
-    return { status: 'fenced' };
-  if (offset < log.start.offset) return { status: 'out-of-range', start: log.start };
-  const divergence = mechanisms.divergence(log, offset, lastEpoch);
-  if (divergence !== undefined) return { status: 'diverging', ...divergence };
-  leadership.fetched(follower, brokerEpoch, offset);
-  replica.advance();
-  if (offset >= log.end) yield* replica.changed.wait(config.fetchWaitMicros);
-  if (replica.leadership !== leadership) return { status: 'fenced' };
-  const records = log.slice(offset, offset + RECORDS_A_FETCH);
-  return { status: 'ok', records, highWatermark: replica.highWatermark, start: log.start.offset };
-}
-
-/**
- * Handles a consumer's fetch: committed records, without those of aborted transactions. An offset that retention has removed is
- * reset to the start (auto.offset.reset=earliest).
- */
-export function read({ host }: BrokerContext, replica: Replica, { offset }: Fetch): FetchReply {
-  if (replica.leadership === undefined) return redirect(replica);
-  const { log, producers, lastStableOffset, highWatermark } = replica;
-  const from = Math.max(offset, log.start.offset);
-  host.sometimes('kafka: a consumer asks for records that retention has removed', from > offset);
-  const next = Math.max(from, Math.min(lastStableOffset, from + RECORDS_A_FETCH));
-  const records: (readonly [number, unknown])[] = [];
-  log.slice(from, next).forEach(({ type, value }, nth) => {
-    if (type === 'data' && !producers.isAborted(from + nth)) records.push([from + nth, value]);
-  });
-  return { status: 'ok', records, next, isAtEnd: next >= highWatermark };
-}
-
-function redirect({ state }: Replica): Redirect {
-  return { status: 'not-leader', leader: state.leader };
-}
-
-/** Number of records in a segment, the unit of removal. */
-const SEGMENT_RECORDS = 4;
-
-/**
- * Retention (log.retention.bytes): removes the oldest committed segments, except for the retained records. Followers
- * adopt their leader's start offset. The observation precedes the removal, so that checkers know which records may be
- * missing.
- */
-export function retain({ host, config }: BrokerContext, replica: Replica): void {
-  const { partition, log, leadership, lastStableOffset } = replica;
-  if (leadership === undefined || !ORDERS.includes(partition)) return;
-  const removable = lastStableOffset - config.retainedRecords;
-  const start = removable - (removable % SEGMENT_RECORDS);
-  if (start <= log.start.offset) return;
-  host.reachable('kafka: retention removes records');
-  host.observe('log-start', { partition, start, retained: config.retainedRecords });
-  replica.removeBefore(start);
 }

@@ -1,31 +1,27 @@
+import type { Connection, LogMessage, Reconnect } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
 import type { MetadataCommand, MetadataImage } from './metadata.ts';
 import type { LogRecord, LogStart, ProducerStamp } from './partition-log.ts';
-import type { Connection, Reconnect } from '../parts/connections.ts';
-import type { Message } from '../../simulation/request.ts';
 
 /** Broker → controller: heartbeat. Registers a new incarnation. */
-export interface BrokerHeartbeat extends Message {
-  readonly kind: 'broker-heartbeat';
+export interface BrokerHeartbeat extends Message<'broker-heartbeat'> {
   readonly incarnation: number;
   /** Time of this controller's last answer, by its clock; 0 before the first. */
   readonly heardMicros: number;
 }
 
 /** Controller → broker: answer to a heartbeat, with the time of the controller's clock. */
-export interface HeartbeatHeard extends Message {
-  readonly kind: 'heartbeat-heard';
+export interface HeartbeatHeard extends Message<'heartbeat-heard'> {
   readonly atMicros: number;
 }
 
 /** Requests a metadata change; answered by true once the change is decided, even if it was outdated by then. */
-export interface ChangeMetadata extends Message {
-  readonly kind: 'change-metadata';
+export interface ChangeMetadata extends Message<'change-metadata', boolean> {
   readonly command: MetadataCommand;
 }
 
 /** Requests the last epoch and the end offset of a broker's log of a partition. */
-export interface LogExtent extends Message {
-  readonly kind: 'log-extent';
+export interface LogExtent extends Message<'log-extent', LogExtentReply> {
   readonly partition: string;
 }
 
@@ -36,14 +32,12 @@ export interface LogExtentReply {
 }
 
 /** The metadata of one controller, for a protocol without a quorum. */
-export interface PushImage extends Message {
-  readonly kind: 'push-image';
+export interface PushImage extends Message<'push-image'> {
   readonly image: MetadataImage;
 }
 
 /** A follower requests records from an offset on, which confirms that it has all records before. */
-export interface ReplicaFetch extends Message {
-  readonly kind: 'replica-fetch';
+export interface ReplicaFetch extends Message<'replica-fetch', ReplicaFetchReply> {
   readonly partition: string;
   readonly leaderEpoch: number;
   readonly brokerEpoch: number;
@@ -84,8 +78,7 @@ export interface Unsure {
 }
 
 /** Appends records to a partition. */
-export interface Produce extends Message {
-  readonly kind: 'produce';
+export interface Produce extends Message<'produce', ProduceReply> {
   readonly connection: Connection;
   readonly partition: string;
   readonly records: readonly { readonly producer: ProducerStamp; readonly value: unknown }[];
@@ -96,8 +89,7 @@ export type ProduceReply =
   { readonly status: 'ok'; readonly offsets: readonly number[]; readonly leader: string } | Refused | Unsure | Redirect;
 
 /** Requests a new producer id. */
-export interface NewProducerId extends Message {
-  readonly kind: 'new-producer-id';
+export interface NewProducerId extends Message<'new-producer-id', NewProducerIdReply> {
   /** Id of the request, so that a repetition returns the same producer id. */
   readonly request: string;
 }
@@ -105,8 +97,7 @@ export interface NewProducerId extends Message {
 export type NewProducerIdReply = { readonly status: 'ok'; readonly id: number } | Redirect;
 
 /** A consumer reads a partition from an offset on. */
-export interface Fetch extends Message {
-  readonly kind: 'read-records';
+export interface Fetch extends Message<'read-records', FetchReply> {
   readonly partition: string;
   readonly offset: number;
 }
@@ -123,8 +114,7 @@ export type FetchReply =
   | Redirect;
 
 /** Claims a transactional id: aborts the open transaction of its previous holder, and fences that holder. */
-export interface InitTransactions extends Message {
-  readonly kind: 'init-transactions';
+export interface InitTransactions extends Message<'init-transactions', InitTransactionsReply> {
   readonly connection: Connection;
   readonly transactionalId: string;
 }
@@ -133,8 +123,7 @@ export type InitTransactionsReply =
   { readonly status: 'ok'; readonly id: number; readonly epoch: number } | Refused | Unsure | Redirect;
 
 /** Adds partitions to a producer's transaction, which must happen before it writes to them. */
-export interface AddPartitions extends Message {
-  readonly kind: 'add-partitions';
+export interface AddPartitions extends Message<'add-partitions', DoneReply> {
   readonly connection: Connection;
   readonly id: number;
   readonly epoch: number;
@@ -142,8 +131,7 @@ export interface AddPartitions extends Message {
 }
 
 /** Ends a producer's transaction. */
-export interface EndTransaction extends Message {
-  readonly kind: 'end-transaction';
+export interface EndTransaction extends Message<'end-transaction', DoneReply> {
   readonly connection: Connection;
   readonly id: number;
   readonly epoch: number;
@@ -153,8 +141,7 @@ export interface EndTransaction extends Message {
 export type DoneReply = { readonly status: 'ok' } | Refused | Unsure | Redirect;
 
 /** Writes a transaction marker to a partition: the producer's new epoch and the outcome. */
-export interface WriteMarker extends Message {
-  readonly kind: 'write-marker';
+export interface WriteMarker extends Message<'write-marker', DoneReply> {
   readonly partition: string;
   readonly id: number;
   readonly epoch: number;
@@ -162,8 +149,7 @@ export interface WriteMarker extends Message {
 }
 
 /** A worker joins the group's next generation. `owned`: its partitions in the last generation that it knows. */
-export interface JoinGroup extends Message {
-  readonly kind: 'join-group';
+export interface JoinGroup extends Message<'join-group', JoinGroupReply> {
   readonly member: string;
   readonly generation: number;
   readonly owned: readonly string[];
@@ -183,8 +169,7 @@ export type JoinGroupReply =
   | Redirect;
 
 /** A worker's heartbeat; the answer says whether the group has started another generation. */
-export interface GroupHeartbeat extends Message {
-  readonly kind: 'group-heartbeat';
+export interface GroupHeartbeat extends Message<'group-heartbeat', GroupHeartbeatReply> {
   readonly member: string;
   readonly generation: number;
 }
@@ -192,28 +177,32 @@ export interface GroupHeartbeat extends Message {
 export type GroupHeartbeatReply = { readonly status: 'ok'; readonly mustJoin: boolean } | Redirect;
 
 /** Requests the committed offset of a partition. */
-export interface CommittedOffset extends Message {
-  readonly kind: 'committed-offset';
+export interface CommittedOffset extends Message<'committed-offset', CommittedOffsetReply> {
   readonly connection: Connection;
   readonly partition: string;
 }
 
 export type CommittedOffsetReply = { readonly status: 'ok'; readonly offset: number } | Refused | Unsure | Redirect;
 
-export type KafkaMessage =
-  | BrokerHeartbeat
-  | HeartbeatHeard
-  | ChangeMetadata
-  | LogExtent
-  | PushImage
-  | ReplicaFetch
+/** Requests of producers and consumers. */
+export type ClientMessage =
   | Produce
   | NewProducerId
   | Fetch
   | InitTransactions
   | AddPartitions
   | EndTransaction
-  | WriteMarker
   | JoinGroup
   | GroupHeartbeat
   | CommittedOffset;
+
+export type KafkaMessage =
+  | ClientMessage
+  | BrokerHeartbeat
+  | HeartbeatHeard
+  | ChangeMetadata
+  | LogExtent
+  | PushImage
+  | ReplicaFetch
+  | WriteMarker
+  | LogMessage;

@@ -123,7 +123,7 @@ export class Metadata {
   /** @throws RangeError if there is no such partition */
   partition(name: string): PartitionState {
     const state = this.#partitions.get(name);
-    if (state === undefined) throw new RangeError(`there is no partition ${name}`);
+    if (state === undefined) throw new RangeError(`unknown partition ${name}`);
     return state;
   }
 

@@ -1,5 +1,4 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Host, Task } from 'capcheck/simulation';
 
 /** Producer id, its epoch (which fences earlier holders) and the sequence number in that epoch. */
 export interface ProducerStamp {
@@ -106,7 +105,7 @@ export class PartitionLog {
   /** Removes the records from an offset on, or all records if the offset is before the start. */
   truncate(end: number): void {
     const { start } = this;
-    if (end < start.offset) return this.beginAnew({ ...ORIGIN, offset: end });
+    if (end < start.offset) return this.beginAgain({ ...ORIGIN, offset: end });
     this.#truncations++;
     this.#host.replace(this.#file, this.#entries.slice(0, end - shiftOf(this.#entries)));
   }
@@ -128,7 +127,7 @@ export class PartitionLog {
   }
 
   /** Removes all records. The next one gets the offset of `start`. A log from offset 0 on needs no `LogStart`. */
-  beginAnew(start: LogStart): void {
+  beginAgain(start: LogStart): void {
     this.#truncations++;
     this.#host.replace(this.#file, start.offset === 0 ? [] : [start]);
   }

@@ -73,7 +73,7 @@ export class ProducerStates {
     }));
   }
 
-  judge({ id, epoch, sequence }: ProducerStamp): StampVerdict {
+  evaluate({ id, epoch, sequence }: ProducerStamp): StampVerdict {
     const state = this.#producers.get(id);
     if (state === undefined || epoch > state.epoch) return { is: sequence === 0 ? 'next' : 'out-of-order' };
     if (epoch < state.epoch) return { is: 'fenced' };

@@ -1,17 +1,6 @@
-import type {
-  AddPartitions,
-  DoneReply,
-  EndTransaction,
-  InitTransactions,
-  InitTransactionsReply,
-  NewProducerIdReply,
-  Produce,
-  ProduceReply,
-  Refused,
-} from './messages.ts';
+import type { Host, Task } from 'capcheck/simulation';
+import type { ProduceReply, Refused } from './messages.ts';
 import type { Answer, Session } from './session.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** The topic under which a session knows the active controller. */
 const CONTROLLER = 'controller';
@@ -37,8 +26,8 @@ export class Producer {
     if (id === undefined)
       return { status: 'refused', why: 'no producer id was given', mayRetry: true } satisfies Refused;
     const first = this.#sequences.get(partition) ?? 0;
-    const records = values.map((value, nth) => ({ producer: { id, epoch: 0, sequence: first + nth }, value }));
-    const answer = yield* this.#session.ask<ProduceReply>(partition, deadline, (connection): Produce => ({
+    const records = values.map((value, i) => ({ producer: { id, epoch: 0, sequence: first + i }, value }));
+    const answer = yield* this.#session.ask(partition, deadline, (connection) => ({
       kind: 'produce',
       connection,
       partition,
@@ -53,7 +42,7 @@ export class Producer {
   *#begin(deadline: number): Task<number | undefined> {
     const request = `${this.#host.name}/${++this.#requests}`;
     const message = { kind: 'new-producer-id', request } as const;
-    const answer = yield* this.#session.ask<NewProducerIdReply>(CONTROLLER, deadline, () => message);
+    const answer = yield* this.#session.ask(CONTROLLER, deadline, () => message);
     if (answer.status !== 'ok') return undefined;
     this.#id = answer.id;
     this.#sequences.clear();
@@ -94,15 +83,11 @@ export class TransactionalProducer {
   /** Claims the transactional id, if necessary. Returns the error, or undefined. */
   *begin(deadline: number): Task<string | undefined> {
     if (this.#stamp !== undefined) return undefined;
-    const answer = yield* this.#session.ask<InitTransactionsReply>(
-      COORDINATOR,
-      deadline,
-      (connection): InitTransactions => ({
-        kind: 'init-transactions',
-        connection,
-        transactionalId: this.#transactionalId,
-      }),
-    );
+    const answer = yield* this.#session.ask(COORDINATOR, deadline, (connection) => ({
+      kind: 'init-transactions',
+      connection,
+      transactionalId: this.#transactionalId,
+    }));
     if (answer.status !== 'ok') return answer.why;
     this.#stamp = { id: answer.id, epoch: answer.epoch };
     return undefined;
@@ -120,7 +105,7 @@ export class TransactionalProducer {
     if (refusal !== undefined || stamp === undefined) return { is: 'aborted', why: refusal ?? 'no producer id' };
     this.#stamp = undefined;
     const partitions = [...new Set(records.map(({ partition }) => partition))];
-    const added = yield* this.#session.ask<DoneReply>(COORDINATOR, deadline, (connection): AddPartitions => ({
+    const added = yield* this.#session.ask(COORDINATOR, deadline, (connection) => ({
       kind: 'add-partitions',
       connection,
       ...stamp,
@@ -137,9 +122,9 @@ export class TransactionalProducer {
       if (written.status !== 'ok') return { is: 'aborted', why: written.why };
       records
         .filter((record) => record.partition === partition)
-        .forEach((record, nth) => (offsets[records.indexOf(record)] = written.offsets[nth] ?? -1));
+        .forEach((record, i) => (offsets[records.indexOf(record)] = written.offsets[i] ?? -1));
     }
-    const ended = yield* this.#session.ask<DoneReply>(COORDINATOR, deadline, (connection): EndTransaction => ({
+    const ended = yield* this.#session.ask(COORDINATOR, deadline, (connection) => ({
       kind: 'end-transaction',
       connection,
       ...stamp,
@@ -161,7 +146,7 @@ export class TransactionalProducer {
     const own = records
       .filter((record) => record.partition === partition)
       .map(({ value }, sequence) => ({ producer: { id, epoch, sequence }, value }));
-    return yield* this.#session.ask<ProduceReply>(partition, deadline, (connection): Produce => ({
+    return yield* this.#session.ask(partition, deadline, (connection) => ({
       kind: 'produce',
       connection,
       partition,

@@ -1,26 +1,11 @@
-import { BILLS, type Config, ORDERS } from './config.ts';
+import { Condition, type Task } from 'capcheck/simulation';
+import { BILLS, ORDERS } from './config.ts';
 import type { ReplicaFetch, ReplicaFetchReply } from './messages.ts';
-import type { Metadata, MetadataCommand, PartitionState } from './metadata.ts';
+import type { PartitionState } from './metadata.ts';
 import { type LogRecord, type LogStart, PartitionLog } from './partition-log.ts';
 import { ProducerStates } from './producer-states.ts';
 import { Leadership } from './leadership.ts';
-import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-
-/** Shared services of a broker's components. */
-export interface BrokerContext {
-  readonly host: Host;
-  readonly config: Config;
-  readonly mechanisms: Mechanisms;
-  /** The cluster's metadata, as applied by this broker so far. */
-  readonly metadata: Metadata;
-  /** Sends a change to the controller, without waiting for the outcome. */
-  propose(command: MetadataCommand): void;
-  /** Whether this incarnation is registered. */
-  isRegistered(): boolean;
-}
+import type { BrokerContext } from './mechanisms.ts';
 
 /** Partitions whose in-sync replicas are recorded for the checkers. */
 const USED_BY_CLIENTS: readonly string[] = [...ORDERS, BILLS];
@@ -116,7 +101,7 @@ export class Replica {
 
   truncate(end: number): void {
     if (end >= this.log.end) return;
-    this.#context.host.reachable('kafka: a follower forgets records that its leader never had');
+    this.#context.host.reachable('kafka: a follower truncates records that its leader never had');
     this.log.truncate(end);
     this.producers.rebuild(this.log.start, this.log.slice(0));
     this.#highWatermark = Math.min(this.#highWatermark, end);
@@ -132,9 +117,9 @@ export class Replica {
   }
 
   /** Removes all records, and starts at the beginning of the leader's log. */
-  beginAnew(start: LogStart): void {
-    this.#context.host.reachable('kafka: a follower begins anew where its leader’s log begins');
-    this.log.beginAnew(start);
+  beginAgain(start: LogStart): void {
+    this.#context.host.reachable("kafka: a follower restarts its log at the leader's start offset");
+    this.log.beginAgain(start);
     this.producers.rebuild(start, []);
     this.#highWatermark = start.offset;
   }
@@ -171,7 +156,7 @@ export class Replica {
     this.#leadership = undefined;
     if (leader === null) return;
     if (leader === host.name) {
-      host.sometimes('kafka: a leader is elected after another', leaderEpoch > 1);
+      host.sometimes('kafka: a partition leader changed', leaderEpoch > 1);
       this.#leadership = new Leadership(this.#context, this.partition, this.log, leaderEpoch);
       return;
     }
@@ -200,12 +185,13 @@ class Follower {
     const { host, config } = this.#context;
     const { log } = this.#replica;
     while (this.#isCurrent()) {
-      // A fetch acknowledges records. A diverged tail that came back in their place could win an election by its later epoch.
+      // A fetch acknowledges records, so the truncation must be durable first. Otherwise a diverged tail could come
+      // back and win an election with its later epoch.
       if (log.hasUnsyncedTruncation) {
         yield* log.sync();
         continue;
       }
-      const reply = yield* host.call<ReplicaFetchReply>(this.#leader, this.#question(), config.fetchTimeoutMicros);
+      const reply = yield* host.call(this.#leader, this.#question(), config.fetchTimeoutMicros);
       if (!this.#isCurrent()) return;
       if (reply === undefined || reply.status === 'fenced') yield* host.sleep(PAUSE_MICROS);
       else this.#take(reply);
@@ -230,7 +216,7 @@ class Follower {
     const replica = this.#replica;
     if (reply.status === 'diverging')
       return replica.truncate(Math.min(reply.end, replica.log.endOf(reply.epoch).end, replica.log.end - 1));
-    if (reply.status === 'out-of-range') return replica.beginAnew(reply.start);
+    if (reply.status === 'out-of-range') return replica.beginAgain(reply.start);
     for (const record of reply.records) replica.append(record);
     replica.learnHighWatermark(reply.highWatermark);
     if (reply.start > replica.log.start.offset) replica.removeBefore(Math.min(reply.start, replica.lastStableOffset));

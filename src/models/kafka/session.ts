@@ -1,11 +1,14 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-import { patienceOf } from '../../workloads/patience.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import { type Connection, Connector } from '../parts/connections.ts';
+import { type Connection, Connector } from 'capcheck/parts';
+import {
+  type Host,
+  type MessageOf,
+  timeoutOf,
+  type PlannedOperation,
+  type ReplyTo,
+  type Task,
+} from 'capcheck/simulation';
 import type { Config } from './config.ts';
-import type { Redirect, Refused, Unsure } from './messages.ts';
+import type { ClientMessage, Redirect, Refused, Unsure } from './messages.ts';
 
 const PAUSE_MICROS = 40_000;
 
@@ -23,40 +26,40 @@ const CUT_OFF: Unsure = { status: 'unsure', why: 'the broker went down' };
 
 /** A client's connections to the brokers: finds leaders, numbers requests, and retries until the deadline. */
 export class Session {
-  readonly #host: Host;
+  readonly #host: Host<ClientMessage>;
   readonly #config: Config;
   readonly #servers: readonly string[];
   readonly #leaders = new Map<string, string>();
   readonly #connector = new Connector();
 
-  /** @param home the client's local server, which is asked first */
-  constructor(host: Host, config: Config, servers: readonly string[], home: string) {
+  /** @param home the client's local server, which is tried first */
+  constructor(host: Host<ClientMessage>, config: Config, servers: readonly string[], home: string) {
     this.#host = host;
     this.#config = config;
     this.#servers = [home, ...servers.filter((server) => server !== home)];
   }
 
-  /** Deadline of an operation. Impatient clients have an earlier one under faults. */
+  /** Deadline of an operation. Some clients use a shorter one during faults. */
   deadlineOf(operation: PlannedOperation): number {
     const { impatientTimeoutMicros, requestTimeoutMicros } = this.#config;
-    return this.#host.now() + patienceOf(operation, requestTimeoutMicros, impatientTimeoutMicros);
+    return this.#host.now() + timeoutOf(operation, requestTimeoutMicros, impatientTimeoutMicros);
   }
 
   /** Sends a request to the leader of `about`. `refused` means that no attempt had or will have an effect. */
-  *ask<R extends AnyReply>(
+  *ask<K extends ClientMessage['kind']>(
     about: string,
     deadline: number,
-    message: (connection: Connection) => Message,
-  ): Task<Answer<R>> {
+    message: (connection: Connection) => MessageOf<ClientMessage, K>,
+  ): Task<Answer<ReplyTo<ClientMessage, K>>> {
     let server = this.#leaders.get(about) ?? this.#servers[0] ?? '';
     let failure: Refused | Unsure = { status: 'refused', why: 'no leader was found', mayRetry: true };
-    for (let nth = 1; this.#host.now() < deadline; nth++) {
-      this.#host.sometimes('kafka: a client asks again', nth > 1);
-      const patience = Math.min(this.#config.tryTimeoutMicros, deadline - this.#host.now());
-      const reply = yield* this.#host.call<AnyReply>(server, message(this.#connector.next(server)), patience);
-      if (reply?.status === 'ok') {
+    for (let i = 1; this.#host.now() < deadline; i++) {
+      this.#host.sometimes('kafka: a client retries', i > 1);
+      const timeout = Math.min(this.#config.tryTimeoutMicros, deadline - this.#host.now());
+      const reply = yield* this.#host.call(server, message(this.#connector.next(server)), timeout);
+      if (isOk(reply)) {
         this.#leaders.set(about, server);
-        return reply as Answer<R>;
+        return reply;
       }
       if (reply?.status === 'reconnect') {
         if (this.#connector.reconnect(server, reply)) failure = CUT_OFF;
@@ -67,7 +70,7 @@ export class Session {
         return failure.status === 'unsure' ? { ...failure, isRefusedNow: true } : failure;
       const hint = reply?.status === 'not-leader' ? reply.leader : null;
       if (reply?.status !== 'refused') server = this.#turnTo(this.#nextAfter(server, hint), about, server, reply);
-      if (hint === null || nth % this.#servers.length === 0) yield* this.#host.sleep(PAUSE_MICROS);
+      if (hint === null || i % this.#servers.length === 0) yield* this.#host.sleep(PAUSE_MICROS);
     }
     return failure;
   }
@@ -91,8 +94,12 @@ export class Session {
 }
 
 /** Combines outcomes: once an attempt may have had an effect, later refusals do not change that. */
-function worse(before: Refused | Unsure, reply: Refused | Unsure | Redirect | undefined): Refused | Unsure {
+function worse(before: Refused | Unsure, reply: AnyReply | undefined): Refused | Unsure {
   if (reply === undefined) return { status: 'unsure', why: 'a broker did not answer' };
   if (reply.status === 'unsure') return reply;
   return reply.status === 'refused' && before.status === 'refused' ? reply : before;
+}
+
+function isOk<R extends AnyReply>(reply: R | undefined): reply is Extract<R, { readonly status: 'ok' }> {
+  return reply?.status === 'ok';
 }

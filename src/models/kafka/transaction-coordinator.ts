@@ -1,3 +1,4 @@
+import type { Task } from 'capcheck/simulation';
 import { CoordinatorState } from './coordinator-state.ts';
 import type {
   AddPartitions,
@@ -11,27 +12,8 @@ import type {
   WriteMarker,
 } from './messages.ts';
 import type { LogRecord } from './partition-log.ts';
-import type { BrokerContext, Replica } from './replica.ts';
-import type { Task } from '../../simulation/task.ts';
-
-/** State of a transactional id. Plain data; the latest record in the log is valid. */
-interface TransactionState {
-  readonly transactionalId: string;
-  readonly id: number;
-  /** Fences all holders of earlier epochs. Every end of a transaction increments it (KIP-890). */
-  readonly epoch: number;
-  readonly status: 'empty' | 'open' | 'committing' | 'aborting';
-  readonly partitions: readonly string[];
-  /** Outcome of the last transaction. */
-  readonly wasCommitted: boolean;
-}
-
-/** Computes the state of a transactional id after a new producer claimed it. */
-export type ClaimRule = (
-  known: TransactionState | undefined,
-  freshId: number,
-  transactionalId: string,
-) => TransactionState;
+import type { Replica } from './replica.ts';
+import type { BrokerContext, ClaimRule, TransactionState } from './mechanisms.ts';
 
 /** Keeps the producer id and increments its epoch, which fences the previous holder. */
 export const claimFencing: ClaimRule = (known, freshId, transactionalId) =>
@@ -97,7 +79,8 @@ export class TransactionCoordinator {
     if (!(yield* this.#state.load())) return this.#redirect();
     const state = this.#states.get(id);
     if (state?.epoch === epoch + 1 && state.status !== 'open' && state.wasCommitted === isCommit) {
-      // Even an empty state is written again: a deposed coordinator may have reached this epoch by claims that nobody else knows.
+      // Even an empty state is written again: a deposed coordinator may have reached this epoch by claims that were
+      // never replicated.
       return (yield* this.#write(state)) ? { status: 'ok' } : UNSURE;
     }
     if (state?.epoch !== epoch || state.status !== 'open') return FENCED;
@@ -151,7 +134,8 @@ export class TransactionCoordinator {
     if (!(yield* this.#state.write(state))) return;
     const pending = state.partitions.map((partition) => host.spawn('marker', this.#writeMarker(state, partition)));
     for (const done of pending) yield* host.wait(done, Infinity, 'markers of a transaction');
-    // While another broker coordinated, markers were given up, and the producer may have begun its next transaction.
+    // While another broker coordinated, the markers were abandoned, and the producer may have begun its next
+    // transaction.
     const isCurrent = this.#replica.leadership === leadership && this.#states.get(state.id)?.epoch === state.epoch;
     if (isCurrent) yield* this.#write({ ...state, status: 'empty', partitions: [] });
   }
@@ -162,7 +146,7 @@ export class TransactionCoordinator {
     const marker: WriteMarker = { kind: 'write-marker', partition, id, epoch, isCommit };
     while (this.#state.isLoaded) {
       const { leader } = metadata.partition(partition);
-      const reply = leader === null ? undefined : yield* host.call<DoneReply>(leader, marker, config.tryTimeoutMicros);
+      const reply = leader === null ? undefined : yield* host.call(leader, marker, config.tryTimeoutMicros);
       if (reply?.status === 'ok') return;
       yield* host.sleep(RETRY_MICROS);
     }

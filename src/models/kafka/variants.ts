@@ -1,49 +1,10 @@
-import type { Outgoing, TransactionalProducer, TransactionEnd } from './producer.ts';
-import { electClean, type ElectionRule } from './metadata.ts';
+import type { VariantDefinition } from 'capcheck/simulation';
+import { electClean } from './metadata.ts';
 import { type ControllerProtocol, QUORUM_PROTOCOL } from './controller.ts';
-import type { EpochEnd, PartitionLog } from './partition-log.ts';
-import type { StampVerdict } from './producer-states.ts';
 import type { PushImage } from './messages.ts';
-import { claimFencing, type ClaimRule, newProducer } from './transaction-coordinator.ts';
-import type { Variant } from '../system.ts';
-import type { Task } from '../../simulation/task.ts';
+import { claimFencing, newProducer } from './transaction-coordinator.ts';
+import type { Mechanisms } from './mechanisms.ts';
 
-/** The mechanisms that the claim depends on. Each variant replaces one by a wrong version. */
-export interface Mechanisms {
-  /** The protocol by which metadata changes are decided and reach the brokers. */
-  readonly controllerProtocol: ControllerProtocol;
-  /** Elects the next leader of a partition. */
-  readonly electLeader: ElectionRule;
-  /** Whether a record is acknowledged by all in-sync replicas or by the leader alone. */
-  readonly acks: 'all' | 'leader';
-  /**
-   * The least end offset at which a follower is in sync, given the leader's high watermark and the end of its log when its
-   * epoch began.
-   */
-  inSyncFrom(highWatermark: number, startOffset: number): number;
-  /** Whether a replica that the controller may have admitted must have a record before it is committed. */
-  readonly isAdmissionAwaited: boolean;
-  /** Number of records that a new follower keeps. */
-  keptWhenFollowing(log: PartitionLog, highWatermark: number): number;
-  /**
-   * The point at which a follower's log diverges from the leader's, given its end offset and last epoch; undefined if
-   * it does not.
-   */
-  divergence(log: PartitionLog, offset: number, lastEpoch: number): EpochEnd | undefined;
-  /** Decides whether to follow the verdict on a record's sequence number. */
-  heedStamp(verdict: StampVerdict): StampVerdict;
-  /** Computes the new state when a transactional id is claimed, including the fencing of its previous holder. */
-  readonly claimTransactionalId: ClaimRule;
-  /** Commits a worker's output and its offset. */
-  commitProcessed(
-    producer: TransactionalProducer,
-    output: readonly Outgoing[],
-    progress: Outgoing,
-    deadline: number,
-  ): Task<TransactionEnd>;
-}
-
-/** The correct mechanisms. */
 export const CORRECT: Mechanisms = {
   controllerProtocol: QUORUM_PROTOCOL,
   electLeader: electClean,
@@ -55,14 +16,10 @@ export const CORRECT: Mechanisms = {
     const known = log.endOf(lastEpoch);
     return known.epoch === lastEpoch && known.end >= offset ? undefined : known;
   },
-  heedStamp: (verdict) => verdict,
+  applyStampVerdict: (verdict) => verdict,
   claimTransactionalId: claimFencing,
   commitProcessed: (producer, output, progress, deadline) => producer.run([...output, progress], true, deadline),
 };
-
-interface KafkaVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
 
 const ZOOKEEPER_MICROS = 2_000;
 
@@ -88,10 +45,10 @@ const ZOOKEEPER_PROTOCOL: ControllerProtocol = {
   },
 };
 
-const VARIANTS: readonly KafkaVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'acks-one',
-    mistake: 'A leader acknowledges a record as soon as its own log has it (acks=1).',
+    bug: 'A leader acknowledges a record as soon as its own log has it (acks=1).',
     anomaly: 'lost-write',
     guarantee: 'no-lost-record',
     preset: 'flapping',
@@ -99,8 +56,7 @@ const VARIANTS: readonly KafkaVariant[] = [
   },
   {
     name: 'unclean-election',
-    mistake:
-      'When no in-sync replica is available, any replica may become leader (unclean.leader.election.enable=true).',
+    bug: 'When no in-sync replica is available, any replica may become leader (unclean.leader.election.enable=true).',
     anomaly: 'lost-write',
     guarantee: 'no-lost-record',
     preset: 'chaos-monkey',
@@ -110,7 +66,7 @@ const VARIANTS: readonly KafkaVariant[] = [
   },
   {
     name: 'truncates-to-high-watermark',
-    mistake: 'A follower cuts its log at its own high watermark, and the leader never compares leader epochs.',
+    bug: 'A follower truncates its log to its own high watermark, and the leader never compares leader epochs.',
     anomaly: 'diverged-logs',
     guarantee: 'log-agreement',
     preset: 'everything',
@@ -118,33 +74,31 @@ const VARIANTS: readonly KafkaVariant[] = [
   },
   {
     name: 'in-sync-from-high-watermark',
-    mistake:
-      'A follower counts as in sync once it has reached its leader’s high watermark, which lags behind after an election.',
-    anomaly: 'incomplete replica: it may lead, and lacks acknowledged records',
+    bug: "A follower counts as in sync once it has reached its leader's high watermark, which lags after an election.",
+    anomaly: 'incomplete replica: it can be elected although it lacks acknowledged records',
     guarantee: 'minimum-in-sync',
     preset: 'everything',
     mechanisms: { inSyncFrom: (highWatermark) => highWatermark },
   },
   {
     name: 'admission-unawaited',
-    mistake:
-      'A leader commits records without a replica that the controller has just admitted to the in-sync replicas.',
-    anomaly: 'incomplete replica: it may lead, and lacks acknowledged records',
+    bug: 'A leader commits records without waiting for a replica that the controller has just added to the in-sync replicas.',
+    anomaly: 'incomplete replica: it can be elected although it lacks acknowledged records',
     guarantee: 'minimum-in-sync',
     preset: 'everything',
     mechanisms: { isAdmissionAwaited: false },
   },
   {
     name: 'no-sequence-numbers',
-    mistake: 'A leader appends every batch that it gets, also one that is sent again.',
+    bug: 'A leader appends every batch that it receives, including retries.',
     anomaly: 'duplicate',
     guarantee: 'no-duplicate-record',
     preset: 'conformity',
-    mechanisms: { heedStamp: () => ({ is: 'next' }) },
+    mechanisms: { applyStampVerdict: () => ({ is: 'next' }) },
   },
   {
     name: 'controller-without-epoch',
-    mistake: 'A controller needs no majority and no epoch: brokers also obey one that has been replaced.',
+    bug: 'A controller needs neither a majority nor an epoch, so brokers also obey a controller that has been replaced.',
     anomaly: 'diverged-logs: two controllers, two leaders',
     guarantee: 'log-agreement',
     preset: 'doctor',
@@ -152,7 +106,7 @@ const VARIANTS: readonly KafkaVariant[] = [
   },
   {
     name: 'offset-before-processing',
-    mistake: 'A worker commits its offset before it has written the results.',
+    bug: 'A worker commits its offset before it has written the results.',
     anomaly: 'unprocessed: an order without a bill',
     guarantee: 'exactly-once-processing',
     preset: 'split-brain',
@@ -165,17 +119,10 @@ const VARIANTS: readonly KafkaVariant[] = [
   },
   {
     name: 'no-producer-fencing',
-    mistake: 'A producer that takes over a transactional id does not fence off the previous holder.',
-    anomaly: 'processed-twice: a zombie commits beside its successor',
+    bug: 'A producer that takes over a transactional id does not fence off the previous holder.',
+    anomaly: 'processed-twice: a zombie commits alongside its successor',
     guarantee: 'exactly-once-processing',
     preset: 'split-brain',
     mechanisms: { claimTransactionalId: (_known, freshId, name) => newProducer(freshId, name) },
   },
 ];
-
-export const KAFKA_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

@@ -1,23 +1,13 @@
-import type { Read } from './client.ts';
+import { type Completion, Condition, type Host, type PlannedOperation, type Task } from 'capcheck/simulation';
 import { BILLS, type Config, OFFSETS } from './config.ts';
 import type { ProcessedUpTo } from './group-coordinator.ts';
-import type {
-  CommittedOffset,
-  CommittedOffsetReply,
-  Fetch,
-  FetchReply,
-  GroupHeartbeat,
-  GroupHeartbeatReply,
-  JoinGroup,
-  JoinGroupReply,
-} from './messages.ts';
+import type { Fetch, GroupHeartbeat, JoinGroup } from './messages.ts';
 import { type Outgoing, TransactionalProducer } from './producer.ts';
 import type { Session } from './session.ts';
-import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import type { Mechanisms } from './mechanisms.ts';
+
+/** A record as a consumer sees it. */
+export type Read = readonly [offset: number, value: unknown];
 
 /** Number of orders in a transaction, except at the end of a run. */
 const ORDERS_AT_ONCE = 4;
@@ -97,7 +87,7 @@ export class Worker {
     if (end.is !== 'committed') {
       holding.position = undefined;
       if (end.is === 'fenced' && this.#holdings.get(processed.partition) === holding) {
-        this.#host.reachable('kafka: a worker takes back a partition from one that was left behind');
+        this.#host.reachable('kafka: a worker takes over a partition from a stale worker');
         return undefined;
       }
       const sends = bills.map((bill) => ['send', BILLS, bill]);
@@ -105,7 +95,7 @@ export class Worker {
     }
     this.#host.reachable('kafka: orders were processed exactly once');
     holding.position = processed.next;
-    const sends = bills.map((bill, nth) => ['send', BILLS, [end.offsets[nth] ?? null, bill]]);
+    const sends = bills.map((bill, i) => ['send', BILLS, [end.offsets[i] ?? null, bill]]);
     return { type: 'ok', value: [poll, ...sends], extra: { generation: `${generation}.${this.#readings}` } };
   }
 
@@ -116,14 +106,14 @@ export class Worker {
   *#position(partition: string, holding: Holding, deadline: number): Task<number | undefined> {
     const { producer, position } = holding;
     if (producer.isReady && position !== undefined) return position;
-    // A worker that hears nothing from the group may have been replaced, and would fence its successor again and again.
+    // A worker that hears nothing from the group may have been replaced, and would fence its successor repeatedly.
     if (!producer.isReady && !this.#member.isInSession) return undefined;
     if ((yield* producer.begin(deadline)) !== undefined) return undefined;
-    const answer = yield* this.#session.ask<CommittedOffsetReply>(
-      'offsets',
-      deadline,
-      (connection): CommittedOffset => ({ kind: 'committed-offset', connection, partition }),
-    );
+    const answer = yield* this.#session.ask('offsets', deadline, (connection) => ({
+      kind: 'committed-offset',
+      connection,
+      partition,
+    }));
     if (answer.status !== 'ok') return undefined;
     this.#readings++;
     holding.position = answer.offset;
@@ -132,7 +122,7 @@ export class Worker {
 
   *#read(partition: string, offset: number, deadline: number): Task<readonly Read[] | undefined> {
     const message: Fetch = { kind: 'read-records', partition, offset };
-    const answer = yield* this.#session.ask<FetchReply>(partition, deadline, () => message);
+    const answer = yield* this.#session.ask(partition, deadline, () => message);
     return answer.status === 'ok' ? answer.records : undefined;
   }
 
@@ -155,8 +145,11 @@ export class GroupMember {
   #generation = -1;
   #partitions: readonly string[] = [];
   #hasBegun = false;
-  /** Whether its last join failed or made it revoke partitions. The coordinator may know of neither, and ask for no other. */
-  #owesJoin = false;
+  /**
+   * Whether its last join failed or made it revoke partitions. The coordinator may know of neither, and so may not
+   * request another join.
+   */
+  #mustRejoin = false;
   #confirmedAt = -Infinity;
   readonly #given: Condition;
 
@@ -204,9 +197,9 @@ export class GroupMember {
         member: this.#host.name,
         generation: this.#generation,
       };
-      const answer = yield* this.#session.ask<GroupHeartbeatReply>('group', deadline, () => message);
+      const answer = yield* this.#session.ask('group', deadline, () => message);
       if (answer.status !== 'ok') continue;
-      if (answer.mustJoin || this.#owesJoin) yield* this.#join();
+      if (answer.mustJoin || this.#mustRejoin) yield* this.#join();
       else this.#confirmedAt = this.#host.now();
     }
   }
@@ -216,7 +209,7 @@ export class GroupMember {
    * revoke some.
    */
   *#join(): Task<void> {
-    this.#owesJoin = true;
+    this.#mustRejoin = true;
     if (!this.#config.isCooperative) this.#keep([]);
     const deadline = this.#host.now() + this.#config.memberSessionMicros;
     const message: JoinGroup = {
@@ -225,15 +218,15 @@ export class GroupMember {
       generation: this.#generation,
       owned: this.#partitions,
     };
-    const answer = yield* this.#session.ask<JoinGroupReply>('group', deadline, () => message);
+    const answer = yield* this.#session.ask('group', deadline, () => message);
     if (answer.status !== 'ok') return;
     this.#confirmedAt = this.#host.now();
     this.#generation = answer.generation;
     if (answer.wasLeftBehind) this.#keep([]);
-    this.#owesJoin = this.#keep(answer.partitions);
+    this.#mustRejoin = this.#keep(answer.partitions);
     this.#partitions = answer.partitions;
     this.#given.notify();
-    if (this.#owesJoin) yield* this.#join();
+    if (this.#mustRejoin) yield* this.#join();
   }
 
   /** Revokes all other partitions. Returns whether there were any. */

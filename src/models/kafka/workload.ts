@@ -1,34 +1,24 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type Random,
+  reserve,
+  serverRow,
+  stagger,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { BILLS, ORDERS } from './config.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
-import { reserve } from '../../workloads/reserve.ts';
-import { stagger } from '../../workloads/stagger.ts';
 
 const SERVERS = 3;
 const CLIENTS = 9;
 
 /** Three servers in separate zones, in one region or in three. Each is a broker and a controller. */
 export function drawTopology(random: Random): Topology {
-  const isSpread = random.percent(50);
-  const placeOf = (nth: number): Omit<PlannedServer, 'name' | 'votes'> => ({
-    rack: `zone-${nth + 1}-rack`,
-    zone: `zone-${nth + 1}`,
-    region: isSpread ? `region-${nth + 1}` : 'region-1',
-  });
-  const servers = Array.from({ length: SERVERS }, (_, nth): PlannedServer => ({
-    name: `n${nth + 1}`,
-    votes: true,
-    ...placeOf(nth),
-  }));
-  const clients = Array.from({ length: CLIENTS }, (_, nth): PlannedClient => ({
-    name: `c${nth + 1}`,
-    home: `n${(nth % SERVERS) + 1}`,
-    ...placeOf(nth % SERVERS),
-  }));
-  return { servers, clients };
+  return buildTopology(serverRow('n', SERVERS, { isSpread: random.percent(50) }), { clients: CLIENTS });
 }
 
 export const PHASES: Phases = phasesOf({
@@ -42,7 +32,7 @@ const POLLED: readonly string[] = [...ORDERS, BILLS];
 
 /** Number of clients that read everything at the end. */
 const FINAL_READERS = 2;
-const BATCH_AT_MOST = 3;
+const MAX_BATCH = 3;
 
 /** Number of final `process` operations before everything is read. Each partition may need several. */
 const FINAL_PROCESSING = 12;
@@ -59,7 +49,7 @@ export function drawOperations(random: Random, topology: Topology, count: number
   for (const client of clients) {
     const stream = random.stream(client);
     let hasAssigned = false;
-    for (let nth = 0; nth < perClient; nth++) {
+    for (let i = 0; i < perClient; i++) {
       const [f, value] =
         roles.get(client) === 'worker'
           ? PROCESS
@@ -74,7 +64,7 @@ export function drawOperations(random: Random, topology: Topology, count: number
   const add = (client: string, thinkMicros: number, [f, value]: DrawnOperation): void => {
     operations.push({ id: operations.length, client, phase: 'final', thinkMicros, f, value });
   };
-  for (const client of workers) for (let nth = 0; nth < FINAL_PROCESSING; nth++) add(client, 10_000, PROCESS);
+  for (const client of workers) for (let i = 0; i < FINAL_PROCESSING; i++) add(client, 10_000, PROCESS);
   for (const client of clients.slice(0, FINAL_READERS)) {
     add(client, FINAL_READ_AFTER_MICROS, ['assign', POLLED]);
     add(client, 10_000, ['poll', [['poll']]]);
@@ -100,8 +90,8 @@ function drawOperation(random: Random, number: number): DrawnOperation {
 }
 
 function drawSends(random: Random, number: number, partitionOf: () => string): unknown {
-  const records = random.percent(60) ? 1 : random.between(2, BATCH_AT_MOST);
-  return Array.from({ length: records }, (_, nth) => ['send', partitionOf(), number * BATCH_AT_MOST + nth]);
+  const records = random.percent(60) ? 1 : random.between(2, MAX_BATCH);
+  return Array.from({ length: records }, (_, i) => ['send', partitionOf(), number * MAX_BATCH + i]);
 }
 
 function drawAssignment(random: Random): DrawnOperation {

@@ -1,12 +1,13 @@
-import { DurableLog } from '../parts/durable-log.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Message } from '../../simulation/request.ts';
+import { DurableLog } from 'capcheck/parts';
+import type { Host, Task, Wait } from 'capcheck/simulation';
 
 const BATCH = 64;
 const LINGER_MICROS = 100_000;
 const TRY_MICROS = 400_000;
 const IDLE_WAIT_MICROS = 3_600_000_000;
+
+/** Calls a consumer with events. */
+type Deliver<Event> = (consumer: string, events: readonly Event[], timeoutMicros: number) => Wait<true | undefined>;
 
 /**
  * A gateway's part of the event bus: a durable log that delivers every event to each consumer in order, at least once.
@@ -16,16 +17,11 @@ export class Bus<Event> {
   readonly #host: Host;
   readonly #log: DurableLog<Event>;
   readonly #topic: string;
-  readonly #messageOf: (events: readonly Event[]) => Message;
+  readonly #deliver: Deliver<Event>;
 
-  constructor(
-    host: Host,
-    topic: string,
-    consumers: readonly string[],
-    messageOf: (events: readonly Event[]) => Message,
-  ) {
+  constructor(host: Host, topic: string, consumers: readonly string[], deliver: Deliver<Event>) {
     this.#topic = topic;
-    this.#messageOf = messageOf;
+    this.#deliver = deliver;
     this.#host = host;
     this.#log = new DurableLog(host, topic);
     host.spawn('settle', this.#log.settle());
@@ -38,7 +34,7 @@ export class Bus<Event> {
     yield* this.#log.settle();
   }
 
-  /** Keeps the event in memory first, as a producer does that fills batches. */
+  /** Keeps the event in memory first, like a batching producer. */
   *publishLater(event: Event): Task<void> {
     yield* this.#host.sleep(LINGER_MICROS);
     yield* this.publish(event);
@@ -50,8 +46,8 @@ export class Bus<Event> {
     for (;;) {
       while (offset >= this.#log.durable) yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
       const events = this.#log.entries.slice(offset, Math.min(this.#log.durable, offset + BATCH));
-      const message = this.#messageOf(events);
-      if ((yield* this.#host.call<true>(consumer, message, TRY_MICROS)) !== true) continue;
+
+      if ((yield* this.#deliver(consumer, events, TRY_MICROS)) !== true) continue;
       offset += events.length;
       this.#host.append(offsets, offset);
     }

@@ -4,9 +4,9 @@ import type { Mechanisms } from './variants.ts';
 export interface BreakerSettings {
   /** Length of the rolling window. */
   readonly windowMicros: number;
-  /** The least number of calls in the window for the breaker to open. */
+  /** The minimum number of calls in the window for the breaker to open. */
   readonly leastCalls: number;
-  /** The least percentage of failures in the window for the breaker to open. */
+  /** The minimum percentage of failures in the window for the breaker to open. */
   readonly failurePercent: number;
   /** Time from a trip until the breaker admits a probe. */
   readonly sleepMicros: number;
@@ -18,9 +18,9 @@ interface Ended {
 }
 
 /**
- * A circuit breaker after Hystrix: it opens when too many calls in a rolling window have failed, and later admits one
- * probe, whose result closes or reopens it. Late answers of calls from before the trip are ignored while it is open.
- * Times are in microseconds of the caller's clock.
+ * A circuit breaker modelled on Hystrix: it opens when too many calls in a rolling window have failed, and later admits
+ * one probe, whose result closes or reopens it. Late responses to calls made before it opened are ignored while it is
+ * open. Times are in microseconds of the caller's clock.
  */
 export class CircuitBreaker {
   readonly #settings: BreakerSettings;

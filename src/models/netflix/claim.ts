@@ -1,22 +1,38 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import {
+  type Claim,
+  DEGRADED_ANSWERS,
+  goodputRecovery,
+  LIVENESS,
+  timelyEvacuation,
+  TOTAL_AVAILABILITY,
+} from 'capcheck/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { boundedRetries } from './checks/bounded-retries.ts';
+import { BREAKER_CONTRACT } from './checks/breaker-contract.ts';
+import { EXACTLY_ONCE_VIEWS } from './checks/exactly-once-views.ts';
+import { LOCAL_QUORUM } from './checks/local-quorum.ts';
+import { STALE_HOME_PAGES } from './checks/stale-home-pages.ts';
+import { OBJECTIVE, RETRY_PERCENT, RETRY_RESERVE } from './config.ts';
+import { VOCABULARY } from './operations.ts';
 
 /** Netflix's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Whoever reaches a gateway of any region can browse and play, whatever else is down. What was watched counts once in its profile, in every region.',
+    'A client that can reach a gateway in any region can browse and play, whatever else is down. Every view is ' +
+    'recorded exactly once in its profile, in every region.',
+  ...VOCABULARY,
   guarantees: [
-    'total-availability',
-    'exactly-once-views',
-    'local-quorum',
-    'timely-evacuation',
-    'goodput-recovery',
-    'breaker-contract',
-    'bounded-retries',
-    'liveness',
+    TOTAL_AVAILABILITY,
+    EXACTLY_ONCE_VIEWS,
+    LOCAL_QUORUM,
+    timelyEvacuation({ withinMicros: OBJECTIVE.evacuationMicros }),
+    goodputRecovery(OBJECTIVE),
+    BREAKER_CONTRACT,
+    boundedRetries({ retryPercent: RETRY_PERCENT, retryReserve: RETRY_RESERVE }),
+    LIVENESS,
   ],
-  tradeoffs: ['stale-reads', 'degraded-answers'],
+  tradeoffs: [STALE_HOME_PAGES, DEGRADED_ANSWERS],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: 1_000_000,

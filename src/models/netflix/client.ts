@@ -1,20 +1,15 @@
+import { backOffMicros, serversToTry } from 'capcheck/parts';
+import type { Client, Completion, Future, Host, PlannedOperation, Task } from 'capcheck/simulation';
 import {
   AWAY_MICROS,
   FIRST_BACK_OFF_MICROS,
-  MOST_BACK_OFF_MICROS,
-  MOST_SILENCES,
-  MOST_TRIES,
+  MAX_BACK_OFF_MICROS,
+  MAX_SILENCES,
+  MAX_TRIES,
   GATEWAY_TRY_MICROS,
 } from './config.ts';
 import type { GatewayReply, GatewayRequest } from './messages.ts';
 import { onHotProfile } from './workload.ts';
-import { backOffMicros } from '../parts/back-off.ts';
-import { serversToTry } from '../parts/failover.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 const NO_ANSWER = 'no gateway answered';
 
@@ -22,34 +17,38 @@ const NO_ANSWER = 'no gateway answered';
 type Answer = readonly [gateway: string, reply: Exclude<GatewayReply, { status: 'unavailable' }>];
 
 /**
- * A device of a viewer. It prefers its own gateway, and retries at others, first in its own region. It stays with another
- * gateway that has answered for a limited time.
+ * A viewer's device. It prefers its local gateway and retries at others, starting in its own region. After a failover,
+ * it stays with the new gateway for a limited time.
  */
 export class Device implements Client {
-  readonly #host: Host;
+  readonly #host: Host<GatewayRequest>;
   readonly #gateways: readonly string[];
   readonly #home: string;
-  /** The other gateway that answered last, and when the device returns to its own one. */
-  #refuge: { readonly gateway: string; readonly until: number } | undefined;
+  /** The other gateway that answered last, and when the device returns to its local one. */
+  #fallback: { readonly gateway: string; readonly until: number } | undefined;
 
   /** @param gateways the client's local one, then the others of its region, then those of the other region */
-  constructor(host: Host, gateways: readonly string[]) {
+  constructor(host: Host<GatewayRequest>, gateways: readonly string[]) {
     this.#host = host;
     this.#gateways = gateways;
     this.#home = gateways[0] ?? host.name;
   }
 
   *perform({ f, value }: PlannedOperation): Task<Completion> {
-    const asked = value as object;
-    const answer = yield* this.#ask({ kind: f, ...asked } as GatewayRequest);
+    const argument = value as object;
+    const answer = yield* this.#ask({ kind: f, ...argument } as GatewayRequest);
     if (answer === undefined)
       return { type: f === 'play' || f === 'set-user' ? 'info' : 'fail', value, error: NO_ANSWER };
     const [node, reply] = answer;
     if (reply.status === 'page')
-      return { type: 'ok', value: { ...asked, titles: reply.titles }, extra: { node, isDegraded: reply.isDegraded } };
-    if (reply.status === 'user') return { type: 'ok', value: { ...asked, version: reply.version }, extra: { node } };
+      return {
+        type: 'ok',
+        value: { ...argument, titles: reply.titles },
+        extra: { node, isDegraded: reply.isDegraded },
+      };
+    if (reply.status === 'user') return { type: 'ok', value: { ...argument, version: reply.version }, extra: { node } };
     if (reply.status === 'activity')
-      return { type: 'ok', value: { ...asked, views: reply.views }, extra: { node: reply.server } };
+      return { type: 'ok', value: { ...argument, views: reply.views }, extra: { node: reply.server } };
     return { type: 'ok', value, extra: { node, encoding: reply.encoding, plan: reply.plan } };
   }
 
@@ -57,38 +56,38 @@ export class Device implements Client {
     return onHotProfile(operation);
   }
 
-  /**
-   * Returns the gateway that answered, and its answer. Late answers count: the only gateway in reach may be a slow one.
-   */
+  /** Returns the gateway that answered, and its answer. Late answers count: the only reachable gateway may be slow. */
   *#ask(message: GatewayRequest): Task<Answer | undefined> {
-    const { gateway: refuge = this.#home, until = 0 } = this.#refuge ?? {};
-    const preferred = this.#host.now() < until ? refuge : this.#home;
+    const { gateway: fallback = this.#home, until = 0 } = this.#fallback ?? {};
+    const preferred = this.#host.now() < until ? fallback : this.#home;
     const gateways = serversToTry(preferred, this.#gateways);
-    const asked: (readonly [gateway: string, reply: Future<GatewayReply>])[] = [];
+    const pending: (readonly [gateway: string, reply: Future<GatewayReply>])[] = [];
     let silences = 0;
-    for (let nth = 0; silences < MOST_SILENCES && nth < MOST_TRIES; nth++) {
+    for (let i = 0; silences < MAX_SILENCES && i < MAX_TRIES; i++) {
       const gateway = gateways.next().value;
-      const reply = this.#host.ask<GatewayReply>(gateway, message);
-      asked.push([gateway, reply]);
+      const reply = this.#host.ask(gateway, message);
+      pending.push([gateway, reply]);
       yield* this.#host.wait(reply, GATEWAY_TRY_MICROS, `${gateway} to answer ${message.kind}`);
-      const answer = firstAnswer(asked);
+      const answer = firstAnswer(pending);
       if (answer !== undefined) {
-        if (answer[0] !== preferred) this.#refuge = { gateway: answer[0], until: this.#host.now() + AWAY_MICROS };
+        if (answer[0] !== preferred) this.#fallback = { gateway: answer[0], until: this.#host.now() + AWAY_MICROS };
         return answer;
       }
-      // A gateway that sheds playback is in reach and will have room: the silence of others must not end the tries.
-      // Other requests may lack a service for long, and would keep the device from playing meanwhile.
+      // A gateway that sheds playback is reachable and will have capacity, so timeouts at other gateways must not end
+      // the retries. Other requests may lack a service for a long time, and retrying them would delay playback.
       if (reply.isDone && message.kind === 'play') silences = 0;
       if (reply.isDone)
-        yield* this.#host.sleep(backOffMicros(this.#host, nth, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+        yield* this.#host.sleep(backOffMicros(this.#host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
       else silences++;
     }
     return undefined;
   }
 }
 
-function firstAnswer(asked: readonly (readonly [gateway: string, reply: Future<GatewayReply>])[]): Answer | undefined {
-  for (const [gateway, { value }] of asked)
+function firstAnswer(
+  pending: readonly (readonly [gateway: string, reply: Future<GatewayReply>])[],
+): Answer | undefined {
+  for (const [gateway, { value }] of pending)
     if (value !== undefined && value.status !== 'unavailable') return [gateway, value];
   return undefined;
 }

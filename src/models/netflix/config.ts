@@ -1,5 +1,5 @@
+import { positiveSettings, type Settings } from 'capcheck/simulation';
 import type { BreakerSettings } from './circuit-breaker.ts';
-import { positiveSettings, type Settings } from '../system.ts';
 
 /** Parameters of a gateway, named as in the plan's settings. */
 export interface Config extends BreakerSettings {
@@ -42,11 +42,11 @@ export const INSTANCE_TRY_MICROS = 80_000;
 export const QUORUM_MICROS = 300_000;
 /** Longest time until automation next scales a load balancer. */
 export const SCALING_MICROS = 3_000_000;
-/** The retry budget: retries per hundred calls, and a reserve. */
+/** The retry budget: retries per 100 calls, and a reserve. */
 export const RETRY_PERCENT = 20;
 export const RETRY_RESERVE = 3;
 
-/** Time for which a gateway serves a record of the catalog or of billing without asking again. */
+/** Time for which a gateway serves a record of the catalog or of billing without refreshing it. */
 export const FRESH_MICROS = 5_000_000;
 
 /** Interval and length of the leases of instances. */
@@ -55,10 +55,10 @@ export const LEASE_MICROS = 1_600_000;
 
 /** A device's timeout for a gateway, and its limits of timeouts (for playback: in a row) and of attempts. */
 export const GATEWAY_TRY_MICROS = 500_000;
-export const MOST_SILENCES = 12;
-export const MOST_TRIES = 60;
+export const MAX_SILENCES = 12;
+export const MAX_TRIES = 60;
 /** Time that a device stays with a remote gateway, like the time-to-live of a DNS record. */
 export const AWAY_MICROS = 1_000_000;
 /** Bounds of the device's backoff after a rejection. */
 export const FIRST_BACK_OFF_MICROS = 50_000;
-export const MOST_BACK_OFF_MICROS = 400_000;
+export const MAX_BACK_OFF_MICROS = 400_000;

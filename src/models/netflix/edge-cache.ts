@@ -1,8 +1,7 @@
+import type { Host, Task } from 'capcheck/simulation';
 import { FRESH_MICROS } from './config.ts';
 import type { Dependency } from './dependency.ts';
 import type { GetRecord } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A cached answer. `isFailed`: the last attempt to renew it had no answer. */
 interface CachedRecord {
@@ -13,8 +12,8 @@ interface CachedRecord {
 }
 
 /**
- * A gateway's cache of a service's records. Nobody waits for the service: an expired record is served while one request
- * renews it, and for as long as that fails (`stale-while-revalidate` and `stale-if-error` of RFC 5861).
+ * A gateway's cache of a service's records. Requests never wait for the service: an expired record is served while one
+ * request renews it, and for as long as that fails (`stale-while-revalidate` and `stale-if-error` of RFC 5861).
  */
 export class EdgeCache {
   readonly #host: Host;
@@ -44,7 +43,7 @@ export class EdgeCache {
   *#fill(key: string, record: CachedRecord): Task<void> {
     const message: GetRecord = { kind: this.#kind, key };
     record.isFilling = true;
-    const value = yield* this.#origin.call<string>(message);
+    const value = yield* this.#origin.call(message);
     record.isFilling = false;
     record.isFailed = value === undefined;
     if (value === undefined) return;

@@ -1,16 +1,22 @@
+import type { Configurable, Host, Request, Task } from 'capcheck/simulation';
 import { Bus } from './bus.ts';
-import { type Config, OBJECTIVE, SCALING_MICROS } from './config.ts';
+import { type Config, SCALING_MICROS } from './config.ts';
 import { Dependency } from './dependency.ts';
 import { EdgeCache } from './edge-cache.ts';
 import { LoadShedder } from './load-shedder.ts';
-import type { Consume, GatewayReply, GatewayRequest, GetProfile, Play, Profile, Renew, View } from './messages.ts';
+import type {
+  GatewayReply,
+  GatewayRequest,
+  GetProfile,
+  Play,
+  Profile,
+  ProfileRequest,
+  Renew,
+  View,
+} from './messages.ts';
 import { Registry } from './registry.ts';
 import { type Instances, UserService } from './users.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Configurable } from '../../nemesis/faults/process.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Home page that is the same for all profiles. It is served if no profile server answers or the gateway sheds load. */
 const POPULAR: GatewayReply = { status: 'page', titles: ['crown', 'witcher', 'dark'], isDegraded: true };
@@ -19,7 +25,7 @@ const BALANCER = 'load balancer';
 
 /** The gateway of a zone. It serves devices, and needs no other server to start playback. */
 export class Gateway implements Configurable {
-  readonly #host: Host;
+  readonly #host: Host<ProfileRequest>;
   readonly #bus: Bus<View>;
   readonly #users: UserService;
   readonly #shedder: LoadShedder;
@@ -31,9 +37,17 @@ export class Gateway implements Configurable {
   /** Whether the load balancer in front of the gateway has it as a back end. */
   #isRouted: boolean;
 
-  constructor(host: Host, profileServers: Instances, userReplicas: Instances, config: Config, mechanisms: Mechanisms) {
+  constructor(
+    host: Host<ProfileRequest>,
+    profileServers: Instances,
+    userReplicas: Instances,
+    config: Config,
+    mechanisms: Mechanisms,
+  ) {
     this.#host = host;
-    this.#bus = new Bus<View>(host, 'views', profileServers.all, (views): Consume => ({ kind: 'consume', views }));
+    this.#bus = new Bus<View>(host, 'views', profileServers.all, (to, views, micros) =>
+      host.call(to, { kind: 'consume', views }, micros),
+    );
     this.#users = new UserService(host, userReplicas, mechanisms);
     this.#isRouted = host.read<boolean>(BALANCER).at(-1) ?? true;
     this.#shedder = new LoadShedder(host, config, mechanisms);
@@ -45,18 +59,16 @@ export class Gateway implements Configurable {
     this.#billing = new EdgeCache(host, dependency('billing'), 'get-plan');
   }
 
-  start(): void {
-    if (this.#host.restarts === 0) this.#host.observe('objective', OBJECTIVE);
-  }
+  start(): void {}
 
-  receive(request: Request): void {
-    const message = request.message as GatewayRequest | Renew;
-    if (message.kind === 'renew') return this.#registry.renew(request.from);
+  receive(request: Request<GatewayRequest | Renew>): void {
+    const { kind, message } = request;
+    if (kind === 'renew') return this.#registry.renew(request.from);
     if (!this.#isRouted) return request.reply(UNAVAILABLE);
-    this.#host.spawn(message.kind, this.#serve(message)).onResolved((reply) => request.reply(reply));
+    this.#host.serve(request, this.#serve(message));
   }
 
-  /** A job deletes the state from which the load balancer is configured. Its end does not bring the state back. */
+  /** A job deletes the state from which the load balancer is configured. The state stays lost after the job ends. */
   misconfigure(isBad: boolean): void {
     if (isBad) this.#host.spawn('scale the load balancer', this.#scaleWithoutState());
   }
@@ -107,6 +119,6 @@ export class Gateway implements Configurable {
 
   #look(profile: string): Task<Profile | undefined> {
     const message: GetProfile = { kind: 'look', profile };
-    return this.#profiles.call<Profile>(message);
+    return this.#profiles.call(message);
   }
 }

@@ -1,9 +1,8 @@
+import { Mutex } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import { type Config, QUEUE_MICROS } from './config.ts';
 import type { GatewayRequest } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { Mutex } from '../parts/mutex.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** From 1 (critical) to 100. */
 const PRIORITIES: Readonly<Record<GatewayRequest['kind'], number>> = {

@@ -1,4 +1,4 @@
-import type { Message } from '../../simulation/request.ts';
+import type { Message } from 'capcheck/simulation';
 
 /** An event on the bus: a title that was watched. */
 export interface View {
@@ -9,19 +9,15 @@ export interface View {
 }
 
 /** Device → gateway: starts playback of a title. Answered once the event is durable on the bus. */
-export interface Play extends Message, View {
-  readonly kind: 'play';
-}
+export interface Play extends Message<'play', GatewayReply>, View {}
 
 /** Device → gateway: requests the home page of a profile. */
-export interface Browse extends Message {
-  readonly kind: 'browse';
+export interface Browse extends Message<'browse', GatewayReply> {
   readonly profile: string;
 }
 
 /** Device → gateway: requests all views of a profile. */
-export interface Activity extends Message {
-  readonly kind: 'activity';
+export interface Activity extends Message<'activity', GatewayReply> {
   readonly profile: string;
 }
 
@@ -32,23 +28,20 @@ export interface User {
 }
 
 /** Device → gateway: changes the record of a user. */
-export interface SetUser extends Message, User {
-  readonly kind: 'set-user';
-}
+export interface SetUser extends Message<'set-user', GatewayReply>, User {}
 
 /** Device → gateway → replicas, which answer with their version. */
-export interface GetUser extends Message {
+export interface GetUser {
   readonly kind: 'get-user';
   readonly user: string;
 }
 
 /** Gateway → replica; answered by true once the records are synced to disk. */
-export interface StoreUsers extends Message {
-  readonly kind: 'store-users';
+export interface StoreUsers extends Message<'store-users', true> {
   readonly users: readonly User[];
 }
 
-export type GatewayRequest = Play | Browse | Activity | SetUser | GetUser;
+export type GatewayRequest = Play | Browse | Activity | SetUser | (GetUser & Message<'get-user', GatewayReply>);
 
 export type GatewayReply =
   /** The best encoding of the title, and the viewer's plan. */
@@ -60,9 +53,8 @@ export type GatewayReply =
   | { readonly status: 'user'; readonly version: number }
   | { readonly status: 'unavailable' };
 
-/** Gateway → profile server; answered by a `Profile`. */
-export interface GetProfile extends Message {
-  readonly kind: 'look';
+/** Gateway → profile server. */
+export interface GetProfile extends Message<'look', Profile> {
   readonly profile: string;
 }
 
@@ -75,20 +67,18 @@ export interface Profile {
 }
 
 /** Profile server → gateways of its region: renews its lease in their registries. */
-export interface Renew extends Message {
-  readonly kind: 'renew';
-}
+export type Renew = Message<'renew'>;
 
 /** Bus → profile server; answered by true once the views are synced to disk. */
-export interface Consume extends Message {
-  readonly kind: 'consume';
+export interface Consume extends Message<'consume', true> {
   readonly views: readonly View[];
 }
 
 /** Gateway → the catalog, for a title, or billing, for a profile. Both services run on the profile servers. */
-export interface GetRecord extends Message {
-  readonly kind: 'get-encoding' | 'get-plan';
+export interface GetRecord extends Message<'get-encoding' | 'get-plan', string> {
   readonly key: string;
 }
 
-export type ProfileRequest = GetProfile | GetRecord | Consume | GetUser | StoreUsers;
+export type ReplicaRequest = StoreUsers | (GetUser & Message<'get-user', number>);
+
+export type ProfileRequest = GetProfile | GetRecord | Consume | ReplicaRequest;

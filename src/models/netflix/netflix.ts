@@ -1,23 +1,32 @@
+import { NEW_YEARS_EVE_2016 } from 'capcheck/parts';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  type PlannedServer,
+  type Random,
+  type Settings,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './client.ts';
 import { LONGEST_SLEEP_MICROS, readConfig } from './config.ts';
 import { Gateway } from './gateway.ts';
 import { ProfileServer } from './profile-server.ts';
 import { type Instances, UserReplica } from './users.ts';
-import { mechanismsOf, NETFLIX_VARIANTS } from './variants.ts';
-import { drawOperations, drawTopology, hasOnlyUsers, hasRushes, PHASES } from './workload.ts';
-import type { Settings, System, SystemPlan } from '../system.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import type { PlannedServer } from '../../simulation/topology.ts';
-import { addClients } from '../../workloads/client-program.ts';
-import type { Random } from '../../workloads/random.ts';
+import { drawOperations, drawTopology, hasOnlyUsers, hasBursts, PHASES } from './workload.ts';
+import { CHRISTMAS_EVE_2012 } from './incidents/christmas-eve-2012.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
-/** Streaming after Netflix's design: playback needs only a gateway, and everything else may fail. */
-export const NETFLIX: System = {
+/** Streaming based on Netflix's design: playback needs only a gateway, and everything else may fail. */
+export const NETFLIX: DefinedSystem<Mechanisms> = defineSystem({
   name: 'netflix',
   title: 'streaming that degrades instead of failing; views count once',
   claim: CLAIM,
-  variants: NETFLIX_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
+  incidents: [CHRISTMAS_EVE_2012, NEW_YEARS_EVE_2016],
   phases: PHASES,
   faultTargets(kind, { servers }) {
     return servers.filter(({ votes }) => !votes || kind !== 'slow-dependency').map(({ name }) => name);
@@ -34,12 +43,14 @@ export const NETFLIX: System = {
   drawSettings,
   drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
   build: buildNetflix,
-};
+});
 
-/** A breaker's races need a sleep that is shorter than a call, but only rushes reach them. Other runs show what it sheds. */
+/**
+ * Races in a breaker need a sleep shorter than a call, and only bursts trigger them. The other runs test load shedding.
+ */
 function drawSettings(random: Random): Settings {
   const load = { workMicros: random.pick([1_000, 130_000]), callsAtOnce: random.pick([2, 10, 10]) };
-  const sleeps = hasRushes(load) ? [2_000, 2_000, LONGEST_SLEEP_MICROS] : [300_000, LONGEST_SLEEP_MICROS];
+  const sleeps = hasBursts(load) ? [2_000, 2_000, LONGEST_SLEEP_MICROS] : [300_000, LONGEST_SLEEP_MICROS];
   return {
     ...load,
     leastCalls: random.pick([3, 6]),
@@ -48,9 +59,8 @@ function drawSettings(random: Random): Settings {
   };
 }
 
-function buildNetflix(simulation: Simulation, plan: SystemPlan): void {
+function buildNetflix(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
   const { servers } = plan.topology;
-  const mechanisms = mechanismsOf(plan.variant);
   const config = readConfig(plan.settings);
   const gateways = servers.filter(({ votes }) => votes);
   const userReplicas = servers.filter(({ votes }) => !votes);

@@ -1,11 +1,8 @@
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { RENEW_MICROS } from './config.ts';
 import type { Consume, Profile, ProfileRequest, Renew, View } from './messages.ts';
 import { UserReplica } from './users.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const LOG = 'views';
 const RECOMMENDATIONS = 3;
@@ -14,14 +11,14 @@ const RECORDS = { 'get-encoding': '4k', 'get-plan': 'premium' } as const;
 
 /** Stores the views of each profile and recommends titles. The bus can deliver a view more than once. */
 export class ProfileServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<Renew>;
   readonly #gateways: readonly string[];
   readonly #mechanisms: Mechanisms;
   readonly #users: UserReplica;
   readonly #applied = new Set<string>();
   readonly #profiles = new Map<string, View[]>();
 
-  constructor(host: Host, gateways: readonly string[], mechanisms: Mechanisms) {
+  constructor(host: Host<Renew>, gateways: readonly string[], mechanisms: Mechanisms) {
     this.#host = host;
     this.#gateways = gateways;
     this.#mechanisms = mechanisms;
@@ -33,12 +30,12 @@ export class ProfileServer implements Program {
     this.#host.spawn('renew', this.#renew());
   }
 
-  receive(request: Request): void {
-    const message = request.message as ProfileRequest;
-    if (message.kind === 'get-user' || message.kind === 'store-users') return this.#users.receive(request);
-    if (message.kind === 'look') return request.reply(this.#look(message.profile));
-    if (message.kind !== 'consume') return request.reply(RECORDS[message.kind]);
-    this.#host.spawn('consume', this.#consume(message)).onResolved((isDone) => request.reply(isDone));
+  receive(request: Request<ProfileRequest>): void {
+    const { kind, message } = request;
+    if (kind === 'get-user' || kind === 'store-users') return this.#users.receive(request);
+    if (kind === 'look') return request.reply(this.#look(message.profile));
+    if (kind !== 'consume') return request.reply(RECORDS[kind]);
+    this.#host.serve(request, this.#consume(message), 'consume');
   }
 
   *#renew(): Task<void> {
@@ -63,7 +60,7 @@ export class ProfileServer implements Program {
   *#consume({ views }: Consume): Task<true> {
     for (const view of views) {
       const isRepeated = this.#applied.has(view.view);
-      this.#host.sometimes('netflix: an event comes to a consumer again', isRepeated);
+      this.#host.sometimes('netflix: an event is redelivered to a consumer', isRepeated);
       if (isRepeated && this.#mechanisms.isConsumerIdempotent) continue;
       this.#apply(view);
       this.#host.append(LOG, view);

@@ -1,10 +1,10 @@
+import type { Host } from 'capcheck/simulation';
 import { LEASE_MICROS } from './config.ts';
-import type { Host } from '../../simulation/host.ts';
 
 /**
- * A service registry after Netflix's Eureka: instances renew leases, and expired ones are evicted. If most leases expire at
- * once, a network fault is more likely than the death of most instances. The registry then keeps all of them, because a stale
- * list is better than an empty one.
+ * A service registry modelled on Netflix's Eureka: instances renew leases, and expired ones are evicted. If most leases
+ * expire at once, a network fault is more likely than the death of most instances. The registry then keeps all of them,
+ * because a stale list is better than an empty one.
  */
 export class Registry {
   readonly #host: Host;
@@ -25,7 +25,7 @@ export class Registry {
     const live = all.filter((name) => this.#host.now() - (this.#renewedAt.get(name) ?? 0) < LEASE_MICROS);
     const isPreserved = live.length * 2 < all.length;
     this.#host.sometimes('netflix: an instance is left out of the registry', !isPreserved && live.length < all.length);
-    this.#host.sometimes('netflix: a registry keeps instances that are silent', isPreserved);
+    this.#host.sometimes('netflix: a registry keeps silent instances', isPreserved);
     return isPreserved ? all : live;
   }
 }

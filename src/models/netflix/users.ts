@@ -1,15 +1,12 @@
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { Bus } from './bus.ts';
 import { QUORUM_MICROS } from './config.ts';
-import type { GatewayReply, GetUser, SetUser, StoreUsers, User } from './messages.ts';
+import type { GatewayReply, GetUser, ProfileRequest, ReplicaRequest, SetUser, StoreUsers, User } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const LOG = 'users';
 
-/** The servers of a service: those of all regions, and those of one's own. */
+/** The servers of a service: those of all regions, and those of the local region. */
 export interface Instances {
   readonly all: readonly string[];
   readonly near: readonly string[];
@@ -20,21 +17,21 @@ export interface Instances {
  * region. All other replicas get a write later, from a durable log.
  */
 export class UserService {
-  readonly #host: Host;
+  readonly #host: Host<ProfileRequest>;
   readonly #near: readonly string[];
   readonly #quorum: number;
   readonly #bus: Bus<User>;
 
-  constructor(host: Host, { all, near }: Instances, mechanisms: Mechanisms) {
+  constructor(host: Host<ProfileRequest>, { all, near }: Instances, mechanisms: Mechanisms) {
     this.#host = host;
     this.#near = near;
     this.#quorum = mechanisms.quorumOf(near.length);
-    this.#bus = new Bus(host, LOG, all, storing);
+    this.#bus = new Bus(host, LOG, all, (to, users, micros) => host.call(to, storing(users), micros));
   }
 
   *set({ user, version }: SetUser): Task<GatewayReply> {
     yield* this.#bus.publish({ user, version });
-    const { isReached } = yield* this.#host.quorum<true>(
+    const { isReached } = yield* this.#host.quorum(
       this.#near,
       storing([{ user, version }]),
       this.#quorum,
@@ -45,7 +42,7 @@ export class UserService {
   }
 
   *get(message: GetUser): Task<GatewayReply> {
-    const { isReached, accepted } = yield* this.#host.quorum<number>(
+    const { isReached, accepted } = yield* this.#host.quorum(
       this.#near,
       message,
       this.#quorum,
@@ -71,10 +68,10 @@ export class UserReplica implements Program {
     this.#versions = new Map(host.read<User>(LOG).map(({ user, version }) => [user, version]));
   }
 
-  receive(request: Request): void {
-    const message = request.message as GetUser | StoreUsers;
-    if (message.kind === 'get-user') return request.reply(this.#versions.get(message.user) ?? 0);
-    this.#host.spawn(message.kind, this.#store(message)).onResolved((isDone) => request.reply(isDone));
+  receive(request: Request<ReplicaRequest>): void {
+    const { kind, message } = request;
+    if (kind === 'get-user') return request.reply(this.#versions.get(message.user) ?? 0);
+    this.#host.serve(request, this.#store(message));
   }
 
   *#store({ users }: StoreUsers): Task<true> {

@@ -1,16 +1,16 @@
-import type { Variant } from '../system.ts';
+import type { VariantDefinition } from 'capcheck/simulation';
 
 /** Mechanisms on which the claim depends. Each variant breaks one. */
 export interface Mechanisms {
   /** Whether a consumer skips events that it has already applied. */
   readonly isConsumerIdempotent: boolean;
-  /** Whether devices switch to the other region when their own one does not answer. */
+  /** Whether devices switch to the other region when their local region does not answer. */
   readonly canLeaveRegion: boolean;
   /** Whether a circuit breaker counts only the calls in a rolling window. */
   readonly isWindowRolling: boolean;
   /** Whether a half-open circuit breaker admits only one probe. */
   readonly isProbeAlone: boolean;
-  /** Whether late answers of calls from before the trip change the state of a half-open circuit breaker. */
+  /** Whether late responses to calls made before a breaker opened change its state while it is half-open. */
   readonly doLateAnswersDecide: boolean;
   /** Whether a probe that times out is reported to the circuit breaker. */
   readonly isLostProbeReported: boolean;
@@ -19,7 +19,7 @@ export interface Mechanisms {
   readonly isLoadShed: boolean;
   /** Whether popular titles replace a home page that no profile server delivers. */
   readonly hasFallback: boolean;
-  /** Whether playback goes on while the catalog or billing does not answer. */
+  /** Whether playback continues while the catalog or billing is unavailable. */
   readonly isStaleServed: boolean;
   /** Whether an event is durable on the bus before the device has its answer. */
   readonly isPublishedFirst: boolean;
@@ -27,7 +27,7 @@ export interface Mechanisms {
   quorumOf(replicas: number): number;
 }
 
-const CORRECT: Mechanisms = {
+export const CORRECT: Mechanisms = {
   isConsumerIdempotent: true,
   canLeaveRegion: true,
   isWindowRolling: true,
@@ -42,38 +42,34 @@ const CORRECT: Mechanisms = {
   quorumOf: (replicas) => (replicas >> 1) + 1,
 };
 
-interface NetflixVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
-const VARIANTS: readonly NetflixVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'counts-again',
-    mistake: 'A consumer applies every event, even if it is delivered again.',
-    anomaly: 'double counting: something that was watched once is in the profile twice',
+    bug: 'A consumer applies every event, including redeliveries.',
+    anomaly: 'double counting: a single view appears twice in the profile',
     guarantee: 'exactly-once-views',
     preset: 'everything',
     mechanisms: { isConsumerIdempotent: false },
   },
   {
     name: 'no-way-out',
-    mistake: 'Devices know only the gateways of their own region, as on 24 December 2012.',
-    anomaly: 'an outage of one region is an outage for its users, although the other region is idle',
+    bug: 'Devices know only the gateways of their own region, as on 24 December 2012.',
+    anomaly: 'an outage in one region is an outage for its users, although the other region is idle',
     guarantee: 'total-availability',
     preset: 'christmas-eve-2012',
     mechanisms: { canLeaveRegion: false },
   },
   {
     name: 'lifetime-counters',
-    mistake: 'A circuit breaker counts all calls since it closed, instead of those in a rolling window.',
-    anomaly: 'the more calls have succeeded, the later the breaker opens, so that callers keep calling a dead service',
+    bug: 'A circuit breaker counts all calls since it closed, instead of those in a rolling window.',
+    anomaly: 'the more calls have succeeded, the later the breaker opens, so callers keep calling a dead service',
     guarantee: 'breaker-contract',
     preset: 'everything',
     mechanisms: { isWindowRolling: false },
   },
   {
     name: 'stampede',
-    mistake: 'A half-open circuit breaker admits all calls, instead of one probe.',
+    bug: 'A half-open circuit breaker admits all calls, instead of one probe.',
     anomaly: 'thundering herd: a service that has just restarted gets the whole load at once',
     guarantee: 'breaker-contract',
     preset: 'everything',
@@ -81,16 +77,15 @@ const VARIANTS: readonly NetflixVariant[] = [
   },
   {
     name: 'late-answer-closes',
-    mistake:
-      'The late answer of a call from before the trip closes or reopens a half-open circuit breaker, as in Hystrix 1.5.18.',
-    anomaly: 'the breaker changes its state although its probe has not ended',
+    bug: 'A late response to a call made before the breaker opened closes or reopens it while it is half-open, as in Hystrix 1.5.18.',
+    anomaly: 'the breaker changes state while its probe is still pending',
     guarantee: 'breaker-contract',
     preset: 'core-heal',
     mechanisms: { doLateAnswersDecide: true },
   },
   {
     name: 'lost-probe',
-    mistake: 'A circuit breaker stays half-open forever if its probe times out, as in resilience4j by default.',
+    bug: 'A circuit breaker stays half-open forever if its probe times out, as in resilience4j by default.',
     anomaly: 'metastable failure: the service has recovered, but the breaker still rejects all calls',
     guarantee: 'goodput-recovery',
     preset: 'everything',
@@ -98,7 +93,7 @@ const VARIANTS: readonly NetflixVariant[] = [
   },
   {
     name: 'retries-without-budget',
-    mistake: 'All failed calls are retried, without a retry budget.',
+    bug: 'All failed calls are retried, without a retry budget.',
     anomaly: 'retry storm: a failing service gets several times its usual load',
     guarantee: 'bounded-retries',
     preset: 'everything',
@@ -106,7 +101,7 @@ const VARIANTS: readonly NetflixVariant[] = [
   },
   {
     name: 'queues-everything',
-    mistake: 'A gateway has an unbounded queue instead of load shedding.',
+    bug: 'A gateway has an unbounded queue instead of load shedding.',
     anomaly: 'slow recovery: long after an overload, the gateway still serves requests whose devices have timed out',
     guarantee: 'goodput-recovery',
     preset: 'new-years-eve-2016',
@@ -114,7 +109,7 @@ const VARIANTS: readonly NetflixVariant[] = [
   },
   {
     name: 'no-fallback',
-    mistake: 'A gateway refuses the home page when it gets no recommendations.',
+    bug: 'A gateway fails the home page when it gets no recommendations.',
     anomaly: 'the failure of an optional service is an outage',
     guarantee: 'total-availability',
     preset: 'core-heal',
@@ -122,33 +117,26 @@ const VARIANTS: readonly NetflixVariant[] = [
   },
   {
     name: 'no-stale-if-error',
-    mistake: 'A gateway refuses playback when it could not renew a record of the catalog or of billing.',
-    anomaly: 'nobody can watch while billing is down, although the gateways have all that they need',
+    bug: 'A gateway refuses playback when it cannot refresh a catalog or billing record.',
+    anomaly: 'nobody can watch while billing is down, although the gateways have the records that they need',
     guarantee: 'total-availability',
     preset: 'core-heal',
     mechanisms: { isStaleServed: false },
   },
   {
     name: 'published-after-reply',
-    mistake: 'A gateway answers first, and keeps the event in memory until it publishes a batch.',
-    anomaly: 'lost event: a title that was watched is not in the profile',
+    bug: 'A gateway responds first and keeps the event in memory until it publishes a batch.',
+    anomaly: 'lost event: a view is missing from the profile',
     guarantee: 'exactly-once-views',
     preset: 'chaos-monkey',
     mechanisms: { isPublishedFirst: false },
   },
   {
     name: 'one-replica',
-    mistake: 'The user service waits for one replica instead of a majority of its region.',
+    bug: 'The user service waits for one replica instead of a majority in its region.',
     anomaly: 'stale read: a region misses a change that it has acknowledged',
     guarantee: 'local-quorum',
     preset: 'split-brain',
     mechanisms: { quorumOf: () => 1 },
   },
 ];
-
-export const NETFLIX_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

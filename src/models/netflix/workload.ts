@@ -1,12 +1,18 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  stagger,
+  type Topology,
+  zipf,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { type Config, OBJECTIVE } from './config.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
-import { stagger } from '../../workloads/stagger.ts';
-import { zipf } from '../../workloads/zipf.ts';
 
 const REGIONS = ['east', 'west'] as const;
 const ZONES = [1, 2] as const;
@@ -17,7 +23,7 @@ const DEVICES_PER_GATEWAY = 3;
  * devices. The records of users are on the profile servers, and on one more server in a third zone.
  */
 export function drawTopology(): Topology {
-  const zones = REGIONS.flatMap((region) => ZONES.map((nth) => ({ region, zone: `${region}-${nth}` })));
+  const zones = REGIONS.flatMap((region) => ZONES.map((i) => ({ region, zone: `${region}-${i}` })));
   const servers = zones.flatMap(({ region, zone }): PlannedServer[] => [
     { name: zone, rack: `${zone}-edge`, zone, region, votes: true },
     { name: `${zone}-profiles`, rack: `${zone}-inner`, zone, region, votes: false },
@@ -26,11 +32,8 @@ export function drawTopology(): Topology {
     const zone = `${region}-3`;
     servers.push({ name: `${zone}-users`, rack: `${zone}-inner`, zone, region, votes: false });
   }
-  const clients = Array.from({ length: zones.length * DEVICES_PER_GATEWAY }, (_, nth): PlannedClient => {
-    const { region = '', zone = '' } = zones[nth % zones.length] ?? {};
-    return { name: `c${nth + 1}`, home: zone, rack: `${zone}-edge`, zone, region };
-  });
-  return { servers, clients };
+  const homes = servers.filter(({ votes }) => votes);
+  return buildTopology(servers, { homes, clients: homes.length * DEVICES_PER_GATEWAY });
 }
 
 export function hasOnlyUsers({ name }: Pick<PlannedServer, 'name'>): boolean {
@@ -47,13 +50,13 @@ export const PHASES: Phases = phasesOf({
 const PROFILES = ['ada', 'ben', 'eve'] as const;
 const TITLES = ['crown', 'dark', 'ozark', 'roma', 'witcher'] as const;
 
-/** Number of home pages that a device loads in a rush, and the longest delay between two. */
-const RUSH_PAGES = 4;
-const RUSH_MICROS = 20_000;
+/** Number of home pages that a device loads in a burst, and the longest delay between two. */
+const BURST_PAGES = 4;
+const BURST_MICROS = 20_000;
 
-/** Whether gateways have the capacity for rushes. */
-export function hasRushes({ callsAtOnce, workMicros }: Pick<Config, 'callsAtOnce' | 'workMicros'>): boolean {
-  return callsAtOnce >= DEVICES_PER_GATEWAY && workMicros < RUSH_MICROS;
+/** Whether gateways have the capacity for bursts. */
+export function hasBursts({ callsAtOnce, workMicros }: Pick<Config, 'callsAtOnce' | 'workMicros'>): boolean {
+  return callsAtOnce >= DEVICES_PER_GATEWAY && workMicros < BURST_MICROS;
 }
 
 /** Redirects an operation to the hot profile. */
@@ -63,9 +66,9 @@ export function onHotProfile(operation: PlannedOperation): PlannedOperation {
 }
 
 /**
- * Draws home pages, and playback of titles. In the final phase each device plays one more title and reads the views of all
- * profiles. If gateways have the capacity, most of the load comes in rushes of all devices of a gateway: a
- * breaker's races need calls that overlap.
+ * Draws home pages, and playback of titles. In the final phase each device plays one more title and reads the views of
+ * all profiles. If gateways have the capacity, most of the load comes in bursts from all devices of a gateway, because
+ * races in a breaker need overlapping calls.
  */
 export function drawOperations(
   random: Random,
@@ -74,17 +77,17 @@ export function drawOperations(
   count: number,
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
-  const hasUsers = !hasRushes(config) && random.percent(40);
+  const hasUsers = !hasBursts(config) && random.percent(40);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const { name: client = '', home = '' } = clients[id % clients.length] ?? {};
     const profile = random.pick(PROFILES);
-    if (hasRushes(config) && 10 * id < 7 * count) {
+    if (hasBursts(config) && 10 * id < 7 * count) {
       const turn = Math.floor(id / clients.length);
       return {
         id,
         client,
         phase: 'chaos',
-        thinkMicros: drawRushDelay(random, home, turn, paceMicros),
+        thinkMicros: drawBurstDelay(random, home, turn, paceMicros),
         f: 'browse',
         value: { profile },
       };
@@ -98,22 +101,22 @@ export function drawOperations(
     ]);
     return { id, client, phase: 'chaos', thinkMicros, f, value };
   });
-  const final = clients.flatMap(({ name: client }, nth) => [
-    { client, f: 'play', value: { profile: PROFILES[0], title: TITLES[0], view: `final-${nth + 1}` } },
+  const final = clients.flatMap(({ name: client }, i) => [
+    { client, f: 'play', value: { profile: PROFILES[0], title: TITLES[0], view: `final-${i + 1}` } },
     ...PROFILES.map((profile) => ({ client, f: 'activity', value: { profile } })),
-    ...(hasUsers ? [{ client, f: 'get-user', value: { user: PROFILES[nth % PROFILES.length] } }] : []),
+    ...(hasUsers ? [{ client, f: 'get-user', value: { user: PROFILES[i % PROFILES.length] } }] : []),
   ]);
   return [
     ...chaos,
-    ...final.map((operation, nth): PlannedOperation => {
-      return { id: count + nth, phase: 'final', thinkMicros: 1_000, ...operation };
+    ...final.map((operation, i): PlannedOperation => {
+      return { id: count + i, phase: 'final', thinkMicros: 1_000, ...operation };
     }),
   ];
 }
 
-/** The delay before a page of a rush. All devices of a gateway pause about equally long before its first page. */
-function drawRushDelay(random: Random, gateway: string, turn: number, paceMicros: number): number {
-  if (turn % RUSH_PAGES > 0) return random.below(RUSH_MICROS);
-  const pause = random.stream(`${gateway} ${turn}`).between(paceMicros, (2 * RUSH_PAGES - 1) * paceMicros);
-  return pause + random.below(RUSH_PAGES * RUSH_MICROS);
+/** The delay before a page in a burst. All devices of a gateway pause about equally long before its first page. */
+function drawBurstDelay(random: Random, gateway: string, turn: number, paceMicros: number): number {
+  if (turn % BURST_PAGES > 0) return random.below(BURST_MICROS);
+  const pause = random.stream(`${gateway} ${turn}`).between(paceMicros, (2 * BURST_PAGES - 1) * paceMicros);
+  return pause + random.below(BURST_PAGES * BURST_MICROS);
 }

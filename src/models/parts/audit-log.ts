@@ -1,8 +1,6 @@
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Future, Host, Task } from 'capcheck/simulation';
 
-const STATED = 'stated';
+const REPORTED_LOG = 'stated';
 
 /**
  * A durable log whose entries are recorded in the history as numbered observations, for checkers to compare. Each entry is on
@@ -11,12 +9,12 @@ const STATED = 'stated';
 export class AuditLog<Entry extends object> {
   readonly #host: Host;
   readonly #name: string;
-  #stated: number;
+  #reported: number;
 
   constructor(host: Host, name: string) {
     this.#host = host;
     this.#name = name;
-    this.#stated = host.read<number>(STATED).at(-1) ?? 0;
+    this.#reported = host.read<number>(REPORTED_LOG).at(-1) ?? 0;
   }
 
   get entries(): readonly Entry[] {
@@ -37,10 +35,10 @@ export class AuditLog<Entry extends object> {
   *#settle(): Task<void> {
     const { length } = this.entries;
     yield* this.#host.sync(this.#name);
-    if (length <= this.#stated) return;
-    const fresh = this.entries.slice(this.#stated, length);
-    fresh.forEach((entry, nth) => this.#host.observe(this.#name, { entry: this.#stated + nth, ...entry }));
-    this.#stated = length;
-    this.#host.append(STATED, length);
+    if (length <= this.#reported) return;
+    const fresh = this.entries.slice(this.#reported, length);
+    fresh.forEach((entry, i) => this.#host.observe(this.#name, { entry: this.#reported + i, ...entry }));
+    this.#reported = length;
+    this.#host.append(REPORTED_LOG, length);
   }
 }

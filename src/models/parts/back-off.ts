@@ -1,10 +1,10 @@
-import type { Host } from '../../simulation/host.ts';
+import type { Host } from 'capcheck/simulation';
 
 /**
  * Delay before a retry: random below a bound that doubles with each attempt ("full jitter", Brooker, "Exponential Backoff And
  * Jitter", AWS Architecture Blog 2015).
  */
-export function backOffMicros(host: Host, attempt: number, firstMicros: number, mostMicros: number): number {
-  const bound = Math.min(mostMicros, firstMicros * 2 ** Math.min(attempt, 20));
+export function backOffMicros(host: Host, attempt: number, firstMicros: number, maxMicros: number): number {
+  const bound = Math.min(maxMicros, firstMicros * 2 ** Math.min(attempt, 20));
   return 1 + host.randomBelow(bound);
 }

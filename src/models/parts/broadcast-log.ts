@@ -1,7 +1,4 @@
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import { Condition, type Host, type Task, type Wait } from 'capcheck/simulation';
 
 const BATCH = 64;
 const TRY_MICROS = 400_000;
@@ -15,8 +12,8 @@ interface BroadcastLogOptions<Entry> {
   readonly isSyncedFirst: boolean;
   /** Whether entries are sent to a server until it acknowledges them, and again after its restart. */
   readonly hasOutbox: boolean;
-  /** Creates the message that delivers entries to a server. The answer is the server's restart count. */
-  readonly feed: (entries: readonly Entry[]) => Message;
+  /** Calls a server with entries. The reply is the server's restart count. */
+  readonly feed: (server: string, entries: readonly Entry[], timeoutMicros: number) => Wait<number | undefined>;
   /** Coverage mark for a server that was sent everything again. */
   readonly mark: string;
 }
@@ -64,7 +61,7 @@ export class BroadcastLog<Entry> {
     let sent = hasOutbox ? 0 : this.entries.length;
     for (;;) {
       const end = Math.min(this.#synced, sent + BATCH);
-      const reply = yield* this.#host.call<number>(server, feed(this.entries.slice(sent, end)), TRY_MICROS);
+      const reply = yield* feed(server, this.entries.slice(sent, end), TRY_MICROS);
       if (reply !== undefined) heard?.();
       if (reply !== undefined || !hasOutbox) sent = end;
       if (reply !== undefined && reply !== restarts) {

@@ -1,5 +1,4 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
+import type { Host, Responder } from 'capcheck/simulation';
 
 /** Identifies a request of a connection, so that none is served twice or after a later one, as with TCP. */
 export interface Connection {
@@ -43,13 +42,13 @@ export class Connections {
   /** @param system prefix of the coverage mark for rejected requests */
   constructor(host: Host, system: string) {
     this.#host = host;
-    this.#mark = `${system}: a request came twice or too late`;
+    this.#mark = `${system}: a duplicate or late request arrived`;
   }
 
-  /** Whether to serve the request. Tells clients of an earlier incarnation to reconnect. */
-  admit(request: Request, { incarnation, number }: Connection): boolean {
+  /** Whether to serve the request. Clients of an earlier incarnation must reconnect. */
+  admit(request: Responder<Reconnect>, { incarnation, number }: Connection): boolean {
     if (incarnation !== this.#host.restarts) {
-      request.reply({ status: 'reconnect', incarnation: this.#host.restarts } satisfies Reconnect);
+      request.reply({ status: 'reconnect', incarnation: this.#host.restarts });
       return false;
     }
     const isRepeated = number <= (this.#last.get(request.from) ?? 0);

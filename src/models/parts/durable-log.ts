@@ -1,6 +1,4 @@
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 
 /** A log on disk that tracks how much of it is durable. */
 export class DurableLog<Entry> {

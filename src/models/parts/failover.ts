@@ -1,19 +1,17 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
 
 /** The number of first tries that alternate between the preferred server and others. */
 const ALTERNATING = 4;
 
 /**
- * The servers that a client asks, one for each try, without end. The first tries go back to the preferred server again
- * and again, because only a message may have been lost. Later ones go to all servers in turn, because it may be down for
- * long.
+ * An endless sequence of servers for a client to try. The first attempts keep returning to the preferred server,
+ * because only a message may have been lost. Later ones cycle through all servers, because it may be down for a long
+ * time.
  */
 export function* serversToTry(preferred: string, servers: readonly string[]): Generator<string, never> {
   const inOrder = [preferred, ...servers.filter((server) => server !== preferred)];
-  for (let nth = 0; ; nth++) {
-    const turn = nth < ALTERNATING ? (nth % 2 === 0 ? 0 : 1 + (nth >> 1)) : nth - 1;
+  for (let i = 0; ; i++) {
+    const turn = i < ALTERNATING ? (i % 2 === 0 ? 0 : 1 + (i >> 1)) : i - 1;
     yield inOrder[turn % inOrder.length] ?? preferred;
   }
 }
@@ -22,7 +20,7 @@ export function* serversToTry(preferred: string, servers: readonly string[]): Ge
 interface Persistence<R> {
   readonly tryMicros: number;
   /** Whether to make another try, counted from 0. */
-  mayTry(nth: number): boolean;
+  mayTry(i: number): boolean;
   /** Whether a reply ends the search. Default: every reply does. */
   isAnswer?(reply: R): boolean;
   /** Delay after any other reply. */
@@ -30,33 +28,33 @@ interface Persistence<R> {
 }
 
 /** Sends a client's requests to one of several equal servers: the one that answered last, or others if it is silent. */
-export class Failover {
+export class Failover<in P extends Message> {
   preferred: string;
-  readonly #host: Host;
+  readonly #host: Host<P>;
   readonly #servers: readonly string[];
 
   /** @param servers all servers, starting with the client's local one */
-  constructor(host: Host, servers: readonly string[]) {
+  constructor(host: Host<P>, servers: readonly string[]) {
     this.#host = host;
     this.#servers = servers;
     this.preferred = servers[0] ?? host.name;
   }
 
-  /** The servers to ask for one request. */
+  /** The servers to try for one request. */
   serversToTry(): Generator<string, never> {
     return serversToTry(this.preferred, this.#servers);
   }
 
   /** Returns the answer; without one, the last reply, or undefined if there was none. */
-  *ask<R>(
-    message: Message,
-    { tryMicros, mayTry, isAnswer = () => true, pauseMicros = 0 }: Persistence<R>,
-  ): Task<R | undefined> {
+  *ask<K extends P['kind']>(
+    message: MessageOf<P, K>,
+    { tryMicros, mayTry, isAnswer = () => true, pauseMicros = 0 }: Persistence<ReplyTo<P, K>>,
+  ): Task<ReplyTo<P, K> | undefined> {
     const servers = this.serversToTry();
-    let last: R | undefined;
-    for (let nth = 0; mayTry(nth); nth++) {
+    let last: ReplyTo<P, K> | undefined;
+    for (let i = 0; mayTry(i); i++) {
       const server = servers.next().value;
-      const reply = yield* this.#host.call<R>(server, message, tryMicros);
+      const reply = yield* this.#host.call(server, message, tryMicros);
       if (reply === undefined) continue;
       last = reply;
       if (isAnswer(reply)) {

@@ -1,7 +1,4 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Message, Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-import { Condition } from '../../simulation/condition.ts';
+import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/simulation';
 
 /** A value that the voters store for the holder of a token. The newest one in a majority is valid. */
 export interface StoredValue {
@@ -11,10 +8,8 @@ export interface StoredValue {
   readonly value: unknown;
 }
 
-/** Pre-vote: asks for support without a new token, so that a rejoining server deposes no holder. */
-interface LeaseInquiry extends Message {
-  readonly kind: 'lease-inquiry';
-}
+/** Pre-vote: requests support without a new token, so that a rejoining server does not depose the holder. */
+type LeaseInquiry = Message<'lease-inquiry', InquiryReply>;
 
 interface InquiryReply {
   readonly isFree: boolean;
@@ -24,8 +19,7 @@ interface InquiryReply {
 }
 
 /** Requests a lease under a new token, and the value stored under earlier tokens. */
-interface LeaseGrant extends Message {
-  readonly kind: 'lease-grant';
+interface LeaseGrant extends Message<'lease-grant', GrantReply> {
   readonly token: number;
 }
 
@@ -33,15 +27,13 @@ type GrantReply =
   { readonly isOk: true; readonly kept: StoredValue | undefined } | { readonly isOk: false; readonly promised: number };
 
 /** Renews the lease for `lengthMicros` from now. */
-interface LeaseRenewal extends Message {
-  readonly kind: 'lease-renewal';
+interface LeaseRenewal extends Message<'lease-renewal', VoterReply> {
   readonly token: number;
   readonly lengthMicros: number;
 }
 
 /** Stores a value at the voters. */
-interface StoreRequest extends Message {
-  readonly kind: 'lease-keep';
+interface StoreRequest extends Message<'lease-keep', VoterReply> {
   readonly kept: StoredValue;
 }
 
@@ -57,7 +49,7 @@ export type LeaseMessage = LeaseInquiry | LeaseGrant | LeaseRenewal | StoreReque
 const LONG_IDLE_MICROS = 25_000_000;
 
 /** Maximum group size. Tokens include the server's rank, so that no two servers use the same one. */
-const SERVERS_AT_MOST = 64;
+const MAX_SERVERS = 64;
 
 interface FencedLeaseOptions {
   readonly group: string;
@@ -85,7 +77,7 @@ export interface LeaseOwner {
  */
 export class FencedLease {
   readonly voter: LeaseVoter;
-  readonly #host: Host;
+  readonly #host: Host<LeaseMessage>;
   readonly #options: FencedLeaseOptions;
   readonly #owner: LeaseOwner;
   #token: number | undefined = undefined;
@@ -94,12 +86,12 @@ export class FencedLease {
   #version = 0;
   /** No campaign can succeed before this time. */
   #blockedUntil = 0;
-  /** Whether this server puts off its next campaign only because nobody has asked it for anything. */
+  /** Whether this server is postponing its next campaign only because it has received no requests. */
   #isDormant = false;
   /** Notified when this server steps down early from a long lease, or gets a request while it is dormant. */
   readonly #woken: Condition;
 
-  constructor(host: Host, options: FencedLeaseOptions, owner: LeaseOwner) {
+  constructor(host: Host<LeaseMessage>, options: FencedLeaseOptions, owner: LeaseOwner) {
     this.#host = host;
     this.#options = options;
     this.#owner = owner;
@@ -117,8 +109,8 @@ export class FencedLease {
   }
 
   /**
-   * For a request that this server can't serve: returns the holder, as far as it knows. The request also wakes a dormant
-   * server: the others may be within reach again, but dormant as well, or bound to this one.
+   * For a request that this server can't serve: returns the holder, as far as it knows. The request also wakes a
+   * dormant server: the others may be reachable again, but dormant as well, or bound to this one.
    */
   redirect(): string | null {
     if (this.#isDormant && this.#owner.idleMicros() <= LONG_IDLE_MICROS) {
@@ -128,17 +120,17 @@ export class FencedLease {
     return this.#token === undefined ? (this.voter.holder ?? null) : this.#host.name;
   }
 
-  receive(request: Request): void {
-    const message = request.message as LeaseMessage;
-    switch (message.kind) {
+  receive(request: Request<LeaseMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'lease-inquiry':
         return request.reply(this.voter.inquire(request.from));
       case 'lease-grant':
-        return this.#answer(request, this.voter.grant(message.token, request.from));
+        return this.#host.serve(request, this.voter.grant(message.token, request.from));
       case 'lease-renewal':
-        return this.#answer(request, this.voter.renew(message.token, request.from, message.lengthMicros));
+        return this.#host.serve(request, this.voter.renew(message.token, request.from, message.lengthMicros));
       case 'lease-keep':
-        return this.#answer(request, this.voter.store(message.kept));
+        return this.#host.serve(request, this.voter.store(message.kept));
     }
   }
 
@@ -147,7 +139,7 @@ export class FencedLease {
     const kept: StoredValue = { token, version: ++this.#version, value };
     const message: StoreRequest = { kind: 'lease-keep', kept };
     const { members, lengthMicros } = this.#options;
-    const votes = yield* this.#host.quorum<VoterReply>(members, message, this.#majority, lengthMicros >> 1, isOk);
+    const votes = yield* this.#host.quorum(members, message, this.#majority, lengthMicros >> 1, isOk);
     return votes.isReached && this.isHeld(token);
   }
 
@@ -159,9 +151,9 @@ export class FencedLease {
     const pollMicros = this.#options.lengthMicros >> 3;
     for (let retryMicros = Infinity; ; retryMicros *= 2) {
       if (this.#token !== undefined) retryMicros = Infinity;
-      const patience = pollMicros + this.#host.randomBelow(pollMicros);
+      const timeout = pollMicros + this.#host.randomBelow(pollMicros);
       const boundUntil = Math.max(this.voter.bindsUntil, this.#blockedUntil);
-      const micros = Math.min(retryMicros, Math.max(patience, boundUntil - this.#host.now()));
+      const micros = Math.min(retryMicros, Math.max(timeout, boundUntil - this.#host.now()));
       const hasOwnVote = this.#token === undefined && this.voter.holder === this.#host.name;
       if (hasOwnVote && micros > 2 * this.#options.lengthMicros) this.#isDormant = true;
       if (yield* this.#woken.wait(micros)) retryMicros = pollMicros;
@@ -172,32 +164,33 @@ export class FencedLease {
 
   *#campaign(): Task<void> {
     const { members, lengthMicros } = this.#options;
-    const patience = lengthMicros >> 2;
+    const timeout = lengthMicros >> 2;
     const inquiry: LeaseInquiry = { kind: 'lease-inquiry' };
     const isFree = (reply: InquiryReply): boolean => reply.isFree;
-    const free = yield* this.#host.quorum<InquiryReply>(members, inquiry, this.#majority, patience, isFree);
+    const free = yield* this.#host.quorum(members, inquiry, this.#majority, timeout, isFree);
     if (!free.isReached) return this.#awaitVotes(free.rejected.map(({ reply }) => reply.boundMicros));
     const seen = Math.max(this.voter.promised, ...free.accepted.map(({ reply }) => reply.promised));
     const rank = members.indexOf(this.#host.name);
-    const token = (Math.floor(seen / SERVERS_AT_MOST) + 1) * SERVERS_AT_MOST + rank;
-    const askedAt = this.#host.now();
+    const token = (Math.floor(seen / MAX_SERVERS) + 1) * MAX_SERVERS + rank;
+    const sentAt = this.#host.now();
     const grant: LeaseGrant = { kind: 'lease-grant', token };
-    const votes = yield* this.#host.quorum<GrantReply>(members, grant, this.#majority, patience, isOk);
+    const votes = yield* this.#host.quorum(members, grant, this.#majority, timeout, isOk);
     if (!votes.isReached || this.voter.promised > token) return this.#backOff();
     let kept: StoredValue | undefined;
     for (const { reply } of votes.accepted)
       if (reply.isOk && reply.kept !== undefined && isNewer(reply.kept, kept)) kept = reply.kept;
-    this.#host.sometimes('lease: holder after another', this.voter.promised > 0 && kept !== undefined);
+    this.#host.sometimes('lease: holder changed', this.voter.promised > 0 && kept !== undefined);
     this.#token = token;
     this.#version = 0;
-    this.#extend(askedAt + lengthMicros, true);
+    this.#extend(sentAt + lengthMicros, true);
     this.#host.spawn(`renewals of ${this.#options.group}`, this.#renew(token));
     this.#owner.elected(token, kept);
   }
 
   /**
-   * Called without the support of a majority. Waits until the first vote for another lease is free. If nobody has refused,
-   * the others are out of reach; a server that has long had neither a holder nor a request then asks ever more rarely.
+   * Called without the support of a majority. Waits until the first vote for another lease is free. If no voter has
+   * refused, the others are unreachable; a server that has seen neither a holder nor a request for a long time then
+   * backs off.
    */
   #awaitVotes(boundMicros: readonly number[]): void {
     const now = this.#host.now();
@@ -217,10 +210,10 @@ export class FencedLease {
     const { members, lengthMicros } = this.#options;
     while (this.#token === token) {
       const wanted = this.#wantedMicros();
-      const askedAt = this.#host.now();
+      const sentAt = this.#host.now();
       const message: LeaseRenewal = { kind: 'lease-renewal', token, lengthMicros: wanted };
-      const votes = yield* this.#host.quorum<VoterReply>(members, message, this.#majority, lengthMicros >> 2, isOk);
-      if (votes.isReached) this.#extend(askedAt + wanted, false);
+      const votes = yield* this.#host.quorum(members, message, this.#majority, lengthMicros >> 2, isOk);
+      if (votes.isReached) this.#extend(sentAt + wanted, false);
       const isFenced = votes.rejected.some(({ reply }) => reply.promised > token);
       const isOver = this.#host.now() >= this.#until || this.voter.promised > token;
       if (isOver || (isFenced && !votes.isReached)) return this.#stepDown(token);
@@ -230,8 +223,8 @@ export class FencedLease {
   }
 
   /**
-   * Duration of the next lease. It grows to half of the time for which the owner has been idle: that takes fewer
-   * renewals, and a crash costs at most as long again.
+   * Duration of the next lease. It grows to half of the time for which the owner has been idle: this saves renewals,
+   * and bounds the delay after a crash by the same amount.
    */
   #wantedMicros(): number {
     const { lengthMicros, idleLengthMicros } = this.#options;
@@ -265,10 +258,6 @@ export class FencedLease {
   get #majority(): number {
     return (this.#options.members.length >> 1) + 1;
   }
-
-  #answer(request: Request, task: Task<unknown>): void {
-    this.#host.spawn(request.message.kind, task).onResolved((reply) => request.reply(reply));
-  }
 }
 
 function isOk(reply: { readonly isOk: boolean }): boolean {
@@ -296,7 +285,7 @@ class LeaseVoter {
   #synced = 0;
   #kept: StoredValue | undefined = undefined;
   #bindsUntil: number;
-  readonly #host: Host;
+  readonly #host: Host<LeaseMessage>;
   readonly #lengthMicros: number;
   readonly #marginMicros: number;
 
@@ -305,7 +294,7 @@ class LeaseVoter {
    * grants
    * @param marginMicros maximum clock difference that can arise during a lease
    */
-  constructor(host: Host, lengthMicros: number, marginMicros: number) {
+  constructor(host: Host<LeaseMessage>, lengthMicros: number, marginMicros: number) {
     this.#host = host;
     this.#lengthMicros = lengthMicros;
     this.#marginMicros = marginMicros;

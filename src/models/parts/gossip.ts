@@ -1,9 +1,9 @@
 /**
- * A membership entry. Only the member itself creates new ones: `order` is the number of the last order that it got from its
- * operator, `changes` counts its changes of status, `generation` its starts, `heartbeat` its gossip rounds. Of two entries,
- * the one with the higher (order, changes, generation, heartbeat) is newer (after van Renesse et al., "A gossip-style failure
- * detection service", 1998). So a member whose disk went back to an older status learns the newer one from others, instead
- * of overruling them, unless it has got a newer order since. Plain data.
+ * A membership entry. Only the member itself creates new ones: `order` is the number of the last order that it received
+ * from its operator, `changes` counts its changes of status, `generation` its starts, `heartbeat` its gossip rounds. Of
+ * two entries, the one with the higher (order, changes, generation, heartbeat) is newer (van Renesse et al., "A
+ * gossip-style failure detection service", 1998). So a member whose disk was rolled back to an older status learns the
+ * newer one from others, instead of overruling them, unless it has received a newer order since. Plain data.
  */
 export interface Member<S extends string> {
   readonly name: string;
@@ -66,13 +66,13 @@ function isNewer(a: Member<string>, b: Member<string>): boolean {
  * only avoids timeouts; correctness does not depend on it.
  */
 export class FailureDetector {
-  readonly #patienceRounds: number;
+  readonly #timeoutRounds: number;
   readonly #lastNews = new Map<string, number>();
   readonly #silent = new Set<string>();
   #round = 0;
 
   constructor(patienceRounds: number) {
-    this.#patienceRounds = patienceRounds;
+    this.#timeoutRounds = patienceRounds;
   }
 
   /** Called for each gossip round of this node. */
@@ -97,6 +97,6 @@ export class FailureDetector {
   }
 
   isSuspected(name: string): boolean {
-    return this.#silent.has(name) || this.#round - (this.#lastNews.get(name) ?? 0) > this.#patienceRounds;
+    return this.#silent.has(name) || this.#round - (this.#lastNews.get(name) ?? 0) > this.#timeoutRounds;
   }
 }

@@ -1,5 +1,5 @@
-import { mix } from '../../simulation/hash.ts';
-import { partitionPoint } from '../../binary-search.ts';
+import { partitionPoint } from 'capcheck/checkers';
+import { mixHashes as mix } from 'capcheck/simulation';
 
 /** A member of the ring. `place` is a rack or zone; replicas of a key are spread over different ones. */
 export interface RingMember {
@@ -10,9 +10,11 @@ export interface RingMember {
 /** Hashes a text to a 32-bit integer. All nodes of a system must use the same function. */
 export type RingHash = (text: string) => number;
 
-/** Sorted tokens by all that they are computed from. Every node of every run would else sort the same ones again. */
+/**
+ * Cache of sorted tokens, keyed by their inputs. Otherwise every node in every run would sort the same tokens again.
+ */
 const knownTokens = new Map<string, Float64Array>();
-const MOST_KNOWN = 256;
+const MAX_KNOWN = 256;
 
 function sortedTokens(nameHashes: readonly number[], virtualNodes: number): Float64Array {
   const key = `${virtualNodes} ${nameHashes.join()}`;
@@ -20,10 +22,10 @@ function sortedTokens(nameHashes: readonly number[], virtualNodes: number): Floa
   if (known !== undefined) return known;
   const tokens = new Float64Array(nameHashes.length * virtualNodes);
   nameHashes.forEach((nameHash, index) => {
-    for (let nth = 0; nth < virtualNodes; nth++)
-      tokens[index * virtualNodes + nth] = (mix(nameHash, nth) >>> 0) * nameHashes.length + index;
+    for (let i = 0; i < virtualNodes; i++)
+      tokens[index * virtualNodes + i] = (mix(nameHash, i) >>> 0) * nameHashes.length + index;
   });
-  if (knownTokens.size === MOST_KNOWN) knownTokens.clear();
+  if (knownTokens.size === MAX_KNOWN) knownTokens.clear();
   knownTokens.set(key, tokens.sort());
   return tokens;
 }
@@ -41,7 +43,8 @@ export class HashRing {
 
   /** @throws RangeError if there are no members or no virtual nodes */
   constructor(members: readonly RingMember[], virtualNodes: number, hash: RingHash) {
-    if (members.length === 0 || virtualNodes < 1) throw new RangeError('a ring needs members and virtual nodes');
+    if (members.length === 0 || virtualNodes < 1)
+      throw new RangeError('a ring needs at least one member and one virtual node');
     this.#members = members;
     this.#hash = hash;
     const nameHashes = members.map(({ name }) => hash(name));

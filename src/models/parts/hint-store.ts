@@ -14,7 +14,7 @@ interface HintRecord<T> {
 /** Name of the log on disk. Each record is a list of changes. */
 export const HINTS = 'hints';
 
-/** Hinted hand-off (Dynamo, section 4.6): writes that a server stores for unreachable replicas. */
+/** Hinted handoff (Dynamo, section 4.6): writes that a server stores for unreachable replicas. */
 export class HintStore<T> {
   readonly #journal: Journal;
   readonly #merge: (held: T, incoming: T) => T;

@@ -1,14 +1,25 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Host, Message, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
 
 const PAUSE_MICROS = 15_000;
-const MOST_PAUSES = 8;
+const MAX_PAUSES = 8;
 
 /** Refusal by a server that does not lead, with a hint to the leader. The request had no effect. */
 export interface NotLeading {
   readonly status: 'not-leading';
   readonly leader: string | null;
+}
+
+/** The replies among `R` that come from a leader. */
+export type Served<R> = Exclude<R, NotLeading>;
+
+/** Whether a reply is a refusal by a server that does not lead. */
+export function isNotLeading(reply: unknown): reply is NotLeading {
+  return typeof reply === 'object' && reply !== null && 'status' in reply && reply.status === 'not-leading';
+}
+
+/** Whether a reply has arrived, and comes from a leader. */
+export function isServed<R>(reply: R | undefined): reply is Served<R> {
+  return reply !== undefined && !isNotLeading(reply);
 }
 
 /** The lease under which a leader answered: its group and ballot, and a time that had certainly passed. */
@@ -22,61 +33,52 @@ export interface UnderLease {
  * Sends requests to the leader of one group. All requests of a session share the known leader, so a hint in one reply
  * redirects the others, too.
  */
-export class LeaderSession {
-  readonly #host: Host;
+export class LeaderSession<in P extends Message> {
+  readonly #host: Host<P>;
   readonly servers: readonly string[];
-  #leader: string;
+  readonly #guess: { leader: string };
 
-  constructor(host: Host, servers: readonly string[]) {
+  constructor(host: Host<P>, servers: readonly string[]) {
     this.#host = host;
     this.servers = servers;
-    this.#leader = servers[0] ?? '';
+    this.#guess = { leader: servers[0] ?? '' };
   }
 
   /**
    * Sends a request and returns the leader's reply; undefined if there is none before the deadline. The request may
    * still have been served.
    */
-  *ask<R extends { readonly status: string }>(
-    message: Message,
+  *ask<K extends P['kind']>(
+    message: MessageOf<P, K>,
     tryMicros: number,
     timeoutMicros: number,
     isWanted: () => boolean = () => true,
-  ): Task<Exclude<R, NotLeading> | undefined> {
+  ): Task<Served<ReplyTo<P, K>> | undefined> {
     const deadline = this.#host.now() + timeoutMicros;
-    for (let nth = 0; isWanted() && this.#host.now() < deadline; nth++) {
-      const patience = Math.min(tryMicros, deadline - this.#host.now());
-      const server = this.#leader;
-      const reply = yield* this.#host.call<R | NotLeading>(server, message, patience);
-      if (reply !== undefined && reply.status !== 'not-leading') return reply as Exclude<R, NotLeading>;
-      const hint = reply === undefined ? null : (reply as NotLeading).leader;
-      this.#leader = hint !== null && hint !== server ? hint : nextAfter(server, this.servers);
-      const pause = PAUSE_MICROS * pausesAfter(nth, this.#leader === hint);
-      if (pause > 0) yield* this.#host.sleep(Math.min(pause, deadline - this.#host.now()));
-    }
-    return undefined;
+    const search = { servers: this.servers, tryMicros, pauseMicros: PAUSE_MICROS, deadline };
+    return (yield* findLeader<P, K>(this.#host, message, this.#guess, search, isWanted))?.reply;
   }
 }
 
 /**
  * The pause after a failed try, counted from 0, as a multiple of the first one. The first hints are followed at once.
- * Later, an election is going on or hints lead in a circle, and it does not help to ask often.
+ * Further failures mean that an election is in progress or the hints form a cycle, so frequent retries don't help.
  */
-function pausesAfter(nth: number, hasHint: boolean): number {
-  if (nth < 2) return hasHint ? 0 : 1;
-  return Math.min(2 ** (nth - 1), MOST_PAUSES);
+function pausesAfter(i: number, hasHint: boolean): number {
+  if (i < 2) return hasHint ? 0 : 1;
+  return Math.min(2 ** (i - 1), MAX_PAUSES);
 }
 
-/** A session goes on from the server that failed: a request with time for one try only would else ask the same for ever. */
+/** Advances past the failed server, or single-attempt requests would always hit it. */
 function nextAfter(server: string, servers: readonly string[]): string {
   return servers[(servers.indexOf(server) + 1) % servers.length] ?? server;
 }
 
 /** Parameters of a search for the leader. */
 export interface LeaderSearch {
-  /** The first server to ask. */
+  /** The first server to try. */
   readonly first: string;
-  /** The servers to ask in turn while there is no hint. */
+  /** The servers to try in turn while there is no hint. */
   readonly servers: readonly string[];
   readonly tryMicros: number;
   /** First delay between two servers without a hint. */
@@ -87,23 +89,35 @@ export interface LeaderSearch {
 }
 
 /**
- * Sends one request to the leader. Follows hints, and asks the servers in turn if there are none. Undefined after the
+ * Sends one request to the leader. Follows hints, and tries the servers in turn if there are none. Undefined after the
  * deadline.
  */
-export function* askLeader<R extends { readonly status: string }>(
-  host: Host,
-  message: Message,
-  { first, servers, tryMicros, pauseMicros, deadline, onSilence }: LeaderSearch,
-): Task<{ readonly leader: string; readonly reply: Exclude<R, NotLeading> } | undefined> {
-  let server = first;
-  for (let nth = 0; host.now() < deadline; nth++) {
-    const reply = yield* host.call<R | NotLeading>(server, message, Math.min(tryMicros, deadline - host.now()));
-    if (reply !== undefined && reply.status !== 'not-leading')
-      return { leader: server, reply: reply as Exclude<R, NotLeading> };
+export function askLeader<P extends Message, K extends P['kind']>(
+  host: Host<P>,
+  message: MessageOf<P, K>,
+  search: LeaderSearch,
+): Task<LeaderAnswer<ReplyTo<P, K>> | undefined> {
+  return findLeader<P, K>(host, message, { leader: search.first }, search, () => true);
+}
+
+type LeaderAnswer<R> = { readonly leader: string; readonly reply: Served<R> };
+
+/** @param guess the next server to try; concurrent searches may share it */
+function* findLeader<P extends Message, K extends P['kind']>(
+  host: Host<P>,
+  message: MessageOf<P, K>,
+  guess: { leader: string },
+  { servers, tryMicros, pauseMicros, deadline, onSilence }: Omit<LeaderSearch, 'first'>,
+  isWanted: () => boolean,
+): Task<LeaderAnswer<ReplyTo<P, K>> | undefined> {
+  for (let i = 0; isWanted() && host.now() < deadline; i++) {
+    const server = guess.leader;
+    const reply = yield* host.call(server, message, Math.min(tryMicros, deadline - host.now()));
+    if (isServed(reply)) return { leader: server, reply };
     if (reply === undefined) onSilence?.(server);
-    const hint = reply === undefined ? null : (reply as NotLeading).leader;
-    server = hint !== null && hint !== server ? hint : nextAfter(server, servers);
-    const pause = pauseMicros * pausesAfter(nth, server === hint);
+    const hint = isNotLeading(reply) ? reply.leader : null;
+    guess.leader = hint !== null && hint !== server ? hint : nextAfter(server, servers);
+    const pause = pauseMicros * pausesAfter(i, guess.leader === hint);
     if (pause > 0) yield* host.sleep(Math.min(pause, deadline - host.now()));
   }
   return undefined;

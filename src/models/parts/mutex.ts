@@ -1,13 +1,13 @@
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 
 /** Mutual exclusion between the tasks of a node. Not reentrant. */
 export class Mutex {
+  readonly #host: Host;
   readonly #freed: Condition;
   #isTaken = false;
 
   constructor(host: Host, name: string) {
+    this.#host = host;
     this.#freed = new Condition(host, name);
   }
 
@@ -17,6 +17,7 @@ export class Mutex {
   }
 
   unlock(): void {
+    this.#host.always(this.#isTaken, 'cannot unlock a mutex that is not locked');
     this.#isTaken = false;
     this.#freed.notify();
   }

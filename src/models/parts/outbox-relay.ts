@@ -1,6 +1,4 @@
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 
 const BATCH = 64;
 const IDLE_WAIT_MICROS = 1_800_000_000;

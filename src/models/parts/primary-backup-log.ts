@@ -1,26 +1,9 @@
+import { Condition, type Host, type Message, type Request, type Task } from 'capcheck/simulation';
 import { FencedLease, type StoredValue, type LeaseMessage, type LeaseOwner } from './fenced-lease.ts';
-import { sharedLength, WriteAheadLog } from './write-ahead-log.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Message, Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-
-/** A record of a write-ahead log, with the fencing token of its writer. `type` names the kind of change. */
-export interface LogRecord {
-  readonly type: string;
-  readonly token: number;
-  readonly change: unknown;
-}
-
-/** The position after the last record of a token. */
-export interface TokenEnd {
-  readonly token: number;
-  readonly end: number;
-}
+import { type LogRecord, sharedLength, type TokenEnd, WriteAheadLog } from './write-ahead-log.ts';
 
 /** Primary → standby: records to write at `from`, if the record before it has `previousToken`. */
-interface Replicate extends Message {
-  readonly kind: 'replicate';
+interface Replicate extends Message<'replicate', ReplicateReply> {
   readonly token: number;
   readonly from: number;
   readonly previousToken: number;
@@ -37,8 +20,7 @@ type ReplicateReply =
 /**
  * New primary → a server of the last pair: requests the log after the common prefix, and fences off earlier primaries.
  */
-interface FetchTail extends Message {
-  readonly kind: 'fetch-tail';
+interface FetchTail extends Message<'fetch-tail', FetchTailReply> {
   readonly token: number;
   readonly ends: readonly TokenEnd[];
 }
@@ -46,7 +28,7 @@ interface FetchTail extends Message {
 type FetchTailReply =
   { readonly isOk: true; readonly from: number; readonly records: readonly LogRecord[] } | { readonly isOk: false };
 
-export type PrimaryBackupMessage = Replicate | FetchTail;
+export type PrimaryBackupMessage = Replicate | FetchTail | LeaseMessage;
 
 export interface PrimaryBackupLogOptions {
   readonly group: string;
@@ -73,7 +55,7 @@ export interface PrimaryBackupLogOwner {
  * (Lamport, Malkhi, Zhou, "Vertical Paxos", 2009; Lin et al., "PacificA", 2008).
  */
 export class PrimaryBackupLog implements LeaseOwner {
-  readonly host: Host;
+  readonly host: Host<PrimaryBackupMessage>;
   readonly options: PrimaryBackupLogOptions;
   readonly lease: FencedLease;
   readonly wal: WriteAheadLog;
@@ -82,7 +64,7 @@ export class PrimaryBackupLog implements LeaseOwner {
   readonly #owner: PrimaryBackupLogOwner;
   #term: Primary | undefined = undefined;
 
-  constructor(host: Host, options: PrimaryBackupLogOptions, owner: PrimaryBackupLogOwner) {
+  constructor(host: Host<PrimaryBackupMessage>, options: PrimaryBackupLogOptions, owner: PrimaryBackupLogOwner) {
     this.host = host;
     this.options = options;
     this.#owner = owner;
@@ -111,13 +93,13 @@ export class PrimaryBackupLog implements LeaseOwner {
     return this.#term !== undefined;
   }
 
-  receive(request: Request): void {
-    const message = request.message as PrimaryBackupMessage | LeaseMessage;
-    switch (message.kind) {
+  receive(request: Request<PrimaryBackupMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'replicate':
-        return this.#answer(request, this.#write(message));
+        return this.host.serve(request, this.#write(message));
       case 'fetch-tail':
-        return this.#answer(request, this.#giveTail(message));
+        return this.host.serve(request, this.#giveTail(message));
       default:
         return this.lease.receive(request);
     }
@@ -166,14 +148,10 @@ export class PrimaryBackupLog implements LeaseOwner {
     const from = sharedLength(this.wal.ends(), ends);
     return { isOk: true, from, records: this.wal.records.slice(from) };
   }
-
-  #answer(request: Request, task: Task<unknown>): void {
-    this.host.spawn(request.message.kind, task).onResolved((reply) => request.reply(reply));
-  }
 }
 
 /** Number of consecutive unanswered requests after which a standby is replaced. */
-const PATIENCE = 3;
+const TIME_LIMIT = 3;
 const PAUSE_MICROS = 20_000;
 
 /** The current configuration: the two servers that have every committed record. */
@@ -230,8 +208,8 @@ class Primary {
     if (!(yield* this.#recover())) return;
     yield* this.#log.wal.sync();
     this.#synced = this.#log.wal.length;
-    for (let nth = 0; this.#isCurrent; nth++) {
-      const standby = this.#standbys[nth % this.#standbys.length] ?? '';
+    for (let i = 0; this.#isCurrent; i++) {
+      const standby = this.#standbys[i % this.#standbys.length] ?? '';
       this.#isPaired = false;
       if (yield* this.#pairWith(standby)) yield* this.#feed(standby);
       this.#log.host.sometimes('pair: standby replaced', this.isOpen && this.#isCurrent);
@@ -244,14 +222,14 @@ class Primary {
     const pair = this.#kept?.value as Pair | undefined;
     const { host, wal, options } = this.#log;
     if (pair === undefined || isIn(pair, host.name)) return true;
-    for (let nth = 0; this.#isCurrent; nth++) {
+    for (let i = 0; this.#isCurrent; i++) {
       const message: FetchTail = { kind: 'fetch-tail', token: this.token, ends: wal.ends() };
-      const from = nth % 2 === 0 ? pair.leader : pair.standby;
-      const reply = yield* host.call<FetchTailReply>(from, message, options.replyMicros);
+      const from = i % 2 === 0 ? pair.leader : pair.standby;
+      const reply = yield* host.call(from, message, options.replyMicros);
       if (reply?.isOk !== true || !this.#isCurrent) continue;
       wal.truncate(reply.from);
       wal.write(reply.from, reply.records);
-      host.reachable('pair: a server outside of the last pair leads');
+      host.reachable('pair: a server outside the last pair leads');
       return true;
     }
     return false;
@@ -262,7 +240,7 @@ class Primary {
     this.#replicated = 0;
     this.#sendFrom = this.#log.wal.length;
     let misses = 0;
-    while (this.#isCurrent && misses < PATIENCE) {
+    while (this.#isCurrent && misses < TIME_LIMIT) {
       const isOk = yield* this.#send(standby);
       if (!isOk) misses++;
       if (!isOk || this.#replicated < this.#log.wal.length) continue;
@@ -283,7 +261,7 @@ class Primary {
   *#feed(standby: string): Task<void> {
     let misses = 0;
     const hasNews = (): boolean => this.#replicated < this.#log.wal.length || !this.#isCurrent;
-    while (this.#isCurrent && misses < PATIENCE) {
+    while (this.#isCurrent && misses < TIME_LIMIT) {
       if (!hasNews()) yield* this.#log.progress.waitFor(hasNews, Infinity);
       else if (yield* this.#send(standby)) misses = 0;
       else misses++;
@@ -300,7 +278,7 @@ class Primary {
       previousToken: wal.tokenBefore(this.#sendFrom),
       records: wal.records.slice(this.#sendFrom),
     };
-    const reply = yield* host.call<ReplicateReply>(standby, message, options.replyMicros);
+    const reply = yield* host.call(standby, message, options.replyMicros);
     if (reply === undefined) {
       this.#sendFrom = this.#replicated;
       return false;
@@ -337,7 +315,9 @@ class Primary {
     this.#log.progress.notify();
   }
 
-  /** False as soon as this server has promised a later token: as a standby, it has a log that this term must not touch. */
+  /**
+   * False as soon as this server has promised a later token: as a standby, its log must not be changed by this term.
+   */
   get #isCurrent(): boolean {
     return this.#log.isCurrent(this) && this.#log.lease.voter.promised <= this.token;
   }

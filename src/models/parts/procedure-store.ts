@@ -1,9 +1,7 @@
+import type { Host, Message, Program, ReplyTo, Request, Responder, Task } from 'capcheck/simulation';
 import type { NotLeading } from './leader-session.ts';
+import type { PrimaryBackupMessage } from './primary-backup-log.ts';
 import { ReplicatedRowStore, type ReplicatedRowStoreOwner, type RowStore } from './row-store.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Message, Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const LEASE_MICROS = 800_000;
 const CLOCK_MARGIN_MICROS = 20_000;
@@ -16,7 +14,12 @@ interface Unknown {
   readonly why: string;
 }
 
-interface ProcedureStoreOptions<M extends Message, R> {
+type ProcedureReply<M extends Message> = ReplyTo<M> | Unknown | NotLeading;
+
+/** A request to run a procedure. Its protocol must allow the replies of the store itself. */
+type ProcedureRequest<M extends Message> = Request<M> & Responder<ProcedureReply<M>> & { readonly message: M };
+
+interface ProcedureStoreOptions<M extends Message> {
   /** Name of the group of replicas. */
   readonly group: string;
   readonly members: readonly string[];
@@ -26,7 +29,7 @@ interface ProcedureStoreOptions<M extends Message, R> {
   /** The kinds of messages that run a procedure. */
   readonly kinds: readonly M['kind'][];
   /** Runs a procedure on the tables, without interruption. */
-  readonly run: (rows: RowStore, message: M) => R;
+  readonly run: (rows: RowStore, message: M) => ReplyTo<M>;
   /** Coverage mark for a change of leaders. */
   readonly takeover: string;
 }
@@ -35,16 +38,16 @@ interface ProcedureStoreOptions<M extends Message, R> {
  * A replica of a store whose clients send it procedures. The leader runs each as one transaction and replies once it is
  * committed; other replicas reply with `NotLeading`.
  */
-export class ProcedureStore<M extends Message, R> implements Program, ReplicatedRowStoreOwner {
-  readonly #host: Host;
-  readonly #options: ProcedureStoreOptions<M, R>;
+export class ProcedureStore<M extends Message> implements Program, ReplicatedRowStoreOwner {
+  readonly #host: Host<PrimaryBackupMessage>;
+  readonly #options: ProcedureStoreOptions<M>;
   readonly #store: ReplicatedRowStore;
-  #askedAt: number;
+  #lastRequestAt: number;
 
-  constructor(host: Host, options: ProcedureStoreOptions<M, R>) {
+  constructor(host: Host<PrimaryBackupMessage>, options: ProcedureStoreOptions<M>) {
     this.#host = host;
     this.#options = options;
-    this.#askedAt = host.now();
+    this.#lastRequestAt = host.now();
     const { group, members, idleLeaseMicros, isStandbySynchronous } = options;
     const timing = {
       leaseMicros: LEASE_MICROS,
@@ -60,11 +63,10 @@ export class ProcedureStore<M extends Message, R> implements Program, Replicated
     this.#store.start();
   }
 
-  receive(request: Request): void {
-    const { message } = request;
-    if (!this.#options.kinds.includes(message.kind)) return this.#store.receive(request);
-    this.#askedAt = this.#host.now();
-    this.#host.spawn(message.kind, this.#serve(message as M)).onResolved((reply) => request.reply(reply));
+  receive(request: ProcedureRequest<M> | Request<PrimaryBackupMessage>): void {
+    if (!this.#isProcedure(request)) return this.#store.receive(request);
+    this.#lastRequestAt = this.#host.now();
+    this.#host.serve(request, this.#serve(request.message));
   }
 
   isPrimary(): boolean {
@@ -72,7 +74,7 @@ export class ProcedureStore<M extends Message, R> implements Program, Replicated
   }
 
   idleMicros(): number {
-    return this.#host.now() - this.#askedAt;
+    return this.#host.now() - this.#lastRequestAt;
   }
 
   opened(isAfterAnother: boolean): void {
@@ -87,9 +89,13 @@ export class ProcedureStore<M extends Message, R> implements Program, Replicated
     // No task waits for rows.
   }
 
-  *#serve(message: M): Task<R | Unknown | NotLeading> {
+  #isProcedure(request: ProcedureRequest<M> | Request<PrimaryBackupMessage>): request is ProcedureRequest<M> {
+    return this.#options.kinds.includes(request.kind);
+  }
+
+  *#serve(message: M): Task<ProcedureReply<M>> {
     if (!this.#store.isServing) return { status: 'not-leading', leader: this.#store.log.lease.redirect() };
-    let reply: R | undefined;
+    let reply: ReplyTo<M> | undefined;
     const isCommitted = yield* this.#store.change(message.kind, (rows) => {
       reply = this.#options.run(rows, message);
     });

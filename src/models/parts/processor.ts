@@ -1,6 +1,4 @@
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Future, Host, Task } from 'capcheck/simulation';
 
 /** A processor that serves requests one after another, even if their clients no longer wait. */
 export class Processor {

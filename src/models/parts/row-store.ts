@@ -1,12 +1,11 @@
+import type { Host, Request, Task } from 'capcheck/simulation';
 import {
-  type LogRecord,
   PrimaryBackupLog,
   type PrimaryBackupLogOptions,
   type PrimaryBackupLogOwner,
+  type PrimaryBackupMessage,
 } from './primary-backup-log.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { LogRecord } from './write-ahead-log.ts';
 
 /** A row in a write-ahead log; null for a deleted row. */
 export type RowWrite = readonly [table: string, id: string, row: unknown];
@@ -88,7 +87,7 @@ export class ReplicatedRowStore implements PrimaryBackupLogOwner {
   readonly #commitMicros: number;
   #rows = new RowStore();
 
-  constructor(host: Host, options: ReplicatedRowStoreOptions, owner: ReplicatedRowStoreOwner) {
+  constructor(host: Host<PrimaryBackupMessage>, options: ReplicatedRowStoreOptions, owner: ReplicatedRowStoreOwner) {
     this.#owner = owner;
     this.#commitMicros = options.commitMicros;
     this.log = new PrimaryBackupLog(host, options, this);
@@ -98,7 +97,7 @@ export class ReplicatedRowStore implements PrimaryBackupLogOwner {
     this.log.start();
   }
 
-  receive(request: Request): void {
+  receive(request: Request<PrimaryBackupMessage>): void {
     this.log.receive(request);
   }
 

@@ -1,5 +1,4 @@
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { buildTopology, type PlannedOperation, type PlannedServer, type Topology } from 'capcheck/simulation';
 
 const LATER_MICROS = 30_000;
 
@@ -32,15 +31,10 @@ export interface SmallWorld {
  * with that number.
  */
 export function smallTopology(servers: number, homes: readonly number[]): Topology {
-  const place = (nth: number): { rack: string; zone: string; region: string } => {
-    return { rack: `r${nth + 1}`, zone: `z${nth + 1}`, region: 'local' };
-  };
-  return {
-    servers: Array.from({ length: servers }, (_, nth): PlannedServer => {
-      return { name: `n${nth + 1}`, votes: true, ...place(nth) };
-    }),
-    clients: homes.map((home, nth): PlannedClient => ({ name: `c${nth + 1}`, home: `n${home + 1}`, ...place(home) })),
-  };
+  const row = Array.from({ length: servers }, (_, i): PlannedServer => {
+    return { name: `n${i + 1}`, votes: true, rack: `r${i + 1}`, zone: `z${i + 1}`, region: 'local' };
+  });
+  return buildTopology(row, { homes: homes.map((home) => row[home]!) });
 }
 
 /**
@@ -54,7 +48,7 @@ export function everySmallWorld(servers: number, operations: number, rules: Smal
   const ways = 2 * homes * 2;
   const worlds: SmallWorld[] = [];
   for (let code = 0; code < ways ** operations; code++) {
-    const digits = Array.from({ length: operations }, (_, nth) => Math.floor(code / ways ** nth) % ways);
+    const digits = Array.from({ length: operations }, (_, i) => Math.floor(code / ways ** i) % ways);
     const isLater = digits.map((digit) => digit % 2 === 1);
     const isWrite = digits.map((digit) => Math.floor(digit / 2) % 2 === 0);
     if (isLater[0] === true || !isWrite.includes(true)) continue;
@@ -79,9 +73,9 @@ function operationsOf(
     const [f, value] = isWrite[id] === true ? rules.write(id) : rules.read();
     return { id, client, phase: 'chaos', thinkMicros, f, value };
   });
-  const final = clients.map(({ name: client }, nth): PlannedOperation => {
+  const final = clients.map(({ name: client }, i): PlannedOperation => {
     const [f, value] = rules.read();
-    return { id: clients.length + nth, client, phase: 'final', thinkMicros: nth * LATER_MICROS, f, value };
+    return { id: clients.length + i, client, phase: 'final', thinkMicros: i * LATER_MICROS, f, value };
   });
   return [...chaos, ...final];
 }

@@ -1,7 +1,4 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Host, Message, Program, Request, Task } from 'capcheck/simulation';
 
 /** An interval that contains the true time, in microseconds. */
 export interface TimeInterval {
@@ -41,12 +38,12 @@ interface TrueTimeOptions {
  * The uncertainty is a sawtooth: small after a poll, growing until the next one (Corbett et al., OSDI 2012, section 3).
  */
 export class TrueTime implements IntervalClock {
-  readonly #host: Host;
+  readonly #host: Host<TimeRequest>;
   readonly #options: TrueTimeOptions;
   /** Result of the last poll, at local time `at`. */
   #synced: (TimeInterval & { readonly at: number }) | undefined = undefined;
 
-  constructor(host: Host, options: TrueTimeOptions) {
+  constructor(host: Host<TimeRequest>, options: TrueTimeOptions) {
     this.#host = host;
     this.#options = options;
   }
@@ -57,12 +54,12 @@ export class TrueTime implements IntervalClock {
 
   /** @throws Error before the first successful poll */
   now(): TimeInterval {
-    if (this.#synced === undefined) throw new Error('TrueTime was asked before its first poll');
+    if (this.#synced === undefined) throw new Error('TrueTime was read before its first poll');
     const exact = this.#options.exactTime?.();
     if (exact !== undefined) return { earliest: exact, latest: exact };
     const { earliest, latest, at } = this.#synced;
     const elapsed = Math.max(0, this.#host.now() - at);
-    return this.#stated(widen({ earliest: earliest + elapsed, latest: latest + elapsed }, this.#driftIn(elapsed)));
+    return this.#reported(widen({ earliest: earliest + elapsed, latest: latest + elapsed }, this.#driftIn(elapsed)));
   }
 
   /** Polls the masters periodically. Never returns. */
@@ -75,7 +72,7 @@ export class TrueTime implements IntervalClock {
 
   /** Polls all masters once, and adopts the interval that most of them agree on. */
   *sync(): Task<void> {
-    const askedAt = this.#host.now();
+    const sentAt = this.#host.now();
     const polls = this.#options.masters.map((master) => this.#host.spawn(`poll ${master}`, this.#poll(master)));
     const offsets: TimeInterval[] = [];
     for (const poll of polls) {
@@ -83,7 +80,7 @@ export class TrueTime implements IntervalClock {
       if (offset !== undefined) offsets.push(offset);
     }
     const at = this.#host.now();
-    const drift = this.#driftIn(at - askedAt);
+    const drift = this.#driftIn(at - sentAt);
     const agreed = agreeOnInterval(offsets.map((offset) => widen(offset, drift)));
     if (agreed === undefined) return;
     this.#synced = { earliest: at + agreed.earliest, latest: at + agreed.latest, at };
@@ -96,16 +93,16 @@ export class TrueTime implements IntervalClock {
 
   /** Offset of the true time from the local clock, according to one master; undefined without an answer. */
   *#poll(master: string): Task<TimeInterval | undefined> {
-    const askedAt = this.#host.now();
-    const reply = yield* this.#host.call<MasterTime>(master, { kind: 'time' }, POLL_TIMEOUT_MICROS);
+    const sentAt = this.#host.now();
+    const reply = yield* this.#host.call(master, { kind: 'time' }, POLL_TIMEOUT_MICROS);
     if (reply === undefined) return undefined;
     const answeredAt = this.#host.now();
     const { time, error } = reply;
-    return { earliest: time - error - answeredAt, latest: time + error - askedAt };
+    return { earliest: time - error - answeredAt, latest: time + error - sentAt };
   }
 
   /** The interval that the clock reports. A fault may make it too narrow, around the same midpoint. */
-  #stated({ earliest, latest }: TimeInterval): TimeInterval {
+  #reported({ earliest, latest }: TimeInterval): TimeInterval {
     const error = (latest - earliest) >> 1;
     const kept = error - this.#host.reportedClockUncertainty(error);
     return { earliest: earliest + kept, latest: latest - kept };
@@ -122,11 +119,11 @@ export class TrueTime implements IntervalClock {
  */
 export function agreeOnInterval(sources: readonly TimeInterval[]): TimeInterval | undefined {
   let best: TimeInterval | undefined;
-  let most = sources.length > 1 ? 1 : 0;
+  let max = sources.length > 1 ? 1 : 0;
   for (const { earliest } of sources) {
     const agreeing = sources.filter((source) => source.earliest <= earliest && earliest <= source.latest);
-    if (agreeing.length <= most) continue;
-    most = agreeing.length;
+    if (agreeing.length <= max) continue;
+    max = agreeing.length;
     best = { earliest, latest: Math.min(...agreeing.map((source) => source.latest)) };
   }
   return best;
@@ -146,6 +143,9 @@ interface MasterTime {
   readonly error: number;
 }
 
+/** Client → time master. */
+export type TimeRequest = Message<'time', MasterTime>;
+
 /** Error bound of a master's GPS receiver or atomic clock. */
 export const MASTER_ERROR_MICROS = 500;
 
@@ -157,7 +157,7 @@ export class TimeMaster implements Program {
     this.#host = host;
   }
 
-  receive(request: Request): void {
-    request.reply({ time: this.#host.now(), error: MASTER_ERROR_MICROS } satisfies MasterTime);
+  receive(request: Request<TimeRequest>): void {
+    request.reply({ time: this.#host.now(), error: MASTER_ERROR_MICROS });
   }
 }

@@ -1,6 +1,17 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Wait } from '../../simulation/task.ts';
-import type { LogRecord, TokenEnd } from './primary-backup-log.ts';
+import type { Host, Wait } from 'capcheck/simulation';
+
+/** A record of a write-ahead log, with the fencing token of its writer. `type` names the kind of change. */
+export interface LogRecord {
+  readonly type: string;
+  readonly token: number;
+  readonly change: unknown;
+}
+
+/** The position after the last record of a token. */
+export interface TokenEnd {
+  readonly token: number;
+  readonly end: number;
+}
 
 const FILE = 'wal';
 
@@ -42,10 +53,10 @@ export class WriteAheadLog {
    * Writes records from a position on. Existing equal records stay; the first one with another token truncates the log.
    */
   write(from: number, records: readonly LogRecord[]): void {
-    records.forEach((record, nth) => {
-      const there = this.records[from + nth];
+    records.forEach((record, i) => {
+      const there = this.records[from + i];
       if (there?.token === record.token) return;
-      if (there !== undefined) this.truncate(from + nth);
+      if (there !== undefined) this.truncate(from + i);
       this.append(record);
     });
   }
@@ -69,8 +80,8 @@ export class WriteAheadLog {
 /** Length of the common prefix of two logs. */
 export function sharedLength(a: readonly TokenEnd[], b: readonly TokenEnd[]): number {
   let shared = 0;
-  for (const [nth, { token, end }] of a.entries()) {
-    const other = b[nth];
+  for (const [i, { token, end }] of a.entries()) {
+    const other = b[i];
     if (other?.token !== token) break;
     shared = Math.min(end, other.end);
     if (end !== other.end) break;

@@ -1,31 +1,32 @@
+import type { Host, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import type { MemberList } from './member-list.ts';
-import type { Hold, Transact, TripReply } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Hold, RingpopMessage, Transact, TripReply } from './messages.ts';
 
 const UNKNOWN: TripReply = { status: 'unknown', why: 'the owner of a driver did not answer' };
 
 /**
- * Exclusivity by the ring, which is a mistake: the owner of each driver remembers his trip. That works as long as the
- * ring stays as it is. A new owner, or a second one beyond a partition, takes every driver for free.
+ * Enforces exclusivity through the ring, which is a bug: each driver's owner remembers the driver's trip. This works
+ * only while the ring is stable. A new owner, or a second one across a partition, considers every driver free.
  */
 export class BusyDrivers {
-  readonly #host: Host;
+  readonly #host: Host<RingpopMessage>;
   readonly #config: Config;
   readonly #members: MemberList;
   readonly #nodes: number;
   readonly #trips = new Map<string, string>();
 
   /** @param nodes size of the cluster */
-  constructor(host: Host, config: Config, members: MemberList, nodes: number) {
+  constructor(host: Host<RingpopMessage>, config: Config, members: MemberList, nodes: number) {
     this.#host = host;
     this.#config = config;
     this.#members = members;
     this.#nodes = nodes;
   }
 
-  /** Chooses the first candidate whom his owner gives away, lets the store record that, and frees him if he has no trip. */
+  /**
+   * Picks the first candidate that its owner grants, records it in the store, and frees the driver if no trip results.
+   */
   *decide(message: Transact, record: (message: Transact) => Task<TripReply>): Task<TripReply> {
     const { procedure, trip } = message;
     let chosen: string | undefined;
@@ -43,7 +44,10 @@ export class BusyDrivers {
     return (yield* this.#ask({ kind: 'hold', driver, trip, isHeld: false })) === null ? UNKNOWN : reply;
   }
 
-  /** Whether the driver was free or had this trip. Null from a node that is not his owner, or has not heard of all nodes yet. */
+  /**
+   * Whether the driver was free or had this trip. Null from a node that is not the driver's owner, or has not heard of
+   * all nodes yet.
+   */
   receive({ driver, trip, isHeld }: Hold): boolean | null {
     if (this.#members.all().length < this.#nodes || this.#members.ownerOf(driver) !== this.#host.name) return null;
     if ((this.#trips.get(driver) ?? trip) !== trip) return false;
@@ -55,6 +59,6 @@ export class BusyDrivers {
   *#ask(message: Hold): Task<boolean | null> {
     const owner = this.#members.ownerOf(message.driver);
     if (owner === this.#host.name) return this.receive(message);
-    return (yield* this.#host.call<boolean | null>(owner, message, this.#config.forwardTimeoutMicros)) ?? null;
+    return (yield* this.#host.call(owner, message, this.#config.forwardTimeoutMicros)) ?? null;
   }
 }

@@ -1,30 +1,41 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, LIVENESS, minorityRefuses, TOTAL_AVAILABILITY } from 'capcheck/checkers';
+import { missedDrivers } from 'capcheck/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { detectorAccuracy } from './checks/detector-accuracy.ts';
+import { DETECTION_TIME, FALSE_DEATH_RATE, FALSE_DEATHS } from './checks/detector-quality.ts';
+import { MATCH_LATENCY, SLOW_MATCHES } from './checks/match-latency.ts';
+import { NO_DOUBLE_DISPATCH } from './checks/no-double-dispatch.ts';
+import { NO_IDLE_DRIVER } from './checks/no-idle-driver.ts';
+import { NO_LOST_TRIP } from './checks/no-lost-trip.ts';
+import { RING_AGREEMENT } from './checks/ring-agreement.ts';
+import { VOCABULARY } from './operations.ts';
 
 const SECOND_MICROS = 1_000_000;
 
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Every node that a client can reach takes reports of drivers and shows who is near, however the network is split; soon after the faults end there is one ring again. Whatever the ring believes, a driver is never given to two riders: trips need a majority of their store.',
+    'Any node that a client can reach accepts driver locations and finds nearby drivers, under any partition. ' +
+    'Soon after the faults end, the nodes form one ring again. Regardless of ring membership, a driver is ' +
+    'never assigned to two riders: trips require a majority of the trip store.',
+  ...VOCABULARY,
   guarantees: [
-    'no-double-dispatch',
-    'no-lost-trip',
-    'no-idle-driver',
-    'ring-agreement',
-    'detector-accuracy',
-    'total-availability',
-    'minority-refuses',
-    'liveness',
+    NO_DOUBLE_DISPATCH,
+    NO_LOST_TRIP,
+    NO_IDLE_DRIVER,
+    RING_AGREEMENT,
+    detectorAccuracy({ lookBackTolerances: 8 }),
+    TOTAL_AVAILABILITY,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    LIVENESS,
   ],
   tradeoffs: [
-    'missed-drivers',
-    'false-deaths',
-    'false-death-rate',
-    'detection-time',
-    'match-latency',
-    'matches-over-100-ms',
-    'matches-over-1000-ms',
+    missedDrivers({ report: 'locate', lookup: 'nearby' }),
+    FALSE_DEATHS,
+    FALSE_DEATH_RATE,
+    DETECTION_TIME,
+    MATCH_LATENCY,
+    ...SLOW_MATCHES,
   ],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key', 'membership-change'],
@@ -43,7 +54,7 @@ export const CLAIM: Claim = {
     },
     {
       name: 'clock-set-back',
-      description: 'The clock of a node is set back by two minutes, and the node pauses until it is suspected.',
+      description: "A node's clock is set back by two minutes, and the node pauses until it is suspected.",
       breaks: 'ring-agreement',
       kind: 'clock-jump',
       amount: -120 * SECOND_MICROS,

@@ -1,28 +1,29 @@
+import { backOffMicros, Failover } from 'capcheck/parts';
+import {
+  type Client,
+  type Completion,
+  type Host,
+  timeoutOf,
+  type PlannedOperation,
+  type Task,
+} from 'capcheck/simulation';
 import type { Config } from './config.ts';
-import type { CellReply, CellRequest, TripReply, TripRequest } from './messages.ts';
+import type { CellReply, CellRequest, RingpopMessage, TripRequest } from './messages.ts';
 import { inOnePlace } from './workload.ts';
-import { backOffMicros } from '../parts/back-off.ts';
-import { Failover } from '../parts/failover.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import { patienceOf } from '../../workloads/patience.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 const TRIP_TRY_MICROS = 1_500_000;
 const IMPATIENT_MICROS = 800_000;
 const FIRST_BACK_OFF_MICROS = 50_000;
-const MOST_BACK_OFF_MICROS = 400_000;
+const MAX_BACK_OFF_MICROS = 400_000;
 
 /** The phones of some drivers and riders. */
 export class PhoneClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<RingpopMessage>;
   readonly #config: Config;
-  readonly #nodes: Failover;
+  readonly #nodes: Failover<CellRequest>;
 
   /** @param nodes all nodes, starting with the client's local one */
-  constructor(host: Host, config: Config, nodes: readonly string[]) {
+  constructor(host: Host<RingpopMessage>, config: Config, nodes: readonly string[]) {
     this.#host = host;
     this.#config = config;
     this.#nodes = new Failover(host, nodes);
@@ -46,7 +47,7 @@ export class PhoneClient implements Client {
         return this.#decide({ kind: f, trip, cell }, operation);
       }
       default:
-        throw new RangeError(`a phone can't perform "${f}"; it can locate, nearby, dispatch, end-trip and trip`);
+        throw new RangeError(`unknown operation "${f}". Available: locate, nearby, dispatch, end-trip, trip`);
     }
   }
 
@@ -55,38 +56,38 @@ export class PhoneClient implements Client {
   }
 
   *#locate(message: CellRequest, value: unknown): Task<Completion> {
-    const reply = yield* this.#ask<CellReply>(message);
+    const reply = yield* this.#ask(message);
     return reply === undefined ? { type: 'info', value, error: 'no node answered' } : { type: 'ok', value };
   }
 
   *#look(message: CellRequest, value: unknown): Task<Completion> {
-    const reply = yield* this.#ask<CellReply>(message);
+    const reply = yield* this.#ask(message);
     if (reply === undefined) return { type: 'fail', value, error: 'no node answered' };
     return { type: 'ok', value: { cell: message.cell, drivers: reply.drivers } };
   }
 
-  /** Repeats a trip request until it is decided. The trip's name is the same each time, so it is decided only once. */
+  /** Retries a trip request until it is decided. The trip's name is the same each time, so it is decided only once. */
   *#decide(message: TripRequest, operation: PlannedOperation): Task<Completion> {
     const { value } = operation;
-    const deadline = this.#host.now() + patienceOf(operation, this.#config.requestTimeoutMicros, IMPATIENT_MICROS);
+    const deadline = this.#host.now() + timeoutOf(operation, this.#config.requestTimeoutMicros, IMPATIENT_MICROS);
     const nodes = this.#nodes.serversToTry();
     let error = 'no node answered';
-    for (let nth = 0; this.#host.now() < deadline; nth++) {
-      const patience = Math.min(TRIP_TRY_MICROS, deadline - this.#host.now());
+    for (let i = 0; this.#host.now() < deadline; i++) {
+      const timeout = Math.min(TRIP_TRY_MICROS, deadline - this.#host.now());
       const node = nodes.next().value;
-      const reply = yield* this.#host.call<TripReply>(node, message, patience);
+      const reply = yield* this.#host.call(node, message, timeout);
       if (reply !== undefined) this.#nodes.preferred = node;
       if (reply?.status === 'decided')
         return { type: 'ok', value: { ...(value as object), ...(reply.trip ?? { driver: null, status: 'unknown' }) } };
       if (reply !== undefined) error = reply.why;
-      yield* this.#host.sleep(backOffMicros(this.#host, nth, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+      yield* this.#host.sleep(backOffMicros(this.#host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     }
     return { type: message.kind === 'trip' ? 'fail' : 'info', value, error };
   }
 
-  /** Asks the nodes in turn until one answers. */
-  #ask<R>(message: Message): Task<R | undefined> {
+  /** Tries the nodes in turn until one answers. */
+  #ask(message: CellRequest): Task<CellReply | undefined> {
     const { tryTimeoutMicros: tryMicros, requestTimeoutMicros } = this.#config;
-    return this.#nodes.ask(message, { tryMicros, mayTry: (nth) => nth * tryMicros < requestTimeoutMicros });
+    return this.#nodes.ask(message, { tryMicros, mayTry: (i) => i * tryMicros < requestTimeoutMicros });
   }
 }

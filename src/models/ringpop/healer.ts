@@ -1,9 +1,8 @@
+import type { Host, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import { isPingable, type MemberList, overrides } from './member-list.ts';
-import type { Join, Member } from './messages.ts';
+import type { Join, Member, RingpopMessage } from './messages.ts';
 import type { Swim } from './swim.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Expected number of nodes that look for lost members in one period. */
 const HEALERS = 3;
@@ -14,13 +13,13 @@ const HEALERS = 3;
  * spreads suspicions, which the nodes refute with new incarnations; a later contact merges the lists.
  */
 export class Healer {
-  readonly #host: Host;
+  readonly #host: Host<RingpopMessage>;
   readonly #config: Config;
   readonly #members: MemberList;
   readonly #swim: Swim;
   readonly #hosts: readonly string[];
 
-  constructor(host: Host, config: Config, members: MemberList, swim: Swim, hosts: readonly string[]) {
+  constructor(host: Host<RingpopMessage>, config: Config, members: MemberList, swim: Swim, hosts: readonly string[]) {
     this.#host = host;
     this.#config = config;
     this.#members = members;
@@ -48,7 +47,7 @@ export class Healer {
   *#heal(target: string): Task<void> {
     const message: Join = { kind: 'join' };
     const timeout = this.#config.pingRequestTimeoutMicros;
-    const theirs = yield* this.#host.call<readonly Member[]>(target, message, timeout);
+    const theirs = yield* this.#host.call(target, message, timeout);
     if (theirs === undefined) return;
     const ours = this.#members.all();
     const suspectHere = mustRefute(ours, theirs);
@@ -59,7 +58,7 @@ export class Healer {
       yield* this.#swim.ping(target, ours);
       return;
     }
-    this.#host.reachable('ringpop: nodes of two rings were made to refute that they are dead');
+    this.#host.reachable('ringpop: nodes of two rings were prompted to refute their deaths');
     this.#swim.hear(suspectHere);
     yield* this.#swim.ping(target, suspectThere);
   }

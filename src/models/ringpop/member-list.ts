@@ -1,9 +1,8 @@
+import { HashRing } from 'capcheck/parts';
+import { hashText, type Host } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import type { Member, Status } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { HashRing } from '../parts/hash-ring.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { Host } from '../../simulation/host.ts';
 
 const PRECEDENCE: Readonly<Record<Status, number>> = { alive: 0, suspect: 1, faulty: 2, leave: 3 };
 
@@ -111,9 +110,9 @@ export class MemberList {
   #refutationOf(change: Member): Member | undefined {
     const { name, incarnation, status } = this.own;
     if (status === 'leave' || change.incarnation < incarnation) return undefined;
-    // An entry from before a restart, when the clock was further on. Unless the node adopts it, the lists never agree.
+    // An entry from before a restart, when the clock was ahead. Unless the node adopts it, the lists never agree.
     if (change.status === 'alive') return change;
-    this.#host.reachable('ringpop: a node refutes that it is dead');
+    this.#host.reachable('ringpop: a node refutes its death');
     return alive(name, this.#nextIncarnation());
   }
 

@@ -1,4 +1,5 @@
-import type { Message } from '../../simulation/request.ts';
+import type { NotLeading, PrimaryBackupMessage } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
 
 /**
  * The status of a member from a node's view. Suspects remain in the ring; faulty members and those that left do not.
@@ -13,9 +14,8 @@ export interface Member {
   readonly status: Status;
 }
 
-/** Direct probe; answered by `PingReply`. */
-export interface Ping extends Message {
-  readonly kind: 'ping';
+/** Direct probe. */
+export interface Ping extends Message<'ping', PingReply> {
   /** Piggybacked membership changes. */
   readonly changes: readonly Member[];
   /** Checksum of the sender's member list after these changes. */
@@ -26,9 +26,8 @@ export interface PingReply {
   readonly changes: readonly Member[];
 }
 
-/** Indirect probe: asks a helper to ping a member; answered by `PingRequestReply`. */
-export interface PingRequest extends Message {
-  readonly kind: 'ping-request';
+/** Indirect probe: asks a helper to ping a member. */
+export interface PingRequest extends Message<'ping-request', PingRequestReply> {
   readonly target: string;
 }
 
@@ -37,23 +36,19 @@ export interface PingRequestReply {
 }
 
 /** Requests the whole member list; answered by `readonly Member[]`. */
-export interface Join extends Message {
-  readonly kind: 'join';
-}
+export type Join = Message<'join', readonly Member[]>;
 
 export type SwimMessage = Ping | PingRequest | Join;
 
 /** Client → any node: a driver's current cell. Reports of a driver are numbered; later ones replace earlier ones. */
-export interface Locate extends Message {
-  readonly kind: 'locate';
+export interface Locate extends Message<'locate', CellReply | undefined> {
   readonly driver: string;
   readonly cell: string;
   readonly number: number;
 }
 
 /** Client → any node: requests the drivers in a cell. */
-export interface Nearby extends Message {
-  readonly kind: 'nearby';
+export interface Nearby extends Message<'nearby', CellReply | undefined> {
   readonly cell: string;
 }
 
@@ -66,8 +61,7 @@ export interface CellReply {
 }
 
 /** Node → owner of the cell. The receiver serves it and never forwards it again. */
-export interface Forward extends Message {
-  readonly kind: 'forward';
+export interface Forward extends Message<'forward', CellReply | Diverged> {
   readonly request: CellRequest;
   /** Checksum of the sender's ring. A node with a different ring refuses, because it may not be the owner. */
   readonly ringChecksum: number;
@@ -82,8 +76,7 @@ export interface Diverged {
  * Client → any node: assigns a nearby driver to a trip, ends or drops the trip, or looks it up. Answered by
  * `TripReply`.
  */
-export interface TripRequest extends Message {
-  readonly kind: 'dispatch' | 'end-trip' | 'trip';
+export interface TripRequest extends Message<'dispatch' | 'end-trip' | 'trip', TripReply> {
   readonly trip: string;
   /** The rider's cell; null except for `dispatch`. */
   readonly cell: string | null;
@@ -101,20 +94,18 @@ export type TripReply =
   { readonly status: 'decided'; readonly trip: Trip | null } | { readonly status: 'unknown'; readonly why: string };
 
 /** Node → leader of the trip store. */
-export interface Transact extends Message {
-  readonly kind: 'transact';
+export interface Transact extends Message<'transact', TripReply | NotLeading> {
   readonly procedure: TripRequest['kind'];
   readonly trip: string;
   /** Candidates for a dispatch, best first. */
   readonly drivers: readonly string[];
 }
 
-/** Node → owner of a driver, where the ring decides: gives him to a trip, or frees him from it. */
-export interface Hold extends Message {
-  readonly kind: 'hold';
+/** Node → owner of a driver, where the ring decides: assigns the driver to a trip or releases the driver. */
+export interface Hold extends Message<'hold', boolean | null> {
   readonly driver: string;
   readonly trip: string;
   readonly isHeld: boolean;
 }
 
-export type RingpopMessage = SwimMessage | Hold | CellRequest | Forward | TripRequest | Transact;
+export type RingpopMessage = SwimMessage | Hold | CellRequest | Forward | TripRequest | Transact | PrimaryBackupMessage;

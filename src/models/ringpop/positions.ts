@@ -1,5 +1,5 @@
+import type { Host } from 'capcheck/simulation';
 import type { Locate } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
 
 interface Position {
   readonly cell: string;

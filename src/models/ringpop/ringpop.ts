@@ -1,12 +1,12 @@
+import { PARTITION_2016 } from 'capcheck/parts';
+import { addClients, type DefinedSystem, defineSystem, type Simulation, type SystemPlan } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './client.ts';
 import { DEFAULT_CONFIG, readConfig } from './config.ts';
 import { RingpopServer } from './server.ts';
-import { mechanismsOf, RINGPOP_VARIANTS } from './variants.ts';
 import { CELLS, drawOperations, drawTopology, PHASES } from './workload.ts';
-import type { System, SystemPlan } from '../system.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { DOUBLE_DISPATCH_2010 } from './incidents/double-dispatch-2010.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 /** Clock faults do not affect the trip store, whose leases depend on bounded clock errors. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
@@ -15,27 +15,28 @@ const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-j
  * Uber's dispatch on ringpop: a gossip-based ring finds nearby drivers, and a store with conditional writes assigns
  * them.
  */
-export const RINGPOP: System = {
+export const RINGPOP: DefinedSystem<Mechanisms> = defineSystem({
   name: 'ringpop',
-  title: 'drivers for riders: membership by gossip, one trip at a time',
+  title: 'dispatch with gossip membership; one trip per driver at a time',
   claim: CLAIM,
-  variants: RINGPOP_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
+  incidents: [DOUBLE_DISPATCH_2010, PARTITION_2016],
   phases: PHASES,
   faultTargets(kind, { servers }) {
-    const hittable = (votes: boolean): boolean =>
+    const eligible = (votes: boolean): boolean =>
       CLOCK_FAULTS.includes(kind) ? !votes : votes || kind !== 'disk-loss';
-    return servers.filter(({ votes }) => hittable(votes)).map(({ name }) => name);
+    return servers.filter(({ votes }) => eligible(votes)).map(({ name }) => name);
   },
   drawTopology,
   drawSettings: () => ({ ...DEFAULT_CONFIG }),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   build,
-};
+});
 
-function build(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, settings, variant } = plan;
+function build(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const config = readConfig(settings);
-  const mechanisms = mechanismsOf(variant);
   const nodes = topology.servers.map(({ name }) => name);
   const stores = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   for (const { name, ...place } of topology.servers)

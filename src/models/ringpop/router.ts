@@ -1,10 +1,9 @@
+import type { Host, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import type { MemberList } from './member-list.ts';
-import type { CellReply, CellRequest, Diverged, Forward } from './messages.ts';
+import type { CellReply, CellRequest, Diverged, Forward, RingpopMessage } from './messages.ts';
 import type { Positions } from './positions.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const PAUSE_MICROS = 30_000;
 
@@ -13,13 +12,19 @@ const PAUSE_MICROS = 30_000;
  * the node serves the request itself, because incomplete results are better than none.
  */
 export class Router {
-  readonly #host: Host;
+  readonly #host: Host<RingpopMessage>;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #members: MemberList;
   readonly #positions: Positions;
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, members: MemberList, positions: Positions) {
+  constructor(
+    host: Host<RingpopMessage>,
+    config: Config,
+    mechanisms: Mechanisms,
+    members: MemberList,
+    positions: Positions,
+  ) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
@@ -29,17 +34,17 @@ export class Router {
 
   /** Serves a request by the owner of its cell, or here. Undefined if only the owner may serve it. */
   *route(request: CellRequest): Task<CellReply | undefined> {
-    for (let nth = 0; nth < this.#config.forwardTries; nth++) {
+    for (let i = 0; i < this.#config.forwardTries; i++) {
       const owner = this.#members.ownerOf(request.cell);
       if (owner === this.#host.name) return this.#serve(request);
       const message: Forward = { kind: 'forward', request, ringChecksum: this.#members.ringChecksum };
       const timeout = this.#config.forwardTimeoutMicros;
-      const reply = yield* this.#host.call<CellReply | Diverged>(owner, message, timeout);
+      const reply = yield* this.#host.call(owner, message, timeout);
       if (reply !== undefined && 'drivers' in reply) return reply;
-      this.#host.sometimes('ringpop: a request was forwarded with another ring', reply !== undefined);
+      this.#host.sometimes('ringpop: a request was forwarded by a node with a different ring', reply !== undefined);
       yield* this.#host.sleep(PAUSE_MICROS);
     }
-    this.#host.reachable('ringpop: a node served what the owner did not');
+    this.#host.reachable('ringpop: a node served a request that the owner did not answer');
     return this.#mechanisms.isServedByOthers ? this.#serve(request) : undefined;
   }
 

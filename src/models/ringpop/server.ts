@@ -1,3 +1,5 @@
+import { LeaderSession } from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { BusyDrivers } from './busy-drivers.ts';
 import type { Config } from './config.ts';
 import { Healer } from './healer.ts';
@@ -8,11 +10,6 @@ import { Router } from './router.ts';
 import { Swim } from './swim.ts';
 import { tripStore } from './trip-store.ts';
 import type { Mechanisms } from './variants.ts';
-import { LeaderSession } from '../parts/leader-session.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const STORE_TRY_MICROS = 450_000;
 const STORE_TIMEOUT_MICROS = 1_200_000;
@@ -28,7 +25,7 @@ interface Cluster {
 
 /** A dispatch node. Every node accepts all requests; some also hold a replica of the trip store. */
 export class RingpopServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<RingpopMessage>;
   readonly #mechanisms: Mechanisms;
   readonly #cluster: Cluster;
   readonly #members: MemberList;
@@ -37,10 +34,10 @@ export class RingpopServer implements Program {
   readonly #positions: Positions;
   readonly #router: Router;
   readonly #busy: BusyDrivers;
-  readonly #trips: LeaderSession;
+  readonly #trips: LeaderSession<Transact>;
   readonly #store: ReturnType<typeof tripStore> | undefined;
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, cluster: Cluster) {
+  constructor(host: Host<RingpopMessage>, config: Config, mechanisms: Mechanisms, cluster: Cluster) {
     this.#host = host;
     this.#mechanisms = mechanisms;
     this.#cluster = cluster;
@@ -60,16 +57,16 @@ export class RingpopServer implements Program {
     this.#store?.start();
   }
 
-  receive(request: Request): void {
-    const message = request.message as RingpopMessage;
-    switch (message.kind) {
+  receive(request: Request<RingpopMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'ping':
       case 'ping-request':
       case 'join':
         return this.#swim.receive(request);
       case 'locate':
       case 'nearby':
-        return this.#answerWhenDone(request, this.#router.route(message));
+        return this.#host.serve(request, this.#router.route(message));
       case 'forward':
         return request.reply(this.#router.receive(message));
       case 'hold':
@@ -77,7 +74,7 @@ export class RingpopServer implements Program {
       case 'dispatch':
       case 'end-trip':
       case 'trip':
-        return this.#answerWhenDone(request, this.#decide(message));
+        return this.#host.serve(request, this.#decide(message));
       default:
         return this.#store?.receive(request);
     }
@@ -113,11 +110,7 @@ export class RingpopServer implements Program {
   }
 
   *#transact(message: Transact): Task<TripReply> {
-    const decided = yield* this.#trips.ask<TripReply>(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
+    const decided = yield* this.#trips.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     return decided ?? { status: 'unknown', why: 'no leader of the trip store answered' };
-  }
-
-  #answerWhenDone(request: Request, task: Task<unknown>): void {
-    this.#host.spawn(request.message.kind, task).onResolved((reply) => request.reply(reply));
   }
 }

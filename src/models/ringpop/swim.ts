@@ -1,10 +1,17 @@
+import type { Host, Request, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
 import { isPingable, type MemberList } from './member-list.ts';
-import type { Join, Member, Ping, PingReply, PingRequest, PingRequestReply, SwimMessage } from './messages.ts';
+import type {
+  Join,
+  Member,
+  Ping,
+  PingReply,
+  PingRequest,
+  PingRequestReply,
+  RingpopMessage,
+  SwimMessage,
+} from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Number of times that each change is piggybacked, for each power of ten of the cluster's size. */
 const PIGGYBACK_FACTOR = 15;
@@ -20,7 +27,7 @@ const JOIN_TRIES = 3;
  * differ although there are no changes to send, they are exchanged in full.
  */
 export class Swim {
-  readonly #host: Host;
+  readonly #host: Host<RingpopMessage>;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #members: MemberList;
@@ -31,7 +38,13 @@ export class Swim {
   #round: string[] = [];
   #isPulling = false;
 
-  constructor(host: Host, config: Config, mechanisms: Mechanisms, members: MemberList, hosts: readonly string[]) {
+  constructor(
+    host: Host<RingpopMessage>,
+    config: Config,
+    mechanisms: Mechanisms,
+    members: MemberList,
+    hosts: readonly string[],
+  ) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
@@ -50,14 +63,13 @@ export class Swim {
     }
   }
 
-  receive(request: Request): void {
-    const message = request.message as SwimMessage;
-    switch (message.kind) {
+  receive(request: Request<SwimMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'ping':
         return request.reply(this.#answerPing(request.from, message));
       case 'ping-request':
-        this.#host.spawn('ping for another', this.#pingFor(message)).onResolved((reply) => request.reply(reply));
-        return;
+        return this.#host.serve(request, this.#pingFor(message), 'ping for another');
       case 'join':
         return request.reply(this.#members.all());
     }
@@ -83,7 +95,7 @@ export class Swim {
   *ping(name: string, changes: readonly Member[] = []): Task<boolean> {
     const carried = [...changes, ...this.#takeChanges([])];
     const message: Ping = { kind: 'ping', changes: carried, checksum: this.#members.checksum };
-    const reply = yield* this.#host.call<PingReply>(name, message, this.#config.pingTimeoutMicros);
+    const reply = yield* this.#host.call(name, message, this.#config.pingTimeoutMicros);
     if (reply !== undefined) this.hear(reply.changes);
     return reply !== undefined;
   }
@@ -92,19 +104,13 @@ export class Swim {
   *#join(): Task<void> {
     const { pingRequestTimeoutMicros } = this.#config;
     const message: Join = { kind: 'join' };
-    for (let nth = 0; nth < JOIN_TRIES; nth++) {
+    for (let i = 0; i < JOIN_TRIES; i++) {
       const seeds = this.#pick(this.#hosts, SEEDS);
-      const answers = yield* this.#host.quorum<readonly Member[]>(
-        seeds,
-        message,
-        seeds.length,
-        pingRequestTimeoutMicros,
-        () => true,
-      );
+      const answers = yield* this.#host.quorum(seeds, message, seeds.length, pingRequestTimeoutMicros, () => true);
       for (const { reply } of answers.accepted) this.hear(reply);
       if (answers.accepted.length > 0) return;
     }
-    this.#host.reachable('ringpop: a node found nobody to join');
+    this.#host.reachable('ringpop: a node found no peer to join');
   }
 
   *#probe({ name }: Member): Task<void> {
@@ -117,7 +123,7 @@ export class Swim {
     const message: PingRequest = { kind: 'ping-request', target: name };
     const timeout = this.#config.pingRequestTimeoutMicros;
     const isReached = ({ isReached: hasAnswered }: PingRequestReply): boolean => hasAnswered;
-    const answers = yield* this.#host.quorum<PingRequestReply>(helpers, message, 1, timeout, isReached);
+    const answers = yield* this.#host.quorum(helpers, message, 1, timeout, isReached);
     if (answers.isReached) return this.#host.reachable('ringpop: an indirect probe saved a member');
     // If no helper answered, this node is probably isolated itself. In a cluster that is too small for all helpers, the
     // member is suspected anyway.
@@ -153,7 +159,7 @@ export class Swim {
     this.#isPulling = true;
     const message: Join = { kind: 'join' };
     const timeout = this.#config.pingRequestTimeoutMicros;
-    this.hear((yield* this.#host.call<readonly Member[]>(from, message, timeout)) ?? []);
+    this.hear((yield* this.#host.call(from, message, timeout)) ?? []);
     this.#isPulling = false;
   }
 
@@ -163,13 +169,13 @@ export class Swim {
 
   /** Changes to piggyback, except those that the receiver has just sent. */
   #takeChanges(known: readonly Member[]): readonly Member[] {
-    const most = PIGGYBACK_FACTOR * String(this.#members.all().length).length;
-    const told = new Map(known.map((change) => [change.name, change]));
+    const max = PIGGYBACK_FACTOR * String(this.#members.all().length).length;
+    const reported = new Map(known.map((change) => [change.name, change]));
     const taken: Member[] = [];
     for (const [name, entry] of this.#changes) {
-      if (isSame(entry.change, told.get(name))) continue;
+      if (isSame(entry.change, reported.get(name))) continue;
       taken.push(entry.change);
-      if (++entry.sent >= most) this.#changes.delete(name);
+      if (++entry.sent >= max) this.#changes.delete(name);
     }
     return taken;
   }
@@ -189,10 +195,10 @@ export class Swim {
     return undefined;
   }
 
-  #pick(names: readonly string[], most: number): string[] {
+  #pick(names: readonly string[], max: number): string[] {
     const left = [...names];
     const picked: string[] = [];
-    while (picked.length < most && left.length > 0) picked.push(...left.splice(this.#host.randomBelow(left.length), 1));
+    while (picked.length < max && left.length > 0) picked.push(...left.splice(this.#host.randomBelow(left.length), 1));
     return picked;
   }
 }

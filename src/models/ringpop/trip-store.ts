@@ -1,12 +1,11 @@
-import type { Transact, Trip, TripReply } from './messages.ts';
+import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/parts';
+import type { Host } from 'capcheck/simulation';
+import type { Transact, Trip } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { ProcedureStore } from '../parts/procedure-store.ts';
-import type { RowStore } from '../parts/row-store.ts';
-import type { Host } from '../../simulation/host.ts';
 
 /**
- * Lease duration of an idle leader. It is short enough for a quick takeover, because a newly elected server that was
- * never asked considers itself idle.
+ * Lease duration of an idle leader. It is short enough for a quick takeover, because a newly elected server that has
+ * received no requests considers itself idle.
  */
 const IDLE_LEASE_MICROS = 4_000_000;
 
@@ -19,17 +18,17 @@ const BUSY = 'busy';
  * ring's state, a driver on a trip is not assigned again.
  */
 export function tripStore(
-  host: Host,
+  host: Host<PrimaryBackupMessage>,
   members: readonly string[],
   { isStandbySynchronous, isConditional, isDriverFreed }: Mechanisms,
-): ProcedureStore<Transact, TripReply> {
-  return new ProcedureStore<Transact, TripReply>(host, {
+): ProcedureStore<Transact> {
+  return new ProcedureStore<Transact>(host, {
     group: 'trips',
     members,
     idleLeaseMicros: IDLE_LEASE_MICROS,
     isStandbySynchronous,
     kinds: ['transact'],
-    takeover: 'ringpop: the trip store is led by another server',
+    takeover: 'ringpop: trip store leader changed',
     run: (rows, message) => ({ status: 'decided', trip: decide(rows, message) }),
   });
 

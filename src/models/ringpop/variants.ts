@@ -1,9 +1,7 @@
-import type { RingHash } from '../parts/hash-ring.ts';
-import type { Variant } from '../system.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { Host } from '../../simulation/host.ts';
+import type { RingHash } from 'capcheck/parts';
+import { hashText, type Host, type VariantDefinition } from 'capcheck/simulation';
 
-/** The mechanisms that the claim depends on. Each variant replaces one by a wrong version. */
+/** The mechanisms that the claim depends on. Each variant breaks one. */
 export interface Mechanisms {
   /** The hash by which a node places nodes and keys on the ring. */
   ringHash(host: Host): RingHash;
@@ -15,7 +13,7 @@ export interface Mechanisms {
   readonly hasHealer: boolean;
   /** Whether a node serves a request itself if the owner of its cell does not answer. */
   readonly isServedByOthers: boolean;
-  /** Whether the trip store assigns only drivers without a trip. If not, their owners on the ring see to that. */
+  /** Whether the trip store assigns only drivers without a trip. If not, their owners on the ring enforce that. */
   readonly isConditional: boolean;
   /** Whether the driver of an ended trip can get another one. */
   readonly isDriverFreed: boolean;
@@ -23,7 +21,7 @@ export interface Mechanisms {
   readonly isStandbySynchronous: boolean;
 }
 
-const CORRECT: Mechanisms = {
+export const CORRECT: Mechanisms = {
   ringHash: () => hashText,
   nextIncarnation: (_present, wallClockMillis) => wallClockMillis,
   hasSuspicion: true,
@@ -34,15 +32,10 @@ const CORRECT: Mechanisms = {
   isStandbySynchronous: true,
 };
 
-interface RingpopVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
-const VARIANTS: readonly RingpopVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'ring-decides',
-    mistake:
-      'Only the owner of a driver on the ring remembers that he is busy, and the trip store accepts every assignment.',
+    bug: "Only a driver's owner on the ring remembers that the driver is busy, and the trip store accepts every assignment.",
     anomaly: 'double dispatch',
     guarantee: 'no-double-dispatch',
     preset: 'double-dispatch-2010',
@@ -50,23 +43,23 @@ const VARIANTS: readonly RingpopVariant[] = [
   },
   {
     name: 'no-healer',
-    mistake: 'Nodes never look for members that they have declared faulty.',
-    anomaly: 'two rings for ever',
+    bug: 'Nodes never try to contact members that they have declared faulty.',
+    anomaly: 'the cluster stays split into two rings',
     guarantee: 'ring-agreement',
     preset: 'partition-2016',
     mechanisms: { hasHealer: false },
   },
   {
     name: 'same-incarnation',
-    mistake: 'A node that was declared dead contradicts without raising its incarnation number, so nobody believes it.',
-    anomaly: 'live nodes dead for ever',
+    bug: 'A node that was declared dead refutes this without incrementing its incarnation number, so its peers ignore it.',
+    anomaly: 'live nodes stay dead forever',
     guarantee: 'ring-agreement',
     preset: 'split-brain',
     mechanisms: { nextIncarnation: (present) => present },
   },
   {
     name: 'no-suspicion',
-    mistake: 'A member that one probe did not reach is declared faulty at once.',
+    bug: 'A member that misses a single probe is immediately declared faulty.',
     anomaly: 'flapping members',
     guarantee: 'detector-accuracy',
     preset: 'doctor',
@@ -74,23 +67,23 @@ const VARIANTS: readonly RingpopVariant[] = [
   },
   {
     name: 'owner-or-nobody',
-    mistake: 'A request about a map cell is not answered while the owner of the cell is away.',
-    anomaly: 'unanswered although a live node was reached',
+    bug: "A request for a map cell is not answered while the cell's owner is unreachable.",
+    anomaly: 'a request goes unanswered although a live node was reached',
     guarantee: 'total-availability',
     preset: 'split-brain',
     mechanisms: { isServedByOthers: false },
   },
   {
     name: 'drivers-stay-busy',
-    mistake: 'The end of a trip is recorded, but its driver stays marked as busy.',
-    anomaly: 'riders without a driver beside drivers without a rider',
+    bug: 'The end of a trip is recorded, but its driver stays marked as busy.',
+    anomaly: 'riders get no driver although drivers are free',
     guarantee: 'no-idle-driver',
     preset: 'none',
     mechanisms: { isDriverFreed: false },
   },
   {
     name: 'asynchronous-standby',
-    mistake: 'A trip is acknowledged before the second replica of the store has it.',
+    bug: 'A trip is acknowledged before the second replica of the store has it.',
     anomaly: 'lost trip',
     guarantee: 'no-lost-trip',
     preset: 'chaos-monkey',
@@ -98,8 +91,7 @@ const VARIANTS: readonly RingpopVariant[] = [
   },
   {
     name: 'hash-per-process',
-    mistake:
-      'Each process places keys on the ring by a hash with a random seed of its own, as the standard hashes of many languages have.',
+    bug: 'Each process places keys on the ring with a randomly seeded hash function, the default in many languages.',
     anomaly: 'nodes disagree on who owns a cell',
     guarantee: 'ring-agreement',
     preset: 'none',
@@ -108,10 +100,3 @@ const VARIANTS: readonly RingpopVariant[] = [
     },
   },
 ];
-
-export const RINGPOP_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

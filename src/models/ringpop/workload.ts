@@ -1,9 +1,16 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedClient,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 const ZONES = [
   { zone: 'east-1', region: 'east' },
@@ -16,16 +23,12 @@ const CLIENTS = 5;
 
 /** Six nodes, two in each zone in separate racks. The first one of each zone holds a replica of the trip store. */
 export function drawTopology(random: Random): Topology {
-  const servers = Array.from({ length: NODES }, (_, nth): PlannedServer => {
-    const { zone, region } = ZONES[nth % ZONES.length] ?? ZONES[0];
-    const isFirst = nth < ZONES.length;
-    return { name: `n${nth + 1}`, rack: `${zone}-${isFirst ? 'a' : 'b'}`, zone, region, votes: isFirst };
+  const servers = Array.from({ length: NODES }, (_, i): PlannedServer => {
+    const { zone, region } = ZONES[i % ZONES.length] ?? ZONES[0];
+    const isFirst = i < ZONES.length;
+    return { name: `n${i + 1}`, rack: `${zone}-${isFirst ? 'a' : 'b'}`, zone, region, votes: isFirst };
   });
-  const homes = random.shuffle(servers).slice(0, CLIENTS);
-  const clients = homes.map(({ name: home, rack, zone, region }, nth): PlannedClient => {
-    return { name: `c${nth + 1}`, home, rack, zone, region };
-  });
-  return { servers, clients };
+  return buildTopology(servers, { homes: random.shuffle(servers).slice(0, CLIENTS) });
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -51,15 +54,15 @@ const DRIVERS = 8;
 /** Draws location reports, and trips that begin and mostly end. At the end, every client looks up every trip. */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
-  const underWay = new Map<string, string[]>();
+  const inProgress = new Map<string, string[]>();
   const trips: string[] = [];
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
-    const nth = id % clients.length;
-    const client = clients[nth]?.name ?? '';
-    const own = underWay.get(client) ?? [];
-    underWay.set(client, own);
+    const i = id % clients.length;
+    const client = clients[i]?.name ?? '';
+    const own = inProgress.get(client) ?? [];
+    inProgress.set(client, own);
     const locate = (): DrawnOperation => {
-      const driver = nth + clients.length * random.below(Math.ceil((DRIVERS - nth) / clients.length));
+      const driver = i + clients.length * random.below(Math.ceil((DRIVERS - i) / clients.length));
       return ['locate', { driver: `d${driver + 1}`, cell: random.pick(CELLS) }];
     };
     const dispatch = (): DrawnOperation => {
@@ -81,8 +84,8 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
 }
 
 /**
- * Every client looks up the drivers in every cell. All trips are looked up, and then ended, by alternating clients. A moment later,
- * each client's drivers are in one cell, where a rider asks for one.
+ * Every client looks up the drivers in every cell. All trips are looked up, and then ended, by alternating clients. A
+ * moment later, each client's drivers are in one cell, where a rider requests one.
  */
 function drawFinal(
   clients: readonly PlannedClient[],
@@ -91,16 +94,16 @@ function drawFinal(
 ): readonly PlannedOperation[] {
   const looks = clients.flatMap(({ name }) => CELLS.map((cell) => ({ client: name, f: 'nearby', value: { cell } })));
   const ofTrips = ['trip', 'end-trip'].flatMap((f) =>
-    trips.map((trip, nth) => ({ client: clients[nth % clients.length]?.name ?? '', f, value: { trip } })),
+    trips.map((trip, i) => ({ client: clients[i % clients.length]?.name ?? '', f, value: { trip } })),
   );
-  const rides = clients.flatMap(({ name: client }, nth) => {
-    const cell = CELLS[nth % CELLS.length];
+  const rides = clients.flatMap(({ name: client }, i) => {
+    const cell = CELLS[i % CELLS.length];
     return [
-      { client, f: 'locate', value: { driver: `d${nth + 1}`, cell }, thinkMicros: SECOND_MICROS },
-      { client, f: 'dispatch', value: { trip: `last-${nth + 1}`, cell } },
+      { client, f: 'locate', value: { driver: `d${i + 1}`, cell }, thinkMicros: SECOND_MICROS },
+      { client, f: 'dispatch', value: { trip: `last-${i + 1}`, cell } },
     ];
   });
-  return [...looks, ...ofTrips, ...rides].map((operation, nth): PlannedOperation => {
-    return { id: count + nth, phase: 'final', thinkMicros: 1_000, ...operation };
+  return [...looks, ...ofTrips, ...rides].map((operation, i): PlannedOperation => {
+    return { id: count + i, phase: 'final', thinkMicros: 1_000, ...operation };
   });
 }

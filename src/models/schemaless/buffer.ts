@@ -1,12 +1,10 @@
+import { groupBy } from 'capcheck/checkers';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 import type { ClusterLog } from './cluster-log.ts';
 import { IDLE_WAIT_MICROS, REPLAY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
-import type { Cell, ReplayCells, ReplayReply } from './messages.ts';
+import type { Cell, ReplayCells } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { groupBy } from '../../group-by.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
  * Copies of cells that belong to other clusters. Every write is buffered first, so that acknowledged writes neither get
@@ -33,11 +31,12 @@ export class WriteBuffer {
   }
 
   /** Stores a copy. Returns once it survives the loss of this server's disk. */
-  *add(cell: Cell): Task<void> {
+  *add(cell: Cell): Task<true> {
     if (this.#mechanisms.isBufferOnDisk) this.#log.append({ type: 'buffered', cell });
     else this.#log.buffered.set(cell.request, cell);
     this.#added.notify();
     yield* this.#log.secure();
+    return true;
   }
 
   /** Sends copies to the clusters that they belong to. Never returns. */
@@ -53,7 +52,7 @@ export class WriteBuffer {
 
   *#replay(cluster: number, cells: readonly Cell[]): Task<void> {
     const message: ReplayCells = { kind: 'replay-cells', cells };
-    const reply = yield* this.#map.ask<ReplayReply>(cluster, message);
+    const reply = yield* this.#map.ask(cluster, message);
     if (reply === undefined) return;
     for (const placement of reply.moved) this.#map.learn(placement);
     if (reply.done.length === 0) return;

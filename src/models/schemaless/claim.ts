@@ -1,24 +1,35 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, drainedQueues, LIVENESS } from 'capcheck/checkers';
+import { replicaConvergence } from 'capcheck/parts';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { CONSISTENT_PREFIX, LINEARIZABLE_CELLS } from './checks/cell-reads.ts';
+import { IMMUTABLE_CELLS } from './checks/immutable-cells.ts';
+import { INDEX_AGREEMENT } from './checks/index-agreement.ts';
+import { NO_LOST_CELL, OVERRULED_WRITES } from './checks/no-lost-cell.ts';
+import { TRIGGER_DELIVERY } from './checks/trigger-delivery.ts';
+import { VOCABULARY } from './operations.ts';
 
 const SECOND_MICROS = 1_000_000;
 
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'A cell is written once and never changes, and no acknowledged cell is lost. While a shard’s leader is away, its writes are accepted elsewhere and not readable yet: of two acknowledged writers of one cell one may lose then. A minority is not refused: leaders are not elected, so one that is cut off from its followers goes on.',
+    "A cell is written once and never changes, and no acknowledged cell is lost. While a shard's leader is " +
+    'unreachable, its writes are buffered elsewhere and are not yet readable; if two such writes to one cell ' +
+    'are acknowledged, one may lose. A minority keeps serving: leaders are not elected, so a leader that is ' +
+    'cut off from its followers continues.',
+  ...VOCABULARY,
   guarantees: [
-    'immutable-cells',
-    'linearizable-cells',
-    'no-lost-cell',
-    'consistent-prefix',
-    'trigger-delivery',
-    'index-agreement',
-    'convergence',
-    'drained-queues',
-    'liveness',
+    IMMUTABLE_CELLS,
+    LINEARIZABLE_CELLS,
+    NO_LOST_CELL,
+    CONSISTENT_PREFIX,
+    TRIGGER_DELIVERY,
+    INDEX_AGREEMENT,
+    replicaConvergence('replica-state', false),
+    drainedQueues({ observation: 'backlog' }),
+    LIVENESS,
   ],
-  tradeoffs: ['overruled-writes'],
+  tradeoffs: [OVERRULED_WRITES],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hung-disk', 'disk-loss', 'clock-freeze', 'clock-strobe'],
     clockOffsetMicros: 60 * SECOND_MICROS,

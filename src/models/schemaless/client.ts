@@ -1,29 +1,32 @@
+import { backOffMicros } from 'capcheck/parts';
+import {
+  type Client,
+  type Completion,
+  type Host,
+  timeoutOf,
+  type PlannedOperation,
+  type Task,
+} from 'capcheck/simulation';
 import {
   CLIENT_TIMEOUT_MICROS,
   FIRST_BACK_OFF_MICROS,
   IMPATIENT_TIMEOUT_MICROS,
-  MOST_BACK_OFF_MICROS,
+  MAX_BACK_OFF_MICROS,
   WORKER_TRY_MICROS,
 } from './config.ts';
 import { indexRowOf } from './index-entry.ts';
 import type { Cell, Found, WorkerMessage, WorkerReply } from './messages.ts';
-import { backOffMicros } from '../parts/back-off.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import { patienceOf } from '../../workloads/patience.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 /**
  * A service that stores its trips in cells. It retries requests at other workers without further checks, because writes
  * are idempotent.
  */
 export class TripService implements Client {
-  readonly #host: Host;
+  readonly #host: Host<WorkerMessage>;
   readonly #workers: readonly string[];
 
   /** @param workers all workers, starting with the client's local one */
-  constructor(host: Host, workers: readonly string[]) {
+  constructor(host: Host<WorkerMessage>, workers: readonly string[]) {
     this.#host = host;
     this.#workers = workers;
   }
@@ -31,7 +34,7 @@ export class TripService implements Client {
   *perform(operation: PlannedOperation): Task<Completion> {
     const { f, value } = operation;
     const message = this.#messageOf(operation);
-    const timeoutMicros = patienceOf(operation, CLIENT_TIMEOUT_MICROS, IMPATIENT_TIMEOUT_MICROS);
+    const timeoutMicros = timeoutOf(operation, CLIENT_TIMEOUT_MICROS, IMPATIENT_TIMEOUT_MICROS);
     const reply = yield* this.#ask(message, timeoutMicros);
     switch (reply?.status) {
       case 'found':
@@ -77,16 +80,16 @@ export class TripService implements Client {
     const deadline = this.#host.now() + timeoutMicros;
     for (let attempt = 0; this.#host.now() < deadline; attempt++) {
       const worker = this.#workers[attempt % this.#workers.length] ?? '';
-      const patience = Math.min(WORKER_TRY_MICROS, deadline - this.#host.now());
-      const reply = yield* this.#host.call<WorkerReply>(worker, message, patience);
+      const timeout = Math.min(WORKER_TRY_MICROS, deadline - this.#host.now());
+      const reply = yield* this.#host.call(worker, message, timeout);
       if (reply !== undefined && reply.status !== 'unavailable') return reply;
-      yield* this.#host.sleep(backOffMicros(this.#host, attempt, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+      yield* this.#host.sleep(backOffMicros(this.#host, attempt, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     }
     return undefined;
   }
 }
 
-function resultOf(f: string, asked: object, { cells }: Found): object {
-  if (f === 'find-cells') return { ...asked, cells: cells.map(({ column, ref }) => `${column}/${ref}`) };
-  return { ...asked, cells: cells.map(({ column, ref, body }) => ({ column, ref, body })) };
+function resultOf(f: string, argument: object, { cells }: Found): object {
+  if (f === 'find-cells') return { ...argument, cells: cells.map(({ column, ref }) => `${column}/${ref}`) };
+  return { ...argument, cells: cells.map(({ column, ref, body }) => ({ column, ref, body })) };
 }

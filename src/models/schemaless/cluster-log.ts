@@ -1,10 +1,8 @@
-import { DurableLog } from '../parts/durable-log.ts';
+import { DurableLog } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import type { Layout } from './layout.ts';
 import type { Cell, LogRecord } from './messages.ts';
-import type { Replication } from './replication.ts';
 import { ShardTable } from './shard-table.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
  * A server's copy of its cluster's log, and the resulting state: the leader, the shards, and copies of other clusters'
@@ -17,7 +15,7 @@ export class ClusterLog extends DurableLog<LogRecord> {
   term = 0;
   leader: string;
   /** Present while this server leads. */
-  replication: Replication | undefined;
+  replication: { readonly secured: number } | undefined;
 
   /** @param leader the cluster's first leader */
   constructor(host: Host, layout: Layout, leader: string) {

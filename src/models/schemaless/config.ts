@@ -1,11 +1,11 @@
 /** Timeouts of a worker for a storage server, and of a client for a worker, in microseconds. */
 export const STORAGE_TRY_MICROS = 150_000;
 export const WORKER_TRY_MICROS = 700_000;
-/** Timeouts of requests for patient and impatient clients. */
+/** Request timeouts for ordinary clients and for those that give up early. */
 export const CLIENT_TIMEOUT_MICROS = 3_000_000;
 export const IMPATIENT_TIMEOUT_MICROS = 500_000;
 export const FIRST_BACK_OFF_MICROS = 20_000;
-export const MOST_BACK_OFF_MICROS = 300_000;
+export const MAX_BACK_OFF_MICROS = 300_000;
 
 /** A leader's timeout for a follower, and its delay before the next try. */
 export const REPLICATION_TRY_MICROS = 150_000;

@@ -1,12 +1,11 @@
-import { backOffMicros } from '../parts/back-off.ts';
+import { backOffMicros } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import type { ClusterLog } from './cluster-log.ts';
-import { FIRST_BACK_OFF_MICROS, IDLE_WAIT_MICROS, MOST_BACK_OFF_MICROS } from './config.ts';
+import { FIRST_BACK_OFF_MICROS, IDLE_WAIT_MICROS, MAX_BACK_OFF_MICROS } from './config.ts';
 import { entryOf } from './index-entry.ts';
-import type { Cell, LogRecord, PutCell, PutReply } from './messages.ts';
+import type { Cell, LogRecord, PutCell } from './messages.ts';
 import type { Router } from './router.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const CURSOR = 'indexed';
 /**
@@ -58,13 +57,13 @@ export class IndexRelay {
 
   *#enter(cell: Cell): Task<void> {
     const entry = entryOf(cell);
-    for (let nth = 0; entry !== undefined && !(yield* this.#put(entry)); nth++)
-      yield* this.#host.sleep(backOffMicros(this.#host, nth, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+    for (let i = 0; entry !== undefined && !(yield* this.#put(entry)); i++)
+      yield* this.#host.sleep(backOffMicros(this.#host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
   }
 
   *#put(entry: Cell): Task<boolean> {
     const message: PutCell = { kind: 'put-cell', cell: entry };
-    const reply = yield* this.#router.ask<PutReply>(this.#router.map.layout.shardOf(entry.row), message);
+    const reply = yield* this.#router.ask(this.#router.map.layout.shardOf(entry.row), message);
     return reply?.status === 'stored' || reply?.status === 'exists';
   }
 }

@@ -1,9 +1,7 @@
-import type { NotLeading } from '../parts/leader-session.ts';
+import { isNotLeading, isServed, type Served } from 'capcheck/parts';
+import { hashText, type Host, type MessageOf, type ReplyTo, type Task } from 'capcheck/simulation';
 import { STORAGE_TRY_MICROS } from './config.ts';
-import type { LeaderMessage, Placement } from './messages.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { LeaderMessage, Placement, StorageMessage } from './messages.ts';
 
 /** The storage servers of each cluster, starting with its first leader, and the fixed number of shards. */
 export class Layout {
@@ -34,11 +32,11 @@ const HINTS = 2;
  */
 export class ShardMap {
   readonly layout: Layout;
-  readonly #host: Host;
+  readonly #host: Host<StorageMessage>;
   readonly #placements = new Map<number, Placement>();
   readonly #leaders: string[];
 
-  constructor(host: Host, layout: Layout) {
+  constructor(host: Host<StorageMessage>, layout: Layout) {
     this.#host = host;
     this.layout = layout;
     this.#leaders = layout.clusters.map(([first = '']) => first);
@@ -47,11 +45,15 @@ export class ShardMap {
   /**
    * Sends a request to a cluster's leader. Undefined if no answer came in time, or the cluster currently has no leader.
    */
-  *ask<R>(cluster: number, message: LeaderMessage, timeoutMicros: number = STORAGE_TRY_MICROS): Task<R | undefined> {
-    for (let nth = 0; nth <= HINTS; nth++) {
-      const reply = yield* this.#host.call<R | NotLeading>(this.#leaders[cluster] ?? '', message, timeoutMicros);
-      if (!isNotLeading(reply)) return reply;
-      if (reply.leader === null) return undefined;
+  *ask<K extends LeaderMessage['kind']>(
+    cluster: number,
+    message: MessageOf<LeaderMessage, K>,
+    timeoutMicros: number = STORAGE_TRY_MICROS,
+  ): Task<Served<ReplyTo<LeaderMessage, K>> | undefined> {
+    for (let i = 0; i <= HINTS; i++) {
+      const reply = yield* this.#host.call(this.#leaders[cluster] ?? '', message, timeoutMicros);
+      if (isServed(reply)) return reply;
+      if (!isNotLeading(reply) || reply.leader === null) return undefined;
       this.#leaders[cluster] = reply.leader;
     }
     return undefined;
@@ -65,8 +67,4 @@ export class ShardMap {
     const known = this.#placements.get(placement.shard);
     if (placement.epoch > (known?.epoch ?? 0)) this.#placements.set(placement.shard, placement);
   }
-}
-
-function isNotLeading(reply: unknown): reply is NotLeading {
-  return typeof reply === 'object' && reply !== null && 'status' in reply && reply.status === 'not-leading';
 }

@@ -1,4 +1,5 @@
-import type { Message } from '../../simulation/request.ts';
+import type { NotLeading } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
 
 /** An immutable cell, identified by row key, column and ref key. */
 export interface Cell {
@@ -50,14 +51,12 @@ export interface Frozen {
 /**
  * Worker → leader of a cluster other than the cell's: stores a copy until the cell's own cluster has it on all servers.
  */
-export interface BufferCell extends Message {
-  readonly kind: 'buffer-cell';
+export interface BufferCell extends Message<'buffer-cell', true | NotLeading> {
   readonly cell: Cell;
 }
 
 /** To the leader of the cell's shard: writes the cell unless it exists. */
-export interface PutCell extends Message {
-  readonly kind: 'put-cell';
+export interface PutCell extends Message<'put-cell', PutReply | NotLeading> {
   readonly cell: Cell;
 }
 
@@ -65,8 +64,7 @@ export type PutReply =
   { readonly status: 'stored' } | { readonly status: 'exists'; readonly cell: Cell } | Moved | Frozen;
 
 /** Buffer → leader: writes the missing cells. */
-export interface ReplayCells extends Message {
-  readonly kind: 'replay-cells';
+export interface ReplayCells extends Message<'replay-cells', ReplayReply | NotLeading> {
   readonly cells: readonly Cell[];
 }
 
@@ -77,8 +75,7 @@ export interface ReplayReply {
 }
 
 /** Leader → follower: log records from a position on. Answered by the length of the follower's durable log. */
-export interface Replicate extends Message {
-  readonly kind: 'replicate';
+export interface Replicate extends Message<'replicate', number> {
   readonly term: number;
   readonly from: number;
   readonly records: readonly LogRecord[];
@@ -88,9 +85,7 @@ export interface Replicate extends Message {
  * A server that lost its disk → the other members of its cluster: requests the known leader and the length of the log.
  * If the sender was the leader, the receivers reject all records that it sent before.
  */
-export interface AskLeader extends Message {
-  readonly kind: 'ask-leader';
-}
+export type AskLeader = Message<'ask-leader', LeaderReply>;
 
 export interface LeaderReply {
   readonly term: number;
@@ -102,13 +97,12 @@ export interface LeaderReply {
  * A leader that lost its disk → the follower with the longest log: become leader. Answered by true once that is
  * durable.
  */
-export interface Promote extends Message {
-  readonly kind: 'promote';
+export interface Promote extends Message<'promote', true> {
   readonly term: number;
 }
 
 /** Client → worker → storage: reads the cells of a row, or the newest cell (highest ref key) of a column. */
-export interface ReadCells extends Message {
+export interface ReadCells {
   readonly kind: 'read-cells';
   readonly row: string;
   /** Null for the whole row. */
@@ -125,15 +119,14 @@ export interface Found {
 }
 
 /** Client → worker → leader of the shard: moves it to another cluster. */
-export interface MoveShard extends Message {
+export interface MoveShard {
   readonly kind: 'move-shard';
   readonly shard: number;
   readonly to: number;
 }
 
 /** Leader → leader: a frozen shard with all its cells in order. Answered by true once it is durable there. */
-export interface TakeShard extends Message {
-  readonly kind: 'take-shard';
+export interface TakeShard extends Message<'take-shard', true | NotLeading> {
   readonly placement: Placement;
   readonly cells: readonly Cell[];
 }
@@ -142,8 +135,7 @@ export interface TakeShard extends Message {
  * Trigger runner → leader: requests cells of these shards from these positions on. If there are none, the leader waits
  * for new ones.
  */
-export interface PollCells extends Message {
-  readonly kind: 'poll-cells';
+export interface PollCells extends Message<'poll-cells', PollReply | NotLeading> {
   readonly from: readonly (readonly [shard: number, position: number])[];
 }
 
@@ -153,8 +145,7 @@ export interface PollReply {
 }
 
 /** Client → worker: writes a cell unless it exists. */
-export interface WriteCell extends Message {
-  readonly kind: 'write-cell';
+export interface WriteCell extends Message<'write-cell', WorkerReply> {
   readonly cell: Cell;
 }
 
@@ -165,7 +156,15 @@ export type WorkerReply =
   | Found;
 
 /** Requests that only the leader of a cluster can serve. */
-export type LeaderMessage = BufferCell | PutCell | ReplayCells | ReadCells | MoveShard | TakeShard | PollCells;
+export type LeaderMessage =
+  | BufferCell
+  | ReplayCells
+  | TakeShard
+  | PollCells
+  | PutCell
+  | (ReadCells & Message<'read-cells', Found | Moved | Frozen | NotLeading>)
+  | (MoveShard & Message<'move-shard', { readonly status: 'moving' } | Moved | NotLeading>);
 export type StorageMessage = LeaderMessage | Replicate | AskLeader | Promote;
 
-export type WorkerMessage = WriteCell | ReadCells | MoveShard;
+export type WorkerMessage =
+  WriteCell | (ReadCells & Message<'read-cells', WorkerReply>) | (MoveShard & Message<'move-shard', WorkerReply>);

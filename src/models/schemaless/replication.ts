@@ -1,11 +1,10 @@
+import type { Host, Task } from 'capcheck/simulation';
 import type { ClusterLog } from './cluster-log.ts';
 import { IDLE_WAIT_MICROS, REPLICATION_RETRY_MICROS, REPLICATION_TRY_MICROS } from './config.ts';
-import type { Replicate } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Replicate, StorageMessage } from './messages.ts';
 
 /** Number of consecutive unanswered tries after which a follower is considered down. */
-const PATIENCE = 2;
+const TIME_LIMIT = 2;
 
 interface Follower {
   /** Durable length of its log, as it last reported. */
@@ -19,11 +18,11 @@ interface Follower {
  * prefix of its leader's.
  */
 export class Replication {
-  readonly #host: Host;
+  readonly #host: Host<StorageMessage>;
   readonly #log: ClusterLog;
   readonly #followers = new Map<string, Follower>();
 
-  constructor(host: Host, log: ClusterLog, followers: readonly string[]) {
+  constructor(host: Host<StorageMessage>, log: ClusterLog, followers: readonly string[]) {
     this.#host = host;
     this.#log = log;
     for (const name of followers) this.#followers.set(name, { length: 0, misses: 0 });
@@ -43,7 +42,7 @@ export class Replication {
     let isAlone = true;
     let longest = 0;
     for (const { length, misses } of this.#followers.values()) {
-      isAlone &&= misses >= PATIENCE;
+      isAlone &&= misses >= TIME_LIMIT;
       longest = Math.max(longest, length);
     }
     return isAlone ? this.#log.durable : Math.min(this.#log.durable, longest);
@@ -59,7 +58,7 @@ export class Replication {
       }
       const records = this.#log.entries.slice(from, this.#log.durable);
       const message: Replicate = { kind: 'replicate', term: this.#log.term, from, records };
-      const length = yield* this.#host.call<number>(name, message, REPLICATION_TRY_MICROS);
+      const length = yield* this.#host.call(name, message, REPLICATION_TRY_MICROS);
       isKnown = length !== undefined;
       if (length === undefined) follower.misses++;
       else {

@@ -1,7 +1,7 @@
+import type { Served } from 'capcheck/parts';
+import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
 import type { ShardMap } from './layout.ts';
 import type { LeaderMessage, Moved } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const DETOURS = 3;
 
@@ -16,16 +16,20 @@ export class Router {
   }
 
   /** Sends a request and returns the leader's reply; undefined if none came in time. */
-  *ask<R extends { readonly status: string }>(
+  *ask<K extends LeaderMessage['kind']>(
     shard: number,
-    message: LeaderMessage,
-  ): Task<Exclude<R, Moved> | undefined> {
-    for (let nth = 0; nth < DETOURS; nth++) {
-      const reply = yield* this.map.ask<R | Moved>(this.map.clusterOf(shard), message);
-      if (reply?.status !== 'moved') return reply as Exclude<R, Moved> | undefined;
+    message: MessageOf<LeaderMessage, K>,
+  ): Task<Exclude<Served<ReplyTo<LeaderMessage, K>>, Moved> | undefined> {
+    for (let i = 0; i < DETOURS; i++) {
+      const reply = yield* this.map.ask(this.map.clusterOf(shard), message);
+      if (!isMoved(reply)) return reply as Exclude<typeof reply, Moved>;
       this.#host.reachable('schemaless: followed a shard that had moved');
-      this.map.learn((reply as Moved).placement);
+      this.map.learn(reply.placement);
     }
     return undefined;
   }
+}
+
+function isMoved(reply: unknown): reply is Moved {
+  return typeof reply === 'object' && reply !== null && 'status' in reply && reply.status === 'moved';
 }

@@ -1,24 +1,30 @@
+import { groupBy } from 'capcheck/checkers';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  isDiskDamage,
+  positiveSettings,
+  type Simulation,
+  type SystemPlan,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { TripService } from './client.ts';
 import { Layout, ShardMap } from './layout.ts';
 import { StorageServer } from './storage-server.ts';
 import { TriggerRunner } from './triggers.ts';
-import { mechanismsOf, SCHEMALESS_VARIANTS } from './variants.ts';
 import { Worker } from './worker.ts';
 import { drawSchemalessOperations, drawTopology, PHASES, TRIGGERS } from './workload.ts';
-import { positiveSettings, type System, type SystemPlan } from '../system.ts';
-import { groupBy } from '../../group-by.ts';
-import { isDiskDamage } from '../../nemesis/faults/catalogue.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import type { Topology } from '../../simulation/topology.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 /** Immutable cells over sharded databases, with buffered writes, triggers and indexes. */
-export const SCHEMALESS: System = {
+export const SCHEMALESS: DefinedSystem<Mechanisms> = defineSystem({
   name: 'schemaless',
-  title: 'cells written once, and buffered while their leader is away',
+  title: 'immutable cells, buffered while their leader is unreachable',
   claim: CLAIM,
-  variants: SCHEMALESS_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
   phases: PHASES,
   faultTargets(kind, { servers }) {
     return servers.filter(({ votes }) => votes || !isDiskDamage(kind)).map(({ name }) => name);
@@ -32,7 +38,7 @@ export const SCHEMALESS: System = {
   drawSettings: (random) => ({ shards: random.pick([4, 8]) }),
   drawOperations: drawSchemalessOperations,
   build: buildSchemaless,
-};
+});
 
 /** Names of the storage servers by cluster, leaders first. */
 function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
@@ -42,9 +48,8 @@ function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
   );
 }
 
-function buildSchemaless(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildSchemaless(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const clusters = clustersOf(topology);
   const layout = new Layout(clusters, positiveSettings(['shards'], settings).shards);
   for (const { name, votes, ...place } of topology.servers)

@@ -1,10 +1,9 @@
-import { backOffMicros } from '../parts/back-off.ts';
+import { backOffMicros } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import type { ClusterLog } from './cluster-log.ts';
-import { FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS } from './config.ts';
+import { FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type { Moved, MoveShard, Placement, TakeShard } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
  * Moves shards between clusters during writes. The shard is frozen, so that writes wait in buffers, then copied, and
@@ -56,8 +55,8 @@ export class ShardMover {
     const placement: Placement = { shard, cluster: to, epoch: epoch + 1 };
     const { cells, entries } = this.#log.table.shard(shard);
     const message: TakeShard = { kind: 'take-shard', placement, cells: [...cells, ...entries] };
-    for (let nth = 0; (yield* this.#map.ask<true>(to, message)) !== true; nth++)
-      yield* this.#host.sleep(backOffMicros(this.#host, nth, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+    for (let i = 0; (yield* this.#map.ask(to, message)) !== true; i++)
+      yield* this.#host.sleep(backOffMicros(this.#host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     yield* this.#log.write({ type: 'give', placement });
     this.#host.reachable('schemaless: a shard moved');
   }

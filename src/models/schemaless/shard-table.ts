@@ -63,7 +63,7 @@ export class ShardTable {
   /** @throws RangeError if there is no such shard */
   shard(number: number): Shard {
     const shard = this.#shards[number];
-    if (shard === undefined) throw new RangeError(`there is no shard ${number}`);
+    if (shard === undefined) throw new RangeError(`unknown shard ${number}`);
     return shard;
   }
 

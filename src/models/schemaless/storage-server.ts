@@ -1,4 +1,5 @@
-import type { NotLeading } from '../parts/leader-session.ts';
+import type { NotLeading } from 'capcheck/parts';
+import type { Host, Program, Request, Task, Wait } from 'capcheck/simulation';
 import { WriteBuffer } from './buffer.ts';
 import { ClusterLog } from './cluster-log.ts';
 import { REPLICATION_RETRY_MICROS, REPLICATION_TRY_MICROS } from './config.ts';
@@ -24,17 +25,13 @@ import { Router } from './router.ts';
 import { ShardMover } from './shard-mover.ts';
 import { TriggerFeed } from './triggers.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
  * A server of a cluster: its leader or a follower that replicates the leader's log. A leader is replaced only after it
  * lost its disk, and it chooses its successor itself, because no other server can know that it no longer leads.
  */
 export class StorageServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<StorageMessage>;
   readonly #cluster: number;
   readonly #members: readonly string[];
   readonly #mechanisms: Mechanisms;
@@ -47,7 +44,7 @@ export class StorageServer implements Program {
   /** Records of this term and earlier ones come from a former leader. */
   #endedTerm = -1;
 
-  constructor(host: Host, map: ShardMap, cluster: number, mechanisms: Mechanisms) {
+  constructor(host: Host<StorageMessage>, map: ShardMap, cluster: number, mechanisms: Mechanisms) {
     this.#host = host;
     this.#cluster = cluster;
     this.#members = map.layout.clusters[cluster] ?? [];
@@ -98,7 +95,7 @@ export class StorageServer implements Program {
     for (;;) {
       const replies: (LeaderReply & { readonly from: string })[] = [];
       for (const from of this.#others()) {
-        const reply = yield* this.#host.call<LeaderReply>(from, inquiry, REPLICATION_TRY_MICROS);
+        const reply = yield* this.#host.call(from, inquiry, REPLICATION_TRY_MICROS);
         if (reply !== undefined) replies.push({ from, ...reply });
       }
       if (replies.length === this.#others().length) {
@@ -107,7 +104,7 @@ export class StorageServer implements Program {
         if (newest === undefined || longest === undefined || newest.leader !== this.#host.name) return;
         if (longest.length === 0) return this.#leadAgain(newest.term + 1);
         const order: Promote = { kind: 'promote', term: newest.term + 1 };
-        if ((yield* this.#host.call<true>(longest.from, order, REPLICATION_TRY_MICROS)) === true) return;
+        if ((yield* this.#host.call(longest.from, order, REPLICATION_TRY_MICROS)) === true) return;
       }
       yield* this.#host.sleep(REPLICATION_RETRY_MICROS);
     }
@@ -115,16 +112,16 @@ export class StorageServer implements Program {
 
   *#promote({ term }: Promote): Task<true> {
     if (term > this.#log.term) {
-      this.#host.reachable('schemaless: a follower took the place of a leader that lost its disk');
+      this.#host.reachable('schemaless: a follower replaced a leader that lost its disk');
       this.#leadAgain(term);
     }
     yield* this.#log.settle();
     return true;
   }
 
-  #tellLeader(asking: string): LeaderReply {
+  #answerLeaderQuery(sender: string): LeaderReply {
     const { term, leader, entries } = this.#log;
-    if (asking === leader) this.#endedTerm = term;
+    if (sender === leader) this.#endedTerm = term;
     return { term, leader, length: entries.length };
   }
 
@@ -132,10 +129,33 @@ export class StorageServer implements Program {
     return this.#members.filter((name) => name !== this.#host.name);
   }
 
-  receive(request: Request): void {
-    const message = request.message as StorageMessage;
-    if (message.kind === 'ask-leader') return request.reply(this.#tellLeader(request.from));
-    this.#host.spawn(message.kind, this.#serve(message)).onResolved((reply) => request.reply(reply));
+  receive(request: Request<StorageMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
+      case 'ask-leader':
+        return request.reply(this.#answerLeaderQuery(request.from));
+      case 'replicate':
+        return this.#host.serve(request, this.#follow(message));
+      case 'promote':
+        return this.#host.serve(request, this.#promote(message));
+      case 'buffer-cell':
+        return this.#host.serve(request, this.#asLeader(this.#buffer.add(message.cell)));
+      case 'put-cell':
+        return this.#host.serve(request, this.#asLeader(this.#put(message.cell)));
+      case 'replay-cells':
+        return this.#host.serve(request, this.#asLeader(this.#replay(message.cells)));
+      case 'read-cells':
+        return this.#host.serve(
+          request,
+          message.mayBeBehind ? this.#read(message) : this.#asLeader(this.#read(message)),
+        );
+      case 'move-shard':
+        return this.#host.serve(request, this.#asLeader(this.#mover.order(message)));
+      case 'take-shard':
+        return this.#host.serve(request, this.#asLeader(this.#mover.take(message)));
+      case 'poll-cells':
+        return this.#host.serve(request, this.#asLeader(this.#feed.poll(message)));
+    }
   }
 
   report(): void {
@@ -151,31 +171,11 @@ export class StorageServer implements Program {
     this.#host.observe('replica-state', { keys: Object.fromEntries(shards) });
   }
 
-  *#serve(message: Exclude<StorageMessage, AskLeader>): Task<unknown> {
-    if (message.kind === 'replicate') return yield* this.#follow(message);
-    if (message.kind === 'promote') return yield* this.#promote(message);
-    const isFollowerFine = message.kind === 'read-cells' && message.mayBeBehind;
-    if (!this.isPrimary() && !isFollowerFine) {
-      const { leader } = this.#log;
-      return { status: 'not-leading', leader: leader === this.#host.name ? null : leader } satisfies NotLeading;
-    }
-    switch (message.kind) {
-      case 'buffer-cell':
-        yield* this.#buffer.add(message.cell);
-        return true;
-      case 'put-cell':
-        return yield* this.#put(message.cell);
-      case 'replay-cells':
-        return yield* this.#replay(message.cells);
-      case 'read-cells':
-        return yield* this.#read(message);
-      case 'move-shard':
-        return yield* this.#mover.order(message);
-      case 'take-shard':
-        return yield* this.#mover.take(message);
-      case 'poll-cells':
-        return yield* this.#feed.poll(message);
-    }
+  /** Runs a task if this server leads. */
+  *#asLeader<R>(task: Iterable<Wait<unknown>, R, unknown>): Task<R | NotLeading> {
+    if (this.isPrimary()) return yield* task;
+    const { leader } = this.#log;
+    return { status: 'not-leading', leader: leader === this.#host.name ? null : leader };
   }
 
   /** Writes a cell unless it exists. A repeated request gets the same success again. */
@@ -206,7 +206,7 @@ export class StorageServer implements Program {
       if (refusal !== undefined) continue;
       const stored = this.#log.table.find(cell);
       if (stored === undefined) {
-        this.#host.reachable('schemaless: a cell came from a buffer');
+        this.#host.reachable('schemaless: a cell was replayed from a buffer');
         yield* this.#put(cell);
       } else if (stored.end <= this.#replication.everywhere) done.push(cell.request);
     }

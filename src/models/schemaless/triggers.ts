@@ -1,12 +1,10 @@
-import { DurableLog } from '../parts/durable-log.ts';
+import { DurableLog } from 'capcheck/parts';
+import type { Host, Program, Task } from 'capcheck/simulation';
 import type { ClusterLog } from './cluster-log.ts';
 import { POLL_MICROS, POLL_TRY_MICROS, REPLICATION_RETRY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type { Cell, Placement, PollCells, PollReply } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /**
  * The leader's side: returns the cells of its shards in insertion order, once they would survive the loss of a disk.
@@ -80,7 +78,7 @@ export class TriggerRunner implements Program {
   }
 
   receive(): void {
-    throw new Error('the runner of triggers was sent a message that it did not ask for');
+    throw new Error('the trigger runner received an unexpected message');
   }
 
   report(): void {
@@ -92,7 +90,7 @@ export class TriggerRunner implements Program {
       const shards = [...this.#next.keys()].filter((shard) => this.#map.clusterOf(shard) === cluster);
       const from = shards.map((shard) => [shard, this.#next[shard] ?? 0] as const);
       const message: PollCells = { kind: 'poll-cells', from };
-      const reply = yield* this.#map.ask<PollReply>(cluster, message, POLL_TRY_MICROS);
+      const reply = yield* this.#map.ask(cluster, message, POLL_TRY_MICROS);
       if (reply === undefined) {
         yield* this.#host.sleep(REPLICATION_RETRY_MICROS);
         continue;

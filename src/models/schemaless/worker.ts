@@ -1,39 +1,32 @@
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { STORAGE_TRY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type {
   BufferCell,
   Cell,
-  Found,
-  Frozen,
-  Moved,
+  MoveShard,
   PutCell,
-  PutReply,
   ReadCells,
+  StorageMessage,
   WorkerMessage,
   WorkerReply,
 } from './messages.ts';
 import { Router } from './router.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A stateless server between clients and storage. */
 export class Worker implements Program {
-  readonly #host: Host;
+  readonly #host: Host<StorageMessage>;
   readonly #map: ShardMap;
   readonly #router: Router;
 
-  constructor(host: Host, map: ShardMap) {
+  constructor(host: Host<StorageMessage>, map: ShardMap) {
     this.#host = host;
     this.#map = map;
     this.#router = new Router(host, map);
   }
 
-  receive(request: Request): void {
-    this.#host.spawn(request.message.kind, this.#serve(request.message as WorkerMessage)).onResolved((reply) => {
-      request.reply(reply);
-    });
+  receive(request: Request<WorkerMessage>): void {
+    this.#host.serve(request, this.#serve(request.message));
   }
 
   *#serve(message: WorkerMessage): Task<WorkerReply> {
@@ -43,8 +36,12 @@ export class Worker implements Program {
       case 'read-cells':
         return yield* this.#read(message);
       case 'move-shard':
-        return (yield* this.#router.ask<WorkerReply>(message.shard, message)) ?? { status: 'unavailable' };
+        return yield* this.#move(message);
     }
+  }
+
+  *#move(message: MoveShard): Task<WorkerReply> {
+    return (yield* this.#router.ask(message.shard, message)) ?? { status: 'unavailable' };
   }
 
   /**
@@ -55,7 +52,7 @@ export class Worker implements Program {
     const shard = this.#map.layout.shardOf(cell.row);
     if (!(yield* this.#buffer(cell, this.#map.clusterOf(shard)))) return { status: 'unavailable' };
     const message: PutCell = { kind: 'put-cell', cell };
-    const reply = yield* this.#router.ask<PutReply>(shard, message);
+    const reply = yield* this.#router.ask(shard, message);
     const isLeaderAway = reply === undefined || reply.status === 'frozen';
     this.#host.sometimes('schemaless: a write was accepted without its leader', isLeaderAway);
     return isLeaderAway ? { status: 'buffered' } : reply;
@@ -68,7 +65,7 @@ export class Worker implements Program {
     const first = this.#host.randomBelow(others.length);
     const message: BufferCell = { kind: 'buffer-cell', cell };
     for (const cluster of [...others.slice(first), ...others.slice(0, first)]) {
-      if ((yield* this.#map.ask<true>(cluster, message)) === true) return true;
+      if ((yield* this.#map.ask(cluster, message)) === true) return true;
     }
     return false;
   }
@@ -76,11 +73,11 @@ export class Worker implements Program {
   /** Reads from the leader, or if it does not answer, from a follower, which may lag behind. */
   *#read(message: ReadCells): Task<WorkerReply> {
     const shard = this.#map.layout.shardOf(message.row);
-    const found = yield* this.#router.ask<Found | Frozen | Moved>(shard, message);
+    const found = yield* this.#router.ask(shard, message);
     if (found?.status === 'found') return found;
     for (const server of this.#map.layout.clusters[this.#map.clusterOf(shard)] ?? []) {
       const anyway: ReadCells = { ...message, mayBeBehind: true };
-      const reply = yield* this.#host.call<Found | Moved>(server, anyway, STORAGE_TRY_MICROS);
+      const reply = yield* this.#host.call(server, anyway, STORAGE_TRY_MICROS);
       this.#host.sometimes('schemaless: a follower answered for its leader', reply?.status === 'found');
       if (reply?.status === 'found') return reply;
       if (reply?.status === 'moved') this.#map.learn(reply.placement);

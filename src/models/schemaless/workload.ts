@@ -1,10 +1,20 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedClient,
+  type PlannedOperation,
+  type PlannedServer,
+  positiveSettings,
+  type Random,
+  serverRow,
+  type Settings,
+  type Topology,
+  zonePlace,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
-import { positiveSettings, type Settings } from '../system.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 const ZONES = 3;
 const CLUSTERS = 3;
@@ -19,23 +29,14 @@ export const TRIGGERS = 'triggers';
  */
 export function drawTopology(random: Random): Topology {
   const isSpread = random.percent(25);
-  const placeIn = (zone: number): Omit<PlannedServer, 'name' | 'votes'> => ({
-    rack: `zone-${zone + 1}-rack`,
-    zone: `zone-${zone + 1}`,
-    region: isSpread ? `region-${zone + 1}` : 'region-1',
+  const storage = Array.from({ length: CLUSTERS * ZONES }, (_, i): PlannedServer => {
+    const cluster = Math.floor(i / ZONES);
+    const name = `cells-${cluster + 1}${'abc'[i % ZONES]}`;
+    return { name, votes: true, ...zonePlace((cluster + i) % ZONES, isSpread) };
   });
-  const storage = Array.from({ length: CLUSTERS * ZONES }, (_, nth): PlannedServer => {
-    const cluster = Math.floor(nth / ZONES);
-    const name = `cells-${cluster + 1}${'abc'[nth % ZONES]}`;
-    return { name, votes: true, ...placeIn((cluster + nth) % ZONES) };
-  });
-  const workers = Array.from({ length: ZONES }, (_, zone): PlannedServer => {
-    return { name: `worker-${zone + 1}`, votes: false, ...placeIn(zone) };
-  });
-  const clients = Array.from({ length: CLIENTS }, (_, nth): PlannedClient => {
-    return { name: `c${nth + 1}`, home: `worker-${(nth % ZONES) + 1}`, ...placeIn(nth % ZONES) };
-  });
-  return { servers: [...storage, ...workers, { name: TRIGGERS, votes: false, ...placeIn(0) }], clients };
+  const workers = serverRow('worker-', ZONES, { votes: false, isSpread });
+  const triggers = { name: TRIGGERS, votes: false, ...zonePlace(0) };
+  return buildTopology([...storage, ...workers, triggers], { homes: workers, clients: CLIENTS });
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -101,8 +102,8 @@ function drawFinal(
     ...[...rows].map((row): DrawnOperation => ['read-row', { row }]),
     ...DRIVERS.map((driver): DrawnOperation => ['find-cells', { driver }]),
   ];
-  return drawn.map(([f, value], nth): PlannedOperation => {
-    const client = clients[nth % clients.length]?.name ?? '';
-    return { id: count + nth, client, phase: 'final', thinkMicros: 1_000, f, value };
+  return drawn.map(([f, value], i): PlannedOperation => {
+    const client = clients[i % clients.length]?.name ?? '';
+    return { id: count + i, client, phase: 'final', thinkMicros: 1_000, f, value };
   });
 }

@@ -1,22 +1,44 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { faultsOf } from '../../nemesis/faults/catalogue.ts';
+import {
+  type Claim,
+  externalConsistency,
+  LEASE_DISJOINTNESS,
+  linearizableRegisters,
+  LIVENESS,
+  minorityRefuses,
+  noLostCommit,
+  strictSerializability,
+} from 'capcheck/checkers';
+import { faultsOf } from 'capcheck/simulation';
+import { CONSTANT_TOTAL } from './checks/constant-total.ts';
+import { REPEATABLE_SNAPSHOTS } from './checks/repeatable-snapshots.ts';
+import { reshardingProgress } from './checks/resharding-progress.ts';
+import { TWO_PHASE_COMMIT } from './checks/two-phase-commit.ts';
+import { VOCABULARY } from './operations.ts';
 
 /** Spanner's claim, and the faults under which it holds. */
 export const SPANNER_CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'Transactions are externally consistent: if one commits before another starts, its timestamp is lower, and every read sees exactly the commits below its own timestamp. In a partition the minority refuses rather than being wrong.',
+    'Transactions are externally consistent: if one commits before another starts, it has the lower timestamp, ' +
+    'and every read sees exactly the commits up to its own timestamp. During a partition, the minority rejects ' +
+    'requests rather than return wrong results.',
+  ...VOCABULARY,
   guarantees: [
-    'external-consistency',
-    'strict-serializability',
-    'linearizable-registers',
-    'constant-total',
-    'repeatable-snapshots',
-    'no-lost-commit',
-    'two-phase-commit',
-    'lease-disjointness',
-    'minority-refuses',
-    'liveness',
+    externalConsistency({ read: 'read', write: 'write', staleReads: ['snapshot'] }),
+    strictSerializability({ txn: 'txn' }),
+    linearizableRegisters({
+      read: 'read',
+      write: 'write',
+      ignore: ['txn', 'snapshot', 'transfer', 'balances', 'split', 'merge', 'move'],
+    }),
+    CONSTANT_TOTAL,
+    REPEATABLE_SNAPSHOTS,
+    noLostCommit({ txn: 'txn', read: 'read', write: 'write' }),
+    TWO_PHASE_COMMIT,
+    LEASE_DISJOINTNESS,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    LIVENESS,
+    reshardingProgress({ toleratedRefusals: 1 }),
   ],
   tradeoffs: [],
   contract: {
@@ -42,7 +64,7 @@ export const SPANNER_CLAIM: Claim = {
   pastContract: [
     {
       name: 'clock-beyond-uncertainty',
-      description: 'Clocks of servers jump by up to 300 ms, far more than the error that TrueTime reports.',
+      description: 'Server clocks jump by up to 300 ms, far more than the error that TrueTime reports.',
       breaks: 'external-consistency',
       kind: 'clock-jump',
       amount: 300_000,
@@ -56,14 +78,14 @@ export const SPANNER_CLAIM: Claim = {
     },
     {
       name: 'time-masters-lie',
-      description: 'The clocks of all time masters are up to 900 ms wrong, and they report no error.',
+      description: 'The clocks of all time masters are off by up to 900 ms, and they report no error.',
       breaks: 'external-consistency',
       kind: 'clock-offset',
       amount: 900_000,
     },
     {
       name: 'uncertainty-lied-about',
-      description: 'Servers report that they know the time exactly, although their clocks are as inaccurate as before.',
+      description: 'Servers report zero clock uncertainty, although their clocks are no more accurate than before.',
       breaks: 'external-consistency',
       kind: 'clock-uncertainty',
       amount: 1_000_000,
@@ -77,14 +99,14 @@ export const SPANNER_CLAIM: Claim = {
     },
     {
       name: 'lying-disks',
-      description: 'Disks acknowledge syncs without doing them, and then all servers lose power.',
+      description: 'Disks acknowledge syncs without performing them, and then all servers lose power.',
       breaks: 'no-lost-commit',
       kind: 'lying-fsync',
       amount: 5,
     },
     {
       name: 'majority-rotten',
-      description: 'A record is damaged on the disks of a majority, and everything after it is lost.',
+      description: 'A record is corrupted on a majority of the disks, and everything after it is lost.',
       breaks: 'no-lost-commit',
       kind: 'bit-rot',
       amount: 3,

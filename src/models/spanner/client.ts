@@ -1,10 +1,7 @@
-import type { DoneReply, MergeRequest, MoveRequest, SnapshotReply, SnapshotRequest, SplitRequest } from './messages.ts';
+import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import type { MergeRequest, MoveRequest, SnapshotRequest, SpannerMessage, SplitRequest } from './messages.ts';
 import { type Attempt, Session, Transaction } from './transaction.ts';
-import { onHotKey } from './workload.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+import { type MicroOperation, onHotKey } from './workload.ts';
 
 const OPERATION_TIMEOUT_MICROS = 2_500_000;
 const RETRY_MICROS = 20_000;
@@ -16,9 +13,6 @@ const LONG_TRANSACTIONS_PERCENT = 20;
 const LONG_MICROS = 400_000;
 const REPEATED_TIMESTAMPS_PERCENT = 75;
 
-/** A micro-operation of a transaction, as in the history: read, append or write. */
-export type MicroOperation = readonly ['r' | 'append' | 'w', string, unknown];
-
 export interface Transfer {
   readonly from: string;
   readonly to: string;
@@ -27,12 +21,12 @@ export interface Transfer {
 
 /** Spanner's client library: routes requests to leaders, runs transactions, and retries aborted ones. */
 export class SpannerClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<SpannerMessage>;
   readonly #session: Session;
   /** The last timestamp that this client received, from a commit or a snapshot. */
   #lastTimestamp: number | null = null;
 
-  constructor(host: Host, servers: readonly string[], home: string) {
+  constructor(host: Host<SpannerMessage>, servers: readonly string[], home: string) {
     this.#host = host;
     this.#session = new Session(host, servers, home);
   }
@@ -62,7 +56,7 @@ export class SpannerClient implements Client {
       case 'move':
         return this.#reshard(operation);
       default:
-        throw new Error(`a spanner client knows no operation ${f}`);
+        throw new Error(`unknown operation "${f}"`);
     }
   }
 
@@ -99,8 +93,8 @@ export class SpannerClient implements Client {
     const { id, value } = operation;
     const priority = this.#host.now();
     const deadline = this.#deadline();
-    for (let nth = 0; this.#host.now() < deadline; nth++) {
-      const owner = { id: `${this.#host.name}/${id}/${nth}`, priority };
+    for (let i = 0; this.#host.now() < deadline; i++) {
+      const owner = { id: `${this.#host.name}/${id}/${i}`, priority };
       const transaction = new Transaction(this.#host, this.#session, owner, deadline);
       const result = yield* run(transaction);
       if (isRefusal(result)) {
@@ -139,7 +133,7 @@ export class SpannerClient implements Client {
     const server = yield* this.#snapshotFromAnyone(request);
     if (server === undefined) return { type: 'fail', value: operation.value, error: 'no replica was up to date' };
     const { values, timestamp, replica } = server;
-    const value = steps.map(([step, key], nth) => [step, key, values[nth] ?? null]);
+    const value = steps.map(([step, key], i) => [step, key, values[i] ?? null]);
     return { type: 'ok', value, extra: { readTimestamp: timestamp, replica } };
   }
 
@@ -172,9 +166,9 @@ export class SpannerClient implements Client {
   ): Task<{ values: readonly unknown[]; timestamp: number; replica: string } | undefined> {
     const deadline = this.#deadline();
     for (const replica of this.#session.nearestFirst(this.#host.randomBelow(3))) {
-      const patience = Math.min(900_000, deadline - this.#host.now());
-      if (patience <= 0) return undefined;
-      const reply = yield* this.#host.call<SnapshotReply>(replica, request, patience);
+      const timeout = Math.min(900_000, deadline - this.#host.now());
+      if (timeout <= 0) return undefined;
+      const reply = yield* this.#host.call(replica, request, timeout);
       if (reply?.status === 'ok') return { values: reply.values, timestamp: reply.timestamp, replica };
     }
     return undefined;
@@ -192,7 +186,7 @@ export class SpannerClient implements Client {
     const change: SplitRequest | MergeRequest =
       f === 'split' ? { kind: 'split', group, at, into: `s${id}` } : { kind: 'merge', group, at };
     const request = from === undefined ? change : ({ kind: 'move', group, from } satisfies MoveRequest);
-    const reply = yield* this.#session.ask<DoneReply>(group, request, deadline);
+    const reply = yield* this.#session.ask(group, request, deadline);
     if (reply === undefined) return { type: 'info', value, error: 'no leader answered' };
     return reply.status === 'ok' ? { type: 'ok', value } : { type: 'fail', value, error: reply.why };
   }

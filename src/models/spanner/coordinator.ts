@@ -1,17 +1,14 @@
-import { askLeader, type NotLeading } from '../parts/leader-session.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Task } from '../../simulation/task.ts';
+import { askLeader, type NotLeading, type Served } from 'capcheck/parts';
+import type { Future, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
 import type {
   CommitReply,
   CommitRequest,
   DecideRequest,
-  DoneReply,
   OutcomeReply,
   GroupRequest,
-  PrepareTransactionReply,
   PrepareTransactionRequest,
 } from './messages.ts';
-import type { TransactionManager } from './transaction-manager.ts';
+import type { Leader } from './leader.ts';
 
 const CALL_TIMEOUT_MICROS = 250_000;
 const PAUSE_MICROS = 5_000;
@@ -26,10 +23,10 @@ type Share = Pick<PrepareTransactionRequest, 'reads' | 'writes'>;
 
 /** Two-phase commit, at the leader of the group that coordinates a transaction (OSDI 2012, section 4.2.1). */
 export class Coordinator {
-  readonly #manager: TransactionManager;
-  readonly #underWay = new Map<string, Future<CommitReply>>();
+  readonly #manager: Leader;
+  readonly #inProgress = new Map<string, Future<CommitReply>>();
 
-  constructor(manager: TransactionManager) {
+  constructor(manager: Leader) {
     this.#manager = manager;
   }
 
@@ -38,10 +35,10 @@ export class Coordinator {
     const { id } = request.transaction;
     const outcome = this.#manager.replica.tablet.outcomes.get(id);
     if (outcome !== undefined) return yield* this.#announce(outcome);
-    const underWay = this.#underWay.get(id) ?? this.#manager.host.spawn(`commit ${id}`, this.#coordinate(request));
-    this.#underWay.set(id, underWay);
-    const reply = yield* this.#manager.host.wait(underWay, Infinity, `transaction ${id} to end`);
-    this.#underWay.delete(id);
+    const inProgress = this.#inProgress.get(id) ?? this.#manager.host.spawn(`commit ${id}`, this.#coordinate(request));
+    this.#inProgress.set(id, inProgress);
+    const reply = yield* this.#manager.host.wait(inProgress, Infinity, `transaction ${id} to end`);
+    this.#inProgress.delete(id);
     return reply ?? NOT_LEADING;
   }
 
@@ -51,7 +48,7 @@ export class Coordinator {
    */
   *outcome(id: string): Task<OutcomeReply> {
     const { tablet } = this.#manager.replica;
-    if (this.#underWay.has(id)) return { status: 'open' };
+    if (this.#inProgress.has(id)) return { status: 'open' };
     if (!tablet.outcomes.has(id) && !(yield* this.#manager.replica.propose({ type: 'abort', id }))) return NOT_LEADING;
     const timestamp = tablet.outcomes.get(id) ?? null;
     if (timestamp !== null) yield* this.#commitWait(timestamp);
@@ -59,14 +56,14 @@ export class Coordinator {
   }
 
   /** Sends a request to the leader of its group. Undefined if none answers in time. */
-  *askLeaderOf<R extends { readonly status: string }>(
-    request: GroupRequest,
+  *askLeaderOf<K extends GroupRequest['kind']>(
+    request: MessageOf<GroupRequest, K>,
     timeoutMicros: number,
-  ): Task<Exclude<R, NotLeading> | undefined> {
+  ): Task<Served<ReplyTo<GroupRequest, K>> | undefined> {
     const { host, replica } = this.#manager;
     const { members } = replica.environment;
     const next = members.indexOf(host.name) + 1;
-    const answer = yield* askLeader<R>(host, request, {
+    const answer = yield* askLeader<GroupRequest, K>(host, request, {
       first: host.name,
       servers: [...members.slice(next), ...members.slice(0, next)],
       tryMicros: CALL_TIMEOUT_MICROS,
@@ -92,7 +89,7 @@ export class Coordinator {
     if (prepared === undefined) return yield* this.#abort(transaction.id, participants, 'a participant refused');
     if (!this.#manager.isServing) return yield* this.#abort(transaction.id, participants, 'the lease ran out');
     host.sometimes('spanner: transaction over several groups', participants.length > 0);
-    const floors = replica.environment.mechanisms.arePreparesHeeded ? prepared : [];
+    const floors = replica.environment.mechanisms.arePreparesRespected ? prepared : [];
     const timestamp = Math.max(this.#manager.nextTimestamp(), ...floors);
     this.#manager.assigned(timestamp);
     if (!(yield* this.#decide(transaction.id, timestamp, own.writes))) return NOT_LEADING;
@@ -100,7 +97,7 @@ export class Coordinator {
       return yield* this.#abort(transaction.id, participants, 'somebody who asked for its ending had it aborted');
     yield* this.#commitWait(timestamp);
     locks.release(transaction.id);
-    this.#tell(participants, transaction.id, timestamp);
+    this.#notifyParticipants(participants, transaction.id, timestamp);
     return { status: 'committed', timestamp, prepared };
   }
 
@@ -110,7 +107,7 @@ export class Coordinator {
     others: readonly (readonly [string, Share])[],
   ): Task<readonly number[] | undefined> {
     const { host, replica } = this.#manager;
-    const asked = others.map(([group, share]) => {
+    const pending = others.map(([group, share]) => {
       const request: PrepareTransactionRequest = {
         kind: 'prepare-transaction',
         group,
@@ -118,11 +115,11 @@ export class Coordinator {
         transaction,
         ...share,
       };
-      const task = this.askLeaderOf<PrepareTransactionReply>(request, PREPARE_TIMEOUT_MICROS);
+      const task = this.askLeaderOf(request, PREPARE_TIMEOUT_MICROS);
       return host.spawn(`prepare ${transaction.id} at ${group}`, task);
     });
     const timestamps: number[] = [];
-    for (const answer of asked) {
+    for (const answer of pending) {
       const reply = yield* host.wait(answer, Infinity, 'participants to prepare');
       if (reply?.status !== 'prepared') return undefined;
       timestamps.push(reply.timestamp);
@@ -152,7 +149,7 @@ export class Coordinator {
     if (!isChosen) return NOT_LEADING;
     const outcome = this.#manager.replica.tablet.outcomes.get(id) ?? null;
     if (outcome !== null) return yield* this.#announce(outcome);
-    this.#tell(participants, id, null);
+    this.#notifyParticipants(participants, id, null);
     return { status: 'aborted', why };
   }
 
@@ -167,10 +164,10 @@ export class Coordinator {
     yield* mechanisms.commitWait(host, clock, timestamp);
   }
 
-  #tell(participants: readonly string[], id: string, timestamp: number | null): void {
+  #notifyParticipants(participants: readonly string[], id: string, timestamp: number | null): void {
     for (const group of participants) {
       const request: DecideRequest = { kind: 'decide', group, id, timestamp };
-      this.#manager.host.spawn(`tell ${group} of ${id}`, this.askLeaderOf<DoneReply>(request, DECIDE_TIMEOUT_MICROS));
+      this.#manager.host.spawn(`tell ${group} of ${id}`, this.askLeaderOf(request, DECIDE_TIMEOUT_MICROS));
     }
   }
 

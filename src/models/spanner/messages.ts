@@ -1,18 +1,16 @@
-import type { Message } from '../../simulation/request.ts';
-import type { NotLeading, UnderLease } from '../parts/leader-session.ts';
-import type { LockOwner } from '../parts/lock-table.ts';
+import type { LogMessage, NotLeading, TimeRequest, UnderLease } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
+import type { LockOwner } from './lock-table.ts';
 import type { Handover, TabletState, Write } from './tablet.ts';
 
 /** Reads a key under a shared lock, at the leader of its group. */
-export interface ReadRequest extends Message {
-  readonly kind: 'read';
+export interface ReadRequest extends Message<'read', ReadReply> {
   readonly key: string;
   readonly transaction: LockOwner;
 }
 
 /** Requests the group that owns a key, and its leader. */
-export interface LocateRequest extends Message {
-  readonly kind: 'locate';
+export interface LocateRequest extends Message<'locate', LocateReply> {
   readonly key: string;
 }
 
@@ -26,8 +24,7 @@ export interface LockedRead {
 }
 
 /** Commits a transaction, at the leader of the group that coordinates it. */
-export interface CommitRequest extends Message {
-  readonly kind: 'commit';
+export interface CommitRequest extends Message<'commit', CommitReply> {
   readonly group: string;
   readonly transaction: LockOwner;
   readonly reads: readonly LockedRead[];
@@ -35,14 +32,12 @@ export interface CommitRequest extends Message {
 }
 
 /** Releases the locks of a transaction that its client abandoned before the commit. */
-export interface ReleaseRequest extends Message {
-  readonly kind: 'release';
+export interface ReleaseRequest extends Message<'release'> {
   readonly id: string;
 }
 
 /** Reads keys at a timestamp, at any replica: `at` null means now (strong); `stalenessMicros` moves it into the past. */
-export interface SnapshotRequest extends Message {
-  readonly kind: 'snapshot';
+export interface SnapshotRequest extends Message<'snapshot', SnapshotReply> {
   readonly keys: readonly string[];
   readonly at: number | null;
   readonly stalenessMicros: number;
@@ -51,8 +46,7 @@ export interface SnapshotRequest extends Message {
 }
 
 /** Coordinator → participant: phase one. */
-export interface PrepareTransactionRequest extends Message {
-  readonly kind: 'prepare-transaction';
+export interface PrepareTransactionRequest extends Message<'prepare-transaction', PrepareTransactionReply> {
   readonly group: string;
   readonly coordinator: string;
   readonly transaction: LockOwner;
@@ -61,53 +55,46 @@ export interface PrepareTransactionRequest extends Message {
 }
 
 /** Coordinator → participant: phase two. */
-export interface DecideRequest extends Message {
-  readonly kind: 'decide';
+export interface DecideRequest extends Message<'decide', DoneReply> {
   readonly group: string;
   readonly id: string;
   readonly timestamp: number | null;
 }
 
 /** Participant → coordinator: requests the outcome of a transaction. */
-export interface OutcomeRequest extends Message {
-  readonly kind: 'ending';
+export interface OutcomeRequest extends Message<'ending', OutcomeReply> {
   readonly group: string;
   readonly id: string;
 }
 
 /** Splits a group's keys; those from `at` on go to a new group, whose name no other split has used. */
-export interface SplitRequest extends Message {
-  readonly kind: 'split';
+export interface SplitRequest extends Message<'split', DoneReply> {
   readonly group: string;
   readonly at: string;
   readonly into: string;
 }
 
 /** Moves all keys of a group, whose range starts at `at`, to the group below. */
-export interface MergeRequest extends Message {
-  readonly kind: 'merge';
+export interface MergeRequest extends Message<'merge', DoneReply> {
   readonly group: string;
   readonly at: string;
 }
 
 /** Frozen group → the group below: hands over all keys. */
-export interface AbsorbRequest extends Message {
-  readonly kind: 'absorb';
+export interface AbsorbRequest extends Message<'absorb', DoneReply> {
   readonly group: string;
   readonly from: string;
   readonly handover: Handover;
 }
 
 /** Moves a group's replica from one server to one that has none. */
-export interface MoveRequest extends Message {
-  readonly kind: 'move';
+export interface MoveRequest extends Message<'move', DoneReply> {
   readonly group: string;
   readonly from: string;
 }
 
-/** Leader → servers without a replica: the keys and servers of its group, as of a slot of the log. Not answered. */
-export interface Placement extends Message {
-  readonly kind: 'placement';
+/** Leader → servers without a replica: the keys and servers of its group, as of a slot of the log. */
+export interface Placement extends Message<'placement'> {
   readonly group: string;
   readonly slot: number;
   readonly voters: readonly string[];
@@ -125,7 +112,10 @@ export type GroupRequest =
   | MoveRequest
   | AbsorbRequest;
 
-export type SpannerRequest = ReadRequest | LocateRequest | ReleaseRequest | SnapshotRequest | Placement | GroupRequest;
+/** Requests that a server may redirect to a leader. */
+export type LeaderRequest = ReadRequest | LocateRequest | GroupRequest;
+
+export type SpannerMessage = LeaderRequest | ReleaseRequest | SnapshotRequest | Placement | LogMessage | TimeRequest;
 
 /** The request had no effect: a lock was not granted in time, or the transaction was wounded. */
 export type Refused = { readonly status: 'refused'; readonly why: string };

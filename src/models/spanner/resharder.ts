@@ -1,6 +1,7 @@
-import type { Task } from '../../simulation/task.ts';
+import type { Task } from 'capcheck/simulation';
 import type { AbsorbRequest, DoneReply, MergeRequest, MoveRequest, SplitRequest } from './messages.ts';
-import type { TransactionManager } from './transaction-manager.ts';
+import type { Leader } from './leader.ts';
+import type { Coordinator } from './coordinator.ts';
 
 const DRAIN_TIMEOUT_MICROS = 1_000_000;
 const DRAIN_STEP_MICROS = 20_000;
@@ -12,11 +13,13 @@ const HANDOVER_PAUSE_MICROS = 20_000;
  * locks on them.
  */
 export class Resharder {
-  readonly #manager: TransactionManager;
+  readonly #manager: Leader;
+  readonly #coordinator: Coordinator;
   /** Selects the keys that are about to move. They accept no new locks. */
   #isMoving: ((key: string) => boolean) | undefined = undefined;
 
-  constructor(manager: TransactionManager) {
+  constructor(manager: Leader, coordinator: Coordinator) {
+    this.#coordinator = coordinator;
     this.#manager = manager;
   }
 
@@ -89,7 +92,10 @@ export class Resharder {
     return false;
   }
 
-  /** Without a lease it can't refuse: a successor may still choose what an earlier copy of the request has proposed. */
+  /**
+   * Without a lease it can't refuse, because a successor may still choose a command that an earlier copy of the request
+   * proposed.
+   */
   #undrained(): DoneReply {
     return this.#manager.isServing
       ? { status: 'refused', why: 'keys stay in use' }
@@ -101,14 +107,14 @@ export class Resharder {
    * split or merged itself.
    */
   *#handOver(): Task<DoneReply> {
-    const { replica, coordinator, host } = this.#manager;
+    const { replica, host } = this.#manager;
     const { environment, group: from } = replica;
     const handover = replica.tablet.handover();
     while (replica.manager === this.#manager) {
       const group = environment.heirOf(from, handover.range.low);
       const request: AbsorbRequest | undefined =
         group === undefined ? undefined : { kind: 'absorb', group, from, handover };
-      const reply = request && (yield* coordinator.askLeaderOf<DoneReply>(request, HANDOVER_TIMEOUT_MICROS));
+      const reply = request && (yield* this.#coordinator.askLeaderOf(request, HANDOVER_TIMEOUT_MICROS));
       if (reply?.status === 'ok') {
         host.reachable('spanner: tablets merged');
         return reply;

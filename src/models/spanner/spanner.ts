@@ -1,19 +1,29 @@
-import { CLOCK_START_MICROS } from '../../simulation/clock.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { isDiskDamage } from '../../nemesis/faults/catalogue.ts';
-import { addClients, type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { Random } from '../../workloads/random.ts';
-import { TimeMaster } from '../parts/true-time.ts';
-import type { System, SystemPlan } from '../system.ts';
+import { PARTITION_2016, TimeMaster } from 'capcheck/parts';
+import {
+  addClients,
+  buildTopology,
+  CLOCK_START_MICROS,
+  type DefinedSystem,
+  defineSystem,
+  type Host,
+  isDiskDamage,
+  type Phases,
+  phasesOf,
+  type PlannedServer,
+  type Random,
+  type Simulation,
+  type SystemPlan,
+  type Topology,
+} from 'capcheck/simulation';
 import { SPANNER_CLAIM } from './claim.ts';
 import { SpannerClient } from './client.ts';
+import type { SpannerMessage } from './messages.ts';
 import { contains, type Handover, type KeyRange } from './tablet.ts';
-import { mechanismsOf, SPANNER_VARIANTS } from './variants.ts';
 import { Spanserver } from './spanserver.ts';
 
 import { ACCOUNTS, drawSpannerOperations, MOVING_REPLICAS } from './workload.ts';
+import { LEAP_SECOND_2012 } from './incidents/leap-second-2012.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 const PHASES: Phases = phasesOf({
   loadAfterHealMicros: 1_500_000,
@@ -30,11 +40,12 @@ const GROUPS = [
 ];
 
 /** Spanner: globally consistent transactions over Paxos groups and TrueTime. */
-export const SPANNER: System = {
+export const SPANNER: DefinedSystem<Mechanisms> = defineSystem({
   name: 'spanner',
-  title: 'transactions in real-time order, by clocks with a known error',
+  title: 'transactions in real-time order, with bounded clock error',
   claim: SPANNER_CLAIM,
-  variants: SPANNER_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
   conditions: [
     {
       name: 'clock uncertainty',
@@ -42,6 +53,7 @@ export const SPANNER: System = {
       settings: { exactTime: true },
     },
   ],
+  incidents: [LEAP_SECOND_2012, PARTITION_2016],
   phases: PHASES,
   faultTargets(kind, topology) {
     const isMaster = kind === 'clock-offset' || kind === 'leap-second' || kind === 'slow-dependency';
@@ -54,7 +66,7 @@ export const SPANNER: System = {
   drawSettings: (random) => ({ skewedKeys: random.percent(50), wideReads: random.percent(WIDE_READS_PERCENT) }),
   drawOperations: drawSpannerOperations,
   build: buildSpanner,
-};
+});
 
 /** The initial tablet of a new cluster: bank accounts have their opening balance, all other keys are empty. */
 function openTablet(range: KeyRange): Handover {
@@ -91,16 +103,12 @@ function drawTopology(random: Random): Topology {
     votes: false,
     ...place(zone),
   }));
-  const clients = Array.from({ length: CLIENTS }, (_, nth): PlannedClient => {
-    const zone = nth % zones;
-    return { name: `c${nth + 1}`, home: `n${zone + 1}`, ...place(zone) };
-  });
+  const { clients } = buildTopology(servers, { clients: CLIENTS });
   return { servers: [...servers, ...masters], clients: [...clients, { name: 'admin', home: 'n1', ...place(0) }] };
 }
 
-function buildSpanner(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildSpanner(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const members = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const masters = topology.servers.filter(({ votes }) => !votes).map(({ name }) => name);
   const voters = plan.operations.some(({ f }) => f === 'move') ? members.slice(0, MOVING_REPLICAS) : undefined;
@@ -108,8 +116,8 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan): void {
   const exactTime = settings['exactTime'] === true ? () => CLOCK_START_MICROS + simulation.kernel.nowMicros : undefined;
   for (const server of topology.servers) {
     const factory = server.votes
-      ? (host: Host) => new Spanserver(host, { members, masters, groups, mechanisms, exactTime })
-      : (host: Host) => new TimeMaster(host);
+      ? (host: Host<SpannerMessage>) => new Spanserver(host, { members, masters, groups, mechanisms, exactTime })
+      : (host: Host<SpannerMessage>) => new TimeMaster(host);
     const node = simulation.addNode(server.name, server, 'server', factory);
     if (!server.votes) node.clock.leapSecond = mechanisms.leapSecond;
     else node.clock.shift(1_000_000 * (members.indexOf(server.name) + 1));

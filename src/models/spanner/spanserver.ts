@@ -1,13 +1,8 @@
-import type { NotLeading } from '../parts/leader-session.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { LogMessage } from '../parts/replicated-log/messages.ts';
-import { TrueTime } from '../parts/true-time.ts';
+import { type NotLeading, type TimeRequest, TrueTime } from 'capcheck/parts';
+import type { Host, Program, Request, Responder, Task } from 'capcheck/simulation';
 import type { Offspring } from './tablet.ts';
 import type { Mechanisms } from './variants.ts';
-import type { GroupRequest, LocateReply, SnapshotReply, SnapshotRequest, SpannerRequest } from './messages.ts';
+import type { GroupRequest, LocateReply, SnapshotReply, SnapshotRequest, SpannerMessage } from './messages.ts';
 import { TabletReplica } from './tablet-replica.ts';
 import type { TransactionManager } from './transaction-manager.ts';
 
@@ -29,12 +24,12 @@ export interface SpanserverOptions {
 
 /** A server: replicas of groups, the placement of the others, and a TrueTime clock. */
 export class Spanserver implements Program {
-  readonly #host: Host;
+  readonly #host: Host<SpannerMessage>;
   readonly #options: SpanserverOptions;
   readonly #clock: TrueTime;
   readonly #replicas = new Map<string, TabletReplica>();
 
-  constructor(host: Host, options: SpanserverOptions) {
+  constructor(host: Host<SpannerMessage>, options: SpanserverOptions) {
     this.#host = host;
     this.#options = options;
     const { masters, exactTime } = options;
@@ -49,9 +44,9 @@ export class Spanserver implements Program {
     return [...this.#replicas.values()].some((replica) => replica.log.leadership !== undefined);
   }
 
-  receive(request: Request): void {
-    const message = request.message as SpannerRequest | LogMessage;
-    switch (message.kind) {
+  receive(request: Request<Exclude<SpannerMessage, TimeRequest>>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'snapshot':
         return this.#answer(request, this.#snapshot(message));
       case 'locate':
@@ -64,29 +59,31 @@ export class Spanserver implements Program {
       case 'read':
         return this.#serve(request, this.#replicaOf(message.key), (manager) => manager.read(message));
       case 'commit':
+        return this.#serveGroup(request, (manager) => manager.coordinator.commit(message));
       case 'prepare-transaction':
+        return this.#serveGroup(request, (manager) => manager.prepare(message));
       case 'decide':
+        return this.#serveGroup(request, (manager) => manager.decide(message));
       case 'ending':
+        return this.#serveGroup(request, (manager) => manager.outcome(message));
       case 'split':
+        return this.#serveGroup(request, (manager) => manager.split(message));
       case 'merge':
+        return this.#serveGroup(request, (manager) => manager.merge(message));
       case 'move':
+        return this.#serveGroup(request, (manager) => manager.resharder.move(message));
       case 'absorb':
-        return this.#serve(request, this.#replicas.get(message.group), (manager) => serve(manager, message));
-      case 'pre-vote':
-      case 'prepare':
-      case 'accept':
-      case 'heartbeat':
-      case 'reconfigured':
-      case 'fetch':
+        return this.#serveGroup(request, (manager) => manager.absorb(message));
+      default:
         this.#replicas.get(message.group)?.log.receive(request);
     }
   }
 
   /** Serves a request as the leader of its group, or returns the probable leader. */
-  #serve(
-    request: Request,
+  #serve<R>(
+    request: Responder<R | NotLeading>,
     replica: TabletReplica | undefined,
-    handle: (manager: TransactionManager) => Task<unknown>,
+    handle: (manager: TransactionManager) => Task<R | NotLeading>,
   ): void {
     if (replica?.serving === undefined) return request.reply(this.#notLeading(replica));
     this.#answer(request, handle(replica.serving));
@@ -146,8 +143,15 @@ export class Spanserver implements Program {
     return { status: 'ok', group: replica.group, leader: replica.log.leaderHint ?? null };
   }
 
-  #answer<R>(request: Request, task: Task<R>): void {
-    this.#host.spawn(`answer ${request.message.kind}`, request.replyWith(task));
+  #serveGroup<R>(
+    request: Responder<R | NotLeading> & { readonly message: GroupRequest },
+    handle: (manager: TransactionManager) => Task<R | NotLeading>,
+  ): void {
+    this.#serve(request, this.#replicas.get(request.message.group), handle);
+  }
+
+  #answer<R>(request: Responder<R>, task: Task<R>): void {
+    this.#host.spawn(`answer ${request.kind}`, request.replyWith(task));
   }
 
   /** A lock-free snapshot read. It waits until the timestamp is safe, so every replica returns the same values. */
@@ -178,28 +182,7 @@ export class Spanserver implements Program {
     if (log.leaderHint === undefined) return { status: 'refused', why: `no replica of ${key}` };
     this.#host.reachable('spanner: snapshot read forwarded');
     const request: SnapshotRequest = { kind: 'snapshot', keys: [key], at, stalenessMicros: 0, isForwarded: true };
-    const reply = yield* this.#host.call<SnapshotReply>(log.leaderHint, request, SAFE_TIMEOUT_MICROS);
+    const reply = yield* this.#host.call(log.leaderHint, request, SAFE_TIMEOUT_MICROS);
     return reply ?? { status: 'refused', why: `no answer for ${key}` };
-  }
-}
-
-function serve(manager: TransactionManager, request: GroupRequest): Task<unknown> {
-  switch (request.kind) {
-    case 'commit':
-      return manager.coordinator.commit(request);
-    case 'prepare-transaction':
-      return manager.prepare(request);
-    case 'decide':
-      return manager.decide(request);
-    case 'ending':
-      return manager.outcome(request);
-    case 'split':
-      return manager.split(request);
-    case 'merge':
-      return manager.merge(request);
-    case 'move':
-      return manager.resharder.move(request);
-    case 'absorb':
-      return manager.absorb(request);
   }
 }

@@ -1,32 +1,14 @@
-import { type LogOwner, ReplicatedLog } from '../parts/replicated-log/replicated-log.ts';
-import type { IntervalClock } from '../parts/true-time.ts';
+import { type LogOwner, ReplicatedLog } from 'capcheck/parts';
+import { Condition, hashText, type Task } from 'capcheck/simulation';
 import type { Placement } from './messages.ts';
 import { type Command, type Offspring, Tablet, type TabletState } from './tablet.ts';
 import { TransactionManager } from './transaction-manager.ts';
-import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { ReplicaEnvironment } from './leader.ts';
 
 const LEASE_MICROS = 600_000;
 const HEARTBEAT_MICROS = 150_000;
 const ELECTION_MICROS = 350_000;
 const SNAPSHOT_EVERY = 8;
-
-/** Services of the server that a replica runs on. */
-export interface ReplicaEnvironment {
-  readonly host: Host;
-  readonly clock: IntervalClock;
-  readonly mechanisms: Mechanisms;
-  readonly members: readonly string[];
-  /** The group that owns a key, as far as this server knows. */
-  groupOf(key: string): string | undefined;
-  /** The group that has absorbed a frozen one whose keys start at `low`, or that should absorb it. */
-  heirOf(group: string, low: string): string | undefined;
-  /** Starts the replica of a group that was created by a split. */
-  createGroup(offspring: Offspring): void;
-}
 
 /** Servers campaign in this order, the lowest first. It differs between groups, so that several servers lead. */
 function preferenceOf(server: string, group: string): number {
@@ -76,12 +58,12 @@ export class TabletReplica implements LogOwner {
     return this.log.holdsLease ? this.manager : undefined;
   }
 
-  /** The newest that this server knows about the group's keys. */
+  /** The latest known key range of the group. */
   get outline(): Pick<Tablet, 'owns' | 'hasAbsorbed' | 'isBelow'> {
     return this.#newerPlacement?.tablet ?? this.tablet;
   }
 
-  /** The newest that this server knows about the servers of the replicas. */
+  /** The latest known servers of the group's replicas. */
   get voters(): readonly string[] {
     return (this.#newerPlacement ?? this.log.configuration).voters;
   }
@@ -90,7 +72,7 @@ export class TabletReplica implements LogOwner {
     return (this.#announced?.slot ?? 0) > this.log.chosenUpTo ? this.#announced : undefined;
   }
 
-  /** A leader tells the servers without a replica, so that they can route requests. */
+  /** A leader notifies the servers without a replica, so that they can route requests. */
   announcePlacement(): void {
     if (this.serving === undefined) return;
     const { group, voters, tablet, log, environment } = this;
@@ -134,9 +116,9 @@ export class TabletReplica implements LogOwner {
     const { host, mechanisms } = this.environment;
     const deadline = host.now() + timeoutMicros;
     while (!mechanisms.isSafe(timestamp, this.safeTime)) {
-      const patience = deadline - host.now();
-      if (patience <= 0) return false;
-      yield* this.#safer.wait(patience);
+      const timeout = deadline - host.now();
+      if (timeout <= 0) return false;
+      yield* this.#safer.wait(timeout);
     }
     return true;
   }
@@ -174,7 +156,7 @@ export class TabletReplica implements LogOwner {
     this.#safer.notify();
   }
 
-  /** States a step of two-phase commit, unless the transaction has ended here. A leader is the first to apply each. */
+  /** Records a step of two-phase commit, unless the transaction has ended here. A leader is the first to apply each. */
   #observeStep(command: Command, written: readonly string[]): void {
     const { group, tablet, environment } = this;
     const observe = (id: string, step: object): void => {

@@ -1,5 +1,5 @@
-import type { LockOwner } from '../parts/lock-table.ts';
-import { type Version, VersionStore } from '../parts/version-store.ts';
+import type { LockOwner } from './lock-table.ts';
+import { type Version, VersionStore } from './version-store.ts';
 import type { Mechanisms } from './variants.ts';
 
 /** A buffered write of a transaction: `set` replaces, `append` adds to a list. */
@@ -186,7 +186,7 @@ export class Tablet {
     };
   }
 
-  /** The state without values and transactions: enough to tell which group has which keys. */
+  /** The state without values and transactions: enough to route keys to groups. */
   outline(): TabletState {
     const handover = { range: this.range, versions: [], floor: this.floor, changes: [...this.#changes], outcomes: [] };
     return { isFrozen: this.isFrozen, handover, prepared: [], offspring: this.#offspring };
@@ -268,7 +268,7 @@ export class Tablet {
     for (const change of [...changes, mergeOf(from)]) this.#changes.add(change);
     this.range = { low: this.range.low, high: range.high };
     this.store.absorb(versions);
-    // A transaction that is still prepared here ends with a command of its own.
+    // A transaction that is still prepared here ends with a separate command.
     for (const [id, outcome] of outcomes) if (!this.prepared.has(id)) this.outcomes.set(id, outcome);
     this.#raiseFloor(floor);
   }

@@ -1,6 +1,5 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import { type LockOwner, LockTable } from '../parts/lock-table.ts';
+import type { Host, Task } from 'capcheck/simulation';
+import { type LockOwner, LockTable } from './lock-table.ts';
 import type { Command, PrepareCommand, Write } from './tablet.ts';
 import { Coordinator } from './coordinator.ts';
 import type {
@@ -15,10 +14,11 @@ import type {
   PrepareTransactionRequest,
   ReadReply,
   ReadRequest,
+  SpannerMessage,
   SplitRequest,
 } from './messages.ts';
 import { Resharder } from './resharder.ts';
-import type { TabletReplica } from './tablet-replica.ts';
+import type { Leader, LeadingReplica } from './leader.ts';
 
 const LOCK_TIMEOUT_MICROS = 400_000;
 const IDLE_MICROS = 1_500_000;
@@ -27,9 +27,9 @@ const HOUSEKEEPING_MICROS = 300_000;
 const OTHER_KEYS: PrepareTransactionReply = { status: 'refused', why: 'other keys are prepared' };
 
 /** Volatile state of a group's leader: locks, assigned timestamps, and running transactions. */
-export class TransactionManager {
-  readonly replica: TabletReplica;
-  readonly host: Host;
+export class TransactionManager implements Leader {
+  readonly replica: LeadingReplica;
+  readonly host: Host<SpannerMessage>;
   readonly locks: LockTable;
   readonly #ballot: number;
   readonly coordinator: Coordinator;
@@ -37,13 +37,13 @@ export class TransactionManager {
   #lastAssigned: number;
 
   /** @param ballot ballot under which the replica leads */
-  constructor(replica: TabletReplica, ballot: number) {
+  constructor(replica: LeadingReplica, ballot: number) {
     this.replica = replica;
     this.host = replica.environment.host;
     this.locks = new LockTable(this.host, replica.environment.mechanisms.locks);
     this.#ballot = ballot;
     this.coordinator = new Coordinator(this);
-    this.resharder = new Resharder(this);
+    this.resharder = new Resharder(this, this.coordinator);
     this.#lastAssigned = replica.timestampFloor;
     for (const { transaction, reads, writes } of replica.tablet.prepared.values())
       this.#restoreLocks(transaction, reads, writes);
@@ -67,8 +67,8 @@ export class TransactionManager {
   /** A commit or prepare timestamp: above all assigned and closed ones, and not before the current time. */
   nextTimestamp(): number {
     const { clock, mechanisms } = this.replica.environment;
-    const least = mechanisms.leastCommitTimestamp(clock.now());
-    this.#lastAssigned = Math.max(least, this.#lastAssigned + 1, this.replica.timestampFloor + 1);
+    const min = mechanisms.minCommitTimestamp(clock.now());
+    this.#lastAssigned = Math.max(min, this.#lastAssigned + 1, this.replica.timestampFloor + 1);
     return this.#lastAssigned;
   }
 
@@ -93,8 +93,8 @@ export class TransactionManager {
   }
 
   /**
-   * Phase one at a participant. A coordinator that restarted may know an older division of the keys, and ask the group that
-   * has prepared some of them for others.
+   * Phase one at a participant. A coordinator that restarted may know an outdated key placement, and send different
+   * keys to a group that has already prepared.
    */
   *prepare(request: PrepareTransactionRequest): Task<PrepareTransactionReply> {
     const { transaction, reads, writes, coordinator } = request;
@@ -201,9 +201,9 @@ export class TransactionManager {
 
   *#resolve(id: string, coordinator: string): Task<void> {
     const request: OutcomeRequest = { kind: 'ending', group: coordinator, id };
-    const reply = yield* this.coordinator.askLeaderOf<OutcomeReply>(request, HOUSEKEEPING_MICROS);
+    const reply = yield* this.coordinator.askLeaderOf(request, HOUSEKEEPING_MICROS);
     if (reply?.status !== 'ended' || !this.isServing) return;
-    this.host.reachable('spanner: participant learns the ending by asking');
+    this.host.reachable('spanner: participant queries the coordinator for the outcome');
     yield* this.decide({ id, timestamp: reply.timestamp });
   }
 }

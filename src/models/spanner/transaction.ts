@@ -1,18 +1,15 @@
-import { askLeader, type NotLeading, type UnderLease } from '../parts/leader-session.ts';
-import type { LockOwner } from '../parts/lock-table.ts';
+import { askLeader, type Served, type UnderLease } from 'capcheck/parts';
+import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import type { LockOwner } from './lock-table.ts';
 import type {
-  CommitReply,
   CommitRequest,
-  LocateReply,
+  LeaderRequest,
   LocateRequest,
   LockedRead,
-  ReadReply,
   ReadRequest,
+  SpannerMessage,
 } from './messages.ts';
 import type { Write } from './tablet.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Outcome of an attempt to commit. `aborted` is certain. */
 export type Attempt =
@@ -22,14 +19,14 @@ export type Attempt =
 
 /** One attempt at a read-write transaction: reads under locks, buffers writes, commits (OSDI 2012, section 4.2.1). */
 export class Transaction {
-  readonly #host: Host;
+  readonly #host: Host<SpannerMessage>;
   readonly #session: Session;
   readonly #owner: LockOwner;
   readonly #deadline: number;
   readonly #reads = new Map<string, LockedRead & { readonly value: unknown; readonly underLease: UnderLease }>();
   readonly #writes: Write[] = [];
 
-  constructor(host: Host, session: Session, owner: LockOwner, deadline: number) {
+  constructor(host: Host<SpannerMessage>, session: Session, owner: LockOwner, deadline: number) {
     this.#host = host;
     this.#session = session;
     this.#owner = owner;
@@ -40,7 +37,7 @@ export class Transaction {
   *read(key: string): Task<{ readonly value: unknown } | undefined> {
     if (!this.#reads.has(key)) {
       const request: ReadRequest = { kind: 'read', key, transaction: this.#owner };
-      const reply = yield* this.#session.ask<ReadReply>(key, request, this.#deadline);
+      const reply = yield* this.#session.ask(key, request, this.#deadline);
       if (reply?.status !== 'ok') return undefined;
       this.#reads.set(key, { key, ...reply });
     }
@@ -76,7 +73,7 @@ export class Transaction {
       reads: [...this.#reads.values()].map(({ key, lockTable }) => ({ key, lockTable })),
       writes: this.#writes,
     };
-    const reply = yield* this.#session.ask<CommitReply>(group, request, this.#deadline);
+    const reply = yield* this.#session.ask(group, request, this.#deadline);
     if (reply === undefined) return { type: 'unknown' };
     if (reply.status === 'aborted') return { type: 'aborted', why: reply.why };
     this.#host.reachable('spanner: transaction committed');
@@ -94,23 +91,23 @@ const PAUSE_MICROS = 15_000;
 
 /** A client's routing: remembers the last known leader of each group. */
 export class Session {
-  readonly #host: Host;
+  readonly #host: Host<SpannerMessage>;
   readonly #servers: readonly string[];
   readonly #leaders = new Map<string, string>();
 
-  /** @param home the client's local server, which is asked first */
-  constructor(host: Host, servers: readonly string[], home: string) {
+  /** @param home the client's local server, which is tried first */
+  constructor(host: Host<SpannerMessage>, servers: readonly string[], home: string) {
     this.#host = host;
     this.#servers = [home, ...servers.filter((server) => server !== home)];
   }
 
   /** Sends a request to the leader of `about` (a key or a group). Undefined if none answered before the deadline. */
-  *ask<R extends { readonly status: string }>(
+  *ask<K extends LeaderRequest['kind']>(
     about: string,
-    message: Message,
+    message: MessageOf<LeaderRequest, K>,
     deadline: number,
-  ): Task<Exclude<R, NotLeading> | undefined> {
-    const answer = yield* askLeader<R>(this.#host, message, {
+  ): Task<Served<ReplyTo<LeaderRequest, K>> | undefined> {
+    const answer = yield* askLeader<LeaderRequest, K>(this.#host, message, {
       first: this.#leaders.get(about) ?? this.#servers[0] ?? '',
       servers: this.#servers,
       tryMicros: CALL_TIMEOUT_MICROS,
@@ -130,7 +127,7 @@ export class Session {
   /** Looks up the group that owns a key. */
   *locate(key: string, deadline: number): Task<string | undefined> {
     const request: LocateRequest = { kind: 'locate', key };
-    const reply = yield* this.ask<LocateReply>(`location of ${key}`, request, deadline);
+    const reply = yield* this.ask(`location of ${key}`, request, deadline);
     if (reply?.leader !== undefined && reply.leader !== null) this.#leaders.set(reply.group, reply.leader);
     return reply?.group;
   }
@@ -143,6 +140,6 @@ export class Session {
 
   /** Releases the locks of an abandoned transaction everywhere. */
   release(id: string): void {
-    for (const server of this.#servers) this.#host.send(server, { kind: 'release', id } as Message);
+    for (const server of this.#servers) this.#host.send(server, { kind: 'release', id });
   }
 }

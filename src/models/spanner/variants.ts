@@ -1,14 +1,11 @@
-import { CORRECT_LOCK_RULES, type LockRules } from '../parts/lock-table.ts';
-import { CORRECT_LOG, type LogMechanisms } from '../parts/replicated-log/messages.ts';
-import type { IntervalClock, TimeInterval } from '../parts/true-time.ts';
-import type { Variant } from '../system.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import { CORRECT_LOG, type IntervalClock, type LogMechanisms, type TimeInterval } from 'capcheck/parts';
+import type { Host, Task, VariantDefinition } from 'capcheck/simulation';
+import { CORRECT_LOCK_RULES, type LockRules } from './lock-table.ts';
 
-/** The mechanisms that the claim depends on. Each variant replaces one by a wrong version. */
+/** The mechanisms that the claim depends on. Each variant breaks one. */
 export interface Mechanisms {
   /** Whether a commit timestamp is at least that of every prepare. */
-  readonly arePreparesHeeded: boolean;
+  readonly arePreparesRespected: boolean;
   readonly log: LogMechanisms;
   readonly locks: LockRules;
   /** Whether a read of a read-write transaction takes a shared lock. */
@@ -18,7 +15,7 @@ export interface Mechanisms {
   /** Whether a tablet recognises a split that it has already executed. */
   readonly isSplitRecognized: boolean;
   /** The lowest commit timestamp that is valid at the current time. */
-  leastCommitTimestamp(now: TimeInterval): number;
+  minCommitTimestamp(now: TimeInterval): number;
   /** Commit wait: returns once the timestamp has certainly passed. */
   commitWait(host: Host, clock: IntervalClock, timestamp: number): Task<void>;
   /** Whether a replica has all commits up to a timestamp. */
@@ -28,15 +25,15 @@ export interface Mechanisms {
   readonly leapSecond: 'step' | 'smear';
 }
 
-/** The correct mechanisms (Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012). */
-const CORRECT: Mechanisms = {
-  arePreparesHeeded: true,
+/** As in the paper (Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012). */
+export const CORRECT: Mechanisms = {
+  arePreparesRespected: true,
   log: CORRECT_LOG,
   locks: CORRECT_LOCK_RULES,
   areReadsLocked: true,
   isLockTableChecked: true,
   isSplitRecognized: true,
-  leastCommitTimestamp: (now) => now.latest,
+  minCommitTimestamp: (now) => now.latest,
   *commitWait(host, clock, timestamp) {
     while (clock.now().earliest <= timestamp) yield* host.sleep(Math.max(100, timestamp - clock.now().earliest));
   },
@@ -45,14 +42,10 @@ const CORRECT: Mechanisms = {
   leapSecond: 'smear',
 };
 
-interface SpannerVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
-const VARIANTS: readonly SpannerVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'no-commit-wait',
-    mistake: 'A commit is acknowledged without waiting until its timestamp is in the past on every clock.',
+    bug: 'A commit is acknowledged without waiting until its timestamp is in the past on every clock.',
     anomaly: 'stale-order: a transaction that starts later gets an earlier timestamp',
     guarantee: 'external-consistency',
     preset: 'everything',
@@ -60,15 +53,15 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'commit-at-earliest',
-    mistake: 'A commit gets the earliest time that its TrueTime interval allows, instead of the latest.',
+    bug: 'A commit takes the earliest time in its TrueTime interval instead of the latest.',
     anomaly: 'stale-order: a transaction that starts later gets an earlier timestamp',
     guarantee: 'external-consistency',
     preset: 'everything',
-    mechanisms: { leastCommitTimestamp: (now) => now.earliest },
+    mechanisms: { minCommitTimestamp: (now) => now.earliest },
   },
   {
     name: 'ignores-accepted',
-    mistake: 'A new leader proposes its own commands where a majority may have accepted others.',
+    bug: 'A new leader proposes its own commands in slots where a majority may have accepted others.',
     anomaly: 'lost-commit',
     guarantee: 'no-lost-commit',
     preset: 'power-flicker',
@@ -76,16 +69,16 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'unsynced-promise',
-    mistake: 'A Paxos acceptor sends its promise before the promise is on disk.',
+    bug: 'A Paxos acceptor sends its promise before the promise is on disk.',
     anomaly:
-      'overlapping leases: the voter that forgot follows the old leader again, beside the new one; commits of one may be lost',
+      'overlapping leases: the voter that forgot its promise supports both the old and the new leader, and commits may be lost',
     guarantee: 'lease-disjointness',
     preset: 'swizzle',
     mechanisms: { log: { ...CORRECT_LOG, isPromiseSynced: false } },
   },
   {
     name: 'forgets-accepted',
-    mistake: 'A restarted acceptor remembers what it promised but not what it accepted.',
+    bug: 'A restarted acceptor remembers what it promised but not what it accepted.',
     anomaly: 'lost-commit',
     guarantee: 'no-lost-commit',
     preset: 'power-flicker',
@@ -95,8 +88,7 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'leads-without-snapshot',
-    mistake:
-      'A replica becomes leader although it lacks commands that the others have already truncated, and treats them as if there had been none.',
+    bug: 'A replica becomes leader although it lacks commands that the others have already truncated, and treats those slots as empty.',
     anomaly: 'lost-commit',
     guarantee: 'no-lost-commit',
     preset: 'loose-cables',
@@ -104,16 +96,15 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'forgets-voters',
-    mistake:
-      'A restarted replica counts majorities among the servers that its group began with, although replicas have moved since.',
-    anomaly: 'overlapping leases: two majorities without a common server each elect a leader',
+    bug: "A restarted replica counts majorities among its group's initial members, although replicas have since moved.",
+    anomaly: 'overlapping leases: two disjoint majorities each elect a leader',
     guarantee: 'lease-disjointness',
     preset: 'loose-cables',
     mechanisms: { log: { ...CORRECT_LOG, isConfigurationRecovered: false } },
   },
   {
     name: 'locks-alike',
-    mistake: 'A transaction may write a key on which it has only a shared lock.',
+    bug: 'A transaction may write a key on which it holds only a shared lock.',
     anomaly: 'lost update: two transactions that read the same value both write',
     guarantee: 'strict-serializability',
     preset: 'none',
@@ -121,7 +112,7 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'no-read-locks',
-    mistake: 'Reads of a read-write transaction take no lock.',
+    bug: 'Reads in a read-write transaction take no locks.',
     anomaly: 'write skew',
     guarantee: 'strict-serializability',
     preset: 'none',
@@ -129,23 +120,23 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'lock-regained',
-    mistake: 'A transaction that has lost a read lock gets it back when a late duplicate of its read arrives.',
-    anomaly: 'missing-commit: the transaction misses a write that came between the two locks',
+    bug: 'A transaction that has lost a read lock reacquires it when a late duplicate of its read arrives.',
+    anomaly: 'missing-commit: the transaction misses a write made between the two locks',
     guarantee: 'external-consistency',
     preset: 'retry-storm',
     mechanisms: { isLockTableChecked: false, locks: { ...CORRECT_LOCK_RULES, isReleaseFinal: false } },
   },
   {
     name: 'split-repeated',
-    mistake: 'A late duplicate of the request to split a tablet is executed again, after the tablets were merged.',
-    anomaly: 'not-recovered: no group owns the keys any more',
+    bug: 'A late duplicate of a split request is executed again after the tablets have been merged.',
+    anomaly: 'not-recovered: no group owns the keys',
     guarantee: 'liveness',
     preset: 'retry-storm',
     mechanisms: { isSplitRecognized: false },
   },
   {
     name: 'unsafe-snapshot',
-    mistake: 'A replica answers a snapshot read without waiting until it knows all commits up to the timestamp.',
+    bug: 'A replica serves a snapshot read without waiting until it has all commits up to the timestamp.',
     anomaly: 'missing-commit: a snapshot lacks a commit below its timestamp',
     guarantee: 'external-consistency',
     preset: 'everything',
@@ -153,7 +144,7 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'hasty-lease',
-    mistake: 'A new leader begins before the lease of the old one has ended.',
+    bug: "A new leader starts serving before the old leader's lease has expired.",
     anomaly: 'overlapping leases',
     guarantee: 'lease-disjointness',
     preset: 'swizzle',
@@ -161,34 +152,28 @@ const VARIANTS: readonly SpannerVariant[] = [
   },
   {
     name: 'decision-not-logged',
-    mistake: 'The coordinator announces a commit before its decision is in the log.',
-    anomaly: 'half-committed: one shard has the transaction, the other never will',
+    bug: 'The coordinator announces a commit before its decision is in the log.',
+    anomaly: 'half-committed: the transaction commits on only one shard',
     guarantee: 'no-lost-commit',
     preset: 'power-flicker',
     mechanisms: { isDecisionLogged: false },
   },
   {
     name: 'stepped-leap-second',
-    mistake: 'Time masters step over a leap second rather than smear it.',
-    anomaly: 'stale-order: timestamps of one second are given twice',
+    bug: 'Time masters step at a leap second instead of smearing it.',
+    anomaly: 'stale-order: one second of timestamps is issued twice',
     guarantee: 'external-consistency',
     preset: 'leap-second',
     mechanisms: { leapSecond: 'step' },
   },
   {
     name: 'prepare-timestamps-ignored',
-    mistake: 'The coordinator chooses the commit timestamp by its own clock alone.',
-    anomaly: 'commit-below-prepare: a participant takes a timestamp for safe at which the commit is still missing',
+    bug: 'The coordinator chooses the commit timestamp from its own clock alone.',
+    anomaly: 'commit-below-prepare: a participant treats a timestamp as safe although the commit is still missing',
     guarantee: 'external-consistency',
     preset: 'everything',
-    mechanisms: { arePreparesHeeded: false },
+    mechanisms: { arePreparesRespected: false },
   },
 ];
 
 /** The variants as data, without their mechanisms. */
-export const SPANNER_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

@@ -1,11 +1,16 @@
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { Random } from '../../workloads/random.ts';
-import { stagger } from '../../workloads/stagger.ts';
-import type { Topology } from '../../simulation/topology.ts';
-import { zipf } from '../../workloads/zipf.ts';
-import type { Settings } from '../system.ts';
-import type { MicroOperation } from './client.ts';
+import {
+  type DrawnOperation,
+  mix,
+  type PlannedOperation,
+  type Random,
+  type Settings,
+  stagger,
+  type Topology,
+  zipf,
+} from 'capcheck/simulation';
+
+/** A micro-operation of a transaction, as in the history: read, append or write. */
+export type MicroOperation = readonly ['r' | 'append' | 'w', string, unknown];
 
 /** Keys of two tablets, which are separated at `m`. */
 const REGISTERS = ['a-register', 'c-register', 'w-register', 'y-register'];
@@ -13,13 +18,13 @@ const LISTS = ['b-list', 'd-list', 'v-list', 'z-list'];
 export const ACCOUNTS: readonly string[] = ['a-account', 'd-account', 'x-account', 'y-account'];
 /** Split points between keys of each kind. */
 const SPLIT_KEYS = ['b', 'd', 'w', 'y'] as const;
-const SPLITS_AT_MOST = 6;
+const MAX_SPLITS = 6;
 const MERGE_PACE = { burstPercent: 50, burstMicros: 100_000, spreadMicros: 1_500_000 };
 /** Replicas of a group in a cluster with one server more. A majority of the servers then has one of every group. */
 export const MOVING_REPLICAS = 3;
 const MOVE_PACE = { burstPercent: 30, burstMicros: 100_000, spreadMicros: 1_500_000 };
 const CHAOS_MICROS = 10_000_000;
-const MICRO_OPERATIONS_AT_MOST = 4;
+const MAX_MICRO_OPERATIONS = 4;
 const WIDE_PERCENT = 50;
 const SECOND_LOOKS_PERCENT = 40;
 
@@ -46,22 +51,22 @@ export function drawSpannerOperations(
   for (const { name } of users) {
     const stream = random.stream(name);
     const pickKey: PickKey = (keys) => (settings['skewedKeys'] === true ? zipf(stream, keys) : stream.pick(keys));
-    for (let nth = 0; nth < perUser; nth++) {
+    for (let i = 0; i < perUser; i++) {
       const isWide = settings['wideReads'] === true && stream.percent(WIDE_PERCENT);
       const drawn = isWide
         ? drawWide(stream, operations.length)
-        : drawOperation(stream, pickKey, `${name}-${nth}`, operations.length);
+        : drawOperation(stream, pickKey, `${name}-${i}`, operations.length);
       add(name, 'chaos', drawThinkMicros(stream, thinkMicros), drawn);
       const second = secondLook(drawn);
-      if (second !== undefined && stream.percent(SECOND_LOOKS_PERCENT) && ++nth < perUser)
+      if (second !== undefined && stream.percent(SECOND_LOOKS_PERCENT) && ++i < perUser)
         add(name, 'chaos', 100, second);
     }
   }
   const moves = random.stream('moves');
   const servers = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
-  const addMoves = (most: number): void => {
+  const addMoves = (max: number): void => {
     if (servers.length !== MOVING_REPLICAS + 1) return;
-    for (let left = moves.between(most >> 1, most); left > 0; left--)
+    for (let left = moves.between(max >> 1, max); left > 0; left--)
       add('admin', 'chaos', stagger(moves, MOVE_PACE), [
         'move',
         { at: moves.pick(SPLIT_KEYS), from: moves.pick(servers) },
@@ -120,22 +125,22 @@ function drawOperation(random: Random, pickKey: PickKey, unique: string, number:
 
 /** Reads and appends; each appended element is unique in the run. */
 function drawSteps(random: Random, pickKey: PickKey, number: number): readonly MicroOperation[] {
-  const steps = Array.from({ length: random.between(1, MICRO_OPERATIONS_AT_MOST) }, (_, nth): MicroOperation => {
+  const steps = Array.from({ length: random.between(1, MAX_MICRO_OPERATIONS) }, (_, i): MicroOperation => {
     const key = pickKey(LISTS);
-    return random.percent(50) ? ['r', key, null] : ['append', key, number * MICRO_OPERATIONS_AT_MOST + nth];
+    return random.percent(50) ? ['r', key, null] : ['append', key, number * MAX_MICRO_OPERATIONS + i];
   });
   if (steps.some(([step]) => step === 'append')) return steps;
-  return [...steps, ['append', pickKey(LISTS), (number + 1) * MICRO_OPERATIONS_AT_MOST - 1]];
+  return [...steps, ['append', pickKey(LISTS), (number + 1) * MAX_MICRO_OPERATIONS - 1]];
 }
 
 /**
- * Appends to one list, in half of the cases after reading all lists of the other tablet. There, nothing but read locks
- * keeps the writers out.
+ * Appends to one list, in half of the cases after reading all lists of the other tablet. There, only read locks exclude
+ * writers.
  */
 function drawWide(random: Random, number: number): DrawnOperation {
   const [here = [], there = []] = random.shuffle([LISTS.slice(0, 2), LISTS.slice(2)]);
   const reads = random.percent(50) ? there.map((key): MicroOperation => ['r', key, null]) : [];
-  return ['txn', [...reads, ['append', random.pick(here), number * MICRO_OPERATIONS_AT_MOST]]];
+  return ['txn', [...reads, ['append', random.pick(here), number * MAX_MICRO_OPERATIONS]]];
 }
 
 function drawReads(random: Random, keys: readonly string[]): readonly MicroOperation[] {
@@ -156,7 +161,7 @@ function drawTransfer(random: Random): unknown {
  */
 function drawSplits(random: Random, add: (thinkMicros: number, drawn: DrawnOperation) => void): void {
   if (!random.percent(70)) return;
-  for (let rounds = random.between(1, SPLITS_AT_MOST); rounds > 0; rounds--) {
+  for (let rounds = random.between(1, MAX_SPLITS); rounds > 0; rounds--) {
     const at = random.pick(SPLIT_KEYS);
     add(random.between(200_000, 2_000_000), ['split', { at }]);
     if (random.percent(80)) add(stagger(random, MERGE_PACE), ['merge', { at }]);
@@ -174,9 +179,9 @@ function finalReads(): readonly DrawnOperation[] {
 
 /** Final updates of every key, also after locked reads: a store that only answers snapshots has not recovered. */
 function finalWrites(number: number): readonly DrawnOperation[] {
-  const steps = LISTS.flatMap((key, nth): readonly MicroOperation[] => [
+  const steps = LISTS.flatMap((key, i): readonly MicroOperation[] => [
     ['r', key, null],
-    ['append', key, number * MICRO_OPERATIONS_AT_MOST + nth],
+    ['append', key, number * MAX_MICRO_OPERATIONS + i],
   ]);
   return [...REGISTERS.map((key): DrawnOperation => ['write', [key, `last of ${key}`]]), ['txn', steps]];
 }

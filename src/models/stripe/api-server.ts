@@ -1,15 +1,11 @@
-import { TokenBucket } from '../parts/token-bucket.ts';
+import { TokenBucket } from 'capcheck/parts';
+import { Condition, type Host, type Program, type Request, type Task } from 'capcheck/simulation';
 import { IDLE_POLL_MICROS, LONG_IDLE_MICROS, STALLED_POLL_MICROS } from './config.ts';
 import { DatabaseSession } from './database-session.ts';
-import type { Sweep } from './keys.ts';
 import { type Parties, PaymentFlow } from './payment-flow.ts';
-import type { ApiReply, PostPayment, PostTransaction, StripeMessage } from './messages.ts';
+import type { ApiReply, ApiRequest, Cancel, PostPayment, PostTransaction, StripeMessage } from './messages.ts';
+import type { Transact } from './procedures.ts';
 import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 interface ApiOptions {
   readonly databases: readonly string[];
@@ -20,39 +16,38 @@ interface ApiOptions {
 
 /** An API server. It is stateless, so any other one can complete its payments. */
 export class ApiServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<StripeMessage | Transact>;
   readonly #database: DatabaseSession;
   readonly #admission: Admission;
   readonly #flow: PaymentFlow;
-  readonly #asked: Condition;
+  readonly #requested: Condition;
   readonly #cancelled = new Set<string>();
-  #askedAt: number;
+  #lastRequestAt: number;
 
-  constructor(host: Host, { databases, parties, limits, mechanisms }: ApiOptions) {
+  constructor(host: Host<StripeMessage | Transact>, { databases, parties, limits, mechanisms }: ApiOptions) {
     this.#host = host;
     this.#database = new DatabaseSession(host, databases);
     this.#admission = new Admission(host, limits);
     this.#flow = new PaymentFlow(host, this.#database, parties, mechanisms);
-    this.#asked = new Condition(host, 'a payment');
-    this.#askedAt = host.now();
+    this.#requested = new Condition(host, 'a payment');
+    this.#lastRequestAt = host.now();
   }
 
   start(): void {
     this.#host.spawn('finish stalled payments', this.#finishStalled());
   }
 
-  receive(request: Request): void {
-    const message = request.message as StripeMessage;
-    if (message.kind === 'cancel') this.#cancelled.add(message.request);
-    else if (message.kind === 'post-payment') this.#serve(request, message.order.merchant, false, this.#pay(message));
-    else if (message.kind === 'post-transaction')
-      this.#serve(request, message.merchant, message.key === null, this.#transact(message));
+  receive(request: Request<ApiRequest | Cancel>): void {
+    const { kind, message } = request;
+    if (kind === 'cancel') this.#cancelled.add(message.request);
+    else if (kind === 'post-payment') this.#serve(request, message.order.merchant, false, this.#pay(message));
+    else this.#serve(request, message.merchant, message.key === null, this.#transact(message));
   }
 
-  #serve(request: Request, merchant: string, isReading: boolean, task: Task<ApiReply>): void {
+  #serve(request: Request<ApiRequest>, merchant: string, isReading: boolean, task: Task<ApiReply>): void {
     const retryMicros = this.#admission.admit(merchant, isReading);
-    if (retryMicros !== undefined) return request.reply({ status: 'limited', retryMicros } satisfies ApiReply);
-    this.#host.spawn(request.message.kind, task).onResolved((reply) => {
+    if (retryMicros !== undefined) return request.reply({ status: 'limited', retryMicros });
+    this.#host.spawn(request.kind, task).onResolved((reply) => {
       this.#admission.done();
       request.reply(reply);
     });
@@ -60,16 +55,17 @@ export class ApiServer implements Program {
 
   #pay({ key, order, request }: PostPayment): Task<ApiReply> {
     const wasIdle = this.#pollMicros > STALLED_POLL_MICROS;
-    this.#askedAt = this.#host.now();
-    if (wasIdle) this.#asked.notify();
+    this.#lastRequestAt = this.#host.now();
+    if (wasIdle) this.#requested.notify();
     return this.#flow.run(key, order, request);
   }
 
   *#transact({ request, key, f, value }: PostTransaction): Task<ApiReply> {
     const isWanted = (): boolean => !this.#cancelled.has(request);
-    const [procedure, argument] = key === null ? ['read', { f, value }] : ['perform', { key, f, value }];
-    const reply = yield* this.#database.commit(procedure, argument, isWanted);
-    this.#host.sometimes('stripe: hedged reading cancelled', !isWanted());
+    const reply = yield* key === null
+      ? this.#database.commit('read', { f, value }, isWanted)
+      : this.#database.commit('perform', { key, f, value }, isWanted);
+    this.#host.sometimes('stripe: hedged read cancelled', !isWanted());
     if (reply === undefined) return { status: 'unavailable' };
     return { status: 'done', value: reply.result, underLease: reply.underLease };
   }
@@ -78,9 +74,9 @@ export class ApiServer implements Program {
   *#finishStalled(): Task<void> {
     for (let hasReconciled = false; ;) {
       // Reconciliation issues new tokens, which would expire during a long interval.
-      yield* this.#asked.wait(hasReconciled ? STALLED_POLL_MICROS : this.#pollMicros);
-      const sweep = yield* this.#database.transact<Sweep>('sweep-keys', null);
-      this.#host.sometimes('stripe: keys forgotten after their retention', (sweep?.forgotten ?? 0) > 0);
+      yield* this.#requested.wait(hasReconciled ? STALLED_POLL_MICROS : this.#pollMicros);
+      const sweep = yield* this.#database.transact('sweep-keys', null);
+      this.#host.sometimes('stripe: keys deleted after their retention period', (sweep?.forgotten ?? 0) > 0);
       for (const row of sweep?.stalled ?? []) {
         this.#host.reachable('stripe: stalled payment finished by the completer');
         yield* this.#flow.complete(row);
@@ -96,7 +92,7 @@ export class ApiServer implements Program {
 
   /** Interval of the completer. It grows while nobody pays. */
   get #pollMicros(): number {
-    const idleMicros = this.#host.now() - this.#askedAt;
+    const idleMicros = this.#host.now() - this.#lastRequestAt;
     if (idleMicros > LONG_IDLE_MICROS) return IDLE_POLL_MICROS;
     return Math.max(STALLED_POLL_MICROS, Math.floor(idleMicros / 4));
   }
@@ -118,12 +114,12 @@ const SHED_RETRY_MICROS = 30_000;
  * limiters", Stripe 2017).
  */
 class Admission {
-  readonly #host: Host;
+  readonly #host: Host<StripeMessage | Transact>;
   readonly #limits: AdmissionLimits;
   readonly #buckets = new Map<string, TokenBucket>();
   #working = 0;
 
-  constructor(host: Host, limits: AdmissionLimits) {
+  constructor(host: Host<StripeMessage | Transact>, limits: AdmissionLimits) {
     this.#host = host;
     this.#limits = limits;
   }
@@ -131,8 +127,8 @@ class Admission {
   /** Admits a request (undefined), or returns the microseconds after which to retry. */
   admit(merchant: string, isReading: boolean): number | undefined {
     const { requestsPerSecond, burst, concurrentRequests } = this.#limits;
-    const most = isReading ? Math.floor((concurrentRequests * READINGS_PERCENT) / 100) : concurrentRequests;
-    const isShed = this.#working >= most;
+    const max = isReading ? Math.floor((concurrentRequests * READINGS_PERCENT) / 100) : concurrentRequests;
+    const isShed = this.#working >= max;
     this.#host.sometimes('stripe: load shed', isShed);
     if (isShed) return SHED_RETRY_MICROS;
     const now = this.#host.now();

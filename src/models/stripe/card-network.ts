@@ -1,22 +1,18 @@
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-import { AuditLog } from '../parts/audit-log.ts';
+import { AuditLog } from 'capcheck/parts';
+import type { Future, Host, Program, Request, Task } from 'capcheck/simulation';
 import { TOKEN_MICROS } from './config.ts';
 import type {
-  AskStatement,
+  GetStatement,
   MoveMoney,
   MoveMoneyReply,
+  NetworkMessage,
   PaymentOrder,
   Reverse,
   Statement,
-  StripeMessage,
 } from './messages.ts';
 
 const DECLINED_CARD = 'declined';
-/** One answer in this number is late. */
+/** One in this many responses is late. */
 const SLOW_ONE_IN = 25;
 const SLOW_MICROS = 900_000;
 
@@ -44,7 +40,7 @@ const ENTRY_TYPES = {
 
 /**
  * The card network: an external party with its own ledger and idempotency tokens. It doesn't compare captures with
- * authorizations, or refunds with charges: their limits are the concern of the merchant's side.
+ * authorizations, or refunds with charges: the merchant's side enforces those limits.
  */
 export class CardNetwork implements Program {
   readonly #host: Host;
@@ -66,14 +62,11 @@ export class CardNetwork implements Program {
     }
   }
 
-  receive(request: Request): void {
-    const message = request.message as StripeMessage;
-    this.#host.spawn<unknown>(message.kind, this.#answer(message)).onResolved((reply) => request.reply(reply));
-  }
-
-  #answer(message: StripeMessage): Task<unknown> {
-    if (message.kind === 'reverse') return this.#reverse(message);
-    return message.kind === 'statement' ? this.#state(message) : this.#move(message as MoveMoney);
+  receive(request: Request<NetworkMessage>): void {
+    const { kind, message } = request;
+    if (kind === 'reverse') this.#host.serve(request, this.#reverse(message));
+    else if (kind === 'statement') this.#host.serve(request, this.#state(message));
+    else this.#host.serve(request, this.#move(message));
   }
 
   *#reverse({ token, order }: Reverse): Task<true> {
@@ -91,7 +84,7 @@ export class CardNetwork implements Program {
     if ('card' in order && order.card === DECLINED_CARD) return { status: 'declined' };
     if (this.#reversed.has(token)) return { status: 'declined' };
     const known = this.#moved.get(token);
-    this.#host.sometimes('stripe: card network was asked again', known !== undefined);
+    this.#host.sometimes('stripe: card network request retried', known !== undefined);
     const moved = known ?? this.#host.spawn('write an entry', this.#ledger.append([entryOf(token, order, now)]));
     this.#moved.set(token, moved);
     yield* this.#host.wait(moved, Infinity, 'the entry to be durable');
@@ -100,7 +93,7 @@ export class CardNetwork implements Program {
   }
 
   /** All requests that were accepted before now are in the statement, and durable. */
-  *#state({ since }: AskStatement): Task<Statement> {
+  *#state({ since }: GetStatement): Task<Statement> {
     const until = this.#host.now();
     yield* this.#ledger.append([]);
     const entries = this.#ledger.entries.filter(({ at, type }) => type !== 'reversal' && at >= since && at <= until);

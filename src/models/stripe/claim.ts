@@ -1,25 +1,49 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import {
+  type Claim,
+  drainedQueues,
+  idempotentReplies,
+  LEASE_DISJOINTNESS,
+  linearizableRegisters,
+  LIVENESS,
+  minorityRefuses,
+  noLostCommit,
+  strictSerializability,
+} from 'capcheck/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { EVENT_DELIVERY } from './checks/event-delivery.ts';
+import { EXACTLY_ONCE_CHARGE, EXACTLY_ONCE_REFUND } from './checks/exactly-once-payments.ts';
+import { LEDGER_AGREEMENT } from './checks/ledger-agreement.ts';
+import { NO_OVER_CAPTURE } from './checks/no-over-capture.ts';
+import { NO_OVER_REFUND } from './checks/no-over-refund.ts';
+import { DECLINED, PAYMENTS } from './checks/payments.ts';
+import { VOCABULARY } from './operations.ts';
 
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'The same idempotency key gets the same answer, and money moves exactly once, however often a client tries and whatever crashes. Captures never exceed what was authorized, and refunds never what was captured. Where the database has no majority, requests are refused.',
+    'Requests with the same idempotency key get the same response, and money moves exactly once, despite ' +
+    'retries and crashes. Captures never exceed the authorized amount, and refunds never exceed the captured ' +
+    'amount. Requests are rejected when the database has no majority.',
+  ...VOCABULARY,
   guarantees: [
-    'exactly-once-charge',
-    'exactly-once-refund',
-    'no-over-refund',
-    'no-over-capture',
-    'idempotent-replies',
-    'ledger-agreement',
-    'event-delivery',
-    'strict-serializability',
-    'linearizable-registers',
-    'no-lost-commit',
-    'lease-disjointness',
-    'minority-refuses',
-    'drained-queues',
-    'liveness',
+    EXACTLY_ONCE_CHARGE,
+    EXACTLY_ONCE_REFUND,
+    NO_OVER_REFUND,
+    NO_OVER_CAPTURE,
+    idempotentReplies({ f: PAYMENTS, key: 'key', finalErrors: [DECLINED] }),
+    LEDGER_AGREEMENT,
+    EVENT_DELIVERY,
+    strictSerializability({ txn: 'txn' }),
+    linearizableRegisters({
+      read: 'read',
+      write: 'write',
+      ignore: ['charge', 'authorize', 'capture', 'void', 'refund', 'balances', 'journal', 'txn'],
+    }),
+    noLostCommit({ txn: 'txn', read: 'read', write: 'write' }),
+    LEASE_DISJOINTNESS,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    drainedQueues({ observation: 'backlog' }),
+    LIVENESS,
   ],
   tradeoffs: [],
   contract: {

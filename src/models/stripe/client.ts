@@ -1,39 +1,51 @@
-import { backOffMicros } from '../parts/back-off.ts';
+import { backOffMicros } from 'capcheck/parts';
+import {
+  type Client,
+  type Completion,
+  type Future,
+  type Host,
+  timeoutOf,
+  type PlannedOperation,
+  type Task,
+  type Wait,
+} from 'capcheck/simulation';
 import {
   HEDGE_MICROS,
   SDK_FIRST_BACK_OFF_MICROS,
-  SDK_MOST_BACK_OFF_MICROS,
+  SDK_MAX_BACK_OFF_MICROS,
   SDK_TIMEOUT_MICROS,
   SDK_TRY_MICROS,
 } from './config.ts';
-import type { ApiReply, Cancel, PaymentAnswer, PaymentOrder, PostPayment, PostTransaction } from './messages.ts';
+import type {
+  ApiReply,
+  ApiRequest,
+  Cancel,
+  PaymentAnswer,
+  PaymentOrder,
+  PostPayment,
+  PostTransaction,
+  StripeMessage,
+} from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
-import type { Task, Wait } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import { patienceOf } from '../../workloads/patience.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 /** Operations with an idempotency key that the merchant chooses. */
 const PAYMENTS: readonly string[] = ['charge', 'authorize', 'capture', 'void', 'refund'];
 
 /**
- * Interval of merchants' jobs. Captures, voids, refunds and bookings start on the clock, at one moment on all machines of
- * a merchant.
+ * Interval of merchants' jobs. Captures, voids, refunds and bookings start on a schedule, simultaneously on all of a
+ * merchant's machines.
  */
 const JOB_MICROS = 500_000;
 
-/** A merchant: asks for payments, and reads and writes other data in the database. */
+/** A merchant: requests payments, and reads and writes other data in the database. */
 export class MerchantClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<StripeMessage>;
   readonly #sdk: Sdk;
   readonly #mechanisms: Mechanisms;
   readonly #impatientTimeoutMicros: number;
 
   /** @param impatientTimeoutMicros client timeout of most operations during faults */
-  constructor(host: Host, sdk: Sdk, mechanisms: Mechanisms, impatientTimeoutMicros: number) {
+  constructor(host: Host<StripeMessage>, sdk: Sdk, mechanisms: Mechanisms, impatientTimeoutMicros: number) {
     this.#host = host;
     this.#sdk = sdk;
     this.#mechanisms = mechanisms;
@@ -56,7 +68,7 @@ export class MerchantClient implements Client {
     if ('order' in order) yield* this.#awaitJob();
     if (!this.#mechanisms.areWritesHedged)
       return completionOf(value, yield* this.#sdk.post(message, this.#timeoutOf(operation)));
-    const messageOf = (nth: number): PostPayment => ({ ...message, key: `${order.key}#${nth}` });
+    const messageOf = (i: number): PostPayment => ({ ...message, key: `${order.key}#${i}` });
     const hedged = yield* this.#sdk.hedge(messageOf, request, SDK_TRY_MICROS);
     return completionOf(value, hedged === undefined ? { status: 'unknown', why: 'timeout' } : resultOf(hedged));
   }
@@ -81,7 +93,7 @@ export class MerchantClient implements Client {
   }
 
   #timeoutOf(operation: PlannedOperation): number {
-    return patienceOf(operation, SDK_TIMEOUT_MICROS, this.#impatientTimeoutMicros);
+    return timeoutOf(operation, SDK_TIMEOUT_MICROS, this.#impatientTimeoutMicros);
   }
 
   *#read(operation: PlannedOperation): Task<Completion> {
@@ -100,8 +112,8 @@ function resultOf(reply: ApiReply): SdkResult {
 
 /** The answer as recorded in the history. */
 function paidValue({ order, id }: PaymentAnswer): unknown {
-  const { type: _, ...asked } = order;
-  return { ...asked, id, status: 'succeeded' };
+  const { type: _, ...argument } = order;
+  return { ...argument, id, status: 'succeeded' };
 }
 
 function completionOf(value: unknown, result: SdkResult): Completion {
@@ -128,47 +140,43 @@ type SdkResult =
   | Extract<ApiReply, { status: 'done' | 'declined' | 'mismatch' }>
   | { readonly status: 'refused' | 'unknown'; readonly why: string };
 
-/** Stripe's client library: retries under the same key, with back-off. */
+/** Stripe's client library: retries under the same key, with backoff. */
 export class Sdk {
-  readonly #host: Host;
+  readonly #host: Host<StripeMessage>;
   readonly #servers: readonly string[];
 
-  constructor(host: Host, servers: readonly string[]) {
+  constructor(host: Host<StripeMessage>, servers: readonly string[]) {
     this.#host = host;
     this.#servers = servers;
   }
 
   /** Sends a request until its result is final or the timeout has passed. */
-  *post(message: Message, timeoutMicros: number): Task<SdkResult> {
+  *post(message: ApiRequest, timeoutMicros: number): Task<SdkResult> {
     const deadline = this.#host.now() + timeoutMicros;
     let why = '';
     let isCertain = true;
     for (let attempt = 0; this.#host.now() < deadline; attempt++) {
-      const reply = yield* this.#host.call<ApiReply>(
-        this.#serverAt(attempt),
-        message,
-        Math.min(timeoutMicros, SDK_TRY_MICROS),
-      );
+      const reply = yield* this.#host.call(this.#serverAt(attempt), message, Math.min(timeoutMicros, SDK_TRY_MICROS));
       if (isFinal(reply)) return reply;
       this.#host.sometimes('stripe: client retries', true);
       why = reply?.status ?? 'timeout';
       // The network may deliver a copy of a rejected request later, and that copy may be admitted.
       if (reply?.status !== 'conflict' || reply.isOwn) isCertain = false;
       const wait = reply?.status === 'limited' ? reply.retryMicros : 0;
-      const back = backOffMicros(this.#host, attempt, SDK_FIRST_BACK_OFF_MICROS, SDK_MOST_BACK_OFF_MICROS);
+      const back = backOffMicros(this.#host, attempt, SDK_FIRST_BACK_OFF_MICROS, SDK_MAX_BACK_OFF_MICROS);
       yield* this.#host.sleep(wait + back);
     }
     return { status: isCertain ? 'refused' : 'unknown', why };
   }
 
   /** Reads with hedging and retries until there is an answer or the timeout has passed. */
-  *get(messageOf: (request: string) => Message, request: string, timeoutMicros: number): Task<SdkResult> {
+  *get(messageOf: (request: string) => ApiRequest, request: string, timeoutMicros: number): Task<SdkResult> {
     const deadline = this.#host.now() + timeoutMicros;
     for (let attempt = 0; this.#host.now() < deadline; attempt++) {
       const name = `${request}/${attempt}`;
       const reply = yield* this.hedge(() => messageOf(name), name, Math.min(timeoutMicros, SDK_TRY_MICROS));
       if (reply?.status === 'done') return reply;
-      yield* this.#host.sleep(backOffMicros(this.#host, attempt, SDK_FIRST_BACK_OFF_MICROS, SDK_MOST_BACK_OFF_MICROS));
+      yield* this.#host.sleep(backOffMicros(this.#host, attempt, SDK_FIRST_BACK_OFF_MICROS, SDK_MAX_BACK_OFF_MICROS));
     }
     return { status: 'refused', why: 'timeout' };
   }
@@ -177,19 +185,19 @@ export class Sdk {
    * Hedged request: sends to one server, and to others if it is slow. Uses the first answer and cancels the other
    * requests (Dean and Barroso, "The Tail at Scale", CACM 2013).
    */
-  *hedge(messageOf: (nth: number) => Message, name: string, timeoutMicros: number): Task<ApiReply | undefined> {
-    const asked: (readonly [string, Future<ApiReply>])[] = [];
-    const patience = [...HEDGE_MICROS, timeoutMicros];
+  *hedge(messageOf: (i: number) => ApiRequest, name: string, timeoutMicros: number): Task<ApiReply | undefined> {
+    const pending: (readonly [string, Future<ApiReply>])[] = [];
+    const timeout = [...HEDGE_MICROS, timeoutMicros];
     const isGood = (reply: ApiReply): boolean => reply.status === 'done' || reply.status === 'declined';
-    for (const [nth, micros] of patience.entries()) {
-      const server = this.#serverAt(nth);
-      asked.push([server, this.#host.ask<ApiReply>(server, messageOf(nth))]);
-      const answers = yield* this.#host.collect(asked, 1, micros, isGood, name);
+    for (const [i, micros] of timeout.entries()) {
+      const server = this.#serverAt(i);
+      pending.push([server, this.#host.ask(server, messageOf(i))]);
+      const answers = yield* this.#host.collect(pending, 1, micros, isGood, name);
       const first = answers.accepted[0];
-      this.#host.sometimes('stripe: reading hedged', nth > 0);
+      this.#host.sometimes('stripe: read hedged', i > 0);
       if (first === undefined) continue;
       const cancel: Cancel = { kind: 'cancel', request: name };
-      for (const [other] of asked) if (other !== first.from) this.#host.send(other, cancel);
+      for (const [other] of pending) if (other !== first.from) this.#host.send(other, cancel);
       return first.reply;
     }
     return undefined;

@@ -25,12 +25,15 @@ export const STALLED_POLL_MICROS = 500_000;
 /** An authorization without an answer is reversed after this time. A healthy card network answers sooner, even if late. */
 export const REVERSAL_MICROS = 1_200_000;
 
-/** After this time, an authorization is voided. Stripe keeps most of them for seven days; this is less than a run lasts. */
+/**
+ * After this time, an authorization is voided. Stripe keeps most of them for seven days; this value is shorter than a
+ * run.
+ */
 export const AUTHORIZATION_MICROS: number = 12 * HOUR_MICROS;
 
 /**
- * Time for which the card network accepts a request under a token. Networks keep tokens for a day or more; this is less
- * than faults last.
+ * Time for which the card network accepts a request under a token. Networks keep tokens for a day or more; this value
+ * is shorter than the fault phase.
  */
 export const TOKEN_MICROS: number = 2 * SECOND_MICROS;
 
@@ -39,9 +42,9 @@ export const RETENTION_MICROS: number = 24 * HOUR_MICROS;
 export const RETRY_WINDOW_MICROS: number = 23 * HOUR_MICROS;
 export const SDK_TRY_MICROS = 900_000;
 export const SDK_TIMEOUT_MICROS = 2_500_000;
-/** Timeouts of impatient callers. */
+/** Timeouts of callers that give up early. */
 export const IMPATIENT_TIMEOUTS_MICROS: readonly number[] = [250_000, 500_000];
 export const SDK_FIRST_BACK_OFF_MICROS = 60_000;
-export const SDK_MOST_BACK_OFF_MICROS = 800_000;
+export const SDK_MAX_BACK_OFF_MICROS = 800_000;
 /** Delays after which an unanswered read is also sent to another server. */
 export const HEDGE_MICROS: readonly number[] = [5_000, 10_000];

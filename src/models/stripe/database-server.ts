@@ -1,6 +1,11 @@
-import { OutboxRelay } from '../parts/outbox-relay.ts';
-import type { PrimaryBackupMessage } from '../parts/primary-backup-log.ts';
-import { ReplicatedRowStore, type ReplicatedRowStoreOwner, type RowWrite } from '../parts/row-store.ts';
+import {
+  OutboxRelay,
+  type PrimaryBackupMessage,
+  ReplicatedRowStore,
+  type ReplicatedRowStoreOwner,
+  type RowWrite,
+} from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import {
   CLOCK_MARGIN_MICROS,
   COMMIT_MICROS,
@@ -11,28 +16,29 @@ import {
 } from './config.ts';
 import { OUTBOX } from './keys.ts';
 import type { Mechanisms } from './variants.ts';
-import type { ChargeEvent, Deliver, StripeMessage, Transact, TransactReply } from './messages.ts';
-import { levelOf, runProcedure } from './procedures.ts';
+import type { ChargeEvent, Deliver } from './messages.ts';
+import { levelOf, runProcedure, type Transact, type TransactReply } from './procedures.ts';
 import { TransactionManager } from './transactions.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A database server: the primary, the standby, or the third server, which votes and can replace either. */
 export class DatabaseServer implements Program, ReplicatedRowStoreOwner {
-  readonly #host: Host;
+  readonly #host: Host<Deliver | PrimaryBackupMessage>;
   readonly #mechanisms: Mechanisms;
   readonly #store: ReplicatedRowStore;
   readonly #broker: string;
   #transactions: TransactionManager | undefined = undefined;
   #relay: OutboxRelay<ChargeEvent> | undefined = undefined;
-  #askedAt: number;
+  #lastRequestAt: number;
 
-  constructor(host: Host, members: readonly string[], broker: string, mechanisms: Mechanisms) {
+  constructor(
+    host: Host<Deliver | PrimaryBackupMessage>,
+    members: readonly string[],
+    broker: string,
+    mechanisms: Mechanisms,
+  ) {
     this.#host = host;
     this.#mechanisms = mechanisms;
-    this.#askedAt = host.now();
+    this.#lastRequestAt = host.now();
     const options = {
       group: 'database',
       members,
@@ -51,12 +57,12 @@ export class DatabaseServer implements Program, ReplicatedRowStoreOwner {
     this.#store.start();
   }
 
-  receive(request: Request): void {
-    const message = request.message as StripeMessage | PrimaryBackupMessage;
-    if (message.kind !== 'transact') return this.#store.receive(request);
-    // The completers' sweeps go on without any customers.
-    if (message.procedure !== 'sweep-keys') this.#askedAt = this.#host.now();
-    this.#host.spawn(message.procedure, this.#transact(message)).onResolved((reply) => request.reply(reply));
+  receive(request: Request<Transact | PrimaryBackupMessage>): void {
+    const { kind, message } = request;
+    if (kind !== 'transact') return this.#store.receive(request);
+    // The completers keep sweeping even without customers.
+    if (message.procedure !== 'sweep-keys') this.#lastRequestAt = this.#host.now();
+    this.#host.serve(request, this.#transact(message), message.procedure);
   }
 
   isPrimary(): boolean {
@@ -64,11 +70,11 @@ export class DatabaseServer implements Program, ReplicatedRowStoreOwner {
   }
 
   idleMicros(): number {
-    return this.#host.now() - this.#askedAt;
+    return this.#host.now() - this.#lastRequestAt;
   }
 
   opened(isAfterAnother: boolean): void {
-    this.#host.sometimes('stripe: database led by another server', isAfterAnother);
+    this.#host.sometimes('stripe: database leader changed', isAfterAnother);
     this.#transactions = new TransactionManager(this.#host, this.#store);
     if (this.#mechanisms.outbox === 'none') return;
     const isCurrent = (): boolean => this.#relay === relay;
@@ -116,7 +122,7 @@ export class DatabaseServer implements Program, ReplicatedRowStoreOwner {
 
   *#publish(events: readonly ChargeEvent[]): Task<boolean> {
     const message: Deliver = { kind: 'deliver', events };
-    const isTaken = yield* this.#host.call<boolean>(this.#broker, message, DELIVERY_TRY_MICROS);
+    const isTaken = yield* this.#host.call(this.#broker, message, DELIVERY_TRY_MICROS);
     this.#host.sometimes('stripe: broker did not answer the relay', isTaken === undefined);
     return isTaken === true;
   }

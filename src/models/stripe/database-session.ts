@@ -1,40 +1,44 @@
-import { LeaderSession } from '../parts/leader-session.ts';
+import { LeaderSession, type UnderLease } from 'capcheck/parts';
+import type { Host, Task } from 'capcheck/simulation';
 import { DATABASE_TIMEOUT_MICROS, DATABASE_TRY_MICROS } from './config.ts';
-import type { Transact, TransactReply } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Procedures, Transact } from './procedures.ts';
 
-/** Most time between an aborted transaction and the next attempt. */
+/** Maximum delay between an aborted transaction and the next attempt. */
 const PAUSE_MICROS = 4_000;
 
 /** An API server's access to the database. */
 export class DatabaseSession {
-  readonly #host: Host;
-  readonly #leader: LeaderSession;
+  readonly #host: Host<Transact>;
+  readonly #leader: LeaderSession<Transact>;
 
-  constructor(host: Host, servers: readonly string[]) {
+  constructor(host: Host<Transact>, servers: readonly string[]) {
     this.#host = host;
     this.#leader = new LeaderSession(host, servers);
   }
 
   /**
-   * Runs a stored procedure in a transaction, again while the database aborts it. Undefined if the outcome is unknown.
+   * Runs a stored procedure in a transaction, and retries while the database aborts it. Undefined if the outcome is
+   * unknown.
    */
-  *transact<R>(procedure: string, argument: unknown): Task<R | undefined> {
-    return (yield* this.commit(procedure, argument))?.result as R | undefined;
+  *transact<K extends keyof Procedures>(
+    procedure: K,
+    argument: Procedures[K]['argument'],
+  ): Task<Procedures[K]['result'] | undefined> {
+    return (yield* this.commit(procedure, argument))?.result;
   }
 
-  /** The same, with the lease under which the database has served it. */
-  *commit(
-    procedure: string,
-    argument: unknown,
+  /** Like `transact`, but also returns the lease under which the database served it. */
+  *commit<K extends keyof Procedures>(
+    procedure: K,
+    argument: Procedures[K]['argument'],
     isWanted?: () => boolean,
-  ): Task<Extract<TransactReply, { status: 'committed' }> | undefined> {
-    const message: Transact = { kind: 'transact', procedure, argument };
+  ): Task<{ readonly result: Procedures[K]['result']; readonly underLease: UnderLease } | undefined> {
+    const message: Transact<K> = { kind: 'transact', procedure, argument };
+    const leader: LeaderSession<Transact<K>> = this.#leader;
     const deadline = this.#host.now() + DATABASE_TIMEOUT_MICROS;
     while (this.#host.now() < deadline) {
-      const patience = deadline - this.#host.now();
-      const reply = yield* this.#leader.ask<TransactReply>(message, DATABASE_TRY_MICROS, patience, isWanted);
+      const timeout = deadline - this.#host.now();
+      const reply = yield* leader.ask(message, DATABASE_TRY_MICROS, timeout, isWanted);
       if (reply?.status !== 'aborted') return reply?.status === 'committed' ? reply : undefined;
       yield* this.#host.sleep(this.#host.randomBelow(PAUSE_MICROS));
     }

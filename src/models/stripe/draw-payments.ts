@@ -1,6 +1,5 @@
+import { mix, type Random } from 'capcheck/simulation';
 import type { AmountOrder, ChargeOrder, VoidOrder } from './messages.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { Random } from '../../workloads/random.ts';
 
 type Charge = Omit<ChargeOrder, 'type'>;
 type FollowUp = Omit<AmountOrder, 'type'> | Omit<VoidOrder, 'type'>;
@@ -8,27 +7,27 @@ type FollowUp = Omit<AmountOrder, 'type'> | Omit<VoidOrder, 'type'>;
 /** A payment in a plan: the operation and its value. */
 export type DrawnPayment = readonly [f: string, value: Charge | FollowUp];
 
-/** Prices are often equal, as in a shop, so that no component can tell orders apart by amount. */
+/** Prices are often equal, as in a shop, so that no component can distinguish orders by amount. */
 const PRICES = [999, 1_999, 4_999] as const;
 const MERCHANTS = ['m1', 'm2', 'm3', 'm4'] as const;
 
-/** Repeated requests are chosen from this number of latest ones. */
+/** Number of recent requests from which repetitions are chosen. */
 const RECENT = 4;
 
-/** Captures, voids and refunds skip this number of latest orders, most of which are still being charged. */
+/** Captures, voids and refunds skip this many of the latest orders, most of which are still being charged. */
 const PENDING = 3;
 
 /** Parts of an order that are captured or refunded, in percent. Most pairs are more than the whole. */
 const PARTS_PERCENT = [50, 60, 100] as const;
 
-/** Draws what merchants ask for: charges, what follows them, repeated requests, and mistakes. */
+/** Draws merchants' requests: charges, their follow-ups, repeated requests, and misused keys. */
 export class PaymentDrawing {
   readonly #drawn: DrawnPayment[] = [];
   readonly #charged: Charge[] = [];
   readonly #authorized: Charge[] = [];
   readonly #doubtful = new Set<string>();
 
-  /** Charges with good cards under keys that no other request used by mistake. */
+  /** Charges with good cards under keys that no other request used by accident. */
   get certain(): readonly Charge[] {
     return this.#charged.filter(({ key, card }) => !this.#doubtful.has(key) && card === 'good');
   }
@@ -41,7 +40,7 @@ export class PaymentDrawing {
     if (kind < 30 && recent.length > 0) {
       const [f, value] = random.pick(recent);
       this.#doubtful.add(value.key);
-      return [f, { ...value, ...drawMistake(random, value) }];
+      return [f, { ...value, ...drawBug(random, value) }];
     }
     const drawn = mix<DrawnPayment>(random, [
       [50, () => ['charge', drawCharge(random, id, this.#charged)]],
@@ -87,10 +86,10 @@ function drawPart(random: Random, { key, merchant, amount }: Charge): Omit<Amoun
 }
 
 /** Changes one field of a request that reuses the key of another. Only one, so that each comparison is tested. */
-function drawMistake(random: Random, value: Charge | FollowUp): Partial<Charge> {
+function drawBug(random: Random, value: Charge | FollowUp): Partial<Charge> {
   const merchant = value.merchant === MERCHANTS[0] ? MERCHANTS[1] : MERCHANTS[0];
-  const mistakes: Partial<Charge>[] = [{ merchant }];
-  if ('amount' in value) mistakes.push({ amount: PRICES.find((price) => price !== value.amount) ?? value.amount + 1 });
-  if ('card' in value) mistakes.push({ card: value.card === 'good' ? 'declined' : 'good' });
-  return random.pick(mistakes);
+  const bugs: Partial<Charge>[] = [{ merchant }];
+  if ('amount' in value) bugs.push({ amount: PRICES.find((price) => price !== value.amount) ?? value.amount + 1 });
+  if ('card' in value) bugs.push({ card: value.card === 'good' ? 'declined' : 'good' });
+  return random.pick(bugs);
 }

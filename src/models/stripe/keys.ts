@@ -1,5 +1,5 @@
-import { canonicalText } from '../../history/canonical.ts';
-import type { Task } from '../../simulation/task.ts';
+import { canonicalText } from 'capcheck/checkers';
+import type { Task } from 'capcheck/simulation';
 import { CLOCK_MARGIN_MICROS, KEY_LEASE_MICROS, TOKEN_MICROS } from './config.ts';
 import type { ChargeEvent, PaymentAnswer, PaymentOrder, Statement, VoidOrder } from './messages.ts';
 import { closePayment, expiredAuthorizations, openingEvent, openPayment, type Payment } from './payments.ts';
@@ -116,7 +116,7 @@ export function* recordReply(
 }
 
 /**
- * Gives up an authorization without an answer. That is recorded before the reversal is sent, so that no other attempt
+ * Abandons an authorization that timed out. That is recorded before the reversal is sent, so that no other attempt
  * approves what has been reversed. Returns null if another attempt has taken over the key, or the outcome is known.
  */
 export function* beginReversal(tx: Transaction, argument: AttemptArgument): Task<KeyRow | null> {
@@ -163,7 +163,7 @@ export function* forgetKey(tx: Transaction, argument: AttemptArgument): Task<boo
   return row !== undefined;
 }
 
-/** Payments whose outcome was unknown, by what the statement said. */
+/** Payments whose outcome was unknown, by whether they are in the card network's statement. */
 export interface Reconciliation {
   readonly found: number;
   readonly missing: number;
@@ -228,7 +228,7 @@ export function* sweepKeys(tx: Transaction, now: number, mechanisms: Mechanisms)
   };
 }
 
-/** Whether a key is past its retention. An unfinished one never is: the completer would begin its payment anew. */
+/** Whether a key is past its retention. An unfinished one never is: the completer would begin its payment again. */
 function isForgotten({ answer, createdAt }: KeyRow, now: number, retentionMicros: number): boolean {
   return answer !== null && now - createdAt >= retentionMicros;
 }

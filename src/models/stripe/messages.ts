@@ -1,6 +1,5 @@
-import type { Message } from '../../simulation/request.ts';
-import type { NotLeading, UnderLease } from '../parts/leader-session.ts';
-import type { TransactionResult } from './transactions.ts';
+import type { UnderLease } from 'capcheck/parts';
+import type { Message } from 'capcheck/simulation';
 
 /** Charges a card, or only authorizes a charge, which holds the money until it is captured or voided. */
 export interface ChargeOrder {
@@ -13,7 +12,7 @@ export interface ChargeOrder {
   readonly amount: number;
 }
 
-/** Takes all or a part of an authorized amount, or gives back all or a part of what was taken. */
+/** Captures all or part of an authorized amount, or refunds all or part of a captured one. */
 export interface AmountOrder {
   readonly type: 'capture' | 'refund';
   readonly key: string;
@@ -23,7 +22,7 @@ export interface AmountOrder {
   readonly amount: number;
 }
 
-/** Gives up an authorization. */
+/** Releases an authorization. */
 export interface VoidOrder {
   readonly type: 'void';
   readonly key: string;
@@ -43,7 +42,7 @@ export interface PaymentAnswer {
   readonly error: string | null;
 }
 
-/** `charge.succeeded` also tells that a charge was authorized. */
+/** `charge.succeeded` also means that a charge was authorized. */
 export type EventType =
   'charge.created' | 'charge.succeeded' | 'charge.failed' | 'charge.captured' | 'charge.voided' | 'charge.refunded';
 
@@ -57,8 +56,7 @@ export interface ChargeEvent {
 }
 
 /** Client → API server: a payment. */
-export interface PostPayment extends Message {
-  readonly kind: 'post-payment';
+export interface PostPayment extends Message<'post-payment', ApiReply> {
   /** Identifies the request over all its attempts. */
   readonly request: string;
   /** The idempotency key. */
@@ -67,8 +65,7 @@ export interface PostPayment extends Message {
 }
 
 /** Client → API server: reads or changes the database in one transaction. `key` is null for reads. */
-export interface PostTransaction extends Message {
-  readonly kind: 'post-transaction';
+export interface PostTransaction extends Message<'post-transaction', ApiReply> {
   /** Id of the request, by which it can be cancelled. */
   readonly request: string;
   readonly key: string | null;
@@ -89,21 +86,11 @@ export type ApiReply =
   | { readonly status: 'limited'; readonly retryMicros: number }
   | { readonly status: 'unavailable' };
 
-/** API server → database: runs a procedure in one transaction. */
-export interface Transact extends Message {
-  readonly kind: 'transact';
-  readonly procedure: string;
-  readonly argument: unknown;
-}
-
-export type TransactReply = (TransactionResult<unknown> & { readonly underLease: UnderLease }) | NotLeading;
-
 /**
  * API server → card network: moves the money. A known token gets the same answer again, until it expires. From then on,
  * the network does nothing under it.
  */
-export interface MoveMoney extends Message {
-  readonly kind: 'move-money';
+export interface MoveMoney extends Message<'move-money', MoveMoneyReply> {
   readonly token: string;
   readonly issuedAt: number;
   readonly order: PaymentOrder;
@@ -117,15 +104,13 @@ export interface MoveMoneyReply {
  * API server → card network: releases what an authorization holds, or refuses it if it is still on its way. Answered by
  * true once that is durable.
  */
-export interface Reverse extends Message {
-  readonly kind: 'reverse';
+export interface Reverse extends Message<'reverse', true> {
   readonly token: string;
   readonly order: PaymentOrder;
 }
 
-/** API server → card network: asks for the tokens under which money moved since a time. */
-export interface AskStatement extends Message {
-  readonly kind: 'statement';
+/** API server → card network: requests the tokens under which money moved since a time. */
+export interface GetStatement extends Message<'statement', Statement> {
   readonly since: number;
 }
 
@@ -137,16 +122,17 @@ export interface Statement {
 }
 
 /** Client → API server: cancels a hedged request. */
-export interface Cancel extends Message {
-  readonly kind: 'cancel';
+export interface Cancel extends Message<'cancel'> {
   readonly request: string;
 }
 
 /** Relay → broker → webhook sender → merchant; answered by true once the events are durable there. */
-export interface Deliver extends Message {
-  readonly kind: 'deliver';
+export interface Deliver extends Message<'deliver', true> {
   readonly events: readonly ChargeEvent[];
 }
 
-export type StripeMessage =
-  PostPayment | PostTransaction | Cancel | Transact | MoveMoney | Reverse | AskStatement | Deliver;
+export type ApiRequest = PostPayment | PostTransaction;
+
+export type NetworkMessage = MoveMoney | Reverse | GetStatement;
+
+export type StripeMessage = ApiRequest | Cancel | NetworkMessage | Deliver;

@@ -1,5 +1,4 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Host, Task } from 'capcheck/simulation';
 import {
   CLOCK_MARGIN_MICROS,
   COMMIT_MICROS,
@@ -8,25 +7,25 @@ import {
   REVERSAL_MICROS,
 } from './config.ts';
 import type { DatabaseSession } from './database-session.ts';
-import type { Claim, ClaimArgument, KeyRow, Reconciliation } from './keys.ts';
+import type { Claim, ClaimArgument, KeyRow } from './keys.ts';
 import type { Mechanisms } from './variants.ts';
 import type {
   ApiReply,
-  AskStatement,
-  Deliver,
+  GetStatement,
   MoveMoney,
   MoveMoneyReply,
   PaymentAnswer,
   PaymentOrder,
   Reverse,
   Statement,
+  StripeMessage,
 } from './messages.ts';
 
 /** External parties of a payment. */
 export interface Parties {
   readonly network: string;
   readonly broker: string;
-  /** Whether the card network takes reversals. If not, an authorization is repeated like any other payment. */
+  /** Whether the card network accepts reversals. If not, an authorization is retried like any other payment. */
   readonly takesReversals: boolean;
 }
 
@@ -37,13 +36,13 @@ export interface Parties {
  * recovery point.
  */
 export class PaymentFlow {
-  readonly #host: Host;
+  readonly #host: Host<StripeMessage>;
   readonly #database: DatabaseSession;
   readonly #parties: Parties;
   readonly #mechanisms: Mechanisms;
   #attempts = 0;
 
-  constructor(host: Host, database: DatabaseSession, parties: Parties, mechanisms: Mechanisms) {
+  constructor(host: Host<StripeMessage>, database: DatabaseSession, parties: Parties, mechanisms: Mechanisms) {
     this.#host = host;
     this.#database = database;
     this.#parties = parties;
@@ -66,7 +65,7 @@ export class PaymentFlow {
     if (claim === undefined) return { status: 'unavailable' };
     this.#host.sometimes('stripe: key answered from its row', claim.status === 'answered');
     this.#host.sometimes('stripe: key busy with another request', claim.status === 'busy' && !claim.isOwn);
-    this.#host.sometimes('stripe: key refused to other parameters', claim.status === 'mismatch');
+    this.#host.sometimes('stripe: key reused with different parameters', claim.status === 'mismatch');
     if (claim.status === 'answered') return replyOf(claim.answer);
     if (claim.status === 'busy') return { status: 'conflict', isOwn: claim.isOwn };
     if (claim.status !== 'claimed') return { status: 'mismatch' };
@@ -76,16 +75,16 @@ export class PaymentFlow {
   }
 
   /**
-   * Finds out what became of payments whose tokens have expired: the card network's statement has those that it
-   * executed. Returns whether any of them can go on now.
+   * Resolves payments whose tokens have expired: the card network's statement has those that it executed. Returns
+   * whether any of them can continue now.
    */
   *reconcile(payments: readonly KeyRow[]): Task<boolean> {
     const since = Math.min(...payments.map(({ issuedAt }) => issuedAt)) - CLOCK_MARGIN_MICROS;
-    const statement = yield* this.#readStatement(since);
-    if (statement === undefined) return false;
-    const result = yield* this.#database.transact<Reconciliation>('reconcile', statement);
+    const observation = yield* this.#readStatement(since);
+    if (observation === undefined) return false;
+    const result = yield* this.#database.transact('reconcile', observation);
     this.#host.sometimes('stripe: unknown payment found in the statement', (result?.found ?? 0) > 0);
-    this.#host.sometimes('stripe: unknown payment missing in the statement', (result?.missing ?? 0) > 0);
+    this.#host.sometimes('stripe: unknown payment missing from the statement', (result?.missing ?? 0) > 0);
     return result !== undefined && result.found + result.missing > 0;
   }
 
@@ -93,15 +92,15 @@ export class PaymentFlow {
     const { reconciliation } = this.#mechanisms;
     if (reconciliation === 'none') return undefined;
     if (reconciliation === 'assumed') return { since, until: this.#host.now(), tokens: [] };
-    const message: AskStatement = { kind: 'statement', since };
-    return yield* this.#host.call<Statement>(this.#parties.network, message, NETWORK_TRY_MICROS);
+    const message: GetStatement = { kind: 'statement', since };
+    return yield* this.#host.call(this.#parties.network, message, NETWORK_TRY_MICROS);
   }
 
   *#claim(argument: ClaimArgument): Task<Claim | undefined> {
-    if (this.#mechanisms.isClaimAtomic) return yield* this.#database.transact<Claim>('claim-key', argument);
-    const found = yield* this.#database.transact<Claim>('look-up-key', argument);
+    if (this.#mechanisms.isClaimAtomic) return yield* this.#database.transact('claim-key', argument);
+    const found = yield* this.#database.transact('look-up-key', argument);
     if (found !== undefined && found.status !== 'absent') return found;
-    return yield* this.#database.transact<Claim>('claim-key', { ...argument, isForced: true });
+    return yield* this.#database.transact('claim-key', { ...argument, isForced: true });
   }
 
   *#work(row: KeyRow): Task<ApiReply> {
@@ -111,7 +110,7 @@ export class PaymentFlow {
       const isReversible = row.order.type === 'authorize' && this.#parties.takesReversals;
       const answer = yield* this.#moveMoney(row, isReversible);
       if (answer === undefined && isReversible) {
-        const reversing = (yield* this.#database.transact<KeyRow | null>('begin-reversal', { key, attempt })) ?? null;
+        const reversing = (yield* this.#database.transact('begin-reversal', { key, attempt })) ?? null;
         return reversing === null ? { status: 'unavailable' } : yield* this.#work(reversing);
       }
       if (answer === undefined || answer.status === 'expired') {
@@ -119,11 +118,11 @@ export class PaymentFlow {
         return { status: 'unavailable' };
       }
       const isAccepted = answer.status === 'accepted';
-      const isRecorded = yield* this.#database.transact<boolean>('record-reply', { key, attempt, isAccepted });
+      const isRecorded = yield* this.#database.transact('record-reply', { key, attempt, isAccepted });
       if (isRecorded !== true) return { status: 'unavailable' };
     }
     if (row.point === 'reversing' && !(yield* this.#reverse(row))) return { status: 'unavailable' };
-    const finished = (yield* this.#database.transact<KeyRow | null>('finish-key', { key, attempt })) ?? null;
+    const finished = (yield* this.#database.transact('finish-key', { key, attempt })) ?? null;
     if (finished === null || finished.answer === null) return { status: 'unavailable' };
     this.#publish(finished);
     return replyOf(finished.answer);
@@ -133,17 +132,17 @@ export class PaymentFlow {
   *#reverse({ key, attempt, token, order }: KeyRow): Task<boolean> {
     if (this.#mechanisms.isReversalSent) {
       const message: Reverse = { kind: 'reverse', token, order };
-      if ((yield* this.#host.call<true>(this.#parties.network, message, NETWORK_TRY_MICROS)) !== true) return false;
+      if ((yield* this.#host.call(this.#parties.network, message, NETWORK_TRY_MICROS)) !== true) return false;
     }
-    return (yield* this.#database.transact<boolean>('record-reversal', { key, attempt })) === true;
+    return (yield* this.#database.transact('record-reversal', { key, attempt })) === true;
   }
 
   *#moveMoney({ attempt, order, issuedAt, ...row }: KeyRow, isReversible: boolean): Task<MoveMoneyReply | undefined> {
     const token = this.#mechanisms.hasRecoveryPoints ? row.token : `token of ${attempt}`;
     const message: MoveMoney = { kind: 'move-money', token, issuedAt, order };
-    if (isReversible) return yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, REVERSAL_MICROS);
+    if (isReversible) return yield* this.#host.call(this.#parties.network, message, REVERSAL_MICROS);
     for (const tryMicros of NETWORK_TRIES_MICROS) {
-      const reply = yield* this.#host.call<MoveMoneyReply>(this.#parties.network, message, tryMicros);
+      const reply = yield* this.#host.call(this.#parties.network, message, tryMicros);
       if (reply !== undefined) return reply;
       this.#host.reachable('stripe: outcome at the card network unknown');
       yield* this.#host.sleep(this.#host.randomBelow(COMMIT_MICROS >> 3));
@@ -154,7 +153,7 @@ export class PaymentFlow {
   /** In the variant without an outbox, publishes the last event of a payment directly, without retries. */
   #publish({ event }: KeyRow): void {
     if (this.#mechanisms.outbox !== 'none' || event === null) return;
-    this.#host.send(this.#parties.broker, { kind: 'deliver', events: [event] } as Deliver);
+    this.#host.send(this.#parties.broker, { kind: 'deliver', events: [event] });
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Task } from '../../simulation/task.ts';
+import type { Task } from 'capcheck/simulation';
 import { AUTHORIZATION_MICROS } from './config.ts';
 import { post } from './ledger.ts';
 import type { AmountOrder, ChargeEvent, EventType, PaymentOrder, VoidOrder } from './messages.ts';
@@ -15,7 +15,7 @@ interface ChargeRow {
   readonly events: number;
 }
 
-/** An authorization that is neither captured nor voided. Who begins either deletes the row. */
+/** An authorization that is neither captured nor voided. Beginning either deletes the row. */
 interface AuthorizationRow {
   readonly order: string;
   readonly merchant: string;
@@ -34,14 +34,14 @@ export interface Payment {
 const CHARGES = 'charges';
 const AUTHORIZATIONS = 'authorizations';
 
-/** Table of the refunds of a charge: their amounts, by id. It stands for an index on the charge. */
+/** Table of the refunds of a charge: their amounts, by id. It models an index on the charge. */
 function refundsOf({ order }: AmountOrder): string {
   return `refunds of ${order}`;
 }
 
 /**
- * Opens a payment. It takes what it is about, so that two payments in progress never capture one authorization, and
- * never refund the same money.
+ * Opens a payment. It reserves the authorization or amount, so that two payments in progress never capture one
+ * authorization, and never refund the same money.
  *
  * @returns why it must be declined, if so
  */
@@ -84,7 +84,7 @@ export function* expiredAuthorizations(tx: Transaction, now: number): Task<reado
   return expired.map(({ order, merchant }) => ({ type: 'void', key: `expiry of ${order}`, order, merchant }));
 }
 
-/** Completes a payment after the answer of the card network. Returns the event that tells of it. */
+/** Completes a payment after the answer of the card network. Returns its event. */
 export function* closePayment(
   tx: Transaction,
   payment: Payment,
@@ -114,7 +114,7 @@ function* closeFollowUp(
   mechanisms: Mechanisms,
 ): Task<ChargeEvent> {
   const row = yield* tx.lock<ChargeRow>(CHARGES, order.order);
-  if (row === undefined) throw new Error(`${id} is about ${order.order}, which was never charged`);
+  if (row === undefined) throw new Error(`${id} refers to ${order.order}, which was never charged`);
   const events = row.events + 1;
   const isCaptured = order.type === 'capture' && mechanisms.isRefundLimitedToCapture;
   yield* tx.put(CHARGES, order.order, { ...row, events, ...(isCaptured ? { captured: order.amount } : {}) });

@@ -1,21 +1,26 @@
+import type { NotLeading, UnderLease } from 'capcheck/parts';
+import type { Message, Task } from 'capcheck/simulation';
 import {
   type AttemptArgument,
   beginReversal,
+  type Claim,
   type ClaimArgument,
   claimKey,
   finishKey,
   forgetKey,
+  type KeyRow,
   lookUpKey,
   reconcileKeys,
+  type Reconciliation,
   recordReply,
   recordReversal,
+  type Sweep,
   sweepKeys,
 } from './keys.ts';
 import { readBalances, readJournal } from './ledger.ts';
 import type { Statement } from './messages.ts';
-import type { IsolationLevel, Transaction } from './transactions.ts';
+import type { IsolationLevel, Transaction, TransactionResult } from './transactions.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A request that needs a single transaction. */
 interface Request {
@@ -37,14 +42,14 @@ const LISTS = 'lists';
 /**
  * The level that a procedure needs:
  *
- * - To claim a key: `serializable`. A refund is compared with the sum of the others, which are other rows, so neither row
- *   locks nor `repeatable read` would show two refunds to each other.
- * - To complete a payment: `read committed`, with locks. All payments change the same balances, and at a higher level each
- *   would abort those beside it.
+ * - To claim a key: `serializable`. A refund is compared with the sum of the others, which are other rows, so neither
+ *   row locks nor `repeatable read` would make two refunds conflict.
+ * - To complete a payment: `read committed`, with locks. All payments change the same balances, and at a higher level
+ *   each would abort concurrent ones.
  * - To delete old keys, and to compare others with the network's statement: `repeatable read`, so that a key that was
  *   claimed again in the meantime stays.
  */
-export function levelOf(procedure: string, { claimLevel, bookingLevel }: Mechanisms): IsolationLevel {
+export function levelOf(procedure: keyof Procedures, { claimLevel, bookingLevel }: Mechanisms): IsolationLevel {
   switch (procedure) {
     case 'claim-key':
       return claimLevel;
@@ -58,40 +63,60 @@ export function levelOf(procedure: string, { claimLevel, bookingLevel }: Mechani
   }
 }
 
-/** Runs a stored procedure in a transaction. */
-export function runProcedure(
+/** The stored procedures, with their arguments and results. */
+export interface Procedures {
+  'claim-key': { argument: ClaimArgument; result: Claim };
+  'look-up-key': { argument: ClaimArgument; result: Claim };
+  'record-reply': { argument: AttemptArgument & { readonly isAccepted: boolean }; result: boolean };
+  'finish-key': { argument: AttemptArgument; result: KeyRow | null };
+  'forget-key': { argument: AttemptArgument; result: boolean };
+  'begin-reversal': { argument: AttemptArgument; result: KeyRow | null };
+  'record-reversal': { argument: AttemptArgument; result: boolean };
+  reconcile: { argument: Statement; result: Reconciliation };
+  'sweep-keys': { argument: null; result: Sweep };
+  perform: { argument: OnceArgument; result: unknown };
+  read: { argument: Request; result: unknown };
+}
+
+type Procedure<K extends keyof Procedures> = (
   tx: Transaction,
-  procedure: string,
-  argument: unknown,
+  argument: Procedures[K]['argument'],
   now: number,
   mechanisms: Mechanisms,
-): Task<unknown> {
-  switch (procedure) {
-    case 'claim-key':
-      return claimKey(tx, argument as ClaimArgument, now, mechanisms);
-    case 'look-up-key':
-      return lookUpKey(tx, argument as ClaimArgument, now, mechanisms);
-    case 'record-reply':
-      return recordReply(tx, argument as AttemptArgument & { readonly isAccepted: boolean });
-    case 'finish-key':
-      return finishKey(tx, argument as AttemptArgument, mechanisms);
-    case 'forget-key':
-      return forgetKey(tx, argument as AttemptArgument);
-    case 'begin-reversal':
-      return beginReversal(tx, argument as AttemptArgument);
-    case 'record-reversal':
-      return recordReversal(tx, argument as AttemptArgument);
-    case 'reconcile':
-      return reconcileKeys(tx, argument as Statement, now);
-    case 'sweep-keys':
-      return sweepKeys(tx, now, mechanisms);
-    case 'perform':
-      return performOnce(tx, argument as OnceArgument);
-    case 'read':
-      return perform(tx, argument as Request);
-    default:
-      throw new RangeError(`there is no procedure "${procedure}"`);
-  }
+) => Task<Procedures[K]['result']>;
+
+const PROCEDURES: { readonly [K in keyof Procedures]: Procedure<K> } = {
+  'claim-key': claimKey,
+  'look-up-key': lookUpKey,
+  'record-reply': recordReply,
+  'finish-key': (tx, argument, _now, mechanisms) => finishKey(tx, argument, mechanisms),
+  'forget-key': forgetKey,
+  'begin-reversal': beginReversal,
+  'record-reversal': recordReversal,
+  reconcile: reconcileKeys,
+  'sweep-keys': (tx, _argument, now, mechanisms) => sweepKeys(tx, now, mechanisms),
+  perform: performOnce,
+  read: perform,
+};
+
+/** API server → database: runs a procedure in one transaction. */
+export interface Transact<K extends keyof Procedures = keyof Procedures> extends Message<'transact', TransactReply<K>> {
+  readonly procedure: K;
+  readonly argument: Procedures[K]['argument'];
+}
+
+export type TransactReply<K extends keyof Procedures = keyof Procedures> =
+  (TransactionResult<Procedures[K]['result']> & { readonly underLease: UnderLease }) | NotLeading;
+
+/** Runs a stored procedure in a transaction. */
+export function runProcedure<K extends keyof Procedures>(
+  tx: Transaction,
+  procedure: K,
+  argument: Procedures[K]['argument'],
+  now: number,
+  mechanisms: Mechanisms,
+): Task<Procedures[K]['result']> {
+  return PROCEDURES[procedure](tx, argument, now, mechanisms);
 }
 
 /**
@@ -127,7 +152,7 @@ function* perform(tx: Transaction, { f, value }: Request): Task<unknown> {
     case 'journal':
       return { entries: yield* readJournal(tx) };
     default:
-      throw new RangeError(`the database can't perform "${f}"`);
+      throw new RangeError(`unknown database operation "${f}"`);
   }
 }
 

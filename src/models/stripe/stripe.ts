@@ -1,31 +1,41 @@
+import { PARTITION_2016 } from 'capcheck/parts';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  type Host,
+  type Message,
+  type PlannedServer,
+  positiveSettings,
+  type Program,
+  type Settings,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/simulation';
 import { type AdmissionLimits, ApiServer } from './api-server.ts';
 import { CardNetwork } from './card-network.ts';
 import { CLAIM } from './claim.ts';
 import { MerchantClient, Sdk } from './client.ts';
 import { IMPATIENT_TIMEOUTS_MICROS, SDK_TIMEOUT_MICROS } from './config.ts';
 import { DatabaseServer } from './database-server.ts';
-import { type Mechanisms, mechanismsOf, STRIPE_VARIANTS } from './variants.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 import { EventForwarder, MerchantEndpoint } from './webhooks.ts';
 import { BROKER, CARD_NETWORK, drawStripeOperations, drawTopology, MERCHANT, PHASES, WEBHOOKS } from './workload.ts';
-import { positiveSettings, type Settings, type System, type SystemPlan } from '../system.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import type { PlannedServer } from '../../simulation/topology.ts';
-import { addClients } from '../../workloads/client-program.ts';
 
 /** Default for plans without the setting: no short client timeouts. */
-const PATIENT: Settings = { impatientTimeoutMicros: SDK_TIMEOUT_MICROS };
+const DEFAULT_SETTINGS: Settings = { impatientTimeoutMicros: SDK_TIMEOUT_MICROS };
 
 /** Clock faults affect only servers that hold or grant leases. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
 
 /** Stripe's charges: idempotency keys over a replicated ledger, and a card network that moves the money. */
-export const STRIPE: System = {
+export const STRIPE: DefinedSystem<Mechanisms> = defineSystem({
   name: 'stripe',
   title: 'payments that are charged once, however often a client retries',
   claim: CLAIM,
-  variants: STRIPE_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
+  incidents: [PARTITION_2016],
   phases: PHASES,
   faultTargets(kind, { servers }) {
     if (kind === 'slow-dependency') return [CARD_NETWORK, BROKER, WEBHOOKS];
@@ -42,17 +52,16 @@ export const STRIPE: System = {
   }),
   drawOperations: (random, topology, _settings, count) => drawStripeOperations(random, topology, count),
   build: buildStripe,
-};
+});
 
-function buildStripe(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildStripe(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const limits = positiveSettings(['requestsPerSecond', 'burst', 'concurrentRequests'], settings);
-  const { impatientTimeoutMicros } = positiveSettings(['impatientTimeoutMicros'], { ...PATIENT, ...settings });
+  const { impatientTimeoutMicros } = positiveSettings(['impatientTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
   const databases = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const api = topology.servers.map(({ name }) => name).filter((name) => name.startsWith('api-'));
   for (const server of topology.servers) {
-    const factory = (host: Host): Program =>
+    const factory = (host: Host<Message>): Program =>
       programOf(host, server, databases, limits, mechanisms, settings['reversals'] === true);
     simulation.addNode(server.name, server, 'server', factory);
   }
@@ -63,7 +72,7 @@ function buildStripe(simulation: Simulation, plan: SystemPlan): void {
 }
 
 function programOf(
-  host: Host,
+  host: Host<Message>,
   { name, votes }: PlannedServer,
   databases: readonly string[],
   limits: AdmissionLimits,

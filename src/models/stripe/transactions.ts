@@ -1,19 +1,20 @@
-import type { ReplicatedRowStore, RowStore } from '../parts/row-store.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { ReplicatedRowStore, RowStore } from 'capcheck/parts';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 
 /**
  * Isolation levels as PostgreSQL implements them: `read committed` reads the latest commit at each statement;
  * `repeatable read` reads one snapshot, and aborts if a row to be written was changed after it; `serializable` also
- * aborts if the transactions that ran side by side may have no serial order.
+ * aborts if concurrent transactions may have no serial order.
  */
 export type IsolationLevel = 'read committed' | 'repeatable read' | 'serializable';
 
-/** The store below: its rows are replaced when the server begins to lead anew. */
+/** The underlying store. Its rows are replaced when the server becomes leader again. */
 type Store = Pick<ReplicatedRowStore, 'rows' | 'change'>;
 
-/** Thrown where a transaction can't go on at its level, or would wait for itself. It had no effect; try again. */
+/**
+ * Thrown when a transaction can't continue at its isolation level, or would deadlock. It had no effect and can be
+ * retried.
+ */
 class AbortedError extends Error {
   override readonly name = 'AbortedError';
 }
@@ -22,7 +23,7 @@ class AbortedError extends Error {
 export type TransactionResult<R> =
   { readonly status: 'committed'; readonly result: R } | { readonly status: 'aborted' | 'unknown' };
 
-/** One statement in this number reads a page that is not in memory. Other transactions run in the meantime. */
+/** One in this many statements reads a page that is not in memory. Other transactions run in the meantime. */
 const PAGE_MISS_ONE_IN = 4;
 const PAGE_MICROS = 2_000;
 
@@ -45,11 +46,11 @@ interface Footprint {
   readonly commit: number;
   readonly reads: ReadonlySet<string>;
   readonly writes: ReadonlySet<string>;
-  /** Whether it had read something that a transaction committed before it has replaced. */
+  /** Whether it read a row that a previously committed transaction has replaced. */
   readonly hasMissedWrite: boolean;
 }
 
-/** The transactions of a database server while it leads. They run side by side, with snapshots and row locks. */
+/** The transactions of a database server while it leads. They run concurrently, with snapshots and row locks. */
 export class TransactionManager {
   readonly host: Host;
   /** The holder of each row lock. */
@@ -204,7 +205,7 @@ export class Transaction {
     return this.#manager.tableAt(table, this.snapshot, this.changes.values()) as readonly R[];
   }
 
-  /** `SELECT … FOR UPDATE`: nobody else can write the row until this transaction ends. */
+  /** `SELECT … FOR UPDATE`: no other transaction can write the row until this transaction ends. */
   *lock<R>(table: string, id: string): Task<R | undefined> {
     yield* this.#execute();
     yield* this.#acquire(itemOf(table, id));
@@ -220,7 +221,7 @@ export class Transaction {
     this.changes.set(item, { table, id, row });
   }
 
-  /** A statement takes time if it reads a page from disk. At `read committed`, each has a snapshot of its own. */
+  /** A statement takes time if it reads a page from disk. At `read committed`, each has its own snapshot. */
   *#execute(): Task<void> {
     const { host } = this.#manager;
     if (host.randomBelow(PAGE_MISS_ONE_IN) === 0) yield* host.sleep(host.randomBelow(PAGE_MICROS));

@@ -1,8 +1,8 @@
+import type { VariantDefinition } from 'capcheck/simulation';
 import { RETENTION_MICROS } from './config.ts';
 import type { IsolationLevel } from './transactions.ts';
-import type { Variant } from '../system.ts';
 
-/** The mechanisms that make a payment happen exactly once. Each variant replaces one by a wrong version. */
+/** The mechanisms that make a payment happen exactly once. Each variant breaks one. */
 export interface Mechanisms {
   /** Whether a commit waits for the standby's disk. */
   readonly isStandbySynchronous: boolean;
@@ -26,16 +26,16 @@ export interface Mechanisms {
   readonly isRefundLimitedToCapture: boolean;
   /** The level at which keys are claimed, and with them the money of a charge for a refund. */
   readonly claimLevel: IsolationLevel;
-  /** The level of merchants' own transactions. */
+  /** The level of merchants' transactions. */
   readonly bookingLevel: IsolationLevel;
   /** Whether a balance is locked before it is read and written. */
   readonly areBalancesLocked: boolean;
   /**
-   * How payments are continued whose tokens expired with an unknown outcome: as the card network's statement says; not
-   * at all; or as if it had executed none of them.
+   * How payments whose tokens expired with an unknown outcome are resolved: by the card network's statement, not at
+   * all, or as if none of them had been executed.
    */
   readonly reconciliation: 'by statement' | 'none' | 'assumed';
-  /** Whether the card network is told that an authorization was given up. */
+  /** Whether a reversal is sent to the card network when an authorization is abandoned. */
   readonly isReversalSent: boolean;
   /**
    * The delivery of events to the broker: through an outbox table that is written in the charge's transaction and
@@ -48,7 +48,7 @@ export interface Mechanisms {
   readonly areWritesHedged: boolean;
 }
 
-const CORRECT: Mechanisms = {
+export const CORRECT: Mechanisms = {
   isStandbySynchronous: true,
   isClaimAtomic: true,
   isKeyKeptOnError: true,
@@ -69,32 +69,27 @@ const CORRECT: Mechanisms = {
   areWritesHedged: false,
 };
 
-interface StripeVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
 const HOUR_MICROS = 3_600_000_000;
-const VARIANTS: readonly StripeVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'check-then-set-key',
-    mistake: 'An idempotency key is looked up in one transaction and claimed in another.',
-    anomaly: 'double charge: two requests at one moment both find the key unused',
+    bug: 'An idempotency key is looked up in one transaction and claimed in another.',
+    anomaly: 'double charge: two concurrent requests both find the key unused',
     guarantee: 'exactly-once-charge',
     preset: 'none',
     mechanisms: { isClaimAtomic: false },
   },
   {
     name: 'key-deleted-on-error',
-    mistake: 'When the card network does not answer, the key is deleted so that the client can try again.',
-    anomaly: 'double charge: the unanswered capture had been made',
+    bug: 'When the card network times out, the key is deleted so that the client can retry.',
+    anomaly: 'double charge: the capture that timed out had succeeded',
     guarantee: 'exactly-once-charge',
     preset: 'retry-storm',
     mechanisms: { isKeyKeptOnError: false },
   },
   {
     name: 'no-recovery-points',
-    mistake:
-      'Each attempt asks the card network with a new token, instead of one that was saved before the first attempt.',
+    bug: 'Each attempt calls the card network with a new token, instead of one saved before the first attempt.',
     anomaly: 'double charge: an attempt after a crash or a timeout captures again',
     guarantee: 'exactly-once-charge',
     preset: 'flapping',
@@ -102,7 +97,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'short-retention',
-    mistake: 'Keys are forgotten after six hours, but clients try again for up to 23.',
+    bug: 'Idempotency keys are deleted after 6 hours, but clients retry for up to 23 hours.',
     anomaly: 'double charge: a late retry finds its key unused',
     guarantee: 'exactly-once-charge',
     preset: 'none',
@@ -110,7 +105,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'hedged-writes',
-    mistake: 'When a charge is slow, the client library sends it again under another idempotency key.',
+    bug: 'When a charge is slow, the client library resends it with a different idempotency key.',
     anomaly: 'double charge: a slow request and its hedge both succeed',
     guarantee: 'exactly-once-charge',
     preset: 'none',
@@ -118,47 +113,47 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'no-fingerprint',
-    mistake: 'A request under a known idempotency key gets the stored answer, even if it asks for something else.',
-    anomaly: 'mismatch accepted: a client is told that a charge succeeded which it never asked for',
+    bug: 'A request with a known idempotency key gets the stored response, even if its parameters differ.',
+    anomaly: 'mismatch accepted: a client sees success for a charge that it never requested',
     guarantee: 'idempotent-replies',
     preset: 'none',
     mechanisms: { isFingerprintChecked: false },
   },
   {
     name: 'pending-refunds-not-counted',
-    mistake: 'A refund is compared with those that have succeeded, and not with those in progress.',
-    anomaly: 'over-refund: two refunds at one moment both find the whole charge left',
+    bug: 'A refund is checked against completed refunds, but not against those in progress.',
+    anomaly: 'over-refund: two concurrent refunds both find the full amount refundable',
     guarantee: 'no-over-refund',
     preset: 'none',
     mechanisms: { arePendingRefundsCounted: false },
   },
   {
     name: 'refund-of-authorized',
-    mistake: 'A refund is compared with the authorized amount, of which only a part may have been captured.',
-    anomaly: 'over-refund: the customer gets back what was never taken',
+    bug: 'A refund is checked against the authorized amount, although only part of it may have been captured.',
+    anomaly: 'over-refund: the customer gets back money that was never captured',
     guarantee: 'no-over-refund',
     preset: 'none',
     mechanisms: { isRefundLimitedToCapture: false },
   },
   {
     name: 'authorization-taken-late',
-    mistake: 'An authorization counts as used only when its capture or void has succeeded.',
-    anomaly: 'over-capture: two captures at one moment both find the authorization open',
+    bug: 'An authorization counts as used only when its capture or void has succeeded.',
+    anomaly: 'over-capture: two concurrent captures both find the authorization open',
     guarantee: 'no-over-capture',
     preset: 'none',
     mechanisms: { isAuthorizationTakenFirst: false },
   },
   {
     name: 'refund-write-skew',
-    mistake: 'Payments begin at the level repeatable read.',
-    anomaly: 'over-refund: two refunds each read a sum without the other, and write rows of their own',
+    bug: 'Payment transactions run at the repeatable read isolation level.',
+    anomaly: 'over-refund: two refunds each read a sum that omits the other, and write separate rows',
     guarantee: 'no-over-refund',
     preset: 'none',
     mechanisms: { claimLevel: 'repeatable read' },
   },
   {
     name: 'booking-write-skew',
-    mistake: 'Merchants’ transactions run at the level repeatable read.',
+    bug: "Merchants' transactions run at the repeatable read isolation level.",
     anomaly: 'write skew: two transactions each read what the other one changes',
     guarantee: 'strict-serializability',
     preset: 'none',
@@ -166,7 +161,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'balance-lost-update',
-    mistake: 'A balance is read without a lock, at the level read committed, and then written.',
+    bug: 'A balance is read without a lock, at the read committed isolation level, and then written.',
     anomaly: 'lost update: the balances lack a payment that the ledger has',
     guarantee: 'ledger-agreement',
     preset: 'none',
@@ -174,7 +169,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'no-reconciliation',
-    mistake: 'Nobody compares payments with the statement of the card network.',
+    bug: "Payments are never reconciled with the card network's statement.",
     anomaly: 'missing entry: money moved, and the outcome stays unknown',
     guarantee: 'ledger-agreement',
     preset: 'everything',
@@ -182,7 +177,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'token-renewed-unseen',
-    mistake: 'A payment whose token has expired is tried again under a new one, without a look at the statement.',
+    bug: "A payment whose token has expired is retried with a new token, without checking the card network's statement.",
     anomaly: 'double charge: the card network had executed it',
     guarantee: 'exactly-once-charge',
     preset: 'everything',
@@ -190,7 +185,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'no-reversal',
-    mistake: 'An authorization that timed out counts as declined, and the card network is not told.',
+    bug: 'An authorization that timed out is treated as declined, and no reversal is sent to the card network.',
     anomaly: 'refused but held: the card was declined, and its money stays held',
     guarantee: 'no-over-capture',
     preset: 'retry-storm',
@@ -198,7 +193,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'dual-write',
-    mistake: 'Events are sent to the broker after the commit, without an outbox.',
+    bug: 'Events are sent to the broker after the commit, without an outbox.',
     anomaly: 'lost event',
     guarantee: 'event-delivery',
     preset: 'flapping',
@@ -206,7 +201,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'outbox-emptied-early',
-    mistake: 'The relay deletes events from the outbox before the broker has acknowledged them.',
+    bug: 'The relay deletes events from the outbox before the broker has acknowledged them.',
     anomaly: 'lost event',
     guarantee: 'event-delivery',
     preset: 'flapping',
@@ -214,7 +209,7 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'consumer-without-dedupe',
-    mistake: 'The merchant’s endpoint applies every event that it receives.',
+    bug: 'The merchant’s endpoint applies every event that it receives.',
     anomaly: 'duplicate event',
     guarantee: 'event-delivery',
     preset: 'everything',
@@ -222,25 +217,18 @@ const VARIANTS: readonly StripeVariant[] = [
   },
   {
     name: 'asynchronous-standby',
-    mistake: 'A commit is acknowledged before the standby has it.',
-    anomaly: 'lost charge: a fail-over forgets what was acknowledged',
+    bug: 'A commit is acknowledged before the standby has it.',
+    anomaly: 'lost charge: a failover loses an acknowledged charge',
     guarantee: 'ledger-agreement',
     preset: 'flapping',
     mechanisms: { isStandbySynchronous: false },
   },
   {
     name: 'key-without-lease',
-    mistake: 'An idempotency key stays locked by its first attempt for ever, even if that attempt has crashed.',
-    anomaly: 'stuck: after a failed attempt every retry meets a conflict',
+    bug: 'An idempotency key stays locked by its first attempt forever, even if that attempt has crashed.',
+    anomaly: 'stuck: after a failed attempt, every retry gets a conflict',
     guarantee: 'liveness',
     preset: 'flapping',
     mechanisms: { hasKeyLease: false },
   },
 ];
-
-export const STRIPE_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

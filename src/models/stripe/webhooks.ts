@@ -1,26 +1,22 @@
-import { AuditLog } from '../parts/audit-log.ts';
-import { backOffMicros } from '../parts/back-off.ts';
-import { DurableQueue } from '../parts/durable-queue.ts';
+import { AuditLog, backOffMicros } from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { DurableQueue } from './durable-queue.ts';
 import { DELIVERY_TRY_MICROS } from './config.ts';
-import type { ChargeEvent, Deliver } from './messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { ChargeEvent, Deliver, StripeMessage } from './messages.ts';
 
 const FIRST_BACK_OFF_MICROS = 20_000;
-const MOST_BACK_OFF_MICROS = 500_000;
+const MAX_BACK_OFF_MICROS = 500_000;
 
 /** Stores events and forwards them in order until they are acknowledged. Used as the broker, and as the sender of webhooks. */
 export class EventForwarder implements Program {
-  readonly #host: Host;
+  readonly #host: Host<StripeMessage>;
   readonly #to: string;
   readonly #queue: DurableQueue<ChargeEvent>;
   readonly #seen: Set<string>;
   readonly #isDeduplicating: boolean;
   #misses = 0;
 
-  constructor(host: Host, to: string, isDeduplicating: boolean) {
+  constructor(host: Host<StripeMessage>, to: string, isDeduplicating: boolean) {
     this.#host = host;
     this.#to = to;
     this.#isDeduplicating = isDeduplicating;
@@ -32,8 +28,8 @@ export class EventForwarder implements Program {
     this.#host.spawn('pass events on', this.#queue.run());
   }
 
-  receive(request: Request): void {
-    const { events } = request.message as Deliver;
+  receive(request: Request<Deliver>): void {
+    const { events } = request.message;
     this.#host.spawn('take events', this.#take(events)).onResolved(() => request.reply(true));
   }
 
@@ -45,7 +41,7 @@ export class EventForwarder implements Program {
     const fresh: ChargeEvent[] = [];
     for (const event of events) {
       const isKnown = this.#seen.has(event.event);
-      this.#host.sometimes('stripe: event delivered again', isKnown);
+      this.#host.sometimes('stripe: event redelivered', isKnown);
       this.#seen.add(event.event);
       if (!isKnown || !this.#isDeduplicating) fresh.push(event);
     }
@@ -54,22 +50,22 @@ export class EventForwarder implements Program {
 
   *#passOn(events: readonly ChargeEvent[]): Task<boolean> {
     const message: Deliver = { kind: 'deliver', events };
-    const isTaken = yield* this.#host.call<boolean>(this.#to, message, DELIVERY_TRY_MICROS);
+    const isTaken = yield* this.#host.call(this.#to, message, DELIVERY_TRY_MICROS);
     this.#misses = isTaken === true ? 0 : this.#misses + 1;
     if (isTaken !== true)
-      yield* this.#host.sleep(backOffMicros(this.#host, this.#misses, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+      yield* this.#host.sleep(backOffMicros(this.#host, this.#misses, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     return isTaken === true;
   }
 }
 
 /** The merchants' webhook endpoint: applies each event once, and records that. */
 export class MerchantEndpoint implements Program {
-  readonly #host: Host;
+  readonly #host: Host<StripeMessage>;
   readonly #applied: AuditLog<ChargeEvent>;
   readonly #seen: Set<string>;
   readonly #isDeduplicating: boolean;
 
-  constructor(host: Host, isDeduplicating: boolean) {
+  constructor(host: Host<StripeMessage>, isDeduplicating: boolean) {
     this.#host = host;
     this.#isDeduplicating = isDeduplicating;
     this.#applied = new AuditLog(host, 'event-applied');
@@ -80,8 +76,8 @@ export class MerchantEndpoint implements Program {
     this.#applied.start();
   }
 
-  receive(request: Request): void {
-    const { events } = request.message as Deliver;
+  receive(request: Request<Deliver>): void {
+    const { events } = request.message;
     this.#host.spawn('apply events', this.#apply(events)).onResolved(() => request.reply(true));
   }
 

@@ -1,12 +1,18 @@
+import {
+  buildTopology,
+  type DrawnOperation,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  stagger,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { AUTHORIZATION_MICROS, RETRY_WINDOW_MICROS } from './config.ts';
 import { PaymentDrawing } from './draw-payments.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
-import { stagger } from '../../workloads/stagger.ts';
 
 const ZONES = ['zone-a', 'zone-b', 'zone-c'] as const;
 const HERE = 'region-1';
@@ -31,22 +37,11 @@ export function makeTopology(isNetworkFar: boolean): Topology {
   const away = (name: string): PlannedServer => {
     return { name, votes: false, rack: name, zone: name, region: isNetworkFar ? name : HERE };
   };
-  const clients = Array.from({ length: CLIENTS }, (_, nth): PlannedClient => {
-    const number = nth % ZONES.length;
-    const zone = ZONES[number] ?? ZONES[0];
-    return { name: `c${nth + 1}`, home: `api-${number + 1}`, rack: `${zone}-rack`, zone, region: HERE };
-  });
-  return {
-    servers: [
-      ...ZONES.map((zone, nth) => inZone(`db-${nth + 1}`, zone, true)),
-      ...ZONES.map((zone, nth) => inZone(`api-${nth + 1}`, zone, false)),
-      inZone(BROKER, ZONES[1], false),
-      inZone(WEBHOOKS, ZONES[2], false),
-      away(CARD_NETWORK),
-      away(MERCHANT),
-    ],
-    clients,
-  };
+  const api = ZONES.map((zone, i) => inZone(`api-${i + 1}`, zone, false));
+  const databases = ZONES.map((zone, i) => inZone(`db-${i + 1}`, zone, true));
+  const events = [inZone(BROKER, ZONES[1], false), inZone(WEBHOOKS, ZONES[2], false)];
+  const servers = [...databases, ...api, ...events, away(CARD_NETWORK), away(MERCHANT)];
+  return buildTopology(servers, { homes: api, clients: CLIENTS });
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -67,7 +62,7 @@ export const PHASES: Phases = {
 
 const SETTINGS = ['payout-schedule', 'descriptor', 'currency'] as const;
 const LISTS = ['cash', 'payouts', 'reserves', 'disputes'] as const;
-const STEPS_AT_MOST = 3;
+const MAX_STEPS = 3;
 
 /**
  * Number of operations after which a new list replaces the old one. Lists are read as a whole, so they must stay short.
@@ -76,7 +71,7 @@ const LIST_LIFE = 400;
 
 /** The journal is read as a whole, so it is read rarely while it grows. */
 const JOURNAL_EVERY = 40;
-const JOURNALS_AT_MOST = 25;
+const MAX_JOURNALS = 25;
 const LATE_RETRIES = 9;
 
 /** Share of runs whose payments end long before the faults do. Otherwise the next payment wakes whatever is stuck. */
@@ -107,7 +102,7 @@ function drawChaos(
 }
 
 function drawOperation(random: Random, id: number, payments: PaymentDrawing, mayPay: boolean): DrawnOperation {
-  if (id % JOURNAL_EVERY === JOURNAL_EVERY - 1 && id < JOURNAL_EVERY * JOURNALS_AT_MOST) return ['journal', null];
+  if (id % JOURNAL_EVERY === JOURNAL_EVERY - 1 && id < JOURNAL_EVERY * MAX_JOURNALS) return ['journal', null];
   return mix<DrawnOperation>(random, [
     [mayPay ? 52 : 0, () => payments.draw(random, id)],
     [10, () => ['write', [random.pick(SETTINGS), id]]],
@@ -120,9 +115,9 @@ function drawOperation(random: Random, id: number, payments: PaymentDrawing, may
 /** Reads and appends; each appended booking is unique in the run. */
 function drawSteps(random: Random, id: number): readonly (readonly [string, string, number | null])[] {
   const life = Math.floor(id / LIST_LIFE);
-  return Array.from({ length: random.between(1, STEPS_AT_MOST) }, (_, nth) => {
+  return Array.from({ length: random.between(1, MAX_STEPS) }, (_, i) => {
     const list = `${random.pick(LISTS)}-${life}`;
-    return random.percent(45) ? ['r', list, null] : ['append', list, id * STEPS_AT_MOST + nth];
+    return random.percent(45) ? ['r', list, null] : ['append', list, id * MAX_STEPS + i];
   });
 }
 
@@ -157,7 +152,7 @@ function drawFinal(
   for (const client of [4, 5]) plan(client, 10_000, ['journal', null]);
   const each = Math.ceil(LATE_RETRIES / 3);
   const late = random.shuffle(certain).slice(0, LATE_RETRIES);
-  late.forEach((order, nth) => plan(nth % 3, random.below(Math.floor(RETRY_WINDOW_MICROS / each)), ['charge', order]));
+  late.forEach((order, i) => plan(i % 3, random.below(Math.floor(RETRY_WINDOW_MICROS / each)), ['charge', order]));
   const booked = { ...last, key: `order-${count + 1}` };
   const capture = { key: 'capture-late', order: booked.key, merchant: booked.merchant, amount: 1_000 };
   plan(6, 0, ['authorize', booked]);

@@ -1,37 +1,29 @@
-import { Acceptor } from '../parts/replicated-log/acceptor.ts';
 import {
   type AcceptedEntry,
+  Acceptor,
   type AcceptReply,
   type Ballot,
   ballotAbove,
   type LogMechanisms,
   type PrepareReply,
-} from '../parts/replicated-log/messages.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Message, Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
+} from 'capcheck/parts';
+import type { Client, Completion, Host, Message, PlannedOperation, Program, Request, Task } from 'capcheck/simulation';
 
 /** Phase 1 of one decree. */
-interface Prepare extends Message {
-  readonly kind: 'prepare';
+interface Prepare extends Message<'prepare', PrepareReply> {
   readonly decree: string;
   readonly ballot: Ballot;
 }
 
 /** Phase 2 of one decree. */
-interface Accept extends Message {
-  readonly kind: 'accept';
+interface Accept extends Message<'accept', AcceptReply> {
   readonly decree: string;
   readonly ballot: Ballot;
   readonly value: unknown;
 }
 
 /** Client → server: proposes a value, or with null requests the decided one. */
-interface Decide extends Message {
-  readonly kind: 'decide';
+interface Decide extends Message<'decide', DecideReply> {
   readonly decree: string;
   readonly value: unknown;
 }
@@ -39,29 +31,29 @@ interface Decide extends Message {
 /** The decided value (null if there is none yet), or the reason why it is unknown. */
 type DecideReply = { readonly decided: unknown } | { readonly refused: string };
 
-type SynodMessage = Prepare | Accept | Decide;
+export type SynodMessage = Prepare | Accept | Decide;
 
 /** Acceptor and proposer of every decree. */
 export class SynodServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<SynodMessage>;
   readonly #mechanisms: LogMechanisms;
   readonly #proposer: Proposer;
   readonly #acceptors = new Map<string, Acceptor>();
 
-  constructor(host: Host, servers: readonly string[], mechanisms: LogMechanisms) {
+  constructor(host: Host<SynodMessage>, servers: readonly string[], mechanisms: LogMechanisms) {
     this.#host = host;
     this.#mechanisms = mechanisms;
     this.#proposer = new Proposer(host, servers, mechanisms);
   }
 
-  receive(request: Request): void {
-    const message = request.message as SynodMessage;
-    this.#host.spawn(message.kind, this.#answer(request, message));
+  receive(request: Request<SynodMessage>): void {
+    this.#host.spawn(request.kind, this.#answer(request));
   }
 
-  *#answer(request: Request, message: SynodMessage): Task<void> {
+  *#answer(request: Request<SynodMessage>): Task<void> {
+    const { kind, message } = request;
     const acceptor = this.#acceptorOf(message.decree);
-    switch (message.kind) {
+    switch (kind) {
       case 'prepare':
         return request.reply(yield* acceptor.prepare(message.ballot, 0));
       case 'accept':
@@ -92,13 +84,13 @@ const SLOT = 0;
  * acceptor is durable before the ballot is sent to others, so that no later incarnation uses it again.
  */
 class Proposer {
-  readonly #host: Host;
+  readonly #host: Host<SynodMessage>;
   readonly #servers: readonly string[];
   readonly #mechanisms: LogMechanisms;
   /** The highest ballot for which another acceptor refused one of this proposer. */
   #outbid: Ballot = 0;
 
-  constructor(host: Host, servers: readonly string[], mechanisms: LogMechanisms) {
+  constructor(host: Host<SynodMessage>, servers: readonly string[], mechanisms: LogMechanisms) {
     this.#host = host;
     this.#servers = servers;
     this.#mechanisms = mechanisms;
@@ -112,7 +104,7 @@ class Proposer {
       const votes = yield* this.#prepare(decree, acceptor, ballot);
       if (votes === undefined) continue;
       const found = this.#mechanisms.commandToPropose(votes);
-      this.#host.sometimes('synod: a proposer finishes the work of another', found !== null && found !== value);
+      this.#host.sometimes("synod: a proposer completes another's proposal", found !== null && found !== value);
       const proposal = found ?? value;
       if (proposal === null) return { decided: null };
       if (yield* this.#accept(decree, acceptor, ballot, proposal)) return { decided: proposal };
@@ -125,7 +117,7 @@ class Proposer {
     const own = yield* acceptor.prepare(ballot, SLOT);
     if (!own.isOk) return undefined;
     const prepare: Prepare = { kind: 'prepare', decree, ballot };
-    const votes = yield* this.#host.quorum<PrepareReply>(this.#others, prepare, this.#need, ROUND_MICROS, isYes);
+    const votes = yield* this.#host.quorum(this.#others, prepare, this.#need, ROUND_MICROS, isYes);
     for (const { reply } of votes.rejected) if (!reply.isOk) this.#outbid = Math.max(this.#outbid, reply.promised);
     if (!votes.isReached) return undefined;
     return [...own.accepted, ...votes.accepted.flatMap(({ reply }) => (reply.isOk ? reply.accepted : []))];
@@ -136,7 +128,7 @@ class Proposer {
     const own = yield* acceptor.accept(ballot, SLOT, value);
     if (!own.isOk) return false;
     const accept: Accept = { kind: 'accept', decree, ballot, value };
-    const votes = yield* this.#host.quorum<AcceptReply>(this.#others, accept, this.#need, ROUND_MICROS, isYes);
+    const votes = yield* this.#host.quorum(this.#others, accept, this.#need, ROUND_MICROS, isYes);
     return votes.isReached;
   }
 
@@ -155,37 +147,37 @@ function isYes(reply: { readonly isOk: boolean }): boolean {
 }
 
 /** Longer than all attempts of a proposer together. */
-const PATIENCE_MICROS = 40_000;
+const REQUEST_TIMEOUT_MICROS = 40_000;
 const FINAL_ATTEMPTS = 5;
 
 /** Uses each decree as a write-once register. Contacts only its local server. */
 export class SynodClient implements Client {
-  readonly #host: Host;
+  readonly #host: Host<SynodMessage>;
   readonly #home: string;
 
-  constructor(host: Host, home: string) {
+  constructor(host: Host<SynodMessage>, home: string) {
     this.#host = host;
     this.#home = home;
   }
 
-  *perform({ f, value: asked, phase }: PlannedOperation): Task<Completion> {
-    const [decree, value] = asked as readonly [string, number | null];
+  *perform({ f, value: argument, phase }: PlannedOperation): Task<Completion> {
+    const [decree, value] = argument as readonly [string, number | null];
     const decide: Decide = { kind: 'decide', decree, value };
     const attempts = phase === 'final' ? FINAL_ATTEMPTS : 1;
     let reply: DecideReply | undefined = undefined;
     for (let attempt = 0; attempt < attempts && (reply === undefined || 'refused' in reply); attempt++)
-      reply = yield* this.#host.call<DecideReply>(this.#home, decide, PATIENCE_MICROS);
-    if (f === 'read') return readEnding(asked, decree, reply);
-    if (reply === undefined) return { type: 'info', value: asked, error: 'timeout' };
-    // A late copy of the request may still have the value decided.
-    if ('refused' in reply) return { type: 'info', value: asked, error: reply.refused };
-    if (reply.decided === value) return { type: 'ok', value: asked };
-    return { type: 'fail', value: asked, error: 'another value is decided' };
+      reply = yield* this.#host.call(this.#home, decide, REQUEST_TIMEOUT_MICROS);
+    if (f === 'read') return readEnding(argument, decree, reply);
+    if (reply === undefined) return { type: 'info', value: argument, error: 'timeout' };
+    // A late copy of the request may still get the value decided.
+    if ('refused' in reply) return { type: 'info', value: argument, error: reply.refused };
+    if (reply.decided === value) return { type: 'ok', value: argument };
+    return { type: 'fail', value: argument, error: 'another value is decided' };
   }
 }
 
-function readEnding(asked: unknown, decree: string, reply: DecideReply | undefined): Completion {
-  if (reply === undefined) return { type: 'fail', value: asked, error: 'timeout' };
-  if ('refused' in reply) return { type: 'fail', value: asked, error: reply.refused };
+function readEnding(argument: unknown, decree: string, reply: DecideReply | undefined): Completion {
+  if (reply === undefined) return { type: 'fail', value: argument, error: 'timeout' };
+  if ('refused' in reply) return { type: 'fail', value: argument, error: reply.refused };
   return { type: 'ok', value: [decree, reply.decided] };
 }

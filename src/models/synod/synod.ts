@@ -1,18 +1,26 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { CORRECT_LOG, type LogMechanisms } from '../parts/replicated-log/messages.ts';
-import { everySmallWorld, smallTopology } from '../parts/small-scope.ts';
+import { type Claim, linearizableRegisters, LIVENESS } from 'capcheck/checkers';
+import { CORRECT_LOG, everySmallWorld, type LogMechanisms, smallTopology } from 'capcheck/parts';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type Random,
+  type SmallWorkload,
+  type Topology,
+  type VariantDefinition,
+} from 'capcheck/simulation';
 import { SynodClient, SynodServer } from './paxos.ts';
-import type { SmallWorkload, System, Variant } from '../system.ts';
-import type { Topology } from '../../simulation/topology.ts';
-import { addClients, type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
+import { VOCABULARY } from './operations.ts';
 
 const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'A decree is decided at most once, every reader finds what was decided, and without a majority nobody is told.',
-  guarantees: ['linearizable-registers', 'liveness'],
+    'A decree is decided at most once, every reader sees the decided value, and no request succeeds without a majority.',
+  ...VOCABULARY,
+  guarantees: [linearizableRegisters({ read: 'read', write: 'write' }), LIVENESS],
   tradeoffs: [],
   contract: {
     faults: ['partition', 'crash', 'power-loss', 'pause', 'loss', 'duplication', 'reordering', 'delay'],
@@ -30,62 +38,52 @@ const PHASES: Phases = phasesOf({
   recoveryMicros: CLAIM.recoveryMicros,
 });
 
-interface SynodVariant extends Variant {
-  readonly mechanisms: Partial<LogMechanisms>;
-}
-
 const COMMON = { guarantee: 'linearizable-registers', preset: 'everything' } as const;
-const VARIANTS: readonly SynodVariant[] = [
+const VARIANTS: readonly VariantDefinition<LogMechanisms>[] = [
   {
     ...COMMON,
     name: 'ignores-accepted',
-    mistake: 'A proposer proposes its own value where a majority may have accepted another.',
+    bug: 'A proposer proposes its own value where a majority may have accepted another.',
     anomaly: 'a decree is decided twice',
     mechanisms: { commandToPropose: () => null },
   },
   {
     ...COMMON,
     name: 'forgets-accepted',
-    mistake: 'A restarted acceptor remembers what it promised but not what it accepted.',
+    bug: 'A restarted acceptor remembers what it promised but not what it accepted.',
     anomaly: 'a decree is decided twice',
     mechanisms: { recoverAccepted: (records) => records.filter(({ type }) => type === 'promise') },
   },
   {
     ...COMMON,
     name: 'unsynced-promise',
-    mistake: 'A promise is given before it is on disk.',
+    bug: 'An acceptor sends its promise before the promise is on disk.',
     anomaly: 'a decree is decided twice',
     mechanisms: { isPromiseSynced: false },
   },
 ];
 
-const SYNOD_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
 /** Single-decree Paxos with the acceptors of Spanner's log. Small enough to run every schedule. */
-export const SYNOD: System = {
+export const SYNOD: DefinedSystem<LogMechanisms> = defineSystem({
   name: 'synod',
-  title: 'decrees of Paxos, each a register that is written once',
+  title: 'single-decree Paxos: write-once registers',
   claim: CLAIM,
-  variants: SYNOD_VARIANTS,
+  mechanisms: CORRECT_LOG,
+  variants: VARIANTS,
+  runsByDefault: false,
   phases: PHASES,
   drawTopology,
   drawSettings: () => ({}),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
   smallWorkloads,
-  build(simulation, plan) {
-    const { topology, variant } = plan;
+  build(simulation, plan, mechanisms) {
+    const { topology } = plan;
     const servers = topology.servers.map(({ name }) => name);
-    const mechanisms = mechanismsOf(variant);
     for (const { name, ...place } of topology.servers)
       simulation.addNode(name, place, 'server', (host) => new SynodServer(host, servers, mechanisms));
     addClients(simulation, plan, PHASES, (host, { home }) => new SynodClient(host, home));
   },
-};
-
-/** The mechanisms of a variant, or of the correct system for null. */
-function mechanismsOf(variant: string | null): LogMechanisms {
-  return { ...CORRECT_LOG, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}
+});
 
 const SERVERS = 5;
 const CLIENTS = 5;
@@ -96,7 +94,7 @@ const OPERATIONS_PER_DECREE = 6;
 function drawTopology(): Topology {
   return smallTopology(
     SERVERS,
-    Array.from({ length: CLIENTS }, (_, nth) => nth),
+    Array.from({ length: CLIENTS }, (_, i) => i),
   );
 }
 
@@ -111,9 +109,9 @@ function drawOperations(random: Random, { clients }: Topology, count: number): r
     return { ...planned, f: 'write', value: [decree, id] };
   });
   const decrees = Math.ceil(count / OPERATIONS_PER_DECREE);
-  const final = Array.from({ length: decrees }, (_, nth): PlannedOperation => {
-    const client = clients[nth % clients.length]?.name ?? '';
-    return { id: count + nth, client, phase: 'final', thinkMicros: 0, f: 'read', value: [`d${nth}`, null] };
+  const final = Array.from({ length: decrees }, (_, i): PlannedOperation => {
+    const client = clients[i % clients.length]?.name ?? '';
+    return { id: count + i, client, phase: 'final', thinkMicros: 0, f: 'read', value: [`d${i}`, null] };
   });
   return [...chaos, ...final];
 }

@@ -1,15 +1,12 @@
+import { Failover } from 'capcheck/parts';
+import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
 import { Device } from './device.ts';
-import type { Change, Edit, Post, PostReply, Read, Timeline, TwitterMessage } from './messages.ts';
+import type { Change, Edit, Post, Read, TwitterMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 import { onStar } from './workload.ts';
-import { Failover } from '../parts/failover.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 const TRY_MICROS = 500_000;
-const PATIENCE_MICROS = 8_000_000;
+const REQUEST_TIMEOUT_MICROS = 8_000_000;
 /** Delay before a retry after a refusal. */
 const REFUSED_MICROS = 100_000;
 /** Share of the reads that a load balancer sends to any server. A session that never moves can't show a stale one. */
@@ -23,17 +20,17 @@ interface Value {
   readonly device: number;
 }
 
-/** A user with an app on each of his devices. */
+/** A user with an app on each of their devices. */
 export class UserClient implements Client {
-  readonly #host: Host;
-  readonly #servers: Failover;
+  readonly #host: Host<TwitterMessage>;
+  readonly #servers: Failover<TwitterMessage>;
   readonly #names: readonly string[];
   readonly #timelineLength: number;
   readonly #mechanisms: Mechanisms;
   readonly #devices = new Map<number, Device>();
 
-  /** @param servers the one at home first */
-  constructor(host: Host, servers: readonly string[], timelineLength: number, mechanisms: Mechanisms) {
+  /** @param servers all servers, starting with the client's local one */
+  constructor(host: Host<TwitterMessage>, servers: readonly string[], timelineLength: number, mechanisms: Mechanisms) {
     this.#host = host;
     this.#servers = new Failover(host, servers);
     this.#names = servers;
@@ -61,7 +58,7 @@ export class UserClient implements Client {
         return this.#edit({ type: f, user, blocked: author }, value, () => app.blocked(author));
       default:
         throw new RangeError(
-          `an app can't perform "${f}"; it can tweet, delete-tweet, follow, unfollow, block and timeline`,
+          `unknown operation "${f}". Available: tweet, delete-tweet, follow, unfollow, block, timeline`,
         );
     }
   }
@@ -73,7 +70,7 @@ export class UserClient implements Client {
   *#tweet(app: Device, value: Value): Task<Completion> {
     const { user: author, text } = value;
     const message: Post = { kind: 'post', author, text };
-    const reply = yield* this.#ask<PostReply>(message, ({ status }) => status === 'posted');
+    const reply = yield* this.#ask(message, ({ status }) => status === 'posted');
     if (reply?.status !== 'posted') return { type: 'info', value, error: reply?.why ?? NO_ANSWER };
     app.wrote({ author, text, id: reply.id });
     return { type: 'ok', value: { ...value, id: reply.id }, extra: { node: this.#servers.preferred } };
@@ -83,7 +80,7 @@ export class UserClient implements Client {
     if (this.#host.randomBelow(100) < REBALANCED_PERCENT)
       this.#servers.preferred = this.#names[this.#host.randomBelow(this.#names.length)]!;
     const message: Read = { kind: 'read', user: value.user };
-    const reply = yield* this.#ask<Timeline>(message);
+    const reply = yield* this.#ask(message);
     if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };
     const tweets = app.refresh(reply).map(({ text, id }) => [text, id]);
     return { type: 'ok', value: { ...value, tweets }, extra: { node: this.#servers.preferred } };
@@ -91,18 +88,21 @@ export class UserClient implements Client {
 
   *#edit(change: Exclude<Change, { type: 'tweet' }>, value: unknown, done: () => void): Task<Completion> {
     const message: Edit = { kind: 'edit', change };
-    if ((yield* this.#ask<true>(message)) === undefined) return { type: 'info', value, error: NO_ANSWER };
+    if ((yield* this.#ask(message)) === undefined) return { type: 'info', value, error: NO_ANSWER };
     done();
     return { type: 'ok', value, extra: { node: this.#servers.preferred } };
   }
 
   /** Sends a request until a useful reply arrives or the deadline passes. */
-  #ask<R>(message: TwitterMessage, isAnswer: (reply: R) => boolean = () => true): Task<R | undefined> {
-    const deadline = this.#host.now() + PATIENCE_MICROS;
+  #ask<K extends TwitterMessage['kind']>(
+    message: MessageOf<TwitterMessage, K>,
+    isAnswer: (reply: ReplyTo<TwitterMessage, K>) => boolean = () => true,
+  ): Task<ReplyTo<TwitterMessage, K> | undefined> {
+    const deadline = this.#host.now() + REQUEST_TIMEOUT_MICROS;
     return this.#servers.ask(message, {
       tryMicros: TRY_MICROS,
-      // Time in which the client itself stood still must not cost it attempts.
-      mayTry: (nth) => nth * TRY_MICROS < PATIENCE_MICROS || this.#host.now() < deadline,
+      // Time during which the client itself was paused must not cost it attempts.
+      mayTry: (i) => i * TRY_MICROS < REQUEST_TIMEOUT_MICROS || this.#host.now() < deadline,
       isAnswer,
       pauseMicros: REFUSED_MICROS,
     });

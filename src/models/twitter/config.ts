@@ -1,14 +1,17 @@
-import { positiveSettings, type Settings } from '../system.ts';
+import { positiveSettings, type Settings } from 'capcheck/simulation';
 
 /** Settings of the timelines. The field names are those of the plan's settings. */
 export interface Config {
   /** Maximum length of a timeline. Twitter's was 800. */
   readonly timelineLength: number;
-  /** Tweets of an author with so many followers are fetched by readers instead of copied into their timelines. */
+  /**
+   * Tweets of an author with at least this many followers are fetched by readers instead of copied into their
+   * timelines.
+   */
   readonly celebrityFollowers: number;
   /** Time to copy a tweet into one timeline, or an author's tweets into one that is rebuilt. It is long, because one follower here stands for many. */
   readonly copyMicros: number;
-  /** Duration of the lease of a worker's number. */
+  /** Duration of a worker id lease. */
   readonly leaseMicros: number;
 }
 
@@ -19,7 +22,9 @@ export function readConfig(settings: Settings): Config {
 /** Maximum deviation of ids from the order of time: one second as promised by Snowflake, and one for leap seconds. */
 export const ID_BOUND_MICROS = 2_000_000;
 
-/** The usual lease of a worker's number. It outlasts every partition, or a server that is cut off could not take tweets. */
+/**
+ * The default worker id lease. It outlasts every partition; otherwise a server that is cut off could not accept tweets.
+ */
 export const LEASE_MICROS = 30_000_000;
 
 /** Time to read a timeline. */

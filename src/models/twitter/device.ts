@@ -4,9 +4,9 @@ import type { Mechanisms } from './variants.ts';
 type Shown = Timeline['tweets'][number];
 
 /**
- * The app on one device. It keeps what it has shown, so that its user sees his own tweets at once and nothing that was taken away comes back,
- * whichever server answers: sessions must not depend on staying with one (Bailis et al., "Highly Available Transactions", VLDB 2013,
- * section 5.1.3).
+ * The app on one device. It remembers what it has shown, so that users see their own tweets immediately and removed
+ * tweets never come back, whichever server responds: session guarantees must not depend on sticky servers (Bailis et
+ * al., "Highly Available Transactions", VLDB 2013, section 5.1.3).
  */
 export class Device {
   readonly #length: number;
@@ -16,7 +16,7 @@ export class Device {
   readonly #blocked = new Set<string>();
   #tweets: readonly Shown[] = [];
 
-  /** @param length tweets that a timeline has room for */
+  /** @param length maximum number of tweets in a timeline */
   constructor(length: number, mechanisms: Mechanisms) {
     this.#length = length;
     this.#mechanisms = mechanisms;

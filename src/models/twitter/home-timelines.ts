@@ -35,7 +35,7 @@ export class HomeTimelines {
       this.#lists.set(user, this.#cut([...(this.#lists.get(user) ?? []), text]));
   }
 
-  /** Leaves the copies of a tweet to the next read of each follower, which fetches all such tweets of an author at once. */
+  /** Defers a tweet's fan-out to each follower's next read, which fetches all such tweets of an author at once. */
   postpone({ author }: Tweet): void {
     for (const user of this.listedFollowersOf(author))
       this.#postponed.set(user, (this.#postponed.get(user) ?? new Set<string>()).add(author));

@@ -1,6 +1,6 @@
+import type { Host } from 'capcheck/simulation';
 import type { Mechanisms } from './variants.ts';
 import type { WorkerLease } from './worker-lease.ts';
-import type { Host } from '../../simulation/host.ts';
 
 /** Numbers of bits for the worker and for the sequence within a tick. */
 const WORKER_BITS = 10n;
@@ -28,7 +28,7 @@ export class IdWorker {
   #lastTick: number;
   #sequence = 0n;
 
-  /** @param lastId the last id that this worker gave away before a restart */
+  /** @param lastId the last id that this worker issued before a restart */
   constructor(host: Host, lease: Pick<WorkerLease, 'number'>, lastId: string | undefined, mechanisms: Mechanisms) {
     this.#host = host;
     this.#mechanisms = mechanisms;
@@ -36,7 +36,7 @@ export class IdWorker {
     this.#lastTick = lastId === undefined || !mechanisms.isGuardDurable ? 0 : tickOf(lastId);
   }
 
-  /** Undefined while the clock is behind, or without a number. */
+  /** Undefined while the clock is behind, or without a worker id. */
   next(): string | undefined {
     const worker = this.#lease.number;
     if (worker === undefined) return undefined;

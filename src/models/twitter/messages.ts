@@ -1,4 +1,4 @@
-import type { Message } from '../../simulation/request.ts';
+import type { Message } from 'capcheck/simulation';
 
 /** A tweet. The texts of an author are unique. */
 export interface Tweet {
@@ -32,9 +32,8 @@ export type Change =
   | ({ readonly type: 'follow' } & Follow)
   | ({ readonly type: 'block' } & Block);
 
-/** App → any server; answered by a `PostReply`. */
-export interface Post extends Message {
-  readonly kind: 'post';
+/** App → any server. */
+export interface Post extends Message<'post', PostReply> {
   readonly author: string;
   readonly text: string;
 }
@@ -42,15 +41,13 @@ export interface Post extends Message {
 export type PostReply =
   { readonly status: 'posted'; readonly id: string } | { readonly status: 'refused'; readonly why: string };
 
-/** App → any server: any change except a tweet. Answered by true. */
-export interface Edit extends Message {
-  readonly kind: 'edit';
+/** App → any server: any change except a tweet. */
+export interface Edit extends Message<'edit', true> {
   readonly change: Exclude<Change, { readonly type: 'tweet' }>;
 }
 
-/** App → any server; answered by a `Timeline`. */
-export interface Read extends Message {
-  readonly kind: 'read';
+/** App → any server. */
+export interface Read extends Message<'read', Timeline> {
   readonly user: string;
 }
 
@@ -62,14 +59,12 @@ export interface Timeline {
 }
 
 /** Server → server: accepted changes that the receiver may not have. Answered by the receiver's number of restarts. */
-export interface Feed extends Message {
-  readonly kind: 'feed';
+export interface Feed extends Message<'feed', number> {
   readonly changes: readonly Change[];
 }
 
-/** Server → every server: a number for its id worker, for the time of a lease. Answered by a `ClaimReply`. */
-export interface Claim extends Message {
-  readonly kind: 'claim';
+/** Server → every server: claims a worker id for the duration of a lease. */
+export interface Claim extends Message<'claim', ClaimReply> {
   readonly number: number;
 }
 

@@ -1,4 +1,6 @@
-import { type Config, COPYING_MICROS, ID_BOUND_MICROS, OBJECTIVE, READ_MICROS } from './config.ts';
+import { BroadcastLog, Processor } from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { type Config, COPYING_MICROS, READ_MICROS } from './config.ts';
 import { HomeTimelines } from './home-timelines.ts';
 import { IdWorker } from './id-worker.ts';
 import {
@@ -16,16 +18,10 @@ import { SocialGraph } from './social-graph.ts';
 import { TweetStore } from './tweet-store.ts';
 import type { Mechanisms } from './variants.ts';
 import { WorkerLease } from './worker-lease.ts';
-import { BroadcastLog } from '../parts/broadcast-log.ts';
-import { Processor } from '../parts/processor.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Accepts tweets and other changes from any app, replicates them to all other servers, and serves timelines. */
 export class TwitterServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<TwitterMessage>;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #others: readonly string[];
@@ -40,7 +36,7 @@ export class TwitterServer implements Program {
   readonly #posted = new Map<string, Tweet>();
   #copyingMicros = 0;
 
-  constructor(host: Host, servers: readonly string[], config: Config, mechanisms: Mechanisms) {
+  constructor(host: Host<TwitterMessage>, servers: readonly string[], config: Config, mechanisms: Mechanisms) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
@@ -52,11 +48,11 @@ export class TwitterServer implements Program {
       name: 'changes',
       isSyncedFirst: mechanisms.isSyncedFirst,
       hasOutbox: true,
-      feed: (changes): Feed => ({ kind: 'feed', changes }),
-      mark: 'twitter: a server was fed anew after a restart',
+      feed: (server, changes, micros) => host.call(server, { kind: 'feed', changes }, micros),
+      mark: 'twitter: a server rebuilt its state after a restart',
     });
     for (const change of this.#log.entries) this.#store(change);
-    // Lists that were begun on the way lack what came after.
+    // Timelines built during replay are incomplete; drop them.
     this.#timelines.forgetAll();
     const [lastTweet] = this.#log.entries.filter((change) => change.type === 'tweet').sort(newestFirst);
     this.#lease = new WorkerLease(host, servers, config.leaseMicros, mechanisms);
@@ -64,32 +60,24 @@ export class TwitterServer implements Program {
   }
 
   start(): void {
-    if (this.#host.restarts === 0) {
-      const { timelineLength: length } = this.#config;
-      this.#host.observe('timeline-terms', { length, idBoundMicros: ID_BOUND_MICROS });
-      this.#host.observe('objective', OBJECTIVE);
-    }
+    if (this.#host.restarts === 0) this.#host.observe('timeline-terms', { length: this.#config.timelineLength });
     this.#host.spawn('keep a worker number', this.#lease.keep());
     for (const name of this.#others) this.#host.spawn(`relay to ${name}`, this.#log.relay(name));
   }
 
-  receive(request: Request): void {
-    const task = this.#serve(request.message as TwitterMessage, request.from);
-    this.#host.spawn(request.message.kind, task).onResolved((reply) => request.reply(reply));
-  }
-
-  #serve(message: TwitterMessage, from: string): Task<unknown> {
-    switch (message.kind) {
+  receive(request: Request<TwitterMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'post':
-        return this.#post(message);
+        return this.#host.serve(request, this.#post(message));
       case 'edit':
-        return this.#accept(message.change);
+        return this.#host.serve(request, this.#accept(message.change));
       case 'read':
-        return this.#read(message);
+        return this.#host.serve(request, this.#read(message));
       case 'feed':
-        return this.#follow(message);
+        return this.#host.serve(request, this.#follow(message));
       case 'claim':
-        return this.#lease.grant(message, from);
+        return this.#host.serve(request, this.#lease.grant(message, request.from));
     }
   }
 
@@ -108,7 +96,7 @@ export class TwitterServer implements Program {
   #write(author: string, text: string): Tweet | undefined {
     const id = this.#ids.next();
     const isFannedOut = !this.#graph.isCelebrity(author, this.#config.celebrityFollowers);
-    this.#host.sometimes('twitter: a tweet is merged into timelines when they are read', !isFannedOut);
+    this.#host.sometimes('twitter: a tweet is merged into timelines on read', !isFannedOut);
     return id === undefined ? undefined : { author, text, id, isFannedOut };
   }
 
@@ -151,14 +139,14 @@ export class TwitterServer implements Program {
     }
   }
 
-  /** Copies tweets into the timelines of followers, or leaves that to their next reads if it would take too long. */
+  /** Copies tweets into the timelines of followers, or defers that to their next reads if it would take too long. */
   *#fanOut(changes: readonly Change[]): Task<void> {
     const tweets = changes.filter((change) => change.type === 'tweet').filter(({ isFannedOut }) => isFannedOut);
     const users = tweets.flatMap(({ author }) => this.#timelines.listedFollowersOf(author));
     if (users.length === 0) return;
     const micros = users.length * this.#config.copyMicros;
     const isTooMuch = this.#copyingMicros + micros > COPYING_MICROS;
-    this.#host.sometimes('twitter: copies are left to the next reads', isTooMuch);
+    this.#host.sometimes('twitter: fan-out is deferred to the next reads', isTooMuch);
     if (isTooMuch && this.#mechanisms.isFanOutAdaptive) {
       for (const tweet of tweets) this.#timelines.postpone(tweet);
       return;

@@ -19,12 +19,12 @@ export class SocialGraph {
       this.#blocked.set(one, (this.#blocked.get(one) ?? new Set()).add(other));
   }
 
-  /** Users whom a user has blocked or who have blocked him. */
+  /** Users who have blocked, or are blocked by, a user. */
   blockedFor(user: string): readonly string[] {
     return [...(this.#blocked.get(user) ?? [])];
   }
 
-  /** Users who see the tweets of an author, including himself. */
+  /** Users who see the tweets of an author, including the author. */
   followersOf(author: string): readonly string[] {
     const followers = [...this.#authors.keys()].filter((user) => user !== author && this.#isFollowing(user, author));
     return [author, ...followers];
@@ -34,7 +34,7 @@ export class SocialGraph {
     return this.followersOf(author).length > followers;
   }
 
-  /** Authors whose tweets a user sees; he is one of them. */
+  /** Authors whose tweets a user sees, including the user. */
   authorsFor(user: string): readonly string[] {
     const authors = [...(this.#authors.get(user)?.keys() ?? [])];
     return [user, ...authors.filter((author) => this.#isFollowing(user, author))];

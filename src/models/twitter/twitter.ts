@@ -1,19 +1,23 @@
+import { addClients, type DefinedSystem, defineSystem, type Host } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { UserClient } from './client.ts';
 import { LEASE_MICROS, readConfig } from './config.ts';
+import type { TwitterMessage } from './messages.ts';
 import { TwitterServer } from './server.ts';
-import { mechanismsOf, TWITTER_VARIANTS } from './variants.ts';
 import { drawOperations, drawTopology, PHASES } from './workload.ts';
-import type { System } from '../system.ts';
-import type { Host } from '../../simulation/host.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { LOST_LEASE_2010 } from './incidents/lost-lease-2010.ts';
+import { LEAP_RESTARTS_2012 } from './incidents/leap-restarts-2012.ts';
+import { WORLD_CUP_2014 } from './incidents/world-cup-2014.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 /** Home timelines with fan-out on write and, for celebrities, on read, after Twitter's design of 2013. */
-export const TWITTER: System = {
+export const TWITTER: DefinedSystem<Mechanisms> = defineSystem({
   name: 'twitter',
-  title: 'home timelines: copied to followers, or merged when read',
+  title: 'home timelines, fanned out on write or merged on read',
   claim: CLAIM,
-  variants: TWITTER_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
+  incidents: [LOST_LEASE_2010, LEAP_RESTARTS_2012, WORLD_CUP_2014],
   phases: PHASES,
   drawTopology,
   drawSettings: (random) => ({
@@ -23,12 +27,12 @@ export const TWITTER: System = {
     leaseMicros: LEASE_MICROS,
   }),
   drawOperations: (random, topology, _settings, count) => drawOperations(random, topology, count),
-  build(simulation, plan) {
-    const mechanisms = mechanismsOf(plan.variant);
+  build(simulation, plan, mechanisms) {
     const config = readConfig(plan.settings);
     const names = plan.topology.servers.map(({ name }) => name);
     for (const { name, ...place } of plan.topology.servers) {
-      const makeServer = (host: Host): TwitterServer => new TwitterServer(host, names, config, mechanisms);
+      const makeServer = (host: Host<TwitterMessage>): TwitterServer =>
+        new TwitterServer(host, names, config, mechanisms);
       simulation.addNode(name, place, 'server', makeServer).clock.leapSecond = 'step';
     }
     addClients(simulation, plan, PHASES, (host, { home }) => {
@@ -36,4 +40,4 @@ export const TWITTER: System = {
       return new UserClient(host, homeFirst, config.timelineLength, mechanisms);
     });
   },
-};
+});

@@ -1,7 +1,7 @@
+import type { VariantDefinition } from 'capcheck/simulation';
 import { newestFirst, type Tweet } from './messages.ts';
-import type { Variant } from '../system.ts';
 
-/** The steps that the claim rests on. Each variant gets one wrong. */
+/** Mechanisms on which the claim depends. Each variant breaks one. */
 export interface Mechanisms {
   /** Whether a worker generates no ids while its clock is behind its last id. */
   readonly hasClockGuard: boolean;
@@ -30,7 +30,7 @@ export interface Mechanisms {
   readonly isRebuildMerged: boolean;
 }
 
-const CORRECT: Mechanisms = {
+export const CORRECT: Mechanisms = {
   hasClockGuard: true,
   isGuardDurable: true,
   isLeaseWatched: true,
@@ -46,14 +46,10 @@ const CORRECT: Mechanisms = {
   isRebuildMerged: true,
 };
 
-interface TwitterVariant extends Variant {
-  readonly mechanisms: Partial<Mechanisms>;
-}
-
-const VARIANTS: readonly TwitterVariant[] = [
+export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'no-clock-guard',
-    mistake: 'A generator of ids continues when its clock has moved backwards.',
+    bug: 'The id generator continues after its clock has moved backwards.',
     anomaly: 'two tweets with the same id',
     guarantee: 'time-ordered-ids',
     preset: 'leap-second',
@@ -61,7 +57,7 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'guard-in-memory',
-    mistake: 'A restarted generator of ids does not know its last id, as in Snowflake itself.',
+    bug: 'A restarted id generator does not remember its last id, as in Snowflake.',
     anomaly: 'two tweets with the same id',
     guarantee: 'time-ordered-ids',
     preset: 'leap-restarts-2012',
@@ -69,16 +65,15 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'unwatched-lease',
-    mistake:
-      'A generator of ids goes on using its worker number after its lease has expired and another one has got the number.',
-    anomaly: 'two workers with one number, and two tweets with the same id',
+    bug: 'An id generator keeps using its worker id after its lease has expired and the id has been reassigned.',
+    anomaly: 'two workers with the same worker id, and two tweets with the same id',
     guarantee: 'time-ordered-ids',
     preset: 'lost-lease-2010',
     mechanisms: { isLeaseWatched: false },
   },
   {
     name: 'acknowledged-before-synced',
-    mistake: 'A server acknowledges a tweet that is not yet on its disk.',
+    bug: 'A server acknowledges a tweet that is not yet on its disk.',
     anomaly: 'lost tweet',
     guarantee: 'complete-timelines',
     preset: 'chaos-monkey',
@@ -86,8 +81,7 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'celebrity-by-now',
-    mistake:
-      'Whether a tweet is merged at reading depends on the number of followers now, not on that when it was written.',
+    bug: "Whether a tweet is merged on read depends on the author's current follower count, not on the count when it was posted.",
     anomaly: 'tweets vanish when their author loses followers',
     guarantee: 'complete-timelines',
     preset: 'none',
@@ -95,7 +89,7 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'unfollowed-stay',
-    mistake: 'A timeline keeps the tweets of somebody who is not followed any more.',
+    bug: 'A timeline keeps the tweets of an author who is no longer followed.',
     anomaly: 'a stranger in the timeline',
     guarantee: 'complete-timelines',
     preset: 'none',
@@ -103,7 +97,7 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'no-tombstones',
-    mistake: 'A server forgets deletions, and gets deleted tweets back from other servers.',
+    bug: 'A server forgets deletions and gets deleted tweets back from other servers.',
     anomaly: 'a deleted tweet comes back',
     guarantee: 'complete-timelines',
     preset: 'everything',
@@ -111,7 +105,7 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'copied-again',
-    mistake: 'A tweet that is copied into a timeline again is there twice.',
+    bug: 'A tweet that is fanned out to a timeline again appears twice.',
     anomaly: 'a tweet twice in a timeline',
     guarantee: 'orderly-timelines',
     preset: 'latency-monkey',
@@ -119,7 +113,7 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'ids-as-numbers',
-    mistake: 'Ids are compared as JavaScript numbers, which can’t tell neighbours apart beyond 2^53.',
+    bug: 'Ids are compared as JavaScript numbers, which cannot distinguish adjacent integers above 2^53.',
     anomaly: 'tweets in the wrong order',
     guarantee: 'orderly-timelines',
     preset: 'none',
@@ -127,16 +121,15 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'unbounded-fan-out',
-    mistake:
-      'A server copies every tweet into all timelines however long its backlog is, and again when an acknowledgement is late.',
-    anomaly: 'metastable failure: the backlog of copies outlives what had caused it',
+    bug: 'A server fans out every tweet regardless of its backlog, and does so again when an acknowledgement is late.',
+    anomaly: 'metastable failure: the fan-out backlog outlives its trigger',
     guarantee: 'goodput-recovery',
     preset: 'world-cup-2014',
     mechanisms: { isFanOutAdaptive: false },
   },
   {
     name: 'forgetful-app',
-    mistake: 'An app shows only what the server answers, without the tweets that it has just sent.',
+    bug: "An app shows only the server's response, without the tweets that it has just posted.",
     anomaly: 'users miss their own tweets',
     guarantee: 'read-your-tweets',
     preset: 'split-brain',
@@ -144,7 +137,7 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'deletions-forgotten',
-    mistake: 'An app forgets which tweets were deleted when another server answers.',
+    bug: 'An app forgets which tweets were deleted when it switches to another server.',
     anomaly: 'a deleted tweet comes back',
     guarantee: 'no-reappearing-tweet',
     preset: 'gameday',
@@ -152,17 +145,10 @@ const VARIANTS: readonly TwitterVariant[] = [
   },
   {
     name: 'rebuilt-without-celebrities',
-    mistake: 'A read that has to rebuild a lost timeline returns it without merging the tweets of celebrities.',
-    anomaly: 'after a restart, tweets of celebrities are missing',
+    bug: "A read that rebuilds a lost timeline returns it without merging in celebrities' tweets.",
+    anomaly: "celebrities' tweets are missing after a restart",
     guarantee: 'complete-timelines',
     preset: 'chaos-monkey',
     mechanisms: { isRebuildMerged: false },
   },
 ];
-
-export const TWITTER_VARIANTS: readonly Variant[] = VARIANTS.map(({ mechanisms: _, ...variant }) => variant);
-
-/** The mechanisms of a variant, or of the correct system for null. */
-export function mechanismsOf(variant: string | null): Mechanisms {
-  return { ...CORRECT, ...VARIANTS.find(({ name }) => name === variant)?.mechanisms };
-}

@@ -1,7 +1,6 @@
-import type { Claim, ClaimReply } from './messages.ts';
+import type { Host, Task } from 'capcheck/simulation';
+import type { Claim, ClaimReply, TwitterMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const CLAIM_MICROS = 200_000;
 /** Maximum clock drift during a lease. */
@@ -20,18 +19,18 @@ interface Grant extends Lease {
 }
 
 /**
- * A number for an id worker, which no other has at the same time: granted by a majority of all servers, for longer than any partition lasts,
- * and kept across restarts. So a server that is cut off goes on giving ids.
+ * A lease on a unique worker id. A majority of all servers grants it for longer than any partition lasts, and it
+ * survives restarts, so a server that is cut off keeps issuing ids.
  */
 export class WorkerLease {
-  readonly #host: Host;
+  readonly #host: Host<TwitterMessage>;
   readonly #servers: readonly string[];
   readonly #micros: number;
   readonly #mechanisms: Mechanisms;
   readonly #grants = new Map<number, Grant>();
   #lease: Lease | undefined;
 
-  constructor(host: Host, servers: readonly string[], micros: number, mechanisms: Mechanisms) {
+  constructor(host: Host<TwitterMessage>, servers: readonly string[], micros: number, mechanisms: Mechanisms) {
     this.#micros = micros;
     this.#host = host;
     this.#servers = servers;
@@ -44,14 +43,14 @@ export class WorkerLease {
   /** The current worker number; undefined without a lease. */
   get number(): number | undefined {
     const isOver = this.#lease !== undefined && this.#lease.until <= this.#host.now();
-    this.#host.sometimes('twitter: the lease of a worker number has expired', isOver);
+    this.#host.sometimes('twitter: a worker id lease has expired', isOver);
     return isOver && this.#mechanisms.isLeaseWatched ? undefined : this.#lease?.number;
   }
 
   /** Acquires one of the lowest free numbers and renews its lease. Never returns. */
   *keep(): Task<void> {
     let choices = this.#servers.length;
-    // At random, or servers that start together would want the same number again and again, and each vote for itself.
+    // Choose at random, or servers that start together would keep claiming the same id and each vote for itself.
     let number = this.number ?? this.#host.randomBelow(choices);
     for (;;) {
       const isTaken = yield* this.#claim(number);
@@ -66,7 +65,7 @@ export class WorkerLease {
     const majority = (this.#servers.length >> 1) + 1;
     const message: Claim = { kind: 'claim', number };
     const isGranted = (reply: ClaimReply): boolean => reply.isGranted;
-    const answers = yield* this.#host.quorum<ClaimReply>(this.#servers, message, majority, CLAIM_MICROS, isGranted);
+    const answers = yield* this.#host.quorum(this.#servers, message, majority, CLAIM_MICROS, isGranted);
     if (!answers.isReached) return answers.rejected.length > 0;
     const lease: Lease = { number, until };
     this.#host.append(HELD, lease);

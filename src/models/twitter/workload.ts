@@ -1,26 +1,27 @@
+import {
+  buildTopology,
+  mix,
+  type Phases,
+  phasesOf,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import { mix } from '../../workloads/mix.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 const SERVERS = 5;
 const USERS = 8;
 /** The user whom everyone follows when the nemesis creates a hot key. */
 const STAR = 'c1';
 
-/** Servers in separate zones. Each user's home is next to one server. */
+/** Servers in separate zones. Each user has one local server. */
 export function drawTopology(): Topology {
-  const servers = Array.from({ length: SERVERS }, (_, nth): PlannedServer => {
-    const name = `s${nth + 1}`;
+  const servers = Array.from({ length: SERVERS }, (_, i): PlannedServer => {
+    const name = `s${i + 1}`;
     return { name, rack: `${name}-rack`, zone: `${name}-zone`, region: 'main', votes: true };
   });
-  const clients = Array.from({ length: USERS }, (_, nth): PlannedClient => {
-    const { name: home = '', rack = '', zone = '' } = servers[nth % SERVERS] ?? {};
-    return { name: `c${nth + 1}`, home, rack, zone, region: 'main' };
-  });
-  return { servers, clients };
+  return buildTopology(servers, { clients: USERS });
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -33,7 +34,7 @@ export const PHASES: Phases = phasesOf({
 /** Percentage of operations at the beginning that only create follows. */
 const OPENING_PERCENT = 12;
 
-/** Weights of the operations: users who change whom they follow, or users who regret what they wrote. */
+/** Weights of the operations: users mostly change whom they follow, or mostly delete tweets. */
 const HABITS = [
   { tweet: 38, read: 32, follow: 12, unfollow: 8, delete: 8, block: 2 },
   { tweet: 28, read: 48, follow: 4, unfollow: 0, delete: 20, block: 0 },
@@ -50,7 +51,7 @@ export function onStar(operation: PlannedOperation): PlannedOperation {
 }
 
 /**
- * Draws users who tweet, read and change their minds. In the end each tweets once more, and reads on a new device. The
+ * Draws users who tweet, read, unfollow and delete. In the end each tweets once more, and reads on a new device. The
  * last user reads only then, so that a timeline that was lost is rebuilt by a read that must be complete.
  */
 export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
@@ -87,15 +88,15 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
       value: { user, device: 1, ...value },
     };
   });
-  const final = users.flatMap((user, nth) => [
-    { client: user, f: 'tweet', value: { user, device: 1, text: `final-${nth + 1}` } },
+  const final = users.flatMap((user, i) => [
+    { client: user, f: 'tweet', value: { user, device: 1, text: `final-${i + 1}` } },
     { client: user, f: 'timeline', value: { user, device: 1 } },
     { client: user, f: 'timeline', value: { user, device: 2 } },
   ]);
   return [
     ...chaos,
-    ...final.map((operation, nth): PlannedOperation => {
-      return { id: count + nth, phase: 'final', thinkMicros: 1_000, ...operation };
+    ...final.map((operation, i): PlannedOperation => {
+      return { id: count + i, phase: 'final', thinkMicros: 1_000, ...operation };
     }),
   ];
 }

@@ -1,24 +1,20 @@
-import { LeaderSession } from '../parts/leader-session.ts';
-import { TokenBucket } from '../parts/token-bucket.ts';
+import { LeaderSession, TokenBucket } from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { Session, type SessionOptions } from './session.ts';
 import type { Directory } from './directory.ts';
-import type { ChatMessageKind, Connect, ConnectReply, DeliverReply, Submit, SubmitReply } from './messages.ts';
+import type { ChatMessageKind, Connect, ConnectReply, Submit, SubmitReply, WhatsappMessage } from './messages.ts';
 import { type Actor, ActorCrash, type Child, Supervisor } from './supervisor.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A server to which devices connect. It has no durable state. */
 export class ChatServer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #directory: Directory;
   readonly #mechanisms: Mechanisms;
   readonly #tree: ActorTree;
   #opened = 0;
 
-  constructor(host: Host, directory: Directory, limits: ConnectionLimits, mechanisms: Mechanisms) {
+  constructor(host: Host<WhatsappMessage>, directory: Directory, limits: ConnectionLimits, mechanisms: Mechanisms) {
     this.#host = host;
     this.#directory = directory;
     this.#mechanisms = mechanisms;
@@ -29,9 +25,9 @@ export class ChatServer implements Program {
     this.#tree.start();
   }
 
-  receive(request: Request): void {
-    const message = request.message as ChatMessageKind;
-    switch (message.kind) {
+  receive(request: Request<ChatMessageKind>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'connect':
         return request.reply(this.#connect(message, request.from));
       case 'garbled':
@@ -41,15 +37,14 @@ export class ChatServer implements Program {
         return request.reply(this.#tree.sessionOf(message.session) !== undefined);
       case 'bye':
       case 'close':
-        if (message.kind === 'bye' && !this.#mechanisms.isByeMatched)
-          return this.#tree.sessionOfUser(request.from)?.close();
+        if (kind === 'bye' && !this.#mechanisms.isByeMatched) return this.#tree.sessionOfUser(request.from)?.close();
         return this.#tree.inSession(message.session, (session) => session.close());
       case 'submit':
-        return this.#answer(request, this.#submit(message));
+        return this.#host.serve(request, this.#submit(message));
       case 'deliver': {
         const session = this.#tree.sessionOf(message.session);
-        if (session === undefined) return request.reply('gone' satisfies DeliverReply);
-        return this.#answer(request, session.deliver(message.item));
+        if (session === undefined) return request.reply('gone');
+        return this.#host.serve(request, session.deliver(message.item));
       }
     }
   }
@@ -72,10 +67,6 @@ export class ChatServer implements Program {
     const session = this.#tree.sessionOf(id);
     return session === undefined ? { status: 'no-session' } : yield* session.submit(item);
   }
-
-  #answer(request: Request, task: Task<unknown>): void {
-    this.#host.spawn(request.message.kind, task).onResolved((reply) => request.reply(reply));
-  }
 }
 
 const SECOND_MICROS = 1_000_000;
@@ -92,7 +83,7 @@ interface Open {
  * has one temporary actor for each connection, because a server can't reopen a connection.
  */
 class ActorTree {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #limits: ConnectionLimits;
   readonly #mechanisms: Mechanisms;
   readonly #root: Supervisor;
@@ -100,7 +91,7 @@ class ActorTree {
   #listener: { readonly self: Child; readonly actor: Listener } | undefined = undefined;
   #sessions: Supervisor | undefined = undefined;
 
-  constructor(host: Host, limits: ConnectionLimits, mechanisms: Mechanisms) {
+  constructor(host: Host<WhatsappMessage>, limits: ConnectionLimits, mechanisms: Mechanisms) {
     this.#host = host;
     this.#limits = limits;
     this.#mechanisms = mechanisms;
@@ -189,11 +180,11 @@ const NO_ROOM_RETRY_MICROS = 250_000;
 
 /** Admits connections, subject to a maximum number of open sessions and a rate limit. */
 class Listener {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #limits: ConnectionLimits;
   readonly #bucket: TokenBucket;
 
-  constructor(host: Host, limits: ConnectionLimits) {
+  constructor(host: Host<WhatsappMessage>, limits: ConnectionLimits) {
     this.#host = host;
     this.#limits = limits;
     this.#bucket = new TokenBucket(limits.connectionsPerSecond, BURST, host.now());
@@ -202,7 +193,7 @@ class Listener {
   /** Admits a connection and returns 0, or returns the microseconds after which the device may retry. */
   admit(sessions: number): number {
     const hasRoom = sessions < this.#limits.sessionsAtOnce;
-    this.#host.sometimes('whatsapp: connection refused, no room', !hasRoom);
+    this.#host.sometimes('whatsapp: connection refused, server full', !hasRoom);
     if (!hasRoom) return NO_ROOM_RETRY_MICROS;
     const waitMicros = this.#bucket.take(this.#host.now());
     this.#host.sometimes('whatsapp: connection refused, too many at once', waitMicros > 0);

@@ -1,23 +1,37 @@
-import type { Claim } from '../../claims/vocabulary.ts';
-import { EVERYDAY_FAULTS } from '../../nemesis/faults/catalogue.ts';
+import { type Claim, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
+import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { NO_LOST_MESSAGE, UNIQUE_MESSAGE_IDS } from './checks/message-delivery.ts';
+import {
+  MESSAGE_ORDER,
+  NO_DUPLICATE_MESSAGE,
+  NO_MISDELIVERY,
+  NO_PHANTOM_MESSAGE,
+} from './checks/exactly-once-messages.ts';
+import { NO_STUCK_MESSAGE } from './checks/no-stuck-message.ts';
+import { SESSION_ISOLATION } from './checks/session-isolation.ts';
+import { TRUTHFUL_TICKS } from './checks/truthful-ticks.ts';
+import { VOCABULARY } from './operations.ts';
 
 export const CLAIM: Claim = {
   cap: 'CP',
   statement:
-    'A message that has its first tick is shown to its recipient, once, and after all that its sender wrote before in that chat; the second tick comes only after the device has it. Who can’t reach a majority of his shard gets no tick. Regions are joined by store and forward.',
+    "A message that has its first tick is shown to its recipient exactly once, after its sender's earlier " +
+    "messages in that chat. The second tick appears only after the recipient's device has the message. A user " +
+    'who cannot reach a majority of their shard gets no tick. Regions are linked by store-and-forward.',
+  ...VOCABULARY,
   guarantees: [
-    'no-lost-message',
-    'no-duplicate-message',
-    'no-misdelivery',
-    'no-phantom-message',
-    'message-order',
-    'truthful-ticks',
-    'unique-message-ids',
-    'no-stuck-message',
-    'session-isolation',
-    'minority-refuses',
-    'lease-disjointness',
-    'liveness',
+    NO_LOST_MESSAGE,
+    NO_DUPLICATE_MESSAGE,
+    NO_MISDELIVERY,
+    NO_PHANTOM_MESSAGE,
+    MESSAGE_ORDER,
+    TRUTHFUL_TICKS,
+    UNIQUE_MESSAGE_IDS,
+    NO_STUCK_MESSAGE,
+    SESSION_ISOLATION,
+    minorityRefuses({ leaseMargin: 1.5 }),
+    LEASE_DISJOINTNESS,
+    LIVENESS,
   ],
   tradeoffs: [],
   contract: {
@@ -30,7 +44,7 @@ export const CLAIM: Claim = {
   pastContract: [
     {
       name: 'shard-disks-lost',
-      description: 'The disks of all servers of all shards are lost at once.',
+      description: 'The disks of all servers in all shards are lost at once.',
       breaks: 'no-lost-message',
       kind: 'disk-loss',
       amount: 9,

@@ -40,9 +40,9 @@ export const IDLE_EVERY_MICROS: number = 28 * MINUTE_MICROS;
 export const PING_GRACE_MICROS = 1_500_000;
 
 export const FIRST_BACK_OFF_MICROS = 40_000;
-export const MOST_BACK_OFF_MICROS = 700_000;
+export const MAX_BACK_OFF_MICROS = 700_000;
 
 /** Time without a tick after which the outcome of a send is unknown. */
 export const SEND_TIMEOUT_MICROS = 3_000_000;
-/** Timeouts of impatient users. */
+/** Timeouts of users who give up early. */
 export const IMPATIENT_TIMEOUTS_MICROS: readonly number[] = [250_000, 500_000];

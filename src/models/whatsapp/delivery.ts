@@ -1,3 +1,4 @@
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 import {
   DELIVER_TRY_MICROS,
   DELIVERY_MISSES,
@@ -7,11 +8,8 @@ import {
   NOTIFY_RARELY_MICROS,
   WAKE_TRY_MICROS,
 } from './config.ts';
-import { type Close, type Deliver, type DeliverReply, type Item, type Notify, rowIdOf } from './messages.ts';
+import { type Deliver, type Item, type Notify, rowIdOf, type WhatsappMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Delay before checking again whether this server leads. */
 const UNSETTLED_MICROS = 50_000;
@@ -38,14 +36,14 @@ export interface Inbox {
  */
 class Delivery {
   readonly attachment: Attachment;
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #inbox: Inbox;
   readonly #changed: Condition;
-  readonly #underWay = new Set<string>();
+  readonly #inProgress = new Set<string>();
   #misses = 0;
   #isOver = false;
 
-  constructor(host: Host, attachment: Attachment, inbox: Inbox) {
+  constructor(host: Host<WhatsappMessage>, attachment: Attachment, inbox: Inbox) {
     this.#host = host;
     this.attachment = attachment;
     this.#inbox = inbox;
@@ -77,7 +75,7 @@ class Delivery {
       }
       if (this.#isOver) return;
       for (const item of next) {
-        this.#underWay.add(rowIdOf(item));
+        this.#inProgress.add(rowIdOf(item));
         this.#host.spawn(`deliver ${rowIdOf(item)}`, this.#deliver(item));
       }
     }
@@ -86,10 +84,10 @@ class Delivery {
   /** The next items to deliver, within the limit on items in flight. */
   #next(): readonly Item[] {
     const next: Item[] = [];
-    const free = DELIVERY_WINDOW - this.#underWay.size;
+    const free = DELIVERY_WINDOW - this.#inProgress.size;
     for (const item of this.#inbox.rows()) {
       if (next.length >= free) break;
-      if (!this.#underWay.has(rowIdOf(item))) next.push(item);
+      if (!this.#inProgress.has(rowIdOf(item))) next.push(item);
     }
     return next;
   }
@@ -100,26 +98,26 @@ class Delivery {
     const isGone = (item.type === 'receipt' ? receiptDequeuedWhen : dequeuedWhen) === 'handed-over';
     if (isGone) yield* this.#inbox.acknowledge(item);
     const message: Deliver = { kind: 'deliver', session, item };
-    const reply = yield* this.#host.call<DeliverReply>(server, message, DELIVER_TRY_MICROS);
+    const reply = yield* this.#host.call(server, message, DELIVER_TRY_MICROS);
     this.#misses = reply === 'acknowledged' ? 0 : this.#misses + 1;
     this.#host.sometimes('whatsapp: delivery to a session repeated', reply !== 'acknowledged');
-    this.#host.sometimes('whatsapp: session gone before its device had an item', reply === 'gone');
+    this.#host.sometimes('whatsapp: session ended before its device received an item', reply === 'gone');
     if (reply === 'acknowledged') yield* this.#inbox.acknowledge(item);
     else if (reply === 'gone' || this.#misses >= DELIVERY_MISSES) this.stop();
-    this.#underWay.delete(rowIdOf(item));
+    this.#inProgress.delete(rowIdOf(item));
     this.#changed.notify();
   }
 }
 
 /** The session of each connected user. Volatile: sessions register periodically, so a new leader learns them. */
 export class SessionRegistry {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #inboxOf: (user: string) => Inbox;
   readonly #left: (user: string) => void;
   readonly #deliveries = new Map<string, Delivery>();
 
   /** @param left called when a user is no longer connected */
-  constructor(host: Host, inboxOf: (user: string) => Inbox, left: (user: string) => void) {
+  constructor(host: Host<WhatsappMessage>, inboxOf: (user: string) => Inbox, left: (user: string) => void) {
     this.#host = host;
     this.#inboxOf = inboxOf;
     this.#left = left;
@@ -134,11 +132,11 @@ export class SessionRegistry {
       if (connection === attachment.connection && session === attachment.session) return true;
       this.#host.sometimes('whatsapp: session replaced by a later one', true);
       known.stop();
-      // Of two sessions of one connection, one has ended, and the order of their requests does not tell which.
-      if (connection < attachment.connection) this.#host.send(server, { kind: 'close', session } as Close);
+      // Of two sessions of one connection, one has ended, and the order of their requests does not show which.
+      if (connection < attachment.connection) this.#host.send(server, { kind: 'close', session });
     }
     const inbox = this.#inboxOf(user);
-    this.#host.sometimes('whatsapp: device came to a queue that waited', inbox.rows().length > 0);
+    this.#host.sometimes('whatsapp: device connected with items queued', inbox.rows().length > 0);
     const delivery = new Delivery(this.#host, attachment, inbox);
     this.#deliveries.set(user, delivery);
     this.#host.spawn(`deliver to ${user}`, delivery.run()).onResolved(() => this.#forget(user, delivery));
@@ -182,13 +180,13 @@ interface Series {
 
 /** Notifies offline users while messages are queued for them: frequently at first, then rarely. */
 export class Notifier {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #gateway: string | undefined;
   readonly #isNeeded: (user: string) => boolean;
   readonly #series = new Map<string, Series>();
 
   /** @param isNeeded whether items are queued for a user who is not connected */
-  constructor(host: Host, gateway: string | undefined, isNeeded: (user: string) => boolean) {
+  constructor(host: Host<WhatsappMessage>, gateway: string | undefined, isNeeded: (user: string) => boolean) {
     this.#host = host;
     this.#gateway = gateway;
     this.#isNeeded = isNeeded;
@@ -210,7 +208,7 @@ export class Notifier {
   /** Sends a single notification. Returns once the gateway has it, or after the timeout. */
   *notifyFirst(user: string): Task<void> {
     const message: Notify = { kind: 'notify', user };
-    if (this.#gateway !== undefined) yield* this.#host.call<boolean>(this.#gateway, message, WAKE_TRY_MICROS);
+    if (this.#gateway !== undefined) yield* this.#host.call(this.#gateway, message, WAKE_TRY_MICROS);
   }
 
   *#run(user: string, gateway: string, series: Series): Task<void> {

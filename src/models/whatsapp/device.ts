@@ -1,14 +1,24 @@
+import {
+  type Client,
+  type Completion,
+  type Host,
+  timeoutOf,
+  type PlannedOperation,
+  type Request,
+  type Task,
+} from 'capcheck/simulation';
 import { SEND_TIMEOUT_MICROS } from './config.ts';
 import { Link, Outbox } from './link.ts';
-import { conversationOf, type Show, reportWaiting, type Submission, type Wake } from './messages.ts';
+import {
+  conversationOf,
+  reportWaiting,
+  type Show,
+  type Submission,
+  type Wake,
+  type WhatsappMessage,
+} from './messages.ts';
 import { Screen, Ticks } from './screen.ts';
 import type { Mechanisms, MessageIds } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
-import type { Client } from '../../workloads/client-program.ts';
-import { patienceOf } from '../../workloads/patience.ts';
-import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 
 /** The messages of one send operation: a single one, or an album. */
 export interface SendValue {
@@ -27,7 +37,7 @@ interface OpenValue {
 
 /** A phone with the app, and the actions of its user. */
 export class Device implements Client {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #link: Link;
   readonly #outbox: Outbox;
   readonly #screen: Screen;
@@ -36,7 +46,12 @@ export class Device implements Client {
   readonly #impatientTimeoutMicros: number;
 
   /** @param impatientTimeoutMicros client timeout of most operations during faults */
-  constructor(host: Host, servers: readonly string[], mechanisms: Mechanisms, impatientTimeoutMicros: number) {
+  constructor(
+    host: Host<WhatsappMessage>,
+    servers: readonly string[],
+    mechanisms: Mechanisms,
+    impatientTimeoutMicros: number,
+  ) {
     this.#host = host;
     this.#link = new Link(host, servers);
     this.#outbox = new Outbox(host, this.#link);
@@ -51,10 +66,10 @@ export class Device implements Client {
     this.#outbox.start();
   }
 
-  receive(request: Request): void {
+  receive(request: Request<Show | Wake>): void {
     if (!this.#link.isRadioOn) return;
-    const message = request.message as Show | Wake;
-    if (message.kind === 'wake') {
+    const { kind, message } = request;
+    if (kind === 'wake') {
       this.#link.wake();
       return request.reply(true);
     }
@@ -83,7 +98,7 @@ export class Device implements Client {
     const { f, value } = operation;
     switch (f) {
       case 'send': {
-        const patienceMicros = patienceOf(operation, SEND_TIMEOUT_MICROS, this.#impatientTimeoutMicros);
+        const patienceMicros = timeoutOf(operation, SEND_TIMEOUT_MICROS, this.#impatientTimeoutMicros);
         return yield* this.#send(value as SendValue, patienceMicros);
       }
       case 'open':
@@ -103,7 +118,7 @@ export class Device implements Client {
       case 'look':
         return { type: 'ok', value: { ...(value as object), shown: this.#screen.shown } };
       default:
-        throw new RangeError(`a device can't "${f}"`);
+        throw new RangeError(`unknown operation "${f}"`);
     }
   }
 
@@ -127,9 +142,9 @@ export class Device implements Client {
     if (entries.every(({ accepted }) => accepted.isDone)) return { type: 'ok', value: sent };
     const isUntouched = entries.every(({ isTried }) => !isTried);
     if (isUntouched) this.#outbox.withdraw(entries);
-    this.#host.sometimes('whatsapp: message taken back before it left the device', isUntouched);
+    this.#host.sometimes('whatsapp: message withdrawn before it left the device', isUntouched);
     if (!isUntouched) return { type: 'info', value: sent, error: 'no tick' };
-    // If the device was connected, a message before this one blocked it. Without a connection, no server was asked.
+    // If the device was connected, a message before this one blocked it. Without a connection, no request was sent.
     const extra = this.#link.server === undefined ? { unasked: true } : {};
     return { type: 'fail', value: sent, error: 'never left the device', extra };
   }

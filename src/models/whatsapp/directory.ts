@@ -1,4 +1,4 @@
-import type { Topology } from '../../simulation/topology.ts';
+import type { Topology } from 'capcheck/simulation';
 import { PUSH_GATEWAY } from './workload.ts';
 
 /** The static directory of each user's shard, the shards' servers, and the chat servers of each region. */
@@ -23,7 +23,7 @@ export class Directory {
   /** @throws RangeError if there is no such user */
   shardOf(user: string): string {
     const shard = this.#shardOfUser.get(user);
-    if (shard === undefined) throw new RangeError(`there is no user ${user}`);
+    if (shard === undefined) throw new RangeError(`unknown user ${user}`);
     return shard;
   }
 

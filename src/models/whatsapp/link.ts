@@ -1,19 +1,16 @@
-import { backOffMicros } from '../parts/back-off.ts';
+import { backOffMicros } from 'capcheck/parts';
+import { Condition, type Future, type Host, type Task } from 'capcheck/simulation';
 import {
   CONNECT_TRY_MICROS,
   FIRST_BACK_OFF_MICROS,
   IDLE_AFTER_MICROS,
   IDLE_EVERY_MICROS,
-  MOST_BACK_OFF_MICROS,
+  MAX_BACK_OFF_MICROS,
   PING_EVERY_MICROS,
   PING_TRY_MICROS,
   SUBMIT_TRY_MICROS,
 } from './config.ts';
-import type { Bye, Connect, ConnectReply, Garbled, Ping, Submission, Submit, SubmitReply } from './messages.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Bye, Connect, Garbled, Ping, Submission, Submit, WhatsappMessage } from './messages.ts';
 
 /** An open connection, as the device sees it. */
 interface OpenLink {
@@ -26,7 +23,7 @@ const IDLE_WAIT_MICROS = 3_600_000_000;
 
 /** A device's connection. It is reopened whenever it is lost, unless the radio is off or the app asleep. */
 export class Link {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #servers: readonly string[];
   readonly #changed: Condition;
   #open: OpenLink | undefined = undefined;
@@ -38,7 +35,7 @@ export class Link {
   #usedAt: number;
 
   /** @param servers in the order of connection attempts */
-  constructor(host: Host, servers: readonly string[]) {
+  constructor(host: Host<WhatsappMessage>, servers: readonly string[]) {
     this.#host = host;
     this.#servers = servers;
     this.#changed = new Condition(host, 'the connection');
@@ -137,7 +134,7 @@ export class Link {
     const server = this.#servers[this.#attempt % this.#servers.length] ?? '';
     const connection = ++this.#connections;
     const message: Connect = { kind: 'connect', connection };
-    const reply = yield* this.#host.call<ConnectReply>(server, message, CONNECT_TRY_MICROS);
+    const reply = yield* this.#host.call(server, message, CONNECT_TRY_MICROS);
     if (!this.#isRadioOn) return;
     if (reply?.status === 'connected') {
       // The app went to sleep meanwhile.
@@ -149,7 +146,7 @@ export class Link {
       return;
     }
     this.#attempt++;
-    const back = backOffMicros(this.#host, this.#attempt, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS);
+    const back = backOffMicros(this.#host, this.#attempt, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS);
     yield* this.#changed.wait((reply?.retryMicros ?? 0) + back);
   }
 
@@ -158,7 +155,7 @@ export class Link {
     const wasIdle = this.#isIdle;
     const nextMicros = wasIdle ? IDLE_EVERY_MICROS : PING_EVERY_MICROS;
     const message: Ping = { kind: 'ping', session: link.session, nextMicros };
-    const isAlive = yield* this.#host.call<boolean>(link.server, message, PING_TRY_MICROS);
+    const isAlive = yield* this.#host.call(link.server, message, PING_TRY_MICROS);
     if (isAlive !== true) {
       this.#host.sometimes('whatsapp: device found its connection dead', this.#open === link);
       this.#sayBye(link);
@@ -194,14 +191,14 @@ interface Outgoing {
 
 /** Messages and receipts that no server has accepted yet. They are sent in order, each until it is accepted. */
 export class Outbox {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #link: Link;
   readonly #added: Condition;
   #waiting: Outgoing[] = [];
   /** Whether the app goes to sleep once everything is accepted. */
   #isTired = false;
 
-  constructor(host: Host, link: Link) {
+  constructor(host: Host<WhatsappMessage>, link: Link) {
     this.#host = host;
     this.#link = link;
     this.#added = new Condition(host, 'something to send');
@@ -244,10 +241,10 @@ export class Outbox {
         yield* this.#added.wait(IDLE_WAIT_MICROS);
         continue;
       }
-      this.#host.sometimes('whatsapp: device sends again', first.isTried);
+      this.#host.sometimes('whatsapp: device retransmits', first.isTried);
       first.isTried = true;
       const message: Submit = { kind: 'submit', session: link.session, item: first.item };
-      const reply = yield* this.#host.call<SubmitReply>(link.server, message, SUBMIT_TRY_MICROS);
+      const reply = yield* this.#host.call(link.server, message, SUBMIT_TRY_MICROS);
       if (reply?.status === 'accepted') {
         this.#waiting.shift();
         first.accepted.resolve(true);
@@ -256,7 +253,7 @@ export class Outbox {
         continue;
       }
       if (reply?.status !== 'unavailable') this.#link.lost(link);
-      yield* this.#host.sleep(backOffMicros(this.#host, attempt++, FIRST_BACK_OFF_MICROS, MOST_BACK_OFF_MICROS));
+      yield* this.#host.sleep(backOffMicros(this.#host, attempt++, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     }
   }
 }

@@ -1,4 +1,4 @@
-import type { RowStore } from '../parts/row-store.ts';
+import type { RowStore } from 'capcheck/parts';
 import type { Directory } from './directory.ts';
 import { type ChatMessage, type Item, rowIdOf, type Submission } from './messages.ts';
 

@@ -1,6 +1,5 @@
-import type { NotLeading } from '../parts/leader-session.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Message } from '../../simulation/request.ts';
+import type { NotLeading, PrimaryBackupMessage } from 'capcheck/parts';
+import type { Host, Message } from 'capcheck/simulation';
 
 /** A chat message. The sending device creates its id, which stays the same for all tries. */
 export interface ChatMessage {
@@ -40,8 +39,7 @@ export function conversationOf(a: string, b: string): string {
 }
 
 /** Device → chat server: opens a connection. Later connections of a device have higher numbers. */
-export interface Connect extends Message {
-  readonly kind: 'connect';
+export interface Connect extends Message<'connect', ConnectReply> {
   readonly connection: number;
 }
 
@@ -51,21 +49,18 @@ export type ConnectReply =
   | { readonly status: 'busy'; readonly retryMicros: number };
 
 /** Device → session: heartbeat, with the time until the next one. Answered by whether the session exists. */
-export interface Ping extends Message {
-  readonly kind: 'ping';
+export interface Ping extends Message<'ping', boolean> {
   readonly session: string;
   readonly nextMicros: number;
 }
 
 /** Device → session: closes the connection. */
-export interface Bye extends Message {
-  readonly kind: 'bye';
+export interface Bye extends Message<'bye'> {
   readonly session: string;
 }
 
 /** Device → session: submits an item. */
-export interface Submit extends Message {
-  readonly kind: 'submit';
+export interface Submit extends Message<'submit', SubmitReply> {
   readonly session: string;
   readonly item: Submission;
 }
@@ -76,15 +71,13 @@ export interface SubmitReply {
 }
 
 /** Session → device: an item for its user; answered by true once the device has it. */
-export interface Show extends Message {
-  readonly kind: 'show';
+export interface Show extends Message<'show', boolean> {
   readonly connection: number;
   readonly item: Item;
 }
 
 /** Session → shard of its user: registers the session for deliveries. */
-export interface Attach extends Message {
-  readonly kind: 'attach';
+export interface Attach extends Message<'attach', AttachReply> {
   readonly user: string;
   readonly session: string;
   readonly connection: number;
@@ -93,23 +86,20 @@ export interface Attach extends Message {
 export type AttachReply = { readonly status: 'attached' | 'replaced' } | NotLeading;
 
 /** Session → shard of its user: the session has ended. */
-export interface Detach extends Message {
-  readonly kind: 'detach';
+export interface Detach extends Message<'detach'> {
   readonly user: string;
   readonly session: string;
 }
 
 /** Session → shard of its user: stores an item. */
-export interface Accept extends Message {
-  readonly kind: 'accept';
+export interface Accept extends Message<'accept', StoreReply> {
   readonly item: Submission;
 }
 
 export type StoreReply = { readonly status: 'stored' | 'unknown' } | NotLeading;
 
 /** Shard → session: an item for the device; answered by whether the device has it and whether the session exists. */
-export interface Deliver extends Message {
-  readonly kind: 'deliver';
+export interface Deliver extends Message<'deliver', DeliverReply> {
   readonly session: string;
   readonly item: Item;
 }
@@ -117,39 +107,35 @@ export interface Deliver extends Message {
 export type DeliverReply = 'acknowledged' | 'unanswered' | 'gone';
 
 /** Shard → session: the device has opened a later connection. */
-export interface Close extends Message {
-  readonly kind: 'close';
+export interface Close extends Message<'close'> {
   readonly session: string;
 }
 
 /** Shard → shard: items for the receiver's users, in order. */
-export interface Forward extends Message {
-  readonly kind: 'forward';
+export interface Forward extends Message<'forward', StoreReply> {
   readonly items: readonly Item[];
 }
 
 /** Device → chat server: a malformed frame, in a session or instead of a hello. */
-export interface Garbled extends Message {
-  readonly kind: 'garbled';
+export interface Garbled extends Message<'garbled'> {
   readonly session: string | null;
 }
 
 /** Shard → push gateway: items are queued for a user who is not connected. */
-export interface Notify extends Message {
-  readonly kind: 'notify';
+export interface Notify extends Message<'notify', true> {
   readonly user: string;
 }
 
-/** Push gateway → device: wakes the app; answered by true. */
-export interface Wake extends Message {
-  readonly kind: 'wake';
-}
+/** Push gateway → device: wakes the app. */
+export type Wake = Message<'wake', true>;
 
 type DeviceMessage = Connect | Ping | Bye | Submit | Garbled;
 
 export type ChatMessageKind = DeviceMessage | Deliver | Close;
 
 export type ShardMessage = Attach | Detach | Accept | Forward;
+
+export type WhatsappMessage = ChatMessageKind | ShardMessage | Show | Notify | Wake | PrimaryBackupMessage;
 
 /** The items of a queue, and the node that must act next. */
 interface Waiting {

@@ -1,10 +1,7 @@
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { WAKE_TRY_MICROS } from './config.ts';
-import type { Notify, Wake } from './messages.ts';
+import type { Notify, Wake, WhatsappMessage } from './messages.ts';
 import { type Actor, type Child, Supervisor } from './supervisor.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 const SECOND_MICROS = 1_000_000;
 
@@ -13,11 +10,11 @@ const SECOND_MICROS = 1_000_000;
  * not answer. After too many crashes, all wake-ups are dropped, because the shards notify again.
  */
 export class PushGateway implements Program {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #root: Supervisor;
   #wakers: Supervisor | undefined = undefined;
 
-  constructor(host: Host) {
+  constructor(host: Host<WhatsappMessage>) {
     this.#host = host;
     this.#root = new Supervisor(
       host,
@@ -30,8 +27,8 @@ export class PushGateway implements Program {
     this.#root.start({ id: 'wakers', rule: 'permanent', make: (self) => this.#makeWakers(self) });
   }
 
-  receive(request: Request): void {
-    const { user } = request.message as Notify;
+  receive(request: Request<Notify>): void {
+    const { user } = request.message;
     request.reply(true);
     if (this.#wakers?.has(user) === true) return;
     this.#wakers?.start({ id: user, rule: 'transient', make: (self) => new Waker(this.#host, self, user) });
@@ -51,11 +48,11 @@ export class PushGateway implements Program {
 
 /** A wake-up of one phone. */
 class Waker implements Actor {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #self: Child;
   readonly #user: string;
 
-  constructor(host: Host, self: Child, user: string) {
+  constructor(host: Host<WhatsappMessage>, self: Child, user: string) {
     this.#host = host;
     this.#self = self;
     this.#user = user;
@@ -67,7 +64,7 @@ class Waker implements Actor {
 
   *#wake(): Task<void> {
     const message: Wake = { kind: 'wake' };
-    const isAwake = yield* this.#host.call<boolean>(this.#user, message, WAKE_TRY_MICROS);
+    const isAwake = yield* this.#host.call(this.#user, message, WAKE_TRY_MICROS);
     this.#self.end(isAwake === true ? 'normal' : 'crashed');
   }
 }

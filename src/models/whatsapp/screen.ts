@@ -1,7 +1,5 @@
+import { Condition, type Future, type Host } from 'capcheck/simulation';
 import type { ChatMessage } from './messages.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Future } from '../../simulation/future.ts';
-import type { Host } from '../../simulation/host.ts';
 
 interface HeldBack {
   readonly message: ChatMessage;
@@ -50,7 +48,7 @@ export class Screen {
     const known = thread.heldBack.get(sequence)?.shown;
     if (known !== undefined) return known;
     const shown = this.#host.future<true>();
-    this.#host.sometimes('whatsapp: message came to the device again', sequence <= thread.last);
+    this.#host.sometimes('whatsapp: device received a duplicate message', sequence <= thread.last);
     if (sequence <= thread.last) shown.resolve(true);
     else thread.heldBack.set(sequence, { message, shown });
     this.#host.sometimes('whatsapp: message held back for an earlier one', sequence > thread.last + 1);
@@ -84,7 +82,7 @@ export class Screen {
   #show(message: ChatMessage): void {
     const { id, from, conversation, body } = message;
     const isKnown = this.#ids.has(id);
-    this.#host.sometimes('whatsapp: message shown before was stored twice', isKnown);
+    this.#host.sometimes('whatsapp: a message that was already shown was stored twice', isKnown);
     if (isKnown && this.#isDeduplicating) return;
     this.#ids.add(id);
     this.#shown++;

@@ -1,4 +1,5 @@
-import type { LeaderSession } from '../parts/leader-session.ts';
+import type { LeaderSession } from 'capcheck/parts';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 import { type Actor, ActorCrash, type Child, type ExitReason } from './supervisor.ts';
 import {
   ATTACH_EVERY_MICROS,
@@ -11,26 +12,23 @@ import {
 import type {
   Accept,
   Attach,
-  AttachReply,
   DeliverReply,
   Detach,
   Item,
+  ShardMessage,
   Show,
-  StoreReply,
   Submission,
   SubmitReply,
+  WhatsappMessage,
 } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { Condition } from '../../simulation/condition.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** Parameters of a session. */
 export interface SessionOptions {
   readonly user: string;
   readonly connection: number;
   /** The shard of the user. */
-  readonly shard: LeaderSession;
+  readonly shard: LeaderSession<ShardMessage>;
   readonly mechanisms: Mechanisms;
 }
 
@@ -39,9 +37,9 @@ export class Session implements Actor {
   readonly user: string;
   readonly id: string;
   readonly connection: number;
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #self: Child;
-  readonly #shard: LeaderSession;
+  readonly #shard: LeaderSession<ShardMessage>;
   readonly #mechanisms: Mechanisms;
   /** Notified when an idle device is in use again. The shard may have dropped its registration meanwhile. */
   readonly #woken: Condition;
@@ -49,7 +47,7 @@ export class Session implements Actor {
   #heardAt: number;
   #isSilent = false;
 
-  constructor(host: Host, self: Child, { user, connection, shard, mechanisms }: SessionOptions) {
+  constructor(host: Host<WhatsappMessage>, self: Child, { user, connection, shard, mechanisms }: SessionOptions) {
     this.#host = host;
     this.#self = self;
     this.id = self.id;
@@ -83,12 +81,12 @@ export class Session implements Actor {
   /** Submits an item from the device to the shard of its user. */
   *submit(item: Submission): Task<SubmitReply> {
     const message: Accept = { kind: 'accept', item };
-    const asking = this.#shard.ask<StoreReply>(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
+    const storing = this.#shard.ask(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
     if (this.#mechanisms.acceptedWhen === 'received') {
-      this.#host.spawn('store', asking);
+      this.#host.spawn('store', storing);
       return { status: 'accepted' };
     }
-    const reply = yield* asking;
+    const reply = yield* storing;
     return { status: reply?.status === 'stored' ? 'accepted' : 'unavailable' };
   }
 
@@ -99,7 +97,7 @@ export class Session implements Actor {
       this.#host.send(this.user, message);
       return 'acknowledged';
     }
-    const isShown = yield* this.#host.call<boolean>(this.user, message, SHOW_TRY_MICROS);
+    const isShown = yield* this.#host.call(this.user, message, SHOW_TRY_MICROS);
     if (isShown === false) this.close();
     return isShown === true ? 'acknowledged' : this.#self.isAlive ? 'unanswered' : 'gone';
   }
@@ -122,7 +120,7 @@ export class Session implements Actor {
         session: this.id,
         connection: this.connection,
       };
-      const reply = yield* this.#shard.ask<AttachReply>(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
+      const reply = yield* this.#shard.ask(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
       if (reply?.status === 'replaced') return this.close();
       if (reply === undefined) continue;
       yield* this.#woken.wait(Math.max(ATTACH_EVERY_MICROS, this.#nextPingMicros));

@@ -1,7 +1,13 @@
-import { LeaderSession } from '../parts/leader-session.ts';
-import { OutboxRelay } from '../parts/outbox-relay.ts';
-import type { PrimaryBackupMessage } from '../parts/primary-backup-log.ts';
-import { ReplicatedRowStore, type ReplicatedRowStoreOwner, type RowStore, type RowWrite } from '../parts/row-store.ts';
+import {
+  LeaderSession,
+  OutboxRelay,
+  type PrimaryBackupMessage,
+  ReplicatedRowStore,
+  type ReplicatedRowStoreOwner,
+  type RowStore,
+  type RowWrite,
+} from 'capcheck/parts';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import {
   CLOCK_MARGIN_MICROS,
   COMMIT_MICROS,
@@ -15,23 +21,21 @@ import { type Inbox, Notifier, SessionRegistry } from './delivery.ts';
 import type { Directory } from './directory.ts';
 import { destinationOf, Mailboxes, ownerOf } from './mailboxes.ts';
 import {
+  type Accept,
   type Attach,
   type AttachReply,
   type Forward,
   type Item,
-  type ShardMessage,
   reportWaiting,
+  type ShardMessage,
   type StoreReply,
+  type WhatsappMessage,
 } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import type { Host } from '../../simulation/host.ts';
-import type { Program } from '../../simulation/node.ts';
-import type { Request } from '../../simulation/request.ts';
-import type { Task } from '../../simulation/task.ts';
 
 /** A server of a shard of users: the primary, the standby, or the third server, which votes and can replace either. */
 export class ShardServer implements Program, ReplicatedRowStoreOwner {
-  readonly #host: Host;
+  readonly #host: Host<WhatsappMessage>;
   readonly #shard: string;
   readonly #directory: Directory;
   readonly #mechanisms: Mechanisms;
@@ -42,14 +46,14 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
   /** In a variant, the users that were connected before an item was queued for them. */
   readonly #found = new Set<string>();
   readonly #relays = new Map<string, OutboxRelay<Item>>();
-  #askedAt: number;
+  #lastRequestAt: number;
 
-  constructor(host: Host, shard: string, directory: Directory, mechanisms: Mechanisms) {
+  constructor(host: Host<WhatsappMessage>, shard: string, directory: Directory, mechanisms: Mechanisms) {
     this.#host = host;
     this.#shard = shard;
     this.#directory = directory;
     this.#mechanisms = mechanisms;
-    this.#askedAt = host.now();
+    this.#lastRequestAt = host.now();
     const options = {
       group: shard,
       members: directory.membersOf(shard),
@@ -71,9 +75,9 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
     this.#store.start();
   }
 
-  receive(request: Request): void {
-    const message = request.message as ShardMessage | PrimaryBackupMessage;
-    switch (message.kind) {
+  receive(request: Request<ShardMessage | PrimaryBackupMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'attach':
         return request.reply(this.#attach(message, request.from));
       case 'detach':
@@ -92,11 +96,11 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
   }
 
   idleMicros(): number {
-    return this.#host.now() - this.#askedAt;
+    return this.#host.now() - this.#lastRequestAt;
   }
 
   opened(isAfterAnother: boolean): void {
-    this.#host.sometimes('whatsapp: shard led by another server', isAfterAnother);
+    this.#host.sometimes('whatsapp: shard leader changed', isAfterAnother);
     for (const shard of this.#directory.shards) if (shard !== this.#shard) this.#startRelay(shard);
     for (const user of this.#directory.usersOf(this.#shard)) this.#callIfAwaited(user);
   }
@@ -134,29 +138,33 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
   #attach({ user, session, connection }: Attach, server: string): AttachReply {
     if (!this.#store.isServing) {
       // A session needs a primary as much as a sender does, though it is no reason to keep the lease of one short.
-      this.#askedAt = this.#host.now();
+      this.#lastRequestAt = this.#host.now();
       return this.#notLeading;
     }
     const isAttached = this.#registry.attach(user, { server, session, connection });
     return { status: isAttached ? 'attached' : 'replaced' };
   }
 
-  #answer(request: Request, items: readonly Pick<Item, 'to'>[], procedure: (rows: RowStore) => void): void {
-    this.#askedAt = this.#host.now();
-    const { kind } = request.message;
-    this.#host.spawn(kind, this.#change(kind, items, procedure)).onResolved((reply) => request.reply(reply));
+  #answer(
+    request: Request<Accept | Forward>,
+    items: readonly Pick<Item, 'to'>[],
+    procedure: (rows: RowStore) => void,
+  ): void {
+    this.#lastRequestAt = this.#host.now();
+    const { kind } = request;
+    this.#host.serve(request, this.#change(kind, items, procedure));
   }
 
   *#change(type: string, items: readonly Pick<Item, 'to'>[], procedure: (rows: RowStore) => void): Task<StoreReply> {
     if (!this.#store.isServing) return this.#notLeading;
-    if (this.#mechanisms.registryIsAsked === 'before-queueing') yield* this.#lookUp(items);
+    if (this.#mechanisms.registryLookup === 'before-queueing') yield* this.#lookUp(items);
     const isStored = yield* this.#store.change(type, procedure);
     return { status: isStored ? 'stored' : 'unknown' };
   }
 
   /** A message arrived: wakes the delivery to the user's session, or notifies an offline user. */
   #arrived(user: string): void {
-    const isFound = this.#mechanisms.registryIsAsked === 'after-queueing' || this.#found.has(user);
+    const isFound = this.#mechanisms.registryLookup === 'after-queueing' || this.#found.has(user);
     if (isFound) this.#registry.wake(user);
     if (this.#registry.attachmentOf(user) === undefined) this.#notifier.notify(user);
   }
@@ -176,7 +184,10 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
     if (this.#isAwaited(user)) this.#notifier.notify(user);
   }
 
-  /** Does not ask for a valid lease: one that has lapsed can be renewed, and then nothing would start the notifier again. */
+  /**
+   * Does not require a valid lease: one that has lapsed can be renewed, and then nothing would start the notifier
+   * again.
+   */
   #isAwaited(user: string): boolean {
     if (!this.isPrimary() || this.#registry.attachmentOf(user) !== undefined) return false;
     return this.#mailboxes.waitingFor(this.#store.rows, user).length > 0;
@@ -218,10 +229,10 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
     this.#host.spawn(`forward to ${shard}`, relay.run(true, FORWARD_TRY_MICROS >> 3));
   }
 
-  *#forward(session: LeaderSession, items: readonly Item[]): Task<boolean> {
+  *#forward(session: LeaderSession<Forward>, items: readonly Item[]): Task<boolean> {
     const message: Forward = { kind: 'forward', items };
-    const reply = yield* session.ask<StoreReply>(message, FORWARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
-    this.#host.sometimes('whatsapp: shard did not take what was forwarded', reply?.status !== 'stored');
+    const reply = yield* session.ask(message, FORWARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
+    this.#host.sometimes('whatsapp: shard did not accept a forwarded item', reply?.status !== 'stored');
     return reply?.status === 'stored';
   }
 }

@@ -1,5 +1,4 @@
-import type { Host } from '../../simulation/host.ts';
-import type { Task } from '../../simulation/task.ts';
+import type { Host, Task } from 'capcheck/simulation';
 
 /** An actor. Its state is lost when it ends; a restart creates a new one. */
 export interface Actor {

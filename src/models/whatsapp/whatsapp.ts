@@ -1,4 +1,12 @@
-import { positiveSettings, type Settings, type System, type SystemPlan } from '../system.ts';
+import {
+  addClients,
+  type DefinedSystem,
+  defineSystem,
+  positiveSettings,
+  type Settings,
+  type Simulation,
+  type SystemPlan,
+} from 'capcheck/simulation';
 import { ChatServer } from './chat-server.ts';
 import { CLAIM } from './claim.ts';
 import { IMPATIENT_TIMEOUTS_MICROS, SEND_TIMEOUT_MICROS } from './config.ts';
@@ -6,23 +14,22 @@ import { Device } from './device.ts';
 import { Directory } from './directory.ts';
 import { PushGateway } from './push-gateway.ts';
 import { ShardServer } from './shard-server.ts';
-import { mechanismsOf, WHATSAPP_VARIANTS } from './variants.ts';
 import { drawWhatsappOperations, makeTopology, PHASES, PUSH_GATEWAY } from './workload.ts';
-import type { Simulation } from '../../simulation/simulation.ts';
-import { addClients } from '../../workloads/client-program.ts';
+import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 /** Default for plans without the setting: no short client timeouts. */
-const PATIENT: Settings = { impatientTimeoutMicros: SEND_TIMEOUT_MICROS };
+const DEFAULT_SETTINGS: Settings = { impatientTimeoutMicros: SEND_TIMEOUT_MICROS };
 
 /** Clock faults affect only servers that hold or grant leases. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
 
 /** Messages between phones: sessions, shards of users with a synchronous backup, store and forward between regions. */
-export const WHATSAPP: System = {
+export const WHATSAPP: DefinedSystem<Mechanisms> = defineSystem({
   name: 'whatsapp',
   title: 'messages that arrive once and in order, with truthful ticks',
   claim: CLAIM,
-  variants: WHATSAPP_VARIANTS,
+  mechanisms: CORRECT,
+  variants: VARIANTS,
   phases: PHASES,
   faultTargets(kind, { servers }) {
     if (kind === 'slow-dependency') return [PUSH_GATEWAY];
@@ -37,14 +44,13 @@ export const WHATSAPP: System = {
   }),
   drawOperations: (random, topology, _settings, count) => drawWhatsappOperations(random, topology, count),
   build: buildWhatsapp,
-};
+});
 
-function buildWhatsapp(simulation: Simulation, plan: SystemPlan): void {
-  const { topology, variant, settings } = plan;
-  const mechanisms = mechanismsOf(variant);
+function buildWhatsapp(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
+  const { topology, settings } = plan;
   const directory = new Directory(topology);
   const limits = positiveSettings(['sessionsAtOnce', 'connectionsPerSecond'], settings);
-  const { impatientTimeoutMicros } = positiveSettings(['impatientTimeoutMicros'], { ...PATIENT, ...settings });
+  const { impatientTimeoutMicros } = positiveSettings(['impatientTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
   for (const server of topology.servers) {
     const { name, quorum } = server;
     simulation.addNode(name, server, 'server', (host) => {

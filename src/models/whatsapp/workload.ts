@@ -1,11 +1,17 @@
+import { HashRing } from 'capcheck/parts';
+import {
+  type DrawnOperation,
+  hashText,
+  type Phases,
+  phasesOf,
+  type PlannedClient,
+  type PlannedOperation,
+  type PlannedServer,
+  type Random,
+  type Topology,
+} from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
-import { HashRing } from '../parts/hash-ring.ts';
 import type { SendValue } from './device.ts';
-import { hashText } from '../../simulation/hash.ts';
-import type { PlannedClient, PlannedServer, Topology } from '../../simulation/topology.ts';
-import { type Phases, phasesOf } from '../../workloads/client-program.ts';
-import type { DrawnOperation, PlannedOperation } from '../../workloads/planned-operation.ts';
-import type { Random } from '../../workloads/random.ts';
 
 /** The regions with their zones and shards. */
 const REGIONS = [
@@ -27,21 +33,21 @@ export function makeTopology(devices: number = DEVICES): Topology {
   const shardServers: PlannedServer[] = [];
   const chatServers: PlannedServer[] = [];
   for (const { region, zones, shards } of REGIONS) {
-    const inZone = (name: string, nth: number): PlannedServer => {
-      const zone = zones[nth] ?? zones[0];
+    const inZone = (name: string, i: number): PlannedServer => {
+      const zone = zones[i] ?? zones[0];
       return { name, votes: false, rack: `${zone}-rack`, zone, region };
     };
     for (const shard of shards)
-      for (const [nth, at] of ['a', 'b', 'c'].entries())
-        shardServers.push({ ...inZone(`${shard}${at}`, nth), votes: true, quorum: shard });
-    for (let nth = 0; nth < CHAT_SERVERS; nth++) chatServers.push(inZone(`chat-${chatServers.length + 1}`, nth));
+      for (const [i, at] of ['a', 'b', 'c'].entries())
+        shardServers.push({ ...inZone(`${shard}${at}`, i), votes: true, quorum: shard });
+    for (let i = 0; i < CHAT_SERVERS; i++) chatServers.push(inZone(`chat-${chatServers.length + 1}`, i));
   }
   const push: PlannedServer = { name: PUSH_GATEWAY, votes: false, rack: 'push', zone: 'push', region: 'push' };
   const rings = REGIONS.map(({ shards }) => ringOf(shards));
-  const clients = Array.from({ length: devices }, (_, nth): PlannedClient => {
-    const name = `c${nth + 1}`;
-    const region = nth % REGIONS.length;
-    const server = chatServers[region * CHAT_SERVERS + ((nth >> 1) % CHAT_SERVERS)];
+  const clients = Array.from({ length: devices }, (_, i): PlannedClient => {
+    const name = `c${i + 1}`;
+    const region = i % REGIONS.length;
+    const server = chatServers[region * CHAT_SERVERS + ((i >> 1) % CHAT_SERVERS)];
     const [quorum = ''] = rings[region]?.preferenceList(name, 1) ?? [];
     if (server === undefined) throw new RangeError('every region has chat servers');
     return { name, home: server.name, rack: server.rack, zone: server.zone, region: server.region, quorum };
@@ -73,9 +79,9 @@ export const PHASES: Phases = phasesOf({
   finalOperationsMicros: LAST_LOOK_MICROS + 3 * 60 * SECOND_MICROS,
 });
 
-const ALBUM_AT_MOST = 12;
+const MAX_ALBUM = 12;
 
-/** Time in which an album is surely sent, without faults. */
+/** Upper bound on the time to send an album without faults. */
 const ALBUM_SENT_MICROS = 200_000;
 
 /**
@@ -84,7 +90,7 @@ const ALBUM_SENT_MICROS = 200_000;
  */
 const NOTIFIED_MICROS = 300_000;
 
-/** Most time for which a user keeps a conversation open. */
+/** Maximum time for which a user keeps a conversation open. */
 const READING_MICROS = 500_000;
 
 /** Number of albums to the offline devices, and of messages in each. */
@@ -117,7 +123,7 @@ function drawOperation(random: Random, id: number, user: string, users: readonly
   const other =
     users[(users.indexOf(user) + random.pick([1, 2, users.length - 1, users.length - 2])) % users.length] ?? user;
   if (kind < 50) return ['send', makeMessages(user, other, id, 1)];
-  if (kind < 57) return ['send', makeMessages(user, other, id, random.between(2, ALBUM_AT_MOST))];
+  if (kind < 57) return ['send', makeMessages(user, other, id, random.between(2, MAX_ALBUM))];
   if (kind < 80) {
     const micros = random.pick([0, random.below(READING_MICROS)]);
     return ['open', { user, with: other, ...(random.percent(50) ? { awaitMicros: NOTIFIED_MICROS } : {}), micros }];
@@ -131,13 +137,13 @@ function drawOperation(random: Random, id: number, user: string, users: readonly
 }
 
 function makeMessages(from: string, to: string, id: number, count: number): SendValue {
-  return { from, to, bodies: Array.from({ length: count }, (_, nth) => (count === 1 ? `m${id}` : `m${id}.${nth}`)) };
+  return { from, to, bodies: Array.from({ length: count }, (_, i) => (count === 1 ? `m${id}` : `m${id}.${i}`)) };
 }
 
 /**
  * At midnight, all users send an album to the same friend at once. Some close the app while an album for them is on its
- * way. Then two devices are offline for hours, while others write to them, and their users read what waits as it comes. At the end, all users look at the received
- * messages.
+ * way. Then two devices are offline for hours, while others write to them, and their users read the queued messages as
+ * they arrive. At the end, all users look at the received messages.
  */
 function drawFinal(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
   const operations: PlannedOperation[] = [];
@@ -148,21 +154,20 @@ function drawFinal(random: Random, { clients }: Topology, count: number): readon
   const idOfNext = (): number => count + operations.length;
   const [friend = '', ...others] = random.shuffle(users);
   const away = others.splice(0, 2);
-  for (const user of [...others, ...away])
-    plan(user, 0, ['send', makeMessages(user, friend, idOfNext(), ALBUM_AT_MOST)]);
-  for (const [nth, user] of others.entries()) {
-    const next = others[(nth + 1) % others.length] ?? '';
-    plan(user, SECOND_MICROS, ['send', makeMessages(user, next, idOfNext(), ALBUM_AT_MOST)]);
+  for (const user of [...others, ...away]) plan(user, 0, ['send', makeMessages(user, friend, idOfNext(), MAX_ALBUM)]);
+  for (const [i, user] of others.entries()) {
+    const next = others[(i + 1) % others.length] ?? '';
+    plan(user, SECOND_MICROS, ['send', makeMessages(user, next, idOfNext(), MAX_ALBUM)]);
     plan(user, random.below(ALBUM_SENT_MICROS), ['sleep', { user }]);
   }
   for (const user of away) {
     plan(user, SECOND_MICROS, ['offline', { user, micros: AWAY_MICROS }]);
     plan(user, AWAY_MICROS - SECOND_MICROS, ['open', { user, with: friend, awaitMicros: 3 * SECOND_MICROS }]);
   }
-  for (let nth = 0; nth < LATE_ALBUMS; nth++) {
-    const user = others[nth >> 1] ?? '';
+  for (let i = 0; i < LATE_ALBUMS; i++) {
+    const user = others[i >> 1] ?? '';
     const thinkMicros = Math.floor(AWAY_MICROS / 4) + random.below(SECOND_MICROS);
-    plan(user, thinkMicros, ['send', makeMessages(user, away[nth % 2] ?? '', idOfNext(), LATE_ALBUM)]);
+    plan(user, thinkMicros, ['send', makeMessages(user, away[i % 2] ?? '', idOfNext(), LATE_ALBUM)]);
   }
   for (const user of users) {
     const spentMicros = operations

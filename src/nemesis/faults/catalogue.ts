@@ -1,8 +1,17 @@
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { Draw, Effect, FaultDefinition, FaultFamily, FaultFields, PlannedFault } from '../fault-definition.ts';
+import type { Draw, FaultDefinition, FaultFamily, FaultFields, PlannedFault } from '../fault-definition.ts';
 import * as clients from './clients.ts';
 import * as clock from './clock.ts';
 import * as connections from './connections.ts';
+import {
+  beginCustom,
+  type CustomFault,
+  type CustomFaultDefinition,
+  drawCustom,
+  factsOfCustom,
+  type FaultFacts,
+  isCustomKind,
+} from './custom.ts';
 import * as disk from './disk.ts';
 import * as diskDamage from './disk-damage.ts';
 import * as leaderTransfer from './leader-transfer.ts';
@@ -12,12 +21,13 @@ import * as midWrite from './mid-write-power-loss.ts';
 import * as partition from './partition.ts';
 import * as process from './process.ts';
 import * as restarts from './restarts.ts';
+import { UnknownNameError } from '../../unknown-name-error.ts';
+import type { Effect } from '../targets.ts';
 
 type Planned<D> = D extends FaultDefinition<infer Kind, infer F> ? PlannedFault<Kind, F> : never;
 type FaultsIn<Module> = Module extends unknown ? Planned<Module[keyof Module]> : never;
 
-/** A fault in a plan. Plain data. */
-export type Fault = FaultsIn<
+type BuiltInFault = FaultsIn<
   | typeof clients
   | typeof clock
   | typeof connections
@@ -31,11 +41,14 @@ export type Fault = FaultsIn<
   | typeof process
   | typeof restarts
 >;
+
+/** A fault in a plan. Plain data. */
+export type Fault = BuiltInFault | CustomFault;
 export type FaultKind = Fault['kind'];
 export type FaultOf<Kind extends FaultKind> = Extract<Fault, { readonly kind: Kind }>;
 
 /** A definition of any kind. */
-interface AnyDefinition extends Omit<FaultDefinition<FaultKind, FaultFields>, 'draw' | 'begin'> {
+interface AnyDefinition extends Omit<FaultDefinition<BuiltInFault['kind'], FaultFields>, 'draw' | 'begin'> {
   draw(draw: Draw): object;
   begin(simulation: Simulation, fault: Fault): Effect;
 }
@@ -84,6 +97,7 @@ export const FAULTS: readonly AnyDefinition[] = [
   clock.CLOCK_STROBE,
   clock.CLOCK_UNCERTAINTY,
   messages.SLOW_DEPENDENCY,
+  messages.LOST_REPLY,
   clients.HOT_KEY,
   membership.MEMBERSHIP_CHANGE,
   leaderTransfer.LEADER_TRANSFER,
@@ -93,15 +107,40 @@ export const FAULTS: readonly AnyDefinition[] = [
 
 const BY_KIND: ReadonlyMap<string, AnyDefinition> = new Map(FAULTS.map((fault) => [fault.kind, fault]));
 
-/** The definition of a kind; undefined for an unknown one, for example from another version. */
-export function findFault(kind: string): AnyDefinition | undefined {
-  return BY_KIND.get(kind);
+/** The properties of a kind; undefined for an unknown one, for example from another version. */
+export function findFault(kind: string): FaultFacts | undefined {
+  return isCustomKind(kind) ? factsOfCustom(kind) : BY_KIND.get(kind);
 }
 
-export function definitionOf(kind: FaultKind): AnyDefinition {
-  const definition = findFault(kind);
-  if (definition === undefined) throw new RangeError(`there is no fault "${kind}"`);
-  return definition;
+/** @throws UnknownNameError for an unknown kind */
+export function definitionOf(kind: FaultKind): FaultFacts {
+  const facts = findFault(kind);
+  if (facts === undefined) throw new UnknownNameError('fault', kind, [...BY_KIND.keys()]);
+  return facts;
+}
+
+/**
+ * The code of a kind, built in or among a system's custom faults.
+ *
+ * @throws UnknownNameError for an unknown kind
+ */
+export function behaviorOf(
+  kind: FaultKind,
+  custom: readonly CustomFaultDefinition[] = [],
+): Pick<AnyDefinition, 'draw' | 'begin'> {
+  const builtIn = BY_KIND.get(kind);
+  if (builtIn !== undefined) return builtIn;
+  const definition = custom.find((known) => known.kind === kind);
+  if (definition === undefined)
+    throw new UnknownNameError(
+      'fault',
+      kind,
+      [...FAULTS, ...custom].map((known) => known.kind),
+    );
+  return {
+    draw: (draw) => drawCustom(definition, draw),
+    begin: (simulation, fault: CustomFault) => beginCustom(definition, simulation, fault),
+  };
 }
 
 /** All kinds in the given families. */
@@ -109,7 +148,7 @@ export function faultsOf(...families: readonly FaultFamily[]): readonly FaultKin
   return FAULTS.filter(({ family }) => family !== undefined && families.includes(family)).map(({ kind }) => kind);
 }
 
-/** Faults that every store in production meets, without damage to its disks. The base of most contracts. */
+/** Faults that every production store encounters, excluding disk damage. The basis of most fault models. */
 export const EVERYDAY_FAULTS: readonly FaultKind[] = [
   ...(['partition', 'crash', 'power-loss', 'mid-write-power-loss', 'pause'] as const),
   ...(['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'] as const),

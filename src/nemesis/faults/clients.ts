@@ -6,7 +6,7 @@ import { drawMessageFields, MESSAGE_FIELDS } from './messages.ts';
 const REPEATS = 5;
 
 /**
- * Clients with too short timeouts: they repeat most requests to the targets while the server still handles the first.
+ * Clients whose timeouts are too short: they resend most requests while the target is still handling the first attempt.
  */
 export const RETRY_STORM: FaultDefinition<'retry-storm', typeof MESSAGE_FIELDS> = {
   kind: 'retry-storm',
@@ -30,14 +30,14 @@ export const RETRY_STORM: FaultDefinition<'retry-storm', typeof MESSAGE_FIELDS> 
     network.beginDisturbance(storm);
     return { resolved: { targets, perMillion, micros }, heal: () => network.endDisturbance(storm) };
   },
-  describe: ({ who }) => `Clients send their requests to ${who} again and again.`,
+  describe: ({ who }) => `Clients repeatedly resend their requests to ${who}.`,
 };
 
 export const THUNDERING_HERD: FaultDefinition<'thundering-herd', OnTargets> = {
   kind: 'thundering-herd',
   nouns: ['thundering herd', 'thundering herds'],
-  effect: 'the clients beside the targets are frozen',
-  end: 'all their delayed operations come at once',
+  effect: 'clients of the targets are paused',
+  end: 'all their delayed operations are issued at once',
   family: 'load',
   frequency: 'rare',
   group: 'process',
@@ -55,13 +55,13 @@ export const THUNDERING_HERD: FaultDefinition<'thundering-herd', OnTargets> = {
       },
     };
   },
-  describe: ({ who }) => `Clients beside ${who} stand still, and come all at once when it ends.`,
+  describe: ({ who }) => `Clients of ${who} pause, then all resume at once.`,
 };
 
 export const HOT_KEY: FaultDefinition<'hot-key', OnTargets> = {
   kind: 'hot-key',
   nouns: ['hot key', 'hot keys'],
-  effect: 'all operations of the clients beside the targets are on one key',
+  effect: 'clients of the targets use a single key',
   end: 'clients use all keys again',
   frequency: 'rare',
   group: 'process',
@@ -78,5 +78,5 @@ export const HOT_KEY: FaultDefinition<'hot-key', OnTargets> = {
       },
     };
   },
-  describe: ({ who }) => `Clients beside ${who} all want the same key.`,
+  describe: ({ who }) => `Clients of ${who} all use the same key.`,
 };

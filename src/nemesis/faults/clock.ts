@@ -11,14 +11,14 @@ const SMEAR_PPM = 12;
 
 type ClockFields = { readonly targets: 'names'; readonly amount: 'signed' };
 
-const drawOffset = ({ random, contract: { clockOffsetMicros: most } }: Draw): number => random.between(-most, most);
-const drawRate = ({ random, contract: { clockDriftPpm: most } }: Draw): number => random.between(-most, most);
+const drawOffset = ({ random, contract: { clockOffsetMicros: max } }: Draw): number => random.between(-max, max);
+const drawRate = ({ random, contract: { clockDriftPpm: max } }: Draw): number => random.between(-max, max);
 
 export const CLOCK_OFFSET: FaultDefinition<'clock-offset', ClockFields> = {
   kind: 'clock-offset',
   nouns: ['clock offset', 'clock offsets'],
   effect: 'clocks have a constant offset',
-  end: 'the offset is gone',
+  end: 'the offset is removed',
   frequency: 'common',
   group: 'clock',
   clockError: { of: 'offset' },
@@ -68,7 +68,7 @@ export const CLOCK_RATES: FaultDefinition<'clock-rates', ClockFields> = {
   group: 'clock',
   clockError: { of: 'rate', isBothWays: true },
   fields: { targets: 'names', amount: 'signed' },
-  draw: (draw) => ({ targets: draw.random.shuffle(draw.hittable), amount: drawRate(draw) }),
+  draw: (draw) => ({ targets: draw.random.shuffle(draw.eligible), amount: drawRate(draw) }),
   begin(simulation, { targets, amount }) {
     const count = targets.length;
     const rateOf = ({ name }: Node): number =>
@@ -102,7 +102,7 @@ export const CLOCK_JUMP: FaultDefinition<'clock-jump', ClockFields> = {
       () => undefined,
       { amount },
     ),
-  describe: (fault) => `On ${fault.who} the clock jumps ${shiftText(fault)} and stays so.`,
+  describe: (fault) => `On ${fault.who} the clock jumps ${shiftText(fault)} and is not corrected.`,
 };
 
 export const CLOCK_FREEZE: FaultDefinition<'clock-freeze', ClockFields> = {
@@ -123,7 +123,7 @@ export const CLOCK_FREEZE: FaultDefinition<'clock-freeze', ClockFields> = {
       ({ clock }) => clock.endFreeze(),
       { amount },
     ),
-  describe: ({ who }) => `Clocks of ${who} stand still.`,
+  describe: ({ who }) => `Clocks of ${who} are frozen.`,
 };
 
 export const CLOCK_STROBE: FaultDefinition<
@@ -132,8 +132,8 @@ export const CLOCK_STROBE: FaultDefinition<
 > = {
   kind: 'clock-strobe',
   nouns: ['clock strobe', 'clock strobes'],
-  effect: 'clocks jump forward and back periodically',
-  end: 'they have their original offset',
+  effect: 'clocks jump back and forth periodically',
+  end: 'the original offset is restored',
   frequency: 'rare',
   group: 'clock',
   clockError: { of: 'offset' },
@@ -150,10 +150,10 @@ export const CLOCK_STROBE: FaultDefinition<
       isAway = !isAway;
       for (const clock of clocks) clock.shift(isAway ? amount : -amount);
     };
-    const beat = (nth: number): void => {
+    const beat = (i: number): void => {
       if (isOver) return;
       jump();
-      simulation.kernel.scheduleAction(periodMicros, mix(STROBE + id, nth), () => beat(nth + 1));
+      simulation.kernel.scheduleAction(periodMicros, mix(STROBE + id, i), () => beat(i + 1));
     };
     beat(0);
     return {
@@ -164,7 +164,7 @@ export const CLOCK_STROBE: FaultDefinition<
       },
     };
   },
-  describe: ({ who }) => `Clocks of ${who} jump forth and back.`,
+  describe: ({ who }) => `Clocks of ${who} jump back and forth.`,
 };
 
 export const CLOCK_UNCERTAINTY: FaultDefinition<'clock-uncertainty', ClockFields> = {
@@ -175,7 +175,7 @@ export const CLOCK_UNCERTAINTY: FaultDefinition<'clock-uncertainty', ClockFields
   frequency: 'past-contract',
   group: 'clock',
   fields: { targets: 'names', amount: 'signed' },
-  draw: ({ hittable }) => ({ targets: hittable, amount: MILLION }),
+  draw: ({ eligible }) => ({ targets: eligible, amount: MILLION }),
   begin: (simulation, { targets, amount }) =>
     hit(
       simulation,
@@ -184,7 +184,7 @@ export const CLOCK_UNCERTAINTY: FaultDefinition<'clock-uncertainty', ClockFields
       ({ clock }) => clock.changeUnderreporting(-amount),
       { amount },
     ),
-  describe: ({ who }) => `Less uncertainty of the clock is reported than there is on ${who}.`,
+  describe: ({ who }) => `Clock uncertainty is under-reported on ${who}.`,
 };
 
 /**
@@ -200,8 +200,8 @@ export const LEAP_SECOND: FaultDefinition<'leap-second', { targets: 'names'; spr
   isOnce: true,
   group: 'clock',
   fields: { targets: 'names', spreadMicros: 'micros' },
-  draw: ({ random, hittable }) => ({
-    targets: random.shuffle(hittable),
+  draw: ({ random, eligible }) => ({
+    targets: random.shuffle(eligible),
     spreadMicros: random.between(500_000, 4_000_000),
   }),
   begin(simulation, { id, targets, spreadMicros }) {
@@ -214,8 +214,8 @@ export const LEAP_SECOND: FaultDefinition<'leap-second', { targets: 'names'; spr
       if (notYet.delete(node)) node.clock.shift(-MILLION);
     };
     for (const node of smeared) node.clock.changeDrift(kernel.nowMicros, -SMEAR_PPM);
-    stepped.forEach((node, nth) => {
-      const delay = Math.floor((spreadMicros * nth) / Math.max(1, stepped.length - 1));
+    stepped.forEach((node, i) => {
+      const delay = Math.floor((spreadMicros * i) / Math.max(1, stepped.length - 1));
       kernel.scheduleAction(delay, mix(id, node.label), () => step(node));
     });
     return {

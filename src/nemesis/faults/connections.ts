@@ -27,7 +27,7 @@ export const CLOG: FaultDefinition<'clog', typeof MESSAGE_FIELDS> = {
       },
     };
   },
-  describe: ({ who }) => `Messages to and from ${who} are held back, and come all at once when it ends.`,
+  describe: ({ who }) => `Messages to and from ${who} are held back, then delivered all at once.`,
 };
 
 /** All links to or from the given servers, each once. */

@@ -1,8 +1,8 @@
 import { mix } from '../../simulation/hash.ts';
 import { purposeOf } from '../../simulation/keyed-random.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { Effect, FaultDefinition, OnTargets } from '../fault-definition.ts';
-import { hit, namesOf, nodesOf, type Targets } from '../targets.ts';
+import type { FaultDefinition, OnTargets } from '../fault-definition.ts';
+import { type Effect, hit, namesOf, nodesOf, type Targets } from '../targets.ts';
 import { cyclePower, Outage } from './restarts.ts';
 
 const DAMAGE = purposeOf('damage of a disk');
@@ -17,7 +17,7 @@ export const LYING_FSYNC: FaultDefinition<'lying-fsync', OnTargets> = {
   frequency: 'rare',
   group: 'process',
   fields: { targets: 'targets' },
-  draw: ({ random, hittable }) => ({ targets: [random.pick(hittable)] }),
+  draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin: (simulation, { id, targets }) =>
     hit(
       simulation,
@@ -28,7 +28,7 @@ export const LYING_FSYNC: FaultDefinition<'lying-fsync', OnTargets> = {
         cyclePower(simulation, node, id);
       },
     ),
-  describe: ({ who }) => `Syncs do nothing on ${who}, and then the power fails.`,
+  describe: ({ who }) => `Syncs have no effect on ${who}, and then the power fails.`,
 };
 
 export const BIT_ROT: FaultDefinition<'bit-rot', OnTargets> = {
@@ -41,9 +41,9 @@ export const BIT_ROT: FaultDefinition<'bit-rot', OnTargets> = {
   group: 'process',
   serverState: 'down',
   fields: { targets: 'targets' },
-  draw: ({ random, hittable }) => ({ targets: [random.pick(hittable)] }),
+  draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin: (simulation, { id, targets }) => damage(simulation, targets, [DAMAGE + id]),
-  describe: ({ who }) => `A record has rotted on the disk of ${who}, which is down and comes back.`,
+  describe: ({ who }) => `A record is corrupted on the disk of ${who}, which crashes and restarts.`,
 };
 
 export const MISDIRECTED_WRITE: FaultDefinition<'misdirected-write', OnTargets> = {
@@ -56,24 +56,24 @@ export const MISDIRECTED_WRITE: FaultDefinition<'misdirected-write', OnTargets> 
   group: 'process',
   serverState: 'down',
   fields: { targets: 'targets' },
-  draw: ({ random, hittable }) => ({ targets: [random.pick(hittable)] }),
+  draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin: (simulation, { id, targets }) => damage(simulation, targets, [DAMAGE + id, MISSING + id]),
-  describe: ({ who }) => `A write went to the wrong place on the disk of ${who}, which is down and comes back.`,
+  describe: ({ who }) => `A write is misdirected on the disk of ${who}, which crashes and restarts.`,
 };
 
 export const READ_ERROR: FaultDefinition<'read-error', OnTargets> = {
   kind: 'read-error',
   nouns: ['read error', 'read errors'],
-  effect: "a machine crashes, and a record on its disk can't be read: a reader stops there",
+  effect: 'a machine crashes, and a record on its disk cannot be read: a reader stops there',
   end: 'it restarts without this record and all later ones',
   family: 'disk-damage',
   frequency: 'rare',
   group: 'process',
   serverState: 'down',
   fields: { targets: 'targets' },
-  draw: ({ random, hittable }) => ({ targets: [random.pick(hittable)] }),
+  draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin: (simulation, { id, targets }) => damage(simulation, targets, [DAMAGE + id]),
-  describe: ({ who }) => `A record can't be read on the disk of ${who}, which is down and comes back.`,
+  describe: ({ who }) => `A record is unreadable on the disk of ${who}, which crashes and restarts.`,
 };
 
 /** Crashes servers and damages one record on their disks for each key. They restart when the fault ends. */
@@ -98,7 +98,7 @@ export const SNAPSHOT_ROLLBACK: FaultDefinition<'snapshot-rollback', OnTargets> 
   frequency: 'rare',
   group: 'process',
   fields: { targets: 'targets' },
-  draw: ({ random, hittable }) => ({ targets: [random.pick(hittable)] }),
+  draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin(simulation, { id, targets }) {
     const nodes = nodesOf(simulation, targets);
     const images = nodes.map((node) => ({ node, image: node.disk.takeSnapshot() }));
@@ -114,5 +114,5 @@ export const SNAPSHOT_ROLLBACK: FaultDefinition<'snapshot-rollback', OnTargets> 
       },
     };
   },
-  describe: ({ who }) => `The disk of ${who} is restored, when it ends, to what it held when it began.`,
+  describe: ({ who }) => `The disk of ${who} is rolled back to its state at the start of the fault.`,
 };

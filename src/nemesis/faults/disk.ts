@@ -46,10 +46,12 @@ export const STALLED_DISK: FaultDefinition<'stalled-disk', OnTargets> = {
       ({ disk }) => disk.beginStall(),
       ({ disk }) => disk.endStall(),
     ),
-  describe: ({ who }) => `No sync ends on ${who}.`,
+  describe: ({ who }) => `Syncs stall on ${who}.`,
 };
 
-/** Widens the time between a write and its sync, so that others can see what the power loss then takes back. */
+/**
+ * Widens the time between a write and its sync, so that other nodes can observe data that the power loss then discards.
+ */
 export const HUNG_DISK: FaultDefinition<'hung-disk', OnTargets> = {
   kind: 'hung-disk',
   nouns: ['hung disk', 'hung disks'],
@@ -69,14 +71,14 @@ export const HUNG_DISK: FaultDefinition<'hung-disk', OnTargets> = {
         node.disk.endStall();
       },
     ),
-  describe: ({ who }) => `No sync ends on ${who}, and then the power fails.`,
+  describe: ({ who }) => `Syncs hang on ${who}, and then the power fails.`,
 };
 
 export const FULL_DISK: FaultDefinition<'full-disk', OnTargets> = {
   kind: 'full-disk',
   nouns: ['full disk', 'full disks'],
   effect: 'a write fails and crashes its process',
-  end: 'there is space, and the process restarts',
+  end: 'space is freed, and the process restarts',
   family: 'disk-delay',
   frequency: 'rare',
   group: 'process',
@@ -87,7 +89,7 @@ export const FULL_DISK: FaultDefinition<'full-disk', OnTargets> = {
     const undos = nodes.map((node) => failWrites(simulation, node, id));
     return { resolved: { targets: namesOf(nodes) }, heal: () => undos.forEach((undo) => undo()) };
   },
-  describe: ({ who }) => `The disk is full on ${who}: a process that writes dies of it.`,
+  describe: ({ who }) => `The disk is full on ${who}: any process that writes crashes.`,
 };
 
 /** Makes a server crash at its next write. Returns a function that ends the fault and restarts it. */

@@ -10,26 +10,26 @@ const CHOICES = 1 << 16;
 export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'names'; micros: 'micros' }> = {
   kind: 'leader-transfer',
   nouns: ['leader transfer', 'leader transfers'],
-  effect: 'servers are ordered to transfer leaderships to others, one after the other',
-  end: 'no more orders are given',
+  effect: 'servers are told to transfer leadership, one at a time',
+  end: 'the transfers stop',
   frequency: 'common',
   group: 'process',
   fields: { targets: 'names', micros: 'micros' },
-  draw: ({ random, hittable }) => ({ targets: hittable, micros: random.between(10_000, 200_000) }),
+  draw: ({ random, eligible }) => ({ targets: eligible, micros: random.between(10_000, 200_000) }),
   begin(simulation, { id, targets, micros }) {
     const { kernel } = simulation;
     const nodes = nodesOf(simulation, targets);
     let isOver = false;
-    const round = (nth: number): void => {
+    const round = (i: number): void => {
       if (isOver) return;
-      const label = mix(ORDER + id, nth);
+      const label = mix(ORDER + id, i);
       const choice = kernel.random.below(CHOICES, label, CHOICE);
       kernel.withLabel(label, () => {
         const running = nodes.filter(({ activePauses }) => activePauses === 0);
         const isObeyed = running.some(({ program }) => program?.transferLeadership?.(choice) === true);
         kernel.coverage.sometimes('fault leader-transfer: obeyed', isObeyed);
       });
-      kernel.scheduleAction(micros, mix(label, CHOICE), () => round(nth + 1));
+      kernel.scheduleAction(micros, mix(label, CHOICE), () => round(i + 1));
     };
     round(0);
     return {
@@ -40,5 +40,5 @@ export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'nam
     };
   },
   describe: ({ who, duration, resolved }) =>
-    `An operator moves leaderships between ${who}, one each ${duration(Number(resolved['micros']))}.`,
+    `An operator transfers leadership among ${who}, once every ${duration(Number(resolved['micros']))}.`,
 };

@@ -16,18 +16,18 @@ export const MEMBERSHIP_CHANGE: FaultDefinition<'membership-change', OnTargets> 
   frequency: 'rare',
   group: 'process',
   fields: { targets: 'targets' },
-  draw: ({ random, hittable }) => ({ targets: [random.pick(hittable)] }),
+  draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin(simulation, { id, targets }) {
     const { kernel } = simulation;
     const nodes = nodesOf(simulation, targets);
     let isOver = false;
-    const order = (node: Node, isMember: boolean, nth: number): void => {
+    const order = (node: Node, isMember: boolean, i: number): void => {
       if (isOver !== isMember) return;
       const label = mix(isMember ? JOIN : LEAVE, mix(id, node.label));
       let isDone = false;
-      kernel.withLabel(mix(label, nth), () => (isDone = node.program?.orderMembership?.(isMember) === true));
+      kernel.withLabel(mix(label, i), () => (isDone = node.program?.orderMembership?.(isMember) === true));
       if (isDone) kernel.coverage.reachable(`fault membership-change: ${isMember ? 'joined again' : 'left'}`);
-      else kernel.scheduleAction(REPEAT_MICROS, mix(label, ~nth), () => order(node, isMember, nth + 1));
+      else kernel.scheduleAction(REPEAT_MICROS, mix(label, ~i), () => order(node, isMember, i + 1));
     };
     for (const node of nodes) order(node, false, 0);
     return {
@@ -38,5 +38,5 @@ export const MEMBERSHIP_CHANGE: FaultDefinition<'membership-change', OnTargets> 
       },
     };
   },
-  describe: ({ who }) => `${who} leaves the cluster, and joins it again when it ends.`,
+  describe: ({ who }) => `${who} leaves the cluster and later rejoins it.`,
 };

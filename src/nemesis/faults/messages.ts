@@ -1,6 +1,7 @@
 import type { Disturbance } from '../../simulation/disturbance.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
-import type { Draw, Effect, FaultDefinition, RecordedFault, Values } from '../fault-definition.ts';
+import type { Draw, FaultDefinition, RecordedFault, Values } from '../fault-definition.ts';
+import type { Effect } from '../targets.ts';
 
 const MILLION = 1_000_000;
 /** Delay factor of a stretched message, like that of a link which waits for its retransmission timeout. */
@@ -38,7 +39,7 @@ function disturbing<const Kind extends string>(fault: Disturbing<Kind>): Message
   const { share, micros, disturb, ...definition } = fault;
   return {
     ...definition,
-    end: 'the links are as before',
+    end: 'the links return to normal',
     group: 'messages',
     fields: MESSAGE_FIELDS,
     draw: (draw) => drawMessageFields(draw, share, micros),
@@ -75,7 +76,7 @@ function percentText({ resolved }: RecordedFault): string {
 export const LOSS: MessageFault<'loss'> = disturbing({
   kind: 'loss',
   nouns: ['message loss', 'message losses'],
-  effect: 'a share of the messages is lost',
+  effect: 'a fraction of messages is lost',
   family: 'message',
   frequency: 'common',
   share: [20_000, 300_000],
@@ -87,7 +88,7 @@ export const LOSS: MessageFault<'loss'> = disturbing({
 export const DUPLICATION: MessageFault<'duplication'> = disturbing({
   kind: 'duplication',
   nouns: ['message duplication', 'message duplications'],
-  effect: 'a share of the messages arrives twice',
+  effect: 'a fraction of messages is delivered twice',
   family: 'message',
   frequency: 'common',
   share: [50_000, MILLION / 2],
@@ -99,7 +100,7 @@ export const DUPLICATION: MessageFault<'duplication'> = disturbing({
 export const REORDERING: MessageFault<'reordering'> = disturbing({
   kind: 'reordering',
   nouns: ['message reordering', 'message reorderings'],
-  effect: 'a share of the messages is held back, so that others overtake them',
+  effect: 'a fraction of messages is held back, so that others overtake them',
   family: 'message',
   frequency: 'common',
   share: [100_000, MILLION / 2],
@@ -124,31 +125,31 @@ export const DELAY: MessageFault<'delay'> = disturbing({
 export const CORRUPTION: MessageFault<'corruption'> = disturbing({
   kind: 'corruption',
   nouns: ['message corruption', 'message corruptions'],
-  effect: 'a share of the messages is corrupted, and dropped because of the wrong checksum',
+  effect: 'a fraction of messages is corrupted and dropped on a checksum mismatch',
   family: 'link',
   frequency: 'rare',
   share: [20_000, 300_000],
   micros: [0, 0],
   disturb: (perMillion) => ({ lossPerMillion: perMillion }),
-  describe: ({ who }) => `Messages to and from ${who} are corrupted on their way, and dropped for their checksum.`,
+  describe: ({ who }) => `Messages to and from ${who} are corrupted in transit and dropped on a checksum mismatch.`,
 });
 
 export const DUPLICATE_STORM: MessageFault<'duplicate-storm'> = disturbing({
   kind: 'duplicate-storm',
   nouns: ['duplicate storm', 'duplicate storms'],
-  effect: 'a share of the messages arrives nine times',
+  effect: 'a fraction of messages is delivered nine times',
   family: 'link',
   frequency: 'rare',
   share: [100_000, MILLION / 2],
   micros: [1_000, 100_000],
   disturb: (perMillion, micros) => ({ duplicatePerMillion: perMillion, copies: STORM_COPIES, copyMicros: micros }),
-  describe: ({ who }) => `Messages to and from ${who} arrive many times over.`,
+  describe: ({ who }) => `Messages to and from ${who} are delivered many times.`,
 });
 
 export const HEAVY_TAIL: MessageFault<'heavy-tail'> = disturbing({
   kind: 'heavy-tail',
   nouns: ['heavy latency tail', 'heavy latency tails'],
-  effect: 'a share of the messages takes a hundred times as long',
+  effect: 'a fraction of messages takes a hundred times as long',
   family: 'link',
   frequency: 'rare',
   share: [10_000, 200_000],
@@ -166,29 +167,40 @@ export const BANDWIDTH: MessageFault<'bandwidth'> = disturbing({
   share: [MILLION, MILLION],
   micros: [200, 5_000],
   disturb: (_, micros) => ({ occupiesMicros: micros, freeAtMicros: new Map<string, number>() }),
-  describe: ({ who }) => `Links to and from ${who} are narrow: messages queue.`,
+  describe: ({ who }) => `Links to and from ${who} have limited bandwidth, so messages queue.`,
 });
 
 export const MALFORMED_RESPONSE: MessageFault<'malformed-response'> = disturbing({
   kind: 'malformed-response',
   nouns: ['case of malformed responses', 'cases of malformed responses'],
-  effect: 'a share of the responses of the targets is malformed and dropped',
+  effect: "a fraction of the targets' responses is malformed and dropped",
   family: 'link',
   frequency: 'rare',
   share: [20_000, 300_000],
   micros: [0, 0],
   disturb: (perMillion) => ({ lossPerMillion: perMillion, hitsRepliesOnly: true }),
-  describe: ({ who }) => `Responses of ${who} are malformed, and dropped.`,
+  describe: ({ who }) => `Responses from ${who} are malformed and dropped.`,
+});
+
+/** For services. It belongs to no family, so a fault model has it only by name. */
+export const LOST_REPLY: MessageFault<'lost-reply'> = disturbing({
+  kind: 'lost-reply',
+  nouns: ['case of lost replies', 'cases of lost replies'],
+  effect: "a fraction of the targets' replies is lost after the work was done; a TCP connection is reset instead",
+  frequency: 'rare',
+  share: [100_000, 600_000],
+  micros: [0, 0],
+  disturb: (perMillion) => ({ lossPerMillion: perMillion, hitsRepliesOnly: true }),
+  describe: (fault) => `${percentText(fault)} of the replies from ${fault.who} are lost after the work was done.`,
 });
 
 export const SLOW_DEPENDENCY: MessageFault<'slow-dependency'> = disturbing({
   kind: 'slow-dependency',
   nouns: ['slow dependency', 'slow dependencies'],
-  effect:
-    'responses of a server come late, although it completed the work in time: callers give up on completed requests',
+  effect: 'a server completes its work in time but responds late, so callers time out on completed requests',
   frequency: 'rare',
   share: [MILLION, MILLION],
   micros: [100_000, 1_500_000],
   disturb: (_, micros) => ({ delayMicros: micros, hitsRepliesOnly: true }),
-  describe: ({ who }) => `Responses of ${who} come long after the work is done.`,
+  describe: ({ who }) => `Responses from ${who} arrive long after the work is done.`,
 });

@@ -7,7 +7,7 @@ import type { FaultDefinition } from '../fault-definition.ts';
 const LET_PASS = purposeOf('whether to strike');
 const STRIKE_DELAY = purposeOf('when to strike');
 /** Maximum number of rare writes to skip before a strike: the vulnerable write is often a later one. */
-const LET_PASS_AT_MOST = 2;
+const MAX_LET_PASS = 2;
 const STRIKE_WITHIN_MICROS = 1_500;
 /** A kind of record is rare if at most one in this many writes has it. */
 const RARITY = 6;
@@ -29,7 +29,7 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
   // Long, since rare writes take time to appear.
   lastsMicros: 4_000_000,
   fields: { targets: 'names', outageMicros: 'micros' },
-  draw: ({ hittable, random }) => ({ targets: hittable, outageMicros: random.between(50_000, 2_000_000) }),
+  draw: ({ eligible, random }) => ({ targets: eligible, outageMicros: random.between(50_000, 2_000_000) }),
   begin(simulation, { id, targets, outageMicros }) {
     const { kernel } = simulation;
     const nodes = targets.map((name) => simulation.nodeNamed(name));
@@ -56,17 +56,16 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
     return {
       resolved: { targets: [] },
       heal: () => {
-        listeners.forEach((listener, nth) => nodes[nth]?.disk.writeListeners.delete(listener));
+        listeners.forEach((listener, i) => nodes[i]?.disk.writeListeners.delete(listener));
         strike?.end();
       },
     };
   },
-  describe: () =>
-    'The nemesis waits for rare writes, to cut the power in the middle of one; each strike is a power loss below.',
+  describe: () => 'The nemesis cuts the power during rare kinds of writes; each strike is listed as a power loss.',
 };
 
 function drawLetPass({ kernel }: Simulation, label: number): number {
-  return kernel.random.below(LET_PASS_AT_MOST + 1, label, LET_PASS);
+  return kernel.random.below(MAX_LET_PASS + 1, label, LET_PASS);
 }
 
 /** One power loss of one server. */

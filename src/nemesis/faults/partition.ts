@@ -4,40 +4,19 @@ import type { Topology } from '../../simulation/topology.ts';
 import type { Random } from '../../workloads/random.ts';
 import type { FaultDefinition, RecordedFault } from '../fault-definition.ts';
 import { clientsOf, primariesOf } from '../targets.ts';
-
-/** Shapes of a partition, after Jepsen's grudges; `swizzle` is FoundationDB's. */
-export const PARTITION_SHAPES = [
-  'halves',
-  'bisect',
-  'random-node',
-  'minority-third',
-  'majorities-ring',
-  'majorities-ring-stochastic',
-  'bridge',
-  'primaries',
-  'one-way',
-  'zone',
-  'region',
-  'swizzle',
-  'replicas',
-  'link',
-] as const;
-export type PartitionShape = (typeof PARTITION_SHAPES)[number];
-
-/** For each server, the servers from which it receives nothing (Jepsen's grudge). */
-export type Grudge = Readonly<Record<string, readonly string[]>>;
+import type { Grudge, PartitionShape } from '../partition-shapes.ts';
 
 /**
- * Some servers receive nothing from some others; clients are cut off together with their home server. `deaf` is the
+ * Some servers receive nothing from some others; clients are cut off together with their local server. `deaf` is the
  * grudge. It is empty for `primaries`, which are found and isolated when the fault begins. For `swizzle` it has one
- * link of one server, and at the start the first primary takes the place of this server. `replicas` cuts off one server of a
- * quorum from the others, a primary if there is one; everybody else reaches both sides. `link` cuts one
- * link between two voters, in one direction or both.
+ * link of one server, and at the start the first primary takes the place of this server. `replicas` cuts off one server
+ * of a quorum from the others, a primary if there is one; everybody else reaches both sides. `link` cuts one link
+ * between two voters, in one direction or both.
  */
 export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; deaf: 'grudge' }> = {
   kind: 'partition',
   nouns: ['partition', 'partitions'],
-  effect: 'some servers receive nothing from some others; clients are cut off with their home server',
+  effect: 'some servers receive nothing from some others; clients are cut off with their local server',
   end: 'the links work again',
   frequency: 'common',
   group: 'network',
@@ -70,8 +49,8 @@ export const PARTITION: FaultDefinition<'partition', { shape: 'shape'; deaf: 'gr
 };
 
 /**
- * Share of the long partitions that are inside a quorum, in systems with several. After a short one, the old primary still
- * has its lease.
+ * Percentage of long partitions that split a single quorum, in systems with several. A short one would not outlast the
+ * old primary's lease.
  */
 const INSIDE_PERCENT = 50;
 const LONG_MICROS = 1_000_000;
@@ -172,7 +151,7 @@ const ALL_CUT_WITHIN_MICROS = 100_000;
 
 /**
  * Draws a swizzle (FoundationDB's swizzle-clogging): the links of one server fail one by one, and heal one by one in
- * another order. Each link is a fault of its own. The server is isolated for about a second, long enough for others to
+ * another order. Each link is a separate fault. The server is isolated for about a second, long enough for others to
  * take over; then it reaches some servers earlier than others.
  */
 export function drawSwizzle<F extends { id: number; atMicros: number }>(
@@ -184,13 +163,13 @@ export function drawSwizzle<F extends { id: number; atMicros: number }>(
   if (victim === undefined) return [];
   const stepMicros = random.between(200_000, 1_000_000);
   let backMicros = random.between(700_000, 1_500_000);
-  return others.map((other, nth) => {
+  return others.map((other, i) => {
     const lateMicros = random.below(ALL_CUT_WITHIN_MICROS);
     const durationMicros = backMicros - lateMicros;
     backMicros += random.below(stepMicros);
     return {
       ...fault,
-      id: fault.id + nth,
+      id: fault.id + i,
       atMicros: fault.atMicros + lateMicros,
       durationMicros,
       deaf: { [victim]: [other], [other]: [victim] },
@@ -240,7 +219,7 @@ function grudgeText({ resolved, servers, serverCount }: RecordedFault): string {
     receiversBySenders.set(senders, [...(receiversBySenders.get(senders) ?? []), server]);
   }
   // Where all servers are in one region, a partition between regions has no effect.
-  if (receiversBySenders.size === 0) return 'it cuts nothing off';
+  if (receiversBySenders.size === 0) return 'no links are cut';
   const cuts = [...receiversBySenders].map(([senders, receivers]) => ({ senders, receivers }));
   const [first, second] = cuts;
   if (first !== undefined && cuts.length === 2 && second !== undefined && first.senders === servers(second.receivers)) {

@@ -7,7 +7,7 @@ import type { Program } from '../../simulation/node.ts';
 export const CRASH: FaultDefinition<'crash', OnTargets> = {
   kind: 'crash',
   nouns: ['crash', 'crashes'],
-  effect: 'processes die',
+  effect: 'processes are killed',
   end: 'they restart from their disks',
   frequency: 'common',
   group: 'process',
@@ -21,7 +21,7 @@ export const CRASH: FaultDefinition<'crash', OnTargets> = {
       (node) => simulation.crash(node),
       (node) => simulation.restart(node),
     ),
-  describe: ({ who }) => `Process killed on ${who}; what was written to disk stays.`,
+  describe: ({ who }) => `Process killed on ${who}; data written to disk survives.`,
 };
 
 export const POWER_LOSS: FaultDefinition<'power-loss', OnTargets> = {
@@ -41,7 +41,7 @@ export const POWER_LOSS: FaultDefinition<'power-loss', OnTargets> = {
       (node) => simulation.losePower(node),
       (node) => simulation.restart(node),
     ),
-  describe: ({ who }) => `Power lost on ${who}; writes not yet synced are gone.`,
+  describe: ({ who }) => `Power lost on ${who}; unsynced writes may be lost.`,
 };
 
 export const DISK_LOSS: FaultDefinition<'disk-loss', OnTargets> = {
@@ -53,7 +53,7 @@ export const DISK_LOSS: FaultDefinition<'disk-loss', OnTargets> = {
   group: 'process',
   serverState: 'down',
   fields: { targets: 'targets' },
-  draw: ({ random, hittable }) => ({ targets: [random.pick(hittable)] }),
+  draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin: (simulation, { targets }) =>
     hit(
       simulation,
@@ -61,14 +61,14 @@ export const DISK_LOSS: FaultDefinition<'disk-loss', OnTargets> = {
       (node) => simulation.loseDisk(node),
       (node) => simulation.restart(node),
     ),
-  describe: ({ who }) => `Disk lost on ${who}: down, then back and empty.`,
+  describe: ({ who }) => `Disk lost on ${who}, which restarts empty.`,
 };
 
 export const PAUSE: FaultDefinition<'pause', OnTargets> = {
   kind: 'pause',
   nouns: ['pause', 'pauses'],
-  effect: 'processes are frozen without noticing it',
-  end: 'they continue',
+  effect: 'processes are suspended without noticing',
+  end: 'they resume',
   frequency: 'common',
   group: 'process',
   serverState: 'paused',
@@ -81,7 +81,7 @@ export const PAUSE: FaultDefinition<'pause', OnTargets> = {
       (node) => simulation.beginPause(node),
       (node) => simulation.endPause(node),
     ),
-  describe: ({ who }) => `Everything stops on ${who}, then goes on as if nothing had happened.`,
+  describe: ({ who }) => `Processes on ${who} pause, then resume without noticing.`,
 };
 
 export const SLOW_CPU: FaultDefinition<'slow-cpu', { targets: 'targets'; micros: 'micros' }> = {
@@ -116,8 +116,8 @@ const CONFIGURE = purposeOf('change of configuration');
 export const BAD_CONFIGURATION: FaultDefinition<'bad-configuration', OnTargets> = {
   kind: 'bad-configuration',
   nouns: ['bad configuration', 'bad configurations'],
-  effect: 'a job of an operator gives running servers bad data, in systems that take any',
-  end: 'the job ends; its damage may stay',
+  effect: 'an operator job pushes bad data to running servers, in systems that support it',
+  end: 'the job ends; its damage may persist',
   frequency: 'past-contract',
   group: 'process',
   fields: { targets: 'targets' },
@@ -134,5 +134,5 @@ export const BAD_CONFIGURATION: FaultDefinition<'bad-configuration', OnTargets> 
     configure(true);
     return { resolved: { targets: namesOf(nodes) }, heal: () => configure(false) };
   },
-  describe: ({ who }) => `A job of an operator gives ${who} bad data.`,
+  describe: ({ who }) => `An operator job pushes bad data to ${who}.`,
 };

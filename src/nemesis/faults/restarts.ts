@@ -64,11 +64,11 @@ export const RESTART_LOOP: FaultDefinition<'restart-loop', { targets: 'targets';
     const outages = nodes.map((node) => new Outage(simulation, node, id));
     let isOver = false;
     const downMicros = Math.max(1, Math.floor(micros / ROUND_PER_OUTAGE));
-    const round = (nth: number): void => {
+    const round = (i: number): void => {
       if (isOver) return;
       for (const outage of outages) outage.begin();
-      kernel.scheduleAction(downMicros, mix(LOOP + id, 2 * nth), () => outages.forEach((outage) => outage.end()));
-      kernel.scheduleAction(Math.max(downMicros + 1, micros), mix(LOOP + id, 2 * nth + 1), () => round(nth + 1));
+      kernel.scheduleAction(downMicros, mix(LOOP + id, 2 * i), () => outages.forEach((outage) => outage.end()));
+      kernel.scheduleAction(Math.max(downMicros + 1, micros), mix(LOOP + id, 2 * i + 1), () => round(i + 1));
     };
     round(0);
     return {
@@ -79,7 +79,7 @@ export const RESTART_LOOP: FaultDefinition<'restart-loop', { targets: 'targets';
       },
     };
   },
-  describe: ({ who }) => `Processes die and come back again and again on ${who}.`,
+  describe: ({ who }) => `Processes crash and restart repeatedly on ${who}.`,
 };
 
 /**
@@ -90,7 +90,8 @@ export const ROLLING_UPGRADE: FaultDefinition<'rolling-upgrade', { targets: 'tar
   kind: 'rolling-upgrade',
   nouns: ['rolling upgrade', 'rolling upgrades'],
   effect:
-    'one server after the other restarts with version 2 (`Host.version`); for the reference models, which have one version, this is a rolling restart',
+    'servers restart one at a time with version 2 (`Host.version`); for the reference models, which have one ' +
+    'version, this is a rolling restart',
   end: 'no change: all servers are upgraded',
   family: 'process',
   frequency: 'rare',
@@ -98,7 +99,7 @@ export const ROLLING_UPGRADE: FaultDefinition<'rolling-upgrade', { targets: 'tar
   group: 'process',
   serverState: 'intermittent',
   fields: { targets: 'targets', micros: 'micros' },
-  draw: ({ random, hittable }) => ({ targets: random.shuffle(hittable), micros: random.between(50_000, 400_000) }),
+  draw: ({ random, eligible }) => ({ targets: random.shuffle(eligible), micros: random.between(50_000, 400_000) }),
   begin(simulation, { id, targets, micros, durationMicros }) {
     const { kernel } = simulation;
     const nodes = nodesOf(simulation, targets);
@@ -110,10 +111,10 @@ export const ROLLING_UPGRADE: FaultDefinition<'rolling-upgrade', { targets: 'tar
       turn.outage.begin();
     };
     const apartMicros = Math.max(micros + 1, Math.floor(durationMicros / Math.max(1, turns.length)));
-    turns.forEach((turn, nth) => {
+    turns.forEach((turn, i) => {
       const { label } = turn.node;
-      kernel.scheduleAction(nth * apartMicros, mix(UPGRADE + id, label), () => begin(turn));
-      kernel.scheduleAction(nth * apartMicros + micros, mix(UPGRADE + id, ~label), () => turn.outage.end());
+      kernel.scheduleAction(i * apartMicros, mix(UPGRADE + id, label), () => begin(turn));
+      kernel.scheduleAction(i * apartMicros + micros, mix(UPGRADE + id, ~label), () => turn.outage.end());
     });
     return {
       resolved: { targets: namesOf(nodes), micros },
@@ -125,5 +126,5 @@ export const ROLLING_UPGRADE: FaultDefinition<'rolling-upgrade', { targets: 'tar
       },
     };
   },
-  describe: ({ who }) => `One after the other of ${who} restarts in a newer version.`,
+  describe: ({ who }) => `A rolling upgrade restarts ${who} with a newer version.`,
 };

@@ -1,12 +1,11 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { findGuarantee } from '../../claims/guarantees.ts';
-import type { GuaranteeJudgement } from '../../claims/judgement.ts';
-import { ExercisedList, ScrollTable, VerdictMark } from '../document.tsx';
+import type { GuaranteeResult } from '../../claims/claim-result.ts';
+import { ExercisedList, ScrollTable, Terms, VerdictMark } from '../document.tsx';
 import { faultGroupOf, faultText } from '../faults.ts';
 import { countOf, durationText, words } from '../../text/plain-text.ts';
 import { type CaseView, momentText } from './case-view.ts';
-import { PlainText } from './explanation.tsx';
-import { plainAnomaly } from './plain-witness.ts';
+import { CitedSentence } from './cited-sentence.tsx';
 
 /** The facts of a run as a list of names and values. */
 export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
@@ -16,14 +15,14 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
   const promise = witness === undefined ? undefined : findGuarantee(witness.guarantee, claim)?.promise;
   return (
     <section aria-labelledby="facts">
-      <h2 id="facts">The case</h2>
+      <h2 id="facts">Case details</h2>
       <dl class="facts">
         <Fact name="System">
           {result.system}
           {system !== undefined && <span class="quiet"> {system.title}</span>}
         </Fact>
         {system !== undefined && (
-          <Fact name="CAP choice">
+          <Fact name={system.claim.cap === undefined ? 'Claim' : 'CAP choice'}>
             <b>{system.claim.cap}</b> {system.claim.statement}
           </Fact>
         )}
@@ -35,7 +34,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
         {witness !== undefined && <Fact name="Anomaly">{witness.anomaly.kind}</Fact>}
         {result.scenario === undefined && <Fact name="Preset">{result.preset}</Fact>}
         {result.scenario !== undefined && <Fact name="Scenario">{result.scenario.name}</Fact>}
-        {result.pastContract !== null && <Fact name="Past the contract">{result.pastContract}</Fact>}
+        {result.pastContract !== null && <Fact name="Outside the fault model">{result.pastContract}</Fact>}
         <Fact name="Seed">{result.seed}</Fact>
         {codeVersion !== undefined && <Fact name="Code version">{codeVersion}</Fact>}
         <Fact name="Digest">
@@ -64,27 +63,29 @@ export function Verdicts({ view }: { readonly view: CaseView }): VNode {
   return (
     <section aria-labelledby="verdicts">
       <h2 id="verdicts">All verdicts</h2>
-      <ScrollTable caption="Verdicts, and how strongly each guarantee was exercised" class="stacked">
+      <ScrollTable caption="Verdicts, and how often each guarantee was exercised" class="stacked">
         <thead>
           <tr>
             <th scope="col">guarantee</th>
             <th scope="col">verdict</th>
             <th scope="col">exercised</th>
-            <th scope="col">what the checker says</th>
+            <th scope="col">details</th>
           </tr>
         </thead>
         <tbody>
-          {view.guarantees.map((judgement) => (
-            <tr key={judgement.name}>
-              <th scope="row">{words(judgement.name)}</th>
+          {view.guarantees.map((guarantee) => (
+            <tr key={guarantee.name}>
+              <th scope="row">
+                {words(guarantee.name)} <Terms of={guarantee} />
+              </th>
               <td>
-                <VerdictMark verdict={judgement.verdict.verdict} />
+                <VerdictMark verdict={guarantee.verdict.verdict} />
               </td>
               <td>
-                <ExercisedList exercised={judgement.verdict.exercised} />
+                <ExercisedList exercised={guarantee.verdict.exercised} />
               </td>
               <td>
-                <Remark judgement={judgement} view={view} />
+                <Remark guarantee={guarantee} view={view} />
               </td>
             </tr>
           ))}
@@ -94,19 +95,22 @@ export function Verdicts({ view }: { readonly view: CaseView }): VNode {
   );
 }
 
-function Remark({
-  judgement,
-  view,
-}: {
-  readonly judgement: GuaranteeJudgement;
-  readonly view: CaseView;
-}): VNode | null {
-  const { verdict } = judgement;
-  if (verdict.verdict === 'holds') return null;
+function Remark({ guarantee, view }: { readonly guarantee: GuaranteeResult; readonly view: CaseView }): VNode | null {
+  const { verdict } = guarantee;
+  if (verdict.verdict === 'holds')
+    return (
+      <>
+        {verdict.warnings?.map(({ message, parts }) => (
+          <p key={message}>
+            Warning: <CitedSentence view={view} parts={parts} />
+          </p>
+        ))}
+      </>
+    );
   if (verdict.verdict !== 'violated') return <>{verdict.reason}</>;
-  if (judgement.name === view.witness?.guarantee)
-    return <>{countOf(verdict.anomalies.length, 'anomaly')}, told above</>;
-  return <PlainText parts={plainAnomaly(view, verdict.anomalies[0])} citations={view.citations} />;
+  if (guarantee.name === view.witness?.guarantee)
+    return <>{countOf(verdict.anomalies.length, 'anomaly')}, described above</>;
+  return <CitedSentence view={view} parts={verdict.anomalies[0].parts} />;
 }
 
 /** All faults of the run, numbered as in the pictures. */

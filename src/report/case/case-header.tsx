@@ -1,14 +1,13 @@
 import { overallVerdict } from '../../checkers/verdict.ts';
 import type { VNode } from 'preact';
-import { chaosName } from '../../claims/chaos-name.ts';
+import { faultsName } from '../../claims/faults-name.ts';
 import type { RunResult } from '../../search/run-result.ts';
-import { systemPageName, VerdictMark } from '../document.tsx';
-import { type FailureCase, isViolated, type JudgedHistory, type SystemFacts } from '../report-view.ts';
+import { systemPageName, Terms, VerdictMark } from '../document.tsx';
+import { type FailureCase, isViolated, type CheckedHistory, type SystemFacts } from '../report-view.ts';
 import { caseCommand, countOf, durationText, listText, words } from '../../text/plain-text.ts';
 import type { CaseView } from './case-view.ts';
-import { PlainText } from './explanation.tsx';
+import { CitedSentence } from './cited-sentence.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
-import { plainWitness } from './plain-witness.ts';
 
 interface CaseHeaderProps {
   readonly view: CaseView;
@@ -16,7 +15,7 @@ interface CaseHeaderProps {
   readonly isAlone: boolean;
 }
 
-/** Headline, witness, standing of the failure (bug or expected), and the command that reproduces it. */
+/** Headline, witness, classification of the failure (bug or expected), and the command that reproduces it. */
 export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
   const { witness, system } = view;
   const { result } = failure;
@@ -39,7 +38,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
           <h1 class="sentence">{failureHeadline(failure, system)}</h1>
           {witness !== undefined && (
             <p class="witness">
-              <PlainText parts={plainWitness(view, witness.anomaly)} citations={view.citations} />
+              <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
           <p class={`standing ${standing.kind}`}>
@@ -49,14 +48,18 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
         <dl class="card">
           <dt>System</dt>
           <dd>
-            {name} {system !== undefined && <span class="cap">{system.claim.cap}</span>}
+            {name} {system?.claim.cap !== undefined && <span class="cap">{system.claim.cap}</span>}
           </dd>
           {witness !== undefined && <dt>Guarantee</dt>}
-          {witness !== undefined && <dd>{words(witness.guarantee)}</dd>}
+          {witness !== undefined && (
+            <dd>
+              {words(witness.guarantee)} <Terms of={view.guarantees.find((one) => one.name === witness.guarantee)} />
+            </dd>
+          )}
           {witness !== undefined && <dt>Anomaly</dt>}
           {witness !== undefined && <dd>{witness.anomaly.kind}</dd>}
           <dt>Faults</dt>
-          <dd>{chaosName(result)}</dd>
+          <dd>{faultsName(result)}</dd>
           <dt>Seed</dt>
           <dd>{result.seed}</dd>
           {failure.codeVersion !== undefined && <dt>Code</dt>}
@@ -77,37 +80,37 @@ interface Standing {
   readonly text: string;
 }
 
-/** A failure of the correct system within its contract is a bug; all others are expected. */
+/** A failure of the correct system within its fault model is a bug; all others are expected. */
 function standingOf(result: RunResult, system: SystemFacts | undefined): Standing {
   if (result.pastContract !== null) return pastContractStanding(result, system);
   const { variant } = result;
   if (variant === null && !isViolated(result))
     return {
       kind: 'held',
-      title: 'Inside the contract',
-      text: `${result.system} promises to survive every fault of this run, and it did.`,
+      title: 'Within the fault model',
+      text: `${result.system} claims to tolerate every fault in this run, and it did.`,
     };
   if (variant === null)
     return {
       kind: 'bug',
-      title: 'Inside the contract',
-      text: `Every fault of this run is one that ${result.system} promises to survive, so this is a bug in it.`,
+      title: 'Within the fault model',
+      text: `${result.system} claims to tolerate every fault in this run, so this is a bug.`,
     };
   const known = system?.variants.find(({ name }) => name === variant);
   return {
     kind: 'planted',
-    title: 'Inside the contract, with a planted mistake',
-    text: `${known?.mistake ?? `The variant ${variant} has one mistake.`} The correct ${result.system} does not have this mistake.`,
+    title: 'Injected bug',
+    text: `${known?.bug ?? `The variant ${variant} has an injected bug.`} The correct ${result.system} does not have this bug.`,
   };
 }
 
 function pastContractStanding({ system: name, pastContract }: RunResult, system: SystemFacts | undefined): Standing {
   const step = system?.claim.pastContract.find((known) => known.name === pastContract);
-  const what = step === undefined ? `Step past the contract: ${pastContract}.` : asSentence(step.description);
+  const what = step === undefined ? `Fault: ${pastContract}.` : asSentence(step.description);
   return {
     kind: 'past-contract',
-    title: 'PAST the contract',
-    text: `${what} ${name} never promised to survive this; the failure shows where its promise ends.`,
+    title: 'Outside the fault model',
+    text: `${what} ${name} does not claim to tolerate this, so the violation is expected.`,
   };
 }
 
@@ -117,12 +120,12 @@ function asSentence(text: string): string {
 }
 
 interface HeaderProps {
-  readonly judged: JudgedHistory;
+  readonly checked: CheckedHistory;
   readonly view: CaseView;
 }
 
 /** The verdict on a history, its witness, and the size of the history. */
-export function HistoryHeader({ judged, view }: HeaderProps): VNode {
+export function HistoryHeader({ checked, view }: HeaderProps): VNode {
   const { history, witness, faults } = view;
   const outcomes = (['ok', 'fail', 'info'] as const).flatMap((outcome) => {
     const count = history.invocations.filter((invocation) => invocation.outcome === outcome).length;
@@ -132,11 +135,11 @@ export function HistoryHeader({ judged, view }: HeaderProps): VNode {
     <header>
       <div class="opening">
         <div>
-          <p class="overline">{judged.name}</p>
+          <p class="overline">{checked.name}</p>
           <h1 class="sentence">{headlineOf(view)}</h1>
           {witness !== undefined && (
             <p class="witness">
-              <PlainText parts={plainWitness(view, witness.anomaly)} citations={view.citations} />
+              <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
         </div>
@@ -156,9 +159,9 @@ export function HistoryHeader({ judged, view }: HeaderProps): VNode {
           {view.isTimed && <dd>{durationText(Math.round(view.endNanos / 1000))}</dd>}
         </dl>
       </div>
-      {judged.command !== undefined && (
+      {checked.command !== undefined && (
         <p class="reproduce">
-          <span>Check again:</span> <code>{judged.command}</code>
+          <span>Check again:</span> <code>{checked.command}</code>
         </p>
       )}
     </header>
@@ -170,7 +173,7 @@ function headlineOf({ witness, claim, guarantees, history }: CaseView): string {
   if (witness !== undefined) return violationSentence(witness, claim);
   const operations = countOf(history.invocations.length, 'operation');
   const [open] = guarantees.flatMap(({ name, verdict }) =>
-    verdict.verdict === 'unknown' ? [`It is not decided whether ${words(name)} holds: ${verdict.reason}`] : [],
+    verdict.verdict === 'unknown' ? [`Could not decide whether ${words(name)} holds: ${verdict.reason}`] : [],
   );
   if (open !== undefined) return asSentence(open);
   const holding = guarantees.filter(({ verdict }) => verdict.verdict === 'holds').map(({ name }) => words(name));
@@ -178,14 +181,14 @@ function headlineOf({ witness, claim, guarantees, history }: CaseView): string {
   if (holding.length === 0)
     return asSentence(
       first !== undefined && guarantees.length === 1 && 'reason' in first.verdict
-        ? `These ${operations} say nothing about ${words(first.name)}: ${first.verdict.reason}`
-        : `These ${operations} say nothing about any of the guarantees`,
+        ? `These ${operations} do not exercise ${words(first.name)}: ${first.verdict.reason}`
+        : `These ${operations} do not exercise any of the guarantees`,
     );
-  if (holding.length <= MOST_NAMED)
+  if (holding.length <= MAX_NAMED)
     return `No violation in ${operations}: ${listText(holding)} ${holding.length === 1 ? 'holds' : 'hold'}.`;
   if (holding.length === guarantees.length)
     return `No violation in ${operations}: all ${holding.length} guarantees hold.`;
-  return `No violation in ${operations}: ${holding.length} of ${countOf(guarantees.length, 'guarantee')} hold, the others were not exercised.`;
+  return `No violation in ${operations}: ${holding.length} of ${countOf(guarantees.length, 'guarantee')} hold; the others were not exercised.`;
 }
 
-const MOST_NAMED = 3;
+const MAX_NAMED = 3;

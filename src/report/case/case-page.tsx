@@ -4,7 +4,7 @@ import { LinearizationSection } from '../linearization/linearization-section.tsx
 import { linearizationOf } from '../linearization/linearization.ts';
 import { packSubject } from '../page-data.ts';
 import { Plots } from '../plots/plots.tsx';
-import type { FailureCase, JudgedHistory, SystemFacts } from '../report-view.ts';
+import type { FailureCase, CheckedHistory, SystemFacts } from '../report-view.ts';
 import { words } from '../../text/plain-text.ts';
 import { windowsAround } from '../timeline/layout.ts';
 import { CaseFacts, FaultList, Verdicts } from './case-facts.tsx';
@@ -15,6 +15,9 @@ import { Explanation } from './explanation.tsx';
 import { Observations, Operations } from './operations.tsx';
 import { Story } from './story.tsx';
 import { SpaceTime, Timelines } from './timelines.tsx';
+import { Traffic } from './traffic.tsx';
+import { measureProgress, type Progress } from '../../checkers/progress/measure-progress.ts';
+import { ProgressSection } from './progress-section.tsx';
 
 /** The page of a failing run as HTML. If `isAlone`, it has no links to the report. */
 export function casePage(
@@ -34,22 +37,29 @@ export function casePage(
   );
 }
 
-/** The page of any judged history as HTML: the violation or, without one, the counts of each guarantee's exercise. */
-export function historyPage(judged: JudgedHistory): string {
-  const view = caseViewOf(judged, undefined);
+/** The page of any checked history as HTML: the violation or, without one, how often each guarantee was exercised. */
+export function historyPage(checked: CheckedHistory): string {
+  const view = caseViewOf(checked, undefined);
   const what = view.witness === undefined ? 'history' : `${words(view.witness.anomaly.kind)} in`;
   return pageOf(
-    `${what} ${judged.name} · capcheck`,
+    `${what} ${checked.name} · capcheck`,
     view,
-    judged,
+    checked,
     <>
-      <HistoryHeader judged={judged} view={view} />
+      <HistoryHeader checked={checked} view={view} />
       {view.witness === undefined && <Verdicts view={view} />}
     </>,
+    checked.progress ?? measureProgress(checked.history, { operations: checked.claim?.operations ?? {} }),
   );
 }
 
-function pageOf(title: string, view: CaseView, judged: FailureCase | JudgedHistory, header: VNode): string {
+function pageOf(
+  title: string,
+  view: CaseView,
+  checked: FailureCase | CheckedHistory,
+  header: VNode,
+  progress?: Progress,
+): string {
   const windows = windowsAround(view.citations.cited);
   const linearization = linearizationOf(view);
   return documentText(
@@ -59,6 +69,7 @@ function pageOf(title: string, view: CaseView, judged: FailureCase | JudgedHisto
       <Story view={view} />
       <Timelines view={view} windows={windows} />
       <SpaceTime view={view} />
+      <Traffic view={view} />
       <Explanation view={view} />
       {linearization?.violation !== undefined && (
         <LinearizationSection view={view} violation={linearization.violation} />
@@ -67,10 +78,11 @@ function pageOf(title: string, view: CaseView, judged: FailureCase | JudgedHisto
       <Plots view={view} />
       <Operations view={view} windows={windows} />
       <FaultList view={view} />
+      {progress !== undefined && <ProgressSection progress={progress} />}
       <Observations view={view} />
       {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
       <CaseFacts view={view} />
     </main>,
-    compress(packSubject({ judged, system: view.system, points: linearization?.points ?? [] })),
+    compress(packSubject({ checked, system: view.system, points: linearization?.points ?? [] })),
   );
 }

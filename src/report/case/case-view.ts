@@ -1,25 +1,32 @@
 import { History } from '../../history/history.ts';
 import type { Topology } from '../../simulation/topology.ts';
-import { type FaultInterval, faultIntervals, healOf } from '../faults.ts';
-import type { TraceView } from '../page-data.ts';
-import type { FailureCase, JudgedHistory, SystemFacts } from '../report-view.ts';
+import { healOf } from '../faults.ts';
+import type { FailureCase, CheckedHistory, SystemFacts } from '../report-view.ts';
 import { instantText } from '../../text/plain-text.ts';
 import type { Anomaly, Violated } from '../../checkers/verdict.ts';
-import type { GuaranteeJudgement } from '../../claims/judgement.ts';
+import type { GuaranteeResult } from '../../claims/claim-result.ts';
 import type { RunResult } from '../../search/run-result.ts';
-import { Citations } from './rows.ts';
+import type { IsCited } from '../../text/vocabulary.ts';
+import { Wording } from '../../text/wording.ts';
+import { citedBy, sentenceText } from './citation-text.ts';
+import { Citations } from './citations.ts';
+import { type FaultInterval, faultIntervals } from '../../history/fault-intervals.ts';
+import type { TracedRun } from '../../simulation/trace.ts';
 
 /** The data that all sections of a case page share. */
-export interface CaseView extends Pick<JudgedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {
+export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {
   /** The run of a simulated system; undefined for a history from elsewhere. */
   readonly failure: FailureCase | undefined;
   readonly system: SystemFacts | undefined;
-  readonly trace: TraceView | undefined;
+  readonly trace: TracedRun | undefined;
   readonly topology: Topology | undefined;
   /** Number of clients, each with one process at a time. */
   readonly clients: number;
-  /** By process, the names that clients have in a file. */
-  readonly names: ReadonlyMap<unknown, string>;
+  readonly wording: Wording;
+  /** Whether the system's timestamps count from the simulated epoch. */
+  readonly isSimulated: boolean;
+  /** Whether the anomaly of the page cites a key, name or value. */
+  readonly isCited: IsCited;
   readonly faults: readonly FaultInterval[];
   readonly healNanos: number | undefined;
   readonly endNanos: number;
@@ -31,14 +38,17 @@ export interface CaseView extends Pick<JudgedHistory, 'history' | 'guarantees' |
   readonly needed: ReadonlySet<number> | undefined;
 }
 
-export function caseViewOf(judged: FailureCase | JudgedHistory, system: SystemFacts | undefined): CaseView {
-  const failure = 'run' in judged ? judged : undefined;
+export function caseViewOf(checked: FailureCase | CheckedHistory, system: SystemFacts | undefined): CaseView {
+  const failure = 'run' in checked ? checked : undefined;
   const { history, isTimed } =
-    'run' in judged ? { history: judged.run.history, isTimed: true } : withTimesToDraw(judged.history);
-  const { guarantees } = 'run' in judged ? judged.result.judgement : judged;
-  const claim = 'run' in judged ? system?.claim : judged.claim;
+    'run' in checked ? { history: checked.run.history, isTimed: true } : withTimesToDraw(checked.history);
+  const { guarantees } = 'run' in checked ? checked.result.claimResult : checked;
+  const claim = 'run' in checked ? system?.claim : checked.claim;
   const witness = failure === undefined ? witnessesIn(guarantees)[0] : witnessOf(failure, system);
   const topology = topologyOf(history);
+  const wording = new Wording(history.operations, claim);
+  const citations = new Citations(history, witness?.anomaly.operations ?? []);
+  const citedKeys = citations.cited.flatMap(({ invocation }) => (invocation ? wording.keys(invocation) : []));
   return {
     failure,
     system,
@@ -46,25 +56,24 @@ export function caseViewOf(judged: FailureCase | JudgedHistory, system: SystemFa
     history,
     guarantees,
     ...(claim === undefined ? {} : { claim }),
-    ...('run' in judged || judged.spec === undefined ? {} : { spec: judged.spec }),
+    ...('run' in checked || checked.spec === undefined ? {} : { spec: checked.spec }),
     topology,
     clients: topology === undefined || topology.clients.length === 0 ? clientCount(history) : topology.clients.length,
-    names: new Map(
-      history.invocations.flatMap(({ invoke: { process, client } }) =>
-        typeof client === 'string' ? [[process, client]] : [],
-      ),
-    ),
+    wording,
+    isSimulated: failure !== undefined,
+    isCited: citedBy(witness?.anomaly, citedKeys),
     faults: faultIntervals(history),
     healNanos: healOf(history)?.time,
     endNanos: history.operations.reduce((latest, { time }) => Math.max(latest, time), 0),
     isTimed,
     witness,
-    citations: new Citations(history, witness?.anomaly.operations ?? []),
+    citations,
     needed: failure === undefined ? undefined : neededFaults(failure),
   };
 }
 
-const NANOS_PER_LINE = 1_000_000;
+/** The distance at which the entries of a history without times are drawn. */
+export const NANOS_PER_LINE = 1_000_000;
 const NANOS_PER_DAY = 86_400_000_000_000;
 
 /**
@@ -73,8 +82,8 @@ const NANOS_PER_DAY = 86_400_000_000_000;
  */
 function withTimesToDraw(history: History): Pick<CaseView, 'history' | 'isTimed'> {
   const { operations } = history;
-  const isTimed = operations.some(({ time }, position) => time !== position);
-  const begin = operations.reduce((least, { time }) => Math.min(least, time), Infinity);
+  const isTimed = history.hasTimes;
+  const begin = operations.reduce((min, { time }) => Math.min(min, time), Infinity);
   if (isTimed && begin < NANOS_PER_DAY) return { history, isTimed };
   const timed = operations.map((operation, position) => {
     return { ...operation, time: isTimed ? operation.time - begin : position * NANOS_PER_LINE };
@@ -83,8 +92,13 @@ function withTimesToDraw(history: History): Pick<CaseView, 'history' | 'isTimed'
 }
 
 /** A time in the run, such as `3.205 s`. In a history without times, the entry's position, such as `#12`. */
-export function momentText({ isTimed }: CaseView, nanos: number): string {
+export function momentText({ isTimed }: Pick<CaseView, 'isTimed'>, nanos: number): string {
   return isTimed ? instantText(nanos) : `#${Math.round(nanos / NANOS_PER_LINE)}`;
+}
+
+/** The anomaly of the page as plain text; empty without a violation. */
+export function witnessText({ witness, isSimulated }: CaseView): string {
+  return witness === undefined ? '' : sentenceText(witness.anomaly.parts, isSimulated);
 }
 
 /** A failing run with its known causes: the part of a case that its headline needs. */
@@ -94,14 +108,14 @@ export interface ReportedFailure extends Pick<FailureCase, 'result' | 'shrunk' |
 
 /** The violation that the page describes. */
 export interface Witness {
-  readonly guarantee: GuaranteeJudgement['name'];
+  readonly guarantee: GuaranteeResult['name'];
   readonly verdict: Violated;
   readonly anomaly: Anomaly;
 }
 
 /**
  * Chooses the violation that was explained or preserved by shrinking; otherwise the expected one (of the variant, or of
- * the step past the contract); otherwise the first one in the claim. Undefined if there is none.
+ * the fault outside the fault model); otherwise the first one in the claim. Undefined if there is none.
  */
 export function witnessOf(
   { result, explanation, shrunk }: Omit<ReportedFailure, 'run'>,
@@ -109,24 +123,24 @@ export function witnessOf(
 ): Witness | undefined {
   const signature = explanation?.signature ?? shrunk?.signature;
   const expected = signature?.guarantee ?? expectedGuarantee(result, system);
-  const witnesses = witnessesIn(result.judgement.guarantees);
+  const witnesses = witnessesIn(result.claimResult.guarantees);
   const witness = witnesses.find(({ guarantee }) => guarantee === expected) ?? witnesses[0];
   const kept = witness?.verdict.anomalies.find(({ kind }) => kind === signature?.kind);
   return witness === undefined || kept === undefined ? witness : { ...witness, anomaly: kept };
 }
 
 /** The first anomaly of each violated guarantee. */
-function witnessesIn(guarantees: readonly GuaranteeJudgement[]): readonly Witness[] {
+function witnessesIn(guarantees: readonly GuaranteeResult[]): readonly Witness[] {
   return guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ guarantee: name, verdict, anomaly: verdict.anomalies[0] }] : [],
   );
 }
 
-/** The guarantee that the run must violate; undefined for the correct system within its contract. */
+/** The guarantee that the run must violate; undefined for the correct system within its fault model. */
 function expectedGuarantee(
   { variant, pastContract }: Pick<RunResult, 'variant' | 'pastContract'>,
   system: SystemFacts | undefined,
-): GuaranteeJudgement['name'] | undefined {
+): GuaranteeResult['name'] | undefined {
   if (variant !== null) return system?.variants.find(({ name }) => name === variant)?.guarantee;
   if (pastContract !== null) return system?.claim.pastContract.find(({ name }) => name === pastContract)?.breaks;
   return undefined;
@@ -154,7 +168,7 @@ export function neededFaults({
 }
 
 /** The topology that the history records; undefined for a history from elsewhere. */
-export function topologyOf(history: History): Topology | undefined {
+function topologyOf(history: History): Topology | undefined {
   const value = history.nemesis().find((op) => op.f === 'topology')?.value;
   return isTopology(value) ? value : undefined;
 }
@@ -172,7 +186,7 @@ function isNamed(items: unknown): boolean {
 }
 
 /** Maximum client count to test. With more, each process counts as a client. */
-const MOST_TRIED = 1000;
+const MAX_TRIED = 1000;
 
 interface TimeRange {
   readonly process: number;
@@ -188,8 +202,8 @@ interface TimeRange {
  */
 export function clientCount(history: History): number {
   const spans = spansOf(history);
-  const above = spans.reduce((most, { process }) => Math.max(most, process + 1), 1);
-  for (let count = 1; count <= Math.min(spans.length, MOST_TRIED); count++) if (fits(spans, count)) return count;
+  const above = spans.reduce((max, { process }) => Math.max(max, process + 1), 1);
+  for (let count = 1; count <= Math.min(spans.length, MAX_TRIED); count++) if (fits(spans, count)) return count;
   return above;
 }
 

@@ -8,7 +8,7 @@ import { PLOT, PlotFrame } from '../plots/frame.tsx';
 import { countOf, instantText, shareText } from '../../text/plain-text.ts';
 import { round } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
-import { changeClause, droppedText, entrySentence, linkSentence, testedThings } from './explanation-text.ts';
+import { changeClause, droppedText, entrySentence, linkSentence, testedFactors } from './explanation-text.ts';
 
 interface ExplainProps {
   readonly view: CaseView;
@@ -22,7 +22,7 @@ export function ExplainSection({ view }: ExplainProps): VNode | null {
   if (explanation === undefined && shrunk === undefined) return null;
   return (
     <section aria-labelledby="explain">
-      <h2 id="explain">What the failure needs</h2>
+      <h2 id="explain">What the failure requires</h2>
       {shrunk !== undefined && <Shrunk shrunk={shrunk} />}
       {explanation !== undefined && (
         <>
@@ -30,7 +30,7 @@ export function ExplainSection({ view }: ExplainProps): VNode | null {
           <LikelihoodPlot view={view} explanation={explanation} />
           <Links view={view} links={explanation.links} />
           <NearestPassingRun nearest={explanation.nearestPassing} />
-          <p class="quiet">Based on {countOf(explanation.runs, 'run')} of this plan with one thing changed.</p>
+          <p class="quiet">Based on {countOf(explanation.runs, 'run')} of this plan, each with one change.</p>
         </>
       )}
     </section>
@@ -42,11 +42,9 @@ function Shrunk({ shrunk: { before, after, runs, end } }: { readonly shrunk: Shr
     `${before.faults === 0 ? '' : `${countOf(faults, 'fault')} and `}${countOf(operations, 'operation')}`;
   return (
     <p>
-      The run was found with {sizeText(before)}. {sizeText(after)} are enough for the same failure:{' '}
-      {end === 'minimal'
-        ? 'nothing smaller fails'
-        : 'perhaps fewer are, since the search ended before everything was tried'}{' '}
-      ({countOf(runs, 'run')} tried).
+      Shrinking reduced the run from {sizeText(before)} to {sizeText(after)};{' '}
+      {end === 'minimal' ? 'removing anything more makes it pass' : 'it stopped early, so a smaller case may exist'} (
+      {countOf(runs, 'run')} tried).
     </p>
   );
 }
@@ -57,61 +55,62 @@ function Necessary({ view, explanation }: ExplainProps & { readonly explanation:
     <>
       <p>The run was repeated without each of these in turn:</p>
       <ul class="necessity">
-        {testedThings(view, explanation).map(({ text, href, isNecessary }) => (
+        {testedFactors(view, explanation).map(({ text, href, isNecessary }) => (
           <li key={text} class={isNecessary ? 'needed' : 'spare'}>
-            <b>{isNecessary ? '● needed' : '○ not needed'}</b> {href === undefined ? text : <a href={href}>{text}</a>}
+            <b>{isNecessary ? '● required' : '○ not required'}</b>{' '}
+            {href === undefined ? text : <a href={href}>{text}</a>}
           </li>
         ))}
       </ul>
       {explanation.operations === null && (
-        <p class="quiet">There are too many operations to try each: shrink the case first.</p>
+        <p class="quiet">Too many operations to test individually. Shrink the case first.</p>
       )}
-      {dropped !== '' && <p class="quiet">Also not needed, since shrinking removed them: {dropped}.</p>}
+      {dropped !== '' && <p class="quiet">Removed by shrinking: {dropped}.</p>}
     </>
   );
 }
 
-const MOST = 60;
+const MAX = 60;
 
 /** The causal steps from the faults to the anomaly, sorted by time. */
 function Links({ view, links }: { readonly view: CaseView; readonly links: readonly CausalEvent[] }): VNode | null {
   if (links.length === 0) return null;
   return (
     <details>
-      <summary>From the faults to the wrong answer, {countOf(links.length, 'step')}</summary>
+      <summary>Causal chain, {countOf(links.length, 'step')}</summary>
       <ol class="steps">
-        {links.slice(0, MOST).map((link, nth) => (
-          <li key={nth} class={link.kind === 'message' && link.arrivedMicros === null ? 'bad' : undefined}>
+        {links.slice(0, MAX).map((link, i) => (
+          <li key={i} class={link.kind === 'message' && link.arrivedMicros === null ? 'bad' : undefined}>
             <span class="when">{instantText(link.atMicros * 1000)}</span> {linkSentence(view, link)}
           </li>
         ))}
       </ol>
-      {links.length > MOST && <p class="quiet">{countOf(links.length - MOST, 'further step')} not shown.</p>}
+      {links.length > MAX && <p class="quiet">{countOf(links.length - MAX, 'more step')} not shown.</p>}
     </details>
   );
 }
 
-/** The passing run that diverges latest from the failing one, compared with it. */
+/** The passing run that diverges from the failing one last, compared with it. */
 function NearestPassingRun({ nearest }: { readonly nearest: NearestPassing | null }): VNode | null {
   if (nearest === null) return null;
   const { change, sharedMessages, firstMessage, firstAnswer } = nearest;
   return (
     <>
       <p>
-        The passing run that stays the same for longest is this one {changeClause(change)}. The first{' '}
-        {countOf(sharedMessages, 'message')} are the same in both.
+        The nearest passing run is this run {changeClause(change)}. The first {countOf(sharedMessages, 'message')} are
+        the same in both.
       </p>
-      <ScrollTable caption="Where the two runs part">
+      <ScrollTable caption="Where the two runs diverge">
         <thead>
           <tr>
             <th scope="col">first difference</th>
             <th scope="col">this run</th>
-            <th scope="col">the run that passes</th>
+            <th scope="col">passing run</th>
           </tr>
         </thead>
         <tbody>
           <Difference name="message" texts={firstMessage} />
-          <Difference name="answer to a client" texts={firstAnswer} />
+          <Difference name="response to a client" texts={firstAnswer} />
         </tbody>
       </ScrollTable>
     </>
@@ -150,7 +149,7 @@ function LikelihoodPlot({ view, explanation: { likelihood, jump } }: LikelihoodP
     (point) => round(y(share(point))),
   ).curve(curveStepAfter);
   const point = jump === null ? undefined : likelihood[jump];
-  const told =
+  const reported =
     point === undefined
       ? ''
       : ` The decisive step: ${point.line === null ? 'at the beginning' : entrySentence(view, point.line)}.`;
@@ -158,21 +157,21 @@ function LikelihoodPlot({ view, explanation: { likelihood, jump } }: LikelihoodP
     <div class="charts">
       <PlotFrame
         view={view}
-        title="How likely the failure was"
-        summary={`share of reruns that fail when everything after a step is drawn anew: ${shareText(first.showing, first.futures)} from the beginning, ${shareText(last.showing, last.futures)} from the last step.${told}`}
+        title="Probability of the failure"
+        summary={`share of reruns that fail when all random choices after a step are redrawn: ${shareText(first.showing, first.futures)} from the beginning, ${shareText(last.showing, last.futures)} from the last step.${reported}`}
         x={x}
         y={y}
         marks={[0, 0.5, 1]}
         format={(value) => `${value * 100} %`}
       >
         <path class="likelihood" d={path(likelihood) ?? ''} />
-        {likelihood.map((one, nth) => (
+        {likelihood.map((one, i) => (
           <circle
-            key={nth}
-            class={nth === jump ? 'likelihood jump' : 'likelihood'}
+            key={i}
+            class={i === jump ? 'likelihood jump' : 'likelihood'}
             cx={round(x(one.atMicros))}
             cy={round(y(share(one)))}
-            r={nth === jump ? 5 : 2.5}
+            r={i === jump ? 5 : 2.5}
           />
         ))}
       </PlotFrame>

@@ -1,16 +1,13 @@
 import type { Explanation, CausalEvent, NearestPassing } from '../../search/explain/explanation.ts';
 import { countOfFaults, faultText } from '../faults.ts';
-import { observedSentence } from '../../text/observed-sentence.ts';
-import { operationSentence } from '../../text/operation-sentence.ts';
 import { clipped, durationText, instantText, listText, words } from '../../text/plain-text.ts';
 import { plainValue, shown } from '../../text/values.ts';
-import { nameOfClient } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
 
 // The sentences of an explanation, for the page and for the console.
 
 /** A fault, condition or operation without which the run was repeated. */
-export interface TestedThing {
+export interface TestedFactor {
   readonly text: string;
   /** Its place on the page. */
   readonly href?: string | undefined;
@@ -18,8 +15,8 @@ export interface TestedThing {
 }
 
 /** Everything that was removed in turn: faults, conditions, operations. */
-export function testedThings(view: CaseView, explanation: Explanation): readonly TestedThing[] {
-  return [...faultThings(view, explanation), ...conditionThings(explanation), ...operationThings(view, explanation)];
+export function testedFactors(view: CaseView, explanation: Explanation): readonly TestedFactor[] {
+  return [...faultFactors(view, explanation), ...conditionFactors(explanation), ...operationFactors(view, explanation)];
 }
 
 /** The faults that shrinking removed, such as `3 crashes and 1 partition`. */
@@ -27,32 +24,37 @@ export function droppedText({ droppedFaults }: Explanation): string {
   return listText(Object.entries(droppedFaults).map(([kind, times]) => countOfFaults(times, kind)));
 }
 
-function faultThings({ faults, topology }: CaseView, explanation: Explanation): readonly TestedThing[] {
+function faultFactors({ faults, topology }: CaseView, explanation: Explanation): readonly TestedFactor[] {
   const isGroup = explanation.faults.filter(({ isNecessary }) => isNecessary).length < explanation.enoughFaults.length;
   return explanation.faults.map(({ fault, isNecessary }) => {
-    const told = faults.find(({ id, kind }) => id === fault.id && kind === fault.kind);
-    const what = told === undefined ? words(fault.kind) : `Fault ${told.number}: ${faultText(told, topology)}`;
+    const reported = faults.find(({ id, kind }) => id === fault.id && kind === fault.kind);
+    const what =
+      reported === undefined ? words(fault.kind) : `Fault ${reported.number}: ${faultText(reported, topology)}`;
     const together =
       isGroup && explanation.enoughFaults.includes(fault.id)
-        ? ' (enough together with the other faults marked so)'
+        ? ' (sufficient together with the other faults marked this way)'
         : '';
-    return { text: `${what}${together}`, href: told && `#fault-${told.number}`, isNecessary };
+    return { text: `${what}${together}`, href: reported && `#fault-${reported.number}`, isNecessary };
   });
 }
 
-function conditionThings({ conditions }: Explanation): readonly TestedThing[] {
+function conditionFactors({ conditions }: Explanation): readonly TestedFactor[] {
   return conditions.map(({ name, without, isNecessary }) => ({
     text: isNecessary ? `${name}: the run passes when ${without}` : `${name}: the run still fails when ${without}`,
     isNecessary,
   }));
 }
 
-function operationThings(view: CaseView, { operations }: Explanation): readonly TestedThing[] {
+function operationFactors(view: CaseView, { operations }: Explanation): readonly TestedFactor[] {
   return (operations ?? []).map(({ operation: { client, f, value }, line, isNecessary }) => {
     const invocation = view.history.invocations.find(({ invoke }) => invoke.index === line);
     if (invocation === undefined) return { text: `${client}: ${words(f)} ${shown(value)}`, isNecessary };
-    const name = nameOfClient(view, Number(invocation.invoke.process));
-    return { text: `${name} ${operationSentence(invocation)}`, href: `#op-${invocation.invoke.index}`, isNecessary };
+    const name = view.wording.client(invocation.invoke.process);
+    return {
+      text: `${name}: ${view.wording.operation(invocation)}`,
+      href: `#op-${invocation.invoke.index}`,
+      isNecessary,
+    };
   });
 }
 
@@ -62,7 +64,7 @@ const LONGEST_STATE = 120;
 export function linkSentence(view: CaseView, link: CausalEvent): string {
   if (link.kind === 'line') return entrySentence(view, link.line);
   if (link.kind === 'state')
-    return `${link.node} notes ${link.name}: ${clipped(plainValue(JSON.parse(link.value)), LONGEST_STATE)}`;
+    return `${link.node} records ${link.name}: ${clipped(plainValue(JSON.parse(link.value)), LONGEST_STATE)}`;
   const { from, to, message, atMicros, arrivedMicros } = link;
   const delivery = arrivedMicros === null ? 'lost' : `arrives after ${durationText(arrivedMicros - atMicros)}`;
   return `${from} → ${to}: ${message}, ${delivery}`;
@@ -72,18 +74,18 @@ export function linkSentence(view: CaseView, link: CausalEvent): string {
 export function changeClause(change: NearestPassing['change']): string {
   if (change.kind === 'without-fault') return 'without one of the faults';
   if (change.kind === 'without-operation') return 'without one of the operations';
-  return `up to ${instantText(change.atMicros * 1000)}, with other random choices from there on`;
+  return `up to ${instantText(change.atMicros * 1000)}, with different random choices from then on`;
 }
 
 const LONGEST = 200;
 
-/** An entry of the history as a sentence, such as `c1 begins: writes 3 to x`. */
+/** An entry of the history as a sentence, such as `c1 invokes: write of 3 to x`. */
 export function entrySentence(view: CaseView, index: number): string {
   return clipped(sentenceOf(view, index), LONGEST);
 }
 
 function sentenceOf(view: CaseView, index: number): string {
-  const { history, faults, topology } = view;
+  const { history, faults, topology, wording } = view;
   const line = history.operations[index];
   if (line === undefined) return `line ${index}`;
   if (line.process === 'nemesis') {
@@ -92,12 +94,11 @@ function sentenceOf(view: CaseView, index: number): string {
     const ended = faults.find(({ stop }) => stop === line);
     return ended === undefined ? words(line.f) : `fault ${ended.number} ends`;
   }
-  if (typeof line.process === 'string')
-    return `${line.process} ${observedSentence(line, view.witness?.anomaly.message ?? '')}`;
+  if (typeof line.process === 'string') return `${line.process} ${wording.observation(line, view.isCited)}`;
   const first = view.citations.firstIndexOf(index);
   const invocation = history.invocations.find(({ invoke }) => invoke.index === first);
-  const name = nameOfClient(view, line.process);
+  const name = wording.client(line.process);
   if (invocation === undefined) return `${name} ${words(line.f)}`;
-  if (line.type !== 'invoke') return `${name} has its answer: ${operationSentence(invocation)}`;
-  return `${name} begins: ${operationSentence({ invoke: line, completion: undefined, outcome: 'info' })}`;
+  if (line.type !== 'invoke') return `${name}: ${wording.operation(invocation)}`;
+  return `${name} invokes: ${wording.request({ invoke: line, completion: undefined, outcome: 'info' })}`;
 }

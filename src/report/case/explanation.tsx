@@ -4,15 +4,16 @@ import type { VNode } from 'preact';
 import type { Anomaly, CycleEdge } from '../../checkers/verdict.ts';
 import { operationText } from '../../text/operation-text.ts';
 import { clipped, countOf, countText, words } from '../../text/plain-text.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 import type { CaseView } from './case-view.ts';
-import { type Part, plainAnomaly, plainMessage } from './plain-witness.ts';
-import type { Citations } from './rows.ts';
+import { sentenceText } from './citation-text.ts';
+import { CitedSentence } from './cited-sentence.tsx';
 
-const MOST_OTHERS = 20;
+const MAX_OTHERS = 20;
 
 /** The checker's argument: the steps of the main anomaly, then the other anomalies. */
 export function Explanation({ view }: { readonly view: CaseView }): VNode | null {
-  const { witness, citations } = view;
+  const { witness } = view;
   if (witness === undefined) return null;
   const { anomaly, verdict } = witness;
   const { cycle, steps = [] } = anomaly;
@@ -25,24 +26,24 @@ export function Explanation({ view }: { readonly view: CaseView }): VNode | null
       {cycle !== undefined && <Cycle edges={cycle} view={view} />}
       {cycle === undefined && steps.length > 0 && (
         <ol class="steps">
-          {steps.map((step) => (
-            <li key={step}>
-              <PlainText parts={plainMessage(view, step)} citations={citations} />
+          {steps.map((step, i) => (
+            <li key={i}>
+              <CitedSentence view={view} parts={step.parts} />
             </li>
           ))}
         </ol>
       )}
-      {assumed.length > 0 && <p class="quiet">Assumed beyond the history: {assumed.join('; ')}.</p>}
+      {assumed.length > 0 && <p class="quiet">Assumptions: {assumed.join('; ')}.</p>}
       {others.length > 0 && (
         <details>
-          <summary>{countOf(others.length, 'further witness')} of the same guarantee</summary>
+          <summary>{countOf(others.length, 'more anomaly')} for this guarantee</summary>
           <ol class="steps">
-            {others.slice(0, MOST_OTHERS).map((other) => (
+            {others.slice(0, MAX_OTHERS).map((other) => (
               <OtherAnomaly key={other.message} anomaly={other} view={view} />
             ))}
           </ol>
-          {others.length > MOST_OTHERS && (
-            <p class="quiet">{countText(others.length - MOST_OTHERS)} more are not shown.</p>
+          {others.length > MAX_OTHERS && (
+            <p class="quiet">{countText(others.length - MAX_OTHERS)} more are not shown.</p>
           )}
         </details>
       )}
@@ -55,12 +56,15 @@ function Cycle({ edges, view }: { readonly edges: readonly CycleEdge[]; readonly
   return (
     <>
       <CycleGraph edges={edges} view={view} />
-      <p>These would each have to come before the next one, and the last before the first, so no order exists:</p>
+      <p>Each transaction must precede the next, and the last must precede the first, so no serial order exists:</p>
       <ol class="steps">
         {edges.map(({ from, to, type, because }) => (
           <li key={`${from} ${to} ${type}`}>
-            <CitedText text={`T${from} before T${to}`} citations={view.citations} /> <span class="quiet">({type})</span>
-            : <CitedText text={because} citations={view.citations} />
+            <CitedSentence
+              view={view}
+              parts={sentence`${cite.transaction(from)} before ${cite.transaction(to)}: ${because}`.parts}
+            />{' '}
+            <span class="quiet">({type})</span>
           </li>
         ))}
       </ol>
@@ -71,72 +75,8 @@ function Cycle({ edges, view }: { readonly edges: readonly CycleEdge[]; readonly
 function OtherAnomaly({ anomaly, view }: { readonly anomaly: Anomaly; readonly view: CaseView }): VNode {
   return (
     <li>
-      <b>{words(anomaly.kind)}</b>: <PlainText parts={plainAnomaly(view, anomaly)} citations={view.citations} />
+      <b>{words(anomaly.kind)}</b>: <CitedSentence view={view} parts={anomaly.parts} />
     </li>
-  );
-}
-
-/** Matches a checker's citations of history entries: `T15`, `#15`, `operation 15`, `operations 3, 7 and 15`. */
-const CITATION = /(\bT|#|\b(?:operations?|ops?|index|indices|lines?) )(\d+(?:(?:, | and |, and )\d+)*)/gi;
-
-interface CitedTextProps {
-  readonly text: string;
-  readonly citations: Citations;
-}
-
-/** A checker's sentence, with a link from each cited operation to its table row. */
-export function CitedText({ text, citations }: CitedTextProps): VNode {
-  const parts: (string | VNode)[] = [];
-  let end = 0;
-  for (const match of text.matchAll(CITATION)) {
-    const [whole, name = '', indices = ''] = match;
-    parts.push(text.slice(end, match.index));
-    parts.push(...linked(name, indices, citations));
-    end = match.index + whole.length;
-  }
-  parts.push(text.slice(end));
-  return <>{parts}</>;
-}
-
-/** A sentence in plain words, with a link from each name to its table row. */
-export function PlainText({
-  parts,
-  citations,
-}: Pick<CitedTextProps, 'citations'> & { readonly parts: readonly Part[] }): VNode {
-  const pieces = parts.map((part) =>
-    typeof part === 'string' ? part : <CitedIndex key={part.index} {...part} citations={citations} />,
-  );
-  return <>{pieces}</>;
-}
-
-/** Links the cited indices. A name of one word, such as `T15`, is part of the link. */
-function linked(name: string, indices: string, citations: Citations): readonly (string | VNode)[] {
-  const isAttached = !name.endsWith(' ');
-  const pieces = indices.split(/(\d+)/);
-  const links = pieces.map((piece) => {
-    if (!/^\d+$/.test(piece)) return piece;
-    return (
-      <CitedIndex
-        key={piece}
-        text={isAttached ? `${name}${piece}` : piece}
-        index={Number(piece)}
-        citations={citations}
-      />
-    );
-  });
-  return isAttached ? links : [name, ...links];
-}
-
-function CitedIndex({ text, index, citations }: CitedTextProps & { readonly index: number }): VNode {
-  const first = citations.firstIndexOf(index);
-  if (first === undefined) return <>{text}</>;
-  const cited = citations.cited.find((one) => one.first.index === first);
-  if (cited === undefined) return <a href={`#op-${first}`}>{text}</a>;
-  return (
-    <a class="citation" href={`#near-${first}`}>
-      {text}
-      <sup>{cited.letter}</sup>
-    </a>
   );
 }
 
@@ -144,7 +84,7 @@ const CHARACTER = 6.7;
 const LABEL_CHARACTER = 6;
 const NODE_HEIGHT = 44;
 const LONGEST_NODE = 46;
-const MOST_NODES = 24;
+const MAX_NODES = 24;
 
 /** Labels of the edge types, for readers who don't know Adya's notation. */
 const EDGE_WORDS: Readonly<Record<CycleEdge['type'], string>> = {
@@ -177,23 +117,26 @@ const pathOf = line<{ readonly x: number; readonly y: number }>(
 /** The graph of a cycle: each edge leads from a transaction to the one that it must precede, and has the reason. */
 function CycleGraph({ edges, view }: { readonly edges: readonly CycleEdge[]; readonly view: CaseView }): VNode | null {
   const indices = [...new Set(edges.flatMap(({ from, to }) => [from, to]))];
-  if (indices.length > MOST_NODES) return null;
+  if (indices.length > MAX_NODES) return null;
   const labels = new Map(indices.map((index) => [index, labelOf(view, index)]));
   const graph = new graphlib.Graph({ multigraph: true });
   graph.setGraph({ rankdir: 'TB', nodesep: 50, ranksep: 64, edgesep: 30, marginx: 12, marginy: 12 });
-  for (const [index, { text }] of labels)
-    graph.setNode(String(index), { width: Math.max(80, text.length * CHARACTER + 20), height: NODE_HEIGHT });
-  edges.forEach(({ from, to, type }, nth) => {
+  for (const [index, { name, text }] of labels)
+    graph.setNode(String(index), {
+      width: Math.max(80, Math.max(name.length, text.length) * CHARACTER + 20),
+      height: NODE_HEIGHT,
+    });
+  edges.forEach(({ from, to, type }, i) => {
     const width = EDGE_WORDS[type].length * LABEL_CHARACTER + 10;
-    graph.setEdge(String(from), String(to), { width, height: 16, labelpos: 'c' }, String(nth));
+    graph.setEdge(String(from), String(to), { width, height: 16, labelpos: 'c' }, String(i));
   });
   layout(graph);
   const { width = 0, height = 0 } = graph.graph() as { width?: number; height?: number };
-  const routeOf = (edge: CycleEdge, nth: number): Route => graph.edge(String(edge.from), String(edge.to), String(nth));
+  const routeOf = (edge: CycleEdge, i: number): Route => graph.edge(String(edge.from), String(edge.to), String(i));
   return (
     <figure>
       <figcaption>
-        <b>The cycle</b>: every arrow says “must come before”, and they lead back to where they began.
+        <b>The cycle</b>: each arrow means “must precede”.
       </figcaption>
       <div class="scroll" role="region" aria-label="Cycle of transactions" tabindex={0}>
         <svg
@@ -216,11 +159,11 @@ function CycleGraph({ edges, view }: { readonly edges: readonly CycleEdge[]; rea
               <path d="M0 0L8 4L0 8Z" />
             </marker>
           </defs>
-          {edges.map((edge, nth) => {
-            const route = routeOf(edge, nth);
+          {edges.map((edge, i) => {
+            const route = routeOf(edge, i);
             return (
-              <g key={nth} class={`edge ${edge.type}`}>
-                <title>{edge.because}</title>
+              <g key={i} class={`edge ${edge.type}`}>
+                <title>{sentenceText(edge.because.parts, view.isSimulated)}</title>
                 <path d={pathOf(route.points) ?? ''} marker-end="url(#arrow-head)" />
                 <text x={Math.round(route.x)} y={Math.round(route.y) + 4} text-anchor="middle">
                   {EDGE_WORDS[edge.type]}
@@ -265,11 +208,12 @@ function CycleNode({ box, label }: { readonly box: Box; readonly label: NodeLabe
   );
 }
 
-function labelOf({ citations, history }: CaseView, index: number): NodeLabel {
+function labelOf({ citations, history, wording }: CaseView, index: number): NodeLabel {
   const first = citations.firstIndexOf(index);
   const invocation = history.invocations.find(({ invoke }) => invoke.index === first);
   const letter = citations.cited.find((cited) => cited.first.index === first)?.letter;
   const text = invocation === undefined ? '' : clipped(operationText(invocation), LONGEST_NODE);
   const target = letter === undefined ? `op-${index}` : `near-${first ?? index}`;
-  return { name: letter === undefined ? `T${index}` : `T${index} (${letter})`, text, target };
+  const client = invocation === undefined ? '' : ` by ${wording.client(invocation.invoke.process)}`;
+  return { name: `T${index}${letter === undefined ? '' : ` (${letter})`}${client}`, text, target };
 }

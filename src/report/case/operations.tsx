@@ -8,7 +8,7 @@ import type { Window } from '../timeline/layout.ts';
 import type { CaseView } from './case-view.ts';
 import { type OperationRow, rowsNear } from './rows.ts';
 
-const MOST_NEAR = 60;
+const MAX_NEAR = 60;
 
 interface OperationsProps {
   readonly view: CaseView;
@@ -17,23 +17,16 @@ interface OperationsProps {
 
 /** The operations around the violation as a table, the full history (drawn by the script), and the downloads. */
 export function Operations({ view, windows }: OperationsProps): VNode {
-  const near = rowsNear(view, windows, Math.max(MOST_NEAR, view.citations.cited.length));
+  const near = rowsNear(view, windows, Math.max(MAX_NEAR, view.citations.cited.length));
   return (
     <section aria-labelledby="operations">
       <h2 id="operations">Operations</h2>
       {near.length > 0 && (
-        <OperationTable
-          view={view}
-          rows={near}
-          caption="Cited operations, and what happened at the same time"
-          prefix="near"
-        />
+        <OperationTable view={view} rows={near} caption="Cited operations and concurrent events" prefix="near" />
       )}
-      <h3 id="history">The whole history, {countOf(view.history.operations.length, 'line')}</h3>
+      <h3 id="history">Full history, {countOf(view.history.operations.length, 'entry')}</h3>
       <noscript>
-        <p class="quiet">
-          The table of all operations, the pictures that move and the downloads need the page's script.
-        </p>
+        <p class="quiet">The full history, the interactive diagrams and the downloads require JavaScript.</p>
       </noscript>
       <div id="history-place" />
       <h3>Downloads</h3>
@@ -139,7 +132,7 @@ function resultText({ first, invocation }: OperationRow): string {
   return extra === undefined ? value : `${value} ${valueText(extra)}`;
 }
 
-const MOST = 1000;
+const MAX = 1000;
 
 /** Observations of servers (leases, state of replicas …) by name. Expanded if the violation cites one. */
 export function Observations({ view }: { readonly view: CaseView }): VNode | null {
@@ -151,11 +144,11 @@ export function Observations({ view }: { readonly view: CaseView }): VNode | nul
   if (groups.size === 0) return null;
   return (
     <section aria-labelledby="observations">
-      <h2 id="observations">What servers recorded</h2>
+      <h2 id="observations">Server observations</h2>
       {[...groups].map(([f, lines]) => (
         <details key={f} open={lines.some((line) => view.citations.of(line) !== undefined)}>
           <summary>
-            {f}, {countOf(lines.length, 'line')}
+            {f}, {countOf(lines.length, 'entry')}
           </summary>
           <ObservationTable view={view} f={f} lines={lines} />
         </details>
@@ -185,12 +178,12 @@ function ObservationTable({ view, f, lines }: ObservationTableProps): VNode {
           </tr>
         </thead>
         <tbody>
-          {lines.slice(0, MOST).map((line) => (
+          {lines.slice(0, MAX).map((line) => (
             <ObservationRow key={line.index} line={line} letter={view.citations.of(line)?.letter} />
           ))}
         </tbody>
       </ScrollTable>
-      {lines.length > MOST && <p class="quiet">{countOf(lines.length - MOST, 'more line')} can be had by a replay.</p>}
+      {lines.length > MAX && <p class="quiet">{countOf(lines.length - MAX, 'more entry')} in the full history.</p>}
     </>
   );
 }

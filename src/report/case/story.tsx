@@ -2,23 +2,22 @@ import { type ComponentChildren, Fragment, type VNode } from 'preact';
 import { findGuarantee } from '../../claims/guarantees.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Explanation } from '../../search/explain/explanation.ts';
-import { type FaultInterval, faultText } from '../faults.ts';
-import { observedSentence } from '../../text/observed-sentence.ts';
-import { operationSentence, outcomeSentence } from '../../text/operation-sentence.ts';
-import { extraFields, extraText, keysOf } from '../../text/operation-text.ts';
+import { faultText } from '../faults.ts';
+import { extraFields, extraText } from '../../text/operation-text.ts';
+import { formatPart } from '../../text/part.ts';
 import { caseCommand, clipped, countOf, durationText, listText, words } from '../../text/plain-text.ts';
-import { clientName, nameOfClient, overlaps } from '../timeline/layout.ts';
+import { clientName, overlaps } from '../timeline/layout.ts';
 import { type CaseView, momentText } from './case-view.ts';
-import { plainWitness } from './plain-witness.ts';
-import type { Cited } from './rows.ts';
+import type { Cited } from './citations.ts';
+import type { FaultInterval } from '../../history/fault-intervals.ts';
 
 const TEXT_LENGTH = 260;
-const MOST_STEPS = 26;
-/** Runs up to this size, such as most shrunk ones, are told completely. */
+const MAX_STEPS = 26;
+/** Runs up to this size, such as most shrunk ones, are described in full. */
 const FEW_OPERATIONS = 6;
-const MOST_RELATED = 8;
+const MAX_RELATED = 8;
 /** More faults than these are summarized in one step. */
-const MOST_FAULTS = 4;
+const MAX_FAULTS = 4;
 
 interface StoryEntry {
   readonly atNanos: number;
@@ -35,7 +34,7 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
   const alike = groupAlike(view, cited, faults);
   const steps = [
     ...faults,
-    ...alike.slice(0, MOST_STEPS).map((group) => citedStep(view, group)),
+    ...alike.slice(0, MAX_STEPS).map((group) => citedStep(view, group)),
     ...otherSteps(view, alike.length),
   ];
   steps.sort((a, b) => a.atNanos - b.atNanos);
@@ -43,14 +42,14 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
     <section aria-labelledby="story" class="story">
       <h2 id="story">What happened</h2>
       <ol class="story-steps">
-        {steps.map(({ content }, nth) => (
-          <li key={nth}>{content}</li>
+        {steps.map(({ content }, i) => (
+          <li key={i}>{content}</li>
         ))}
         {neededConditions(view).map(({ name, without }) => (
           <li key={name}>
             <span class="when">and</span>
             <span>
-              {name} had its part: the run passes when {without}.
+              {name} is required: the run passes when {without}.
             </span>
           </li>
         ))}
@@ -70,14 +69,12 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
       </ol>
       {view.failure !== undefined && view.needed === undefined && view.faults.length > 0 && (
         <p class="quiet">
-          These faults were in force. Which of them the failure needs is found by{' '}
+          These faults were active. To find out which of them the failure requires, run{' '}
           <code>{caseCommand('shrink', view.failure.caseFile)}</code>
         </p>
       )}
-      {alike.length > MOST_STEPS && (
-        <p class="quiet">
-          {countOf(alike.length - MOST_STEPS, 'further step')} can be found in the table of operations.
-        </p>
+      {alike.length > MAX_STEPS && (
+        <p class="quiet">{countOf(alike.length - MAX_STEPS, 'more step')} in the table of operations.</p>
       )}
     </section>
   );
@@ -88,7 +85,7 @@ function neededConditions({ failure }: CaseView): Explanation['conditions'] {
   return failure?.explanation?.conditions.filter(({ isNecessary }) => isNecessary) ?? [];
 }
 
-/** End of the last cited entry. Later events can't have caused the violation. */
+/** End of the last cited entry. Later events cannot have caused the violation. */
 function violationEnd({ citations }: CaseView): number {
   return Math.max(...citations.cited.map(({ first, invocation }) => invocation?.completion?.time ?? first.time));
 }
@@ -102,7 +99,8 @@ function otherSteps(view: CaseView, citedCount: number): readonly StoryEntry[] {
   const { history, citations, failure } = view;
   const tried = failure?.explanation?.operations;
   const isMinimal = failure?.shrunk?.end === 'minimal';
-  // A later operation can't cause the violation, but it may be needed to show it: a read that reveals the order of writes.
+  // A later operation cannot cause the violation, but it may be needed to show it: a read that reveals the order of
+  // writes.
   const end = isMinimal || Array.isArray(tried) ? Infinity : violationEnd(view);
   const others = history.invocations.filter(({ invoke }) => citations.of(invoke) === undefined && invoke.time < end);
   const needed = new Set(tried?.flatMap(({ line, isNecessary }) => (isNecessary ? [line] : [])));
@@ -110,14 +108,17 @@ function otherSteps(view: CaseView, citedCount: number): readonly StoryEntry[] {
   const names = namedIn(view);
   const named = others.filter(({ invoke }) => names.has(invoke.index));
   const related = isSmall ? others : named.length > 0 ? named : citedCount > 1 ? [] : lastRelated(view, others);
-  const told =
+  const reported =
     tried === undefined || tried === null ? related : others.filter(({ invoke }) => needed.has(invoke.index));
-  return told.slice(-MOST_STEPS).map((invocation) => {
+  return reported.slice(-MAX_STEPS).map((invocation) => {
     const { invoke, completion } = invocation;
     const toNanos = completion?.time ?? view.endNanos;
+    const operation = { first: invoke, invocation, fromNanos: invoke.time, toNanos };
+    const name = transactionName(view, operation);
     const content = (
       <Line view={view} atNanos={invoke.time}>
-        <OperationSentence view={view} operation={{ first: invoke, invocation, fromNanos: invoke.time, toNanos }} />
+        {name !== undefined && `${name} by `}
+        <OperationSentence view={view} operation={operation} />
       </Line>
     );
     return { atNanos: invoke.time, content };
@@ -125,16 +126,20 @@ function otherSteps(view: CaseView, citedCount: number): readonly StoryEntry[] {
 }
 
 function lastRelated(view: CaseView, others: readonly Invocation[]): readonly Invocation[] {
-  const names = new Set(sentenceOf(view).match(/[\w.-]+/g));
+  const { wording, isCited } = view;
   return others
-    .filter((invocation) => invocation.outcome !== 'fail' && keysOf(invocation).some((key) => names.has(key)))
-    .slice(-MOST_RELATED);
+    .filter((invocation) => invocation.outcome !== 'fail' && wording.keys(invocation).some(isCited))
+    .slice(-MAX_RELATED);
 }
 
 /** Indices of the operations in the sentence below the headline. */
-function namedIn(view: CaseView): ReadonlySet<number> {
-  const parts = view.witness === undefined ? [] : plainWitness(view, view.witness.anomaly);
-  return new Set(parts.flatMap((part) => (typeof part === 'string' ? [] : [part.index])));
+function namedIn({ witness, citations }: CaseView): ReadonlySet<number | undefined> {
+  const parts = witness?.anomaly.parts ?? [];
+  return new Set(
+    parts.flatMap((part) =>
+      part.kind === 'operation' || part.kind === 'transaction' ? [citations.firstIndexOf(part.index)] : [],
+    ),
+  );
 }
 
 /**
@@ -148,19 +153,19 @@ function faultSteps(view: CaseView): readonly StoryEntry[] {
   const earlier = oneOfEach(view).filter((fault) => fault.fromNanos < end);
   const during = earlier.filter(({ toNanos }) => toNanos > (cited[0]?.fromNanos ?? 0));
   const inForce = during.length > 0 ? during : earlier.slice(-2);
-  const told = needed === undefined ? inForce : earlier.filter(({ id }) => id !== undefined && needed.has(id));
-  const [first] = told;
+  const reported = needed === undefined ? inForce : earlier.filter(({ id }) => id !== undefined && needed.has(id));
+  const [first] = reported;
   if (first === undefined) return [];
-  if (told.length <= MOST_FAULTS) return told.map((fault) => faultStep(view, fault));
+  if (reported.length <= MAX_FAULTS) return reported.map((fault) => faultStep(view, fault));
   return [
     {
       atNanos: first.fromNanos,
       content: (
         <Line view={view} atNanos={first.fromNanos}>
-          {told.length} faults {standingOf(view)}, the first from here on:{' '}
-          {told.map(({ number, kind }, nth) => (
+          {reported.length} faults {standingOf(view)}, starting here:{' '}
+          {reported.map(({ number, kind }, i) => (
             <Fragment key={number}>
-              {nth > 0 && ', '}
+              {i > 0 && ', '}
               <a href={`#fault-${number}`}>
                 {number} ({words(kind)})
               </a>
@@ -187,8 +192,8 @@ function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
 
 /** The common description of summarized faults. */
 function standingOf({ needed, failure }: CaseView): string {
-  if (needed === undefined) return 'are in force';
-  return failure?.neededKinds === undefined ? 'are needed' : 'are of the kind that is needed';
+  if (needed === undefined) return 'are active';
+  return failure?.neededKinds === undefined ? 'are required' : 'are of the required kind';
 }
 
 function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
@@ -204,7 +209,7 @@ function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
           Fault {number}
         </a>{' '}
         {clipped(faultText(fault, view.topology), TEXT_LENGTH)}{' '}
-        <span class="quiet">{stop === undefined ? 'It lasts to the end.' : `It lasts ${length}.`}</span>
+        <span class="quiet">{stop === undefined ? 'It lasts until the end of the run.' : `It lasts ${length}.`}</span>
       </Line>
     ),
   };
@@ -216,31 +221,36 @@ function faultStep(view: CaseView, fault: FaultInterval): StoryEntry {
  */
 type Alike = readonly [Cited, ...Cited[]];
 
-/** A fault between two entries keeps them apart: it would be told after what it has caused. */
+/** A fault between two entries separates them; otherwise it would be listed after its own effects. */
 function groupAlike(view: CaseView, cited: readonly Cited[], faults: readonly StoryEntry[]): readonly Alike[] {
   const groups: [Cited, ...Cited[]][] = [];
   for (const one of cited) {
     const last = groups.at(-1);
     const isParted = faults.some(({ atNanos }) => atNanos > (last?.[0].first.time ?? 0) && atNanos < one.first.time);
-    if (last !== undefined && !isParted && sayingOf(view, last[0]) === sayingOf(view, one)) last.push(one);
+    if (last !== undefined && !isParted && contentOf(view, last[0]) === contentOf(view, one)) last.push(one);
     else groups.push([one]);
   }
   return groups;
 }
 
 /** The content of an entry without its process and time, to compare entries. */
-function sayingOf(view: CaseView, { first, invocation }: Cited): string {
-  const sentence = invocation === undefined ? observedSentence(first, sentenceOf(view)) : operationSentence(invocation);
-  return `${invocation?.outcome ?? ''} ${first.f} ${sentence}`;
+function contentOf({ wording, isCited }: CaseView, { first, invocation }: StoryOperation): string {
+  return invocation === undefined ? wording.observation(first, isCited) : wording.operation(invocation);
 }
 
-function sentenceOf({ witness }: CaseView): string {
-  return witness?.anomaly.message ?? '';
+/** The name, such as `T15`, by which the anomaly cites a transaction. */
+function transactionName({ witness, citations }: CaseView, { first }: StoryOperation): string | undefined {
+  const { headline, parts = [] } = witness?.anomaly ?? {};
+  const part = [...(headline?.parts ?? []), ...parts].find(
+    (one) => one.kind === 'transaction' && citations.firstIndexOf(one.index) === first.index,
+  );
+  return part && formatPart(part);
 }
 
 function citedStep(view: CaseView, group: Alike): StoryEntry {
   const [cited] = group;
   const { first } = cited;
+  const names = group.flatMap((one) => transactionName(view, one) ?? []);
   return {
     atNanos: first.time,
     content: (
@@ -255,6 +265,7 @@ function citedStep(view: CaseView, group: Alike): StoryEntry {
             {one.letter}
           </a>
         ))}
+        {names.length > 0 && `${listText(names)} by `}
         {group.length === 1 ? (
           <OperationSentence view={view} operation={cited} />
         ) : (
@@ -265,32 +276,20 @@ function citedStep(view: CaseView, group: Alike): StoryEntry {
   };
 }
 
-/** The common outcome of a group. */
-const ENDINGS = {
-  ok: ' All were answered.',
-  fail: ' All were refused.',
-  info: ' Their outcomes stay unknown.',
-} as const;
-
 function GroupSentence({ view, group }: { readonly view: CaseView; readonly group: Alike }): VNode {
-  const [{ first, invocation }] = group;
-  const names = [...new Set(group.map((one) => nameOf(view, one)))];
-  const times = [...new Set(group.map((one) => momentText(view, one.first.time)))];
-  const what = invocation === undefined ? observedSentence(first, sentenceOf(view)) : operationSentence(invocation);
-  const when = times.length > 1 ? ` (at ${listText(times)})` : '';
+  const [one] = group;
+  const names = [...new Set(group.map(({ first }) => view.wording.client(first.process)))];
+  const isEach = one.invocation === undefined && names.length > 1;
+  const times = [...new Set(group.map(({ first }) => momentText(view, first.time)))];
   return (
     <>
-      {names.length > 1 && 'Each of '}
-      <b>{listText(names)}</b> {clipped(what, TEXT_LENGTH)}
-      {names.length === 1 && (group.length === 2 ? ', twice' : `, ${group.length} times`)}
-      {when}.{invocation !== undefined && ENDINGS[invocation.outcome]}{' '}
-      <span class="quiet">{meanwhileOf(view, group[0])}</span>
+      {isEach && 'Each of '}
+      <b>{listText(names)}</b>
+      {one.invocation !== undefined && ':'} {clipped(contentOf(view, one), TEXT_LENGTH)}
+      {!isEach && (group.length === 2 ? ', twice' : `, ${group.length} times`)}
+      {times.length > 1 && ` (at ${listText(times)})`}. <span class="quiet">{meanwhileOf(view, one)}</span>
     </>
   );
-}
-
-function nameOf(view: CaseView, { first }: Cited): string {
-  return typeof first.process === 'string' ? first.process : nameOfClient(view, first.process);
 }
 
 interface LineProps {
@@ -322,19 +321,17 @@ function OperationSentence({ view, operation }: OperationProps): VNode {
   if (invocation === undefined)
     return (
       <>
-        <b>{String(first.process)}</b>{' '}
-        {clipped(observedSentence(first, view.witness?.anomaly.message ?? ''), TEXT_LENGTH)}.{' '}
+        <b>{String(first.process)}</b> {clipped(contentOf(view, operation), TEXT_LENGTH)}.{' '}
         <span class="quiet">{meanwhile}</span>
       </>
     );
   const extra = invocation.completion === undefined ? undefined : extraFields(invocation.completion);
-  const took = view.isTimed ? operation.toNanos - operation.fromNanos : undefined;
   return (
     <>
-      <b>{clientName(view, Number(first.process))}</b> {clipped(operationSentence(invocation), TEXT_LENGTH)}.{' '}
-      <span class="ending">{outcomeSentence(invocation, took)}</span>{' '}
+      <b>{clientName(view, Number(first.process))}</b>:{' '}
+      {clipped(view.wording.operation(invocation, view.isTimed), 2 * TEXT_LENGTH)}.{' '}
       <span class="quiet">
-        {[...(extra === undefined ? [] : [clipped(extraText(extra), TEXT_LENGTH)]), meanwhile]
+        {[...(extra === undefined ? [] : [clipped(extraText(extra, view.isSimulated), TEXT_LENGTH)]), meanwhile]
           .filter(Boolean)
           .join('; ')}
       </span>
@@ -353,7 +350,7 @@ function meanwhileOf(view: CaseView, operation: StoryOperation): string {
   const parts = [
     ...(faults.length > 0 ? [`during ${faults.length === 1 ? 'fault' : 'faults'} ${listText(faults)}`] : []),
     ...(view.faults.length > 0 && view.healNanos !== undefined && operation.first.time >= view.healNanos
-      ? ['after all faults were over']
+      ? ['after all faults ended']
       : []),
   ];
   return parts.join(', ');

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact';
 import { countOf, instantText } from '../../text/plain-text.ts';
-import { Legend } from '../timeline/lane-view.tsx';
+import { Legend, type RowSizes } from '../timeline/lane-view.tsx';
 import { lanesOf, panelsOf, type Window } from '../timeline/layout.ts';
-import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, type RowSizes, Timeline } from '../timeline/timeline.tsx';
+import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, Timeline } from '../timeline/timeline.tsx';
 import type { CaseView } from './case-view.ts';
 
 const ZOOMED: RowSizes = { lane: 40, bar: 11 };
@@ -16,7 +16,7 @@ interface TimelinesProps {
 /** Two pictures of the run: the time around the violation, and the whole run, which the script draws. */
 export function Timelines({ view, windows }: TimelinesProps): VNode {
   const lanes = lanesOf(view);
-  const layout = layoutOf(panelsOf(windows, PLOT_WIDTH, PANEL_GAP), lanes, view.faults, view.healNanos, ZOOMED);
+  const layout = layoutOf(panelsOf(windows, PLOT_WIDTH, PANEL_GAP), lanes, view, ZOOMED);
   const size = `${countOf(view.history.invocations.length, 'operation')} in ${countOf(lanes.length, 'lane')}`;
   return (
     <section aria-labelledby="timeline">
@@ -28,8 +28,8 @@ export function Timelines({ view, windows }: TimelinesProps): VNode {
             <b>Around the violation</b>
             {view.isTimed
               ? `, ${windows.map(stretchText).join(' and ')}`
-              : '. The history has no times: a line is drawn as a millisecond'}
-            .{view.faults.length > 0 && ' Bands are faults.'}
+              : '. The history has no times, so entries are evenly spaced'}
+            .{view.faults.length > 0 && ' Shaded bands mark faults.'}
           </figcaption>
           <Timeline layout={layout} label="Operations around the violation, by client" hasLabels />
         </figure>
@@ -54,14 +54,14 @@ function stretchText({ fromNanos, toNanos }: Window): string {
 const SAMPLES = [
   { class: 'delivered', d: 'M2 4L30 12', meaning: 'sent for another operation' },
   { class: 'chosen', d: 'M2 4L30 12', meaning: 'sent for a highlighted operation' },
-  { class: 'upkeep', d: 'M2 4L30 12', meaning: 'sent for no operation' },
+  { class: 'upkeep', d: 'M2 4L30 12', meaning: 'background traffic' },
   { class: 'lost', d: 'M2 4L18 9M14 5L22 13M22 5L14 13', meaning: 'lost' },
-  { class: 'delayed', d: 'M2 2L30 16', meaning: 'far later than usual' },
-  { class: 'doubled', d: 'M2 4L30 12', meaning: 'arrived twice' },
+  { class: 'delayed', d: 'M2 2L30 16', meaning: 'delayed' },
+  { class: 'doubled', d: 'M2 4L30 12', meaning: 'duplicated' },
   { class: 'mark', d: 'M16 3L22 9L16 15L10 9Z', meaning: 'an observation or annotation of a node' },
-  { class: 'leadership', d: 'M13 1H20V17H13Z', meaning: 'a leader, with its group and its ballot or replicas' },
-  { class: 'leadership contested', d: 'M13 1H20V17H13Z', meaning: 'one of two leaders at one time' },
-  { class: 'belief', d: 'M13 2H19M16 2V16M13 16H19', meaning: 'the interval in which a node placed the true time' },
+  { class: 'leadership', d: 'M13 1H20V17H13Z', meaning: 'leadership of a group' },
+  { class: 'leadership contested', d: 'M13 1H20V17H13Z', meaning: 'overlapping leadership' },
+  { class: 'belief', d: 'M13 2H19M16 2V16M13 16H19', meaning: 'clock uncertainty interval' },
   { class: 'gap', d: 'M12 2H22V16H12Z', meaning: 'the node was down or paused' },
 ] as const;
 
@@ -73,9 +73,9 @@ export function SpaceTime({ view: { trace } }: { readonly view: CaseView }): VNo
       <section aria-labelledby="space-time">
         <h2 id="space-time">Messages between nodes</h2>
         <p class="quiet">
-          The same time window as in the timeline, with a column for each node and time running downwards. Messages of
-          the pinned operation are highlighted, or else those of the operations that the violation cites. The blue edge
-          marks where time is stretched so that single messages can be seen.
+          The time range of the timeline, with one column per node and time running downwards. Messages of the pinned
+          operation are highlighted or, if none is pinned, those of the cited operations. The blue edge marks where time
+          is stretched to show individual messages.
         </p>
         <div id="space-time-place" class="picture" />
         <ul class="legend">
@@ -91,7 +91,7 @@ export function SpaceTime({ view: { trace } }: { readonly view: CaseView }): VNo
       </section>
       {trace.annotations.some(({ name }) => name === 'state') && (
         <section aria-labelledby="replicas">
-          <h2 id="replicas">What replicas held</h2>
+          <h2 id="replicas">Replica state</h2>
           <div id="replicas-place" />
         </section>
       )}

@@ -33,8 +33,8 @@ export function choice(
   values: readonly string[],
   onChange: (value: string) => void,
 ): HTMLElement {
-  const options = [all, ...values].map((text, nth) =>
-    element('option', { attributes: { value: nth === 0 ? '' : `${nth}` } }, text),
+  const options = [all, ...values].map((text, i) =>
+    element('option', { attributes: { value: i === 0 ? '' : `${i}` } }, text),
   );
   const select = element('select', {}, ...options);
   select.addEventListener('change', () =>
@@ -46,6 +46,6 @@ export function choice(
 /** @throws Error when the page has no such element, because page and script have different versions */
 export function placeOf(id: string): HTMLElement {
   const place = document.getElementById(id);
-  if (place === null) throw new Error(`the page has no place "${id}"`);
+  if (place === null) throw new Error(`the page has no element "${id}"`);
   return place;
 }

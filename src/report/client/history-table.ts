@@ -27,7 +27,7 @@ export function startHistoryTable(host: HTMLElement, state: PageState): void {
     body.replaceChildren(...shown.map((row) => rowOf(state, row)));
     where.textContent =
       rows.length === 0
-        ? 'No operation is like this.'
+        ? 'No operations match.'
         : `${countText(page * PAGE + 1)} to ${countText(page * PAGE + shown.length)} of ${countText(rows.length)}`;
   };
   const turn = (pages: number): void => {
@@ -98,8 +98,8 @@ function rowOf(state: PageState, row: OperationRow): HTMLElement {
       ...(letter === undefined ? [] : [element('span', { class: 'letter' }, letter)]),
       choose,
     ),
-    ...(state.model.view.isTimed ? [first.time, completion?.time] : []).map((nanos, nth) => {
-      const attributes = { 'data-label': nth === 0 ? 'from (ms)' : 'to (ms)' };
+    ...(state.model.view.isTimed ? [first.time, completion?.time] : []).map((nanos, i) => {
+      const attributes = { 'data-label': i === 0 ? 'from (ms)' : 'to (ms)' };
       return nanos === undefined
         ? element('td', { class: 'number' })
         : element('td', { class: 'number', attributes }, millisText(nanos));
@@ -196,6 +196,6 @@ export function startRowFilter(place: HTMLElement): void {
     );
   });
   addEventListener('hashchange', follow);
-  place.append(element('label', {}, element('span', {}, 'Rows of all tables with '), input), found);
+  place.append(element('label', {}, element('span', {}, 'Filter all tables '), input), found);
   follow();
 }

@@ -8,10 +8,10 @@ import type { Scale } from './scale.ts';
 import { MONO, type Palette, type Surface } from './surface.ts';
 
 const CHARACTER = 6.7;
-const MOST_CHARACTERS = 44;
+const MAX_CHARACTERS = 44;
 const CITED_CHARACTERS = 14;
 /** Minimum length of a shortened label. */
-const LEAST_CHARACTERS = 8;
+const MIN_CHARACTERS = 8;
 const FADED = 0.13;
 
 /** Draws the operations of a lane as bars or, if there are too many, as densities. */
@@ -33,12 +33,12 @@ export class LanePainter {
     const isFull = isDense(lane, scale);
     if (isFull) this.#drawDensity(surface, lane, scale, place);
     let labelledTo = scale.start;
-    for (const nth of isFull ? this.#standingOut(lane, scale) : shownOf(lane, scale)) {
-      const item = lane.items[nth];
+    for (const i of isFull ? this.#standingOut(lane, scale) : shownOf(lane, scale)) {
+      const item = lane.items[i];
       if (item === undefined) continue;
       const bar = barOf(item, scale, place);
       this.#drawItem(surface, item, bar, scale);
-      const next = lane.begins[nth + 1];
+      const next = lane.begins[i + 1];
       const until = next === undefined ? Infinity : scale.at(next);
       if (this.#state.isWanted(item.first.index)) labelledTo = this.#label(surface, item, bar, labelledTo, until);
     }
@@ -57,8 +57,8 @@ export class LanePainter {
     const { pinned, model } = this.#state;
     const place = pinned === undefined ? undefined : model.placeOf(pinned);
     const isHere = place !== undefined && model.lanes[place.lane] === lane;
-    const standing = isHere ? [...new Set([...lane.cited, place.nth])].sort((a, b) => a - b) : lane.cited;
-    return standing.filter((nth) => isInWindow(lane.items[nth], scale));
+    const standing = isHere ? [...new Set([...lane.cited, place.position])].sort((a, b) => a - b) : lane.cited;
+    return standing.filter((i) => isInWindow(lane.items[i], scale));
   }
 
   #wantedOf(lane: FastLane): Tally {
@@ -106,12 +106,12 @@ export class LanePainter {
     // Most operations of a large run have no room for a label, and building their texts would be slower than drawing.
     if (room < 3) return undefined;
     const text = this.#textOf(item);
-    return room < Math.min(LEAST_CHARACTERS, text.length) ? undefined : clipped(text, Math.min(MOST_CHARACTERS, room));
+    return room < Math.min(MIN_CHARACTERS, text.length) ? undefined : clipped(text, Math.min(MAX_CHARACTERS, room));
   }
 
   #citedLabel(item: LaneItem, room: number): string {
     const text = `${item.cited?.letter ?? ''} ${this.#textOf(item)}`;
-    return clipped(text, Math.min(MOST_CHARACTERS, Math.max(room, CITED_CHARACTERS)));
+    return clipped(text, Math.min(MAX_CHARACTERS, Math.max(room, CITED_CHARACTERS)));
   }
 
   #textOf({ first, invocation }: LaneItem): string {
@@ -128,7 +128,7 @@ function shownOf(lane: FastLane, scale: Scale): readonly number[] {
   const { first, end } = lane.beginningIn(scale.window);
   const fadeNanos = scale.nanosAt(FADE) - scale.nanosAt(0);
   const begun = lane.reachingInto(scale.window, fadeNanos);
-  return [...begun, ...Array.from({ length: end - first }, (_, nth) => first + nth)];
+  return [...begun, ...Array.from({ length: end - first }, (_, i) => first + i)];
 }
 
 function isInWindow(item: LaneItem | undefined, { window }: Scale): boolean {
@@ -181,11 +181,11 @@ function drawDensity(
   const bottom = centre + thickness / 2;
   const heightOf = ({ ok }: Column): number => (ok === 0 ? 0 : Math.max(2, Math.round((ok / full) * thickness)));
   context.fillStyle = palette.ok;
-  for (let nth = 0, end = 0; nth < columns.length; nth = end) {
+  for (let i = 0, end = 0; i < columns.length; i = end) {
     // Merges neighbouring columns of equal height into one rectangle, since a dense lane has hundreds of columns.
-    const tall = heightOf(columns[nth] ?? NONE);
-    for (end = nth + 1; end < columns.length && heightOf(columns[end] ?? NONE) === tall;) end++;
-    const [x, endX] = [columns[nth]?.x ?? 0, (columns[end - 1]?.x ?? 0) + COLUMN];
+    const tall = heightOf(columns[i] ?? NONE);
+    for (end = i + 1; end < columns.length && heightOf(columns[end] ?? NONE) === tall;) end++;
+    const [x, endX] = [columns[i]?.x ?? 0, (columns[end - 1]?.x ?? 0) + COLUMN];
     context.fillRect(x, bottom - tall, endX - x, tall);
   }
   context.fillStyle = palette.info;
@@ -201,12 +201,12 @@ function drawDensity(
 function columnsOf(lane: FastLane, tally: Tally, scale: Scale): readonly Column[] {
   const length = scale.nanosAt(COLUMN) - scale.nanosAt(0);
   const columns: Column[] = [];
-  let nth = Math.floor(scale.window.fromNanos / length);
-  let first = lane.firstFrom(nth * length);
-  for (; nth * length < scale.window.toNanos; nth++) {
-    const end = lane.firstFrom((nth + 1) * length);
+  let i = Math.floor(scale.window.fromNanos / length);
+  let first = lane.firstFrom(i * length);
+  for (; i * length < scale.window.toNanos; i++) {
+    const end = lane.firstFrom((i + 1) * length);
     const count = (outcome: 'ok' | 'fail' | 'info'): number => tally.count(outcome, first, end);
-    columns.push({ x: Math.round(scale.at(nth * length)), ok: count('ok'), fail: count('fail'), info: count('info') });
+    columns.push({ x: Math.round(scale.at(i * length)), ok: count('ok'), fail: count('fail'), info: count('info') });
     first = end;
   }
   return columns;
@@ -214,8 +214,8 @@ function columnsOf(lane: FastLane, tally: Tally, scale: Scale): readonly Column[
 
 /** The count that has full height. It is a power of two, so that heights don't change with every new operation. */
 function fullHeight(columns: readonly Column[]): number {
-  const most = columns.reduce((sofar, { ok }) => Math.max(sofar, ok), 1);
-  return 2 ** Math.ceil(Math.log2(most));
+  const max = columns.reduce((sofar, { ok }) => Math.max(sofar, ok), 1);
+  return 2 ** Math.ceil(Math.log2(max));
 }
 
 /** The bar of an operation, in pixels. */

@@ -49,7 +49,7 @@ function followLinks(state: PageState): void {
 
 start().catch((error: unknown) => {
   const place = document.getElementById('timeline-place');
-  if (place !== null) place.textContent = `The pictures can't be drawn: ${String(error)}`;
+  if (place !== null) place.textContent = `Could not draw the diagrams: ${String(error)}`;
   throw error;
 });
 
@@ -68,15 +68,15 @@ const SHOWN_MILLIS = 1600;
 /** Adds a copy button to each command. If copying is not allowed, the button selects the text. */
 function addCopyButtons(): void {
   for (const code of document.querySelectorAll<HTMLElement>('.reproduce code')) {
-    const said = element('span', { class: 'said', attributes: { role: 'status' } });
+    const status = element('span', { class: 'copy-status', attributes: { role: 'status' } });
     const copy = element('button', { class: 'copy', attributes: { type: 'button' } }, 'Copy');
     copy.addEventListener('click', () => {
       copyText(code).then(
-        () => say(said, 'Copied'),
-        () => say(said, 'Marked: copy it with your keyboard'),
+        () => showStatus(status, 'Copied'),
+        () => showStatus(status, 'Selected; press Ctrl+C to copy'),
       );
     });
-    code.after(copy, said);
+    code.after(copy, status);
   }
 }
 
@@ -90,7 +90,7 @@ async function copyText(code: HTMLElement): Promise<void> {
   }
 }
 
-function say(place: HTMLElement, text: string): void {
+function showStatus(place: HTMLElement, text: string): void {
   place.textContent = text;
   setTimeout(() => (place.textContent = ''), SHOWN_MILLIS);
 }
@@ -106,7 +106,7 @@ interface Download {
 const DOWNLOADS: readonly Download[] = [
   {
     name: 'history.jsonl',
-    what: 'one operation a line',
+    what: 'one operation per line',
     type: 'application/jsonl',
     text: (model) => () => lines(historyOf(model).operations.map(formatOperation)),
   },
@@ -151,8 +151,8 @@ export function startDownloads(host: HTMLElement, model: PageModel): void {
 }
 
 /** The recorded history. The page may show adjusted times. */
-function historyOf({ subject: { judged } }: PageModel): History {
-  return 'run' in judged ? judged.run.history : judged.history;
+function historyOf({ subject: { checked } }: PageModel): History {
+  return 'run' in checked ? checked.run.history : checked.history;
 }
 
 function save(name: string, type: string, text: string): void {

@@ -2,15 +2,16 @@ import { partitionPoint } from '../../binary-search.ts';
 import type { Outcome } from '../../history/history.ts';
 import { type CaseView, caseViewOf } from '../case/case-view.ts';
 import { allRows, type OperationRow } from '../case/rows.ts';
-import type { PageSubject, TraceView } from '../page-data.ts';
-import { keysOf, operationText } from '../../text/operation-text.ts';
+import type { PageSubject } from '../page-data.ts';
+import { operationText } from '../../text/operation-text.ts';
 import { valueText } from '../../text/values.ts';
 import { type Lane, type LaneItem, lanesOf, type Window, windowsAround } from '../timeline/layout.ts';
+import type { TracedRun } from '../../simulation/trace.ts';
 
 /** Position of an item: its lane, and its index in the lane. */
 export interface LanePosition {
   readonly lane: number;
-  readonly nth: number;
+  readonly position: number;
 }
 
 const END_MARGIN = 1.01;
@@ -24,7 +25,7 @@ export class PageModel {
   readonly whole: Window;
   /** The initial window: around the violation or, without one, the whole run. */
   readonly start: Window;
-  readonly trace: TraceView | undefined;
+  readonly trace: TracedRun | undefined;
   /** Linearization points, by the index of the invocation. */
   readonly points: ReadonlyMap<number, number>;
   #places: ReadonlyMap<number, LanePosition> | undefined;
@@ -32,7 +33,7 @@ export class PageModel {
 
   constructor(subject: PageSubject) {
     this.subject = subject;
-    this.view = caseViewOf(subject.judged, subject.system);
+    this.view = caseViewOf(subject.checked, subject.system);
     this.rows = allRows(this.view);
     this.points = new Map(subject.points.map(({ index, nanos }) => [index, nanos]));
     this.trace = this.view.trace;
@@ -43,13 +44,15 @@ export class PageModel {
 
   placeOf(index: number): LanePosition | undefined {
     this.#places ??= new Map(
-      this.lanes.flatMap(({ items }, lane) => items.map((item, nth) => [item.first.index, { lane, nth }] as const)),
+      this.lanes.flatMap(({ items }, lane) =>
+        items.map((item, position) => [item.first.index, { lane, position }] as const),
+      ),
     );
     return this.#places.get(index);
   }
 
-  itemAt({ lane, nth }: LanePosition): LaneItem | undefined {
-    return this.lanes[lane]?.items[nth];
+  itemAt({ lane, position }: LanePosition): LaneItem | undefined {
+    return this.lanes[lane]?.items[position];
   }
 
   /** The row that contains an entry. A completion shares the row of its invocation. */
@@ -61,7 +64,9 @@ export class PageModel {
 
   /** All keys of client operations, sorted. */
   keys(): readonly string[] {
-    const keys = new Set(this.rows.flatMap(({ invocation }) => (invocation === undefined ? [] : keysOf(invocation))));
+    const keys = new Set(
+      this.rows.flatMap(({ invocation }) => (invocation === undefined ? [] : this.view.wording.keys(invocation))),
+    );
     return [...keys].sort();
   }
 
@@ -99,12 +104,12 @@ export class FastLane {
     this.begins = Float64Array.from(items, ({ fromNanos }) => fromNanos);
     this.tally = new Tally(items);
     this.cited = positionsOf(items, ({ cited }) => cited !== undefined);
-    this.#lasting = positionsOf(items, ({ toNanos }, nth) => toNanos > (items[nth + 1]?.fromNanos ?? Infinity));
+    this.#lasting = positionsOf(items, ({ toNanos }, i) => toNanos > (items[i + 1]?.fromNanos ?? Infinity));
   }
 
   /** Position of the first item that begins at or after a time. */
   firstFrom(nanos: number): number {
-    return partitionPoint(0, this.begins.length, (nth) => (this.begins[nth] ?? 0) < nanos);
+    return partitionPoint(0, this.begins.length, (i) => (this.begins[i] ?? 0) < nanos);
   }
 
   /** Positions of the items that begin in a window: from `first` up to, but not including, `end`. */
@@ -115,13 +120,13 @@ export class FastLane {
   /** Positions of earlier items that reach into a window, or end less than `fadeNanos` before it. */
   reachingInto({ fromNanos }: Window, fadeNanos: number): readonly number[] {
     const next = this.firstFrom(fromNanos);
-    const candidates = new Set([...this.#lasting.filter((nth) => nth < next), next - 2, next - 1]);
-    return [...candidates].filter((nth) => nth >= 0 && (this.items[nth]?.toNanos ?? 0) + fadeNanos >= fromNanos);
+    const candidates = new Set([...this.#lasting.filter((i) => i < next), next - 2, next - 1]);
+    return [...candidates].filter((i) => i >= 0 && (this.items[i]?.toNanos ?? 0) + fadeNanos >= fromNanos);
   }
 }
 
-function positionsOf(items: readonly LaneItem[], is: (item: LaneItem, nth: number) => boolean): readonly number[] {
-  return items.flatMap((item, nth) => (is(item, nth) ? [nth] : []));
+function positionsOf(items: readonly LaneItem[], is: (item: LaneItem, i: number) => boolean): readonly number[] {
+  return items.flatMap((item, i) => (is(item, i) ? [i] : []));
 }
 
 /** Prefix sums of a lane's operations by outcome, for fast counts over any range. */
@@ -144,9 +149,9 @@ export class Tally {
 function sumsOf(outcomes: readonly (Outcome | undefined)[], wanted: Outcome): Int32Array {
   const sums = new Int32Array(outcomes.length + 1);
   let sum = 0;
-  outcomes.forEach((outcome, nth) => {
+  outcomes.forEach((outcome, i) => {
     if (outcome === wanted) sum++;
-    sums[nth + 1] = sum;
+    sums[i + 1] = sum;
   });
   return sums;
 }

@@ -1,6 +1,5 @@
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { OperationRow } from '../case/rows.ts';
-import { keysOf } from '../../text/operation-text.ts';
 import type { Window } from '../timeline/layout.ts';
 import { type PageModel, rowText } from './page-model.ts';
 
@@ -94,10 +93,10 @@ function matches(model: PageModel, { text, key, client, f, outcomes }: Filter, r
   if (f !== '' && first.f !== f) return false;
   if (invocation !== undefined && !outcomes.has(invocation.outcome)) return false;
   if (client !== '' && laneName(model, first.index) !== client) return false;
-  if (key !== '' && (invocation === undefined || !keysOf(invocation).includes(key))) return false;
+  if (key !== '' && (invocation === undefined || !model.view.wording.keys(invocation).includes(key))) return false;
   if (text === '') return true;
-  const said = `${first.index} ${String(first.process)} ${rowText(row)} ${stringifyJson(invocation?.completion ?? first)}`;
-  return said.toLowerCase().includes(text.toLowerCase());
+  const searchable = `${first.index} ${String(first.process)} ${rowText(row)} ${stringifyJson(invocation?.completion ?? first)}`;
+  return searchable.toLowerCase().includes(text.toLowerCase());
 }
 
 function laneName(model: PageModel, index: number): string | undefined {
@@ -108,7 +107,7 @@ function laneName(model: PageModel, index: number): string | undefined {
 /** An operation is visible if it takes more than this fraction (1/60) of the window. */
 const SMALLEST_SHARE = 60;
 const CLOSE_UP = 8;
-const LEAST_NANOS = 40_000_000;
+const MIN_NANOS = 40_000_000;
 
 /** Pins an entry's row, and centres the pictures on it if `isCentred`. */
 export function pin(state: PageState, index: number, isCentred: boolean): void {
@@ -128,7 +127,7 @@ function closeUp({ window, model }: PageState, beginNanos: number, endNanos: num
   const { fromNanos, toNanos } = window;
   const isSeen = fromNanos <= beginNanos && endNanos <= toNanos;
   if (isSeen && (endNanos - beginNanos) * SMALLEST_SHARE > toNanos - fromNanos) return window;
-  const length = Math.min(toNanos - fromNanos, Math.max(LEAST_NANOS, (endNanos - beginNanos) * CLOSE_UP));
+  const length = Math.min(toNanos - fromNanos, Math.max(MIN_NANOS, (endNanos - beginNanos) * CLOSE_UP));
   const middle = (beginNanos + endNanos) / 2;
   return centred({ fromNanos: middle - length / 2, toNanos: middle + length / 2 }, middle, model.whole);
 }

@@ -8,8 +8,9 @@ import { button, element } from './dom.ts';
 import { rowText } from './page-model.ts';
 import type { PageState } from './page-state.ts';
 import { step } from './timeline.ts';
+import { countOf } from '../../text/plain-text.ts';
 
-const MOST_MESSAGES = 200;
+const MAX_MESSAGES = 200;
 const LONGEST = 4000;
 
 /** Shows the details of the pinned operation beside the pictures. */
@@ -33,7 +34,7 @@ function describe(state: PageState, row: OperationRow): readonly Node[] {
   const letter = view.citations.of(first)?.letter;
   const who =
     typeof first.process === 'number' ? `${clientName(view, first.process)}, process ${first.process}` : first.process;
-  const facts: [string, string][] = [['By', who]];
+  const facts: [string, string][] = [['Client', who]];
   if (view.isTimed) facts.push(['From', `${millisText(first.time)} ms`]);
   if (view.isTimed && completion !== undefined) {
     const lasted = durationText(Math.round((completion.time - first.time) / 1000));
@@ -46,10 +47,10 @@ function describe(state: PageState, row: OperationRow): readonly Node[] {
       `${sign} ${word}${invocation.outcome === 'info' ? ': it may take effect at any later time' : ''}`,
     ]);
   }
-  facts.push(['Asked', valueText(first.value)]);
+  facts.push(['Request', valueText(first.value)]);
   if (completion !== undefined && invocation?.outcome === 'ok') facts.push(['Result', valueText(completion.value)]);
   const extra = completion === undefined ? undefined : extraFields(completion);
-  if (extra !== undefined) facts.push(['Also', valueText(extra)]);
+  if (extra !== undefined) facts.push(['Other fields', valueText(extra)]);
   const error = completion?.['error'] ?? first['error'];
   if (error !== undefined) facts.push(['Error', typeof error === 'string' ? error : valueText(error)]);
   const span = { fromNanos: first.time, toNanos: completion?.time ?? first.time };
@@ -90,29 +91,29 @@ function describe(state: PageState, row: OperationRow): readonly Node[] {
 function messagesOf(state: PageState, index: number): readonly Node[] {
   const messages = (state.model.trace?.messages ?? []).filter(({ operation }) => operation === index);
   if (messages.length === 0) return [];
-  const lines = messages.slice(0, MOST_MESSAGES).map(({ sentMicros, from, to, kind, copies, arrivals }) => {
+  const lines = messages.slice(0, MAX_MESSAGES).map(({ sentMicros, from, to, kind, text = kind, copies, arrivals }) => {
     const deliveries = arrivals.map(({ micros, isLost }) =>
       isLost ? 'lost on arrival' : `arrives after ${durationText(micros - sentMicros)}`,
     );
-    const delivery = copies === 0 ? 'lost' : deliveries.length === 0 ? 'still on its way' : deliveries.join(', again ');
+    const delivery = copies === 0 ? 'lost' : deliveries.length === 0 ? 'still in flight' : deliveries.join(', again ');
     const isBad = copies === 0 || arrivals.some(({ isLost }) => isLost);
     return element(
       'li',
       isBad ? { class: 'bad' } : {},
-      printable(`${millisText(sentMicros * 1000)} ms: ${from} → ${to}, ${kind}, ${delivery}`),
+      printable(`${millisText(sentMicros * 1000)} ms: ${from} → ${to}, ${text}, ${delivery}`),
     );
   });
   return [
     element(
       'details',
       {},
-      element('summary', {}, `${messages.length} messages on its behalf`),
+      element('summary', {}, `${countOf(messages.length, 'message')} for this operation`),
       element('ol', { class: 'messages', attributes: { tabindex: '0', 'aria-label': 'Messages' } }, ...lines),
     ),
   ];
 }
 
-const MOST_KEYS = 40;
+const MAX_KEYS = 40;
 const LONGEST_STATE = 160;
 
 interface Change {
@@ -127,15 +128,15 @@ interface Change {
 /** A table of each replica's values at the chosen time, and of their changes, from the trace's annotations. */
 export function startReplicas(host: HTMLElement, state: PageState): void {
   const changes = changesOf(state);
-  const message = state.model.view.witness?.anomaly.message ?? '';
+  const { isCited } = state.model.view;
   const keys = [...new Set(changes.map(({ key }) => key))].sort();
-  keys.sort((a, b) => Number(message.includes(b)) - Number(message.includes(a)));
+  keys.sort((a, b) => Number(isCited(b)) - Number(isCited(a)));
   const nodes = [...new Set(changes.map(({ node }) => node))].sort();
   const title = element('p', { class: 'quiet', attributes: { 'aria-live': 'polite' } });
   const body = element('tbody', {});
   const history = element('ol', {
     class: 'messages',
-    attributes: { tabindex: '0', 'aria-label': 'Changes of the key' },
+    attributes: { tabindex: '0', 'aria-label': 'Changes to key' },
   });
   const select = element(
     'select',
@@ -147,10 +148,10 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
     title,
     element(
       'div',
-      { class: 'scroll', attributes: { role: 'region', 'aria-label': 'What each replica holds', tabindex: '0' } },
+      { class: 'scroll', attributes: { role: 'region', 'aria-label': 'State of each replica', tabindex: '0' } },
       element('table', { class: 'replicas' }, element('thead', {}, element('tr', {}, ...heads)), body),
     ),
-    element('label', {}, element('span', {}, 'Changes of the key '), select),
+    element('label', {}, element('span', {}, 'Changes to key '), select),
     history,
   );
   const draw = (): void => {
@@ -159,11 +160,11 @@ export function startReplicas(host: HTMLElement, state: PageState): void {
       if (nanos > state.cursorNanos) break;
       held.set(`${key}\n${node}`, text);
     }
-    title.textContent = `At ${instantText(state.cursorNanos)}; move the time in the pictures above. Keys on which replicas differ are marked.`;
-    body.replaceChildren(...keys.slice(0, MOST_KEYS).map((key) => rowOf(key, nodes, held)));
-    const told = changes.filter(({ key }) => key === select.value);
+    title.textContent = `At ${instantText(state.cursorNanos)}. Select another time in the diagrams above. Keys on which replicas differ are marked.`;
+    body.replaceChildren(...keys.slice(0, MAX_KEYS).map((key) => rowOf(key, nodes, held)));
+    const reported = changes.filter(({ key }) => key === select.value);
     history.replaceChildren(
-      ...told.map((change) => {
+      ...reported.map((change) => {
         const because = [
           change.cause === '' ? '' : `by ${change.cause}`,
           change.operation < 0 ? '' : `for operation ${change.operation}`,

@@ -2,8 +2,9 @@ import { partitionPoint } from '../../binary-search.ts';
 import type { History } from '../../history/history.ts';
 import type { TracedAnnotation, TracedMessage } from '../../simulation/trace.ts';
 import { type ServerState, serverStateOf } from '../faults.ts';
-import { clipped, CLOCKS_BEGIN_MICROS } from '../../text/plain-text.ts';
+import { clipped, CLOCKS_BEGIN_MICROS, counterWords } from '../../text/plain-text.ts';
 import { isFields, plainValue } from '../../text/values.ts';
+import type { IsCited, Vocabulary } from '../../text/vocabulary.ts';
 import { overlaps, type Window } from '../timeline/layout.ts';
 import type { PageModel } from './page-model.ts';
 
@@ -49,13 +50,13 @@ interface Belief {
 }
 
 /** Observations and annotations that are drawn as intervals instead of marks. */
-const DRAWN_OTHERWISE: ReadonlySet<string> = new Set(['lease', 'in-sync-replicas', 'clock']);
+const DRAWN_OTHERWISE: ReadonlySet<string> = new Set(['lease', 'clock']);
 
 /** Drawn duration of a lost message, whose arrival time is undefined. */
 const LOST_NANOS = 600 * NANOS;
 const DELAYED_TIMES = 4;
-const MOST_GROUPS = 5;
-const MOST_CHARACTERS = 160;
+const MAX_GROUPS = 5;
+const MAX_CHARACTERS = 160;
 
 /**
  * Data of a space-time diagram: a column for each node, with its events and the messages between them, sorted by time.
@@ -78,10 +79,11 @@ export class SpaceTimeModel {
     const messages = trace?.messages ?? [];
     const planned = [...(view.topology?.servers ?? []), ...(view.topology?.clients ?? [])].map(({ name }) => name);
     this.columns = [...new Set([...planned, ...messages.flatMap(({ from, to }) => [from, to])])];
-    const columnOf = new Map(this.columns.map((name, nth) => [name, nth]));
+    const columnOf = new Map(this.columns.map((name, i) => [name, i]));
     this.#columns = columnOf;
-    const leaderships = leadershipsOf(view.history);
-    this.groups = groupsOf(leaderships, view.witness?.anomaly.message ?? '');
+    const observations = view.claim?.observations ?? {};
+    const leaderships = leadershipsOf(view.history, observations);
+    this.groups = groupsOf(leaderships, view.isCited);
     this.leaderships = leaderships.filter(({ group }) => this.groups.includes(group));
     this.beliefs = (trace?.annotations ?? [])
       .filter(({ name }) => name === 'clock')
@@ -94,36 +96,39 @@ export class SpaceTimeModel {
       else own.push(arrow);
     }
     this.kinds = [...new Set(messages.map(({ kind }) => kind))].sort();
-    this.#longestNanos = this.arrows.reduce((most, arrow) => Math.max(most, arrow.toNanos - arrow.fromNanos), 0);
+    this.#longestNanos = this.arrows.reduce((max, arrow) => Math.max(max, arrow.toNanos - arrow.fromNanos), 0);
     this.gaps = view.faults.flatMap((fault) => {
-      const serverState = serverStateOf(fault.kind);
+      const serverState = serverStateOf(fault);
       if (serverState === undefined) return [];
       const { fromNanos, toNanos, kind, value } = fault;
       const targets = isFields(value) && Array.isArray(value['targets']) ? value['targets'].map(String) : [];
       return targets.map((name) => ({ column: columnOf.get(name) ?? -1, fromNanos, toNanos, kind, serverState }));
     });
-    const stated = view.history.operations.flatMap(({ process, f, time, value }) =>
-      typeof process !== 'string' || process === 'nemesis' || DRAWN_OTHERWISE.has(f)
+    const observed = view.history.operations.flatMap(({ process, f, time, value }) =>
+      typeof process !== 'string' ||
+      process === 'nemesis' ||
+      DRAWN_OTHERWISE.has(f) ||
+      observations[f]?.leadership !== undefined
         ? []
         : [
             {
               column: columnOf.get(process) ?? -1,
               nanos: time,
-              text: clipped(`${f} ${plainValue(value)}`, MOST_CHARACTERS),
+              text: clipped(`${f} ${plainValue(value)}`, MAX_CHARACTERS),
               words: `${f} ${plainValue(value)}`,
               operation: -1,
             },
           ],
     );
-    const told = (trace?.annotations ?? []).filter(({ name }) => !DRAWN_OTHERWISE.has(name));
-    const marked = told.map((mark) => ({
+    const reported = (trace?.annotations ?? []).filter(({ name }) => !DRAWN_OTHERWISE.has(name));
+    const marked = reported.map((mark) => ({
       column: columnOf.get(mark.node) ?? -1,
       nanos: mark.micros * NANOS,
       text: markText(mark),
       words: markWords(mark),
       operation: mark.operation,
     }));
-    this.marks = [...stated, ...marked].sort((a, b) => a.nanos - b.nanos);
+    this.marks = [...observed, ...marked].sort((a, b) => a.nanos - b.nanos);
   }
 
   columnOf(node: string): number {
@@ -142,20 +147,20 @@ export class SpaceTimeModel {
     return this.#byOperation.get(index) ?? [];
   }
 
-  /** The arrows that are visible in a window. If there are more than `most`, only every second, third … one. */
+  /** The arrows that are visible in a window. If there are more than `max`, only every second, third … one. */
   within(
     window: Window,
-    most: number,
+    max: number,
   ): { readonly arrows: readonly Arrow[]; readonly all: number; readonly oneIn: number } {
     const sentFrom = (nanos: number): number =>
-      partitionPoint(0, this.arrows.length, (nth) => (this.arrows[nth]?.fromNanos ?? 0) < nanos);
+      partitionPoint(0, this.arrows.length, (i) => (this.arrows[i]?.fromNanos ?? 0) < nanos);
     const first = sentFrom(window.fromNanos - this.#longestNanos);
     const end = sentFrom(window.toNanos);
-    const oneIn = Math.max(1, Math.ceil((end - first) / most));
+    const oneIn = Math.max(1, Math.ceil((end - first) / max));
     const arrows: Arrow[] = [];
     // Selects by position among all arrows, so that the same ones are drawn during panning.
-    for (let nth = Math.ceil(first / oneIn) * oneIn; nth < end; nth += oneIn) {
-      const arrow = this.arrows[nth];
+    for (let i = Math.ceil(first / oneIn) * oneIn; i < end; i += oneIn) {
+      const arrow = this.arrows[i];
       if (arrow !== undefined && overlaps(arrow, window)) arrows.push(arrow);
     }
     return { arrows, all: oneIn === 1 ? arrows.length : end - first, oneIn };
@@ -204,12 +209,12 @@ function usualDelays(messages: readonly TracedMessage[]): ReadonlyMap<string, nu
  * Selects groups if there are too many, with preference for those that the checker names and for contested ones.
  * Preferred groups come last, where there is space for text.
  */
-function groupsOf(leaderships: readonly Leadership[], message: string): readonly string[] {
+function groupsOf(leaderships: readonly Leadership[], isCited: IsCited): readonly string[] {
   const groups = [...new Set(leaderships.map(({ group }) => group))].sort();
   const weight = (group: string): number =>
-    2 * Number(message.includes(group)) +
+    2 * Number(isCited(group)) +
     Number(leaderships.some((leadership) => leadership.group === group && leadership.isContested));
-  return groups.sort((a, b) => weight(a) - weight(b)).slice(-MOST_GROUPS);
+  return groups.sort((a, b) => weight(a) - weight(b)).slice(-MAX_GROUPS);
 }
 
 function beliefOf(mark: TracedAnnotation, columnOf: ReadonlyMap<string, number>): Belief {
@@ -225,6 +230,7 @@ function beliefOf(mark: TracedAnnotation, columnOf: ReadonlyMap<string, number>)
 function markText({ name, value, cause }: TracedAnnotation): string {
   const fields = JSON.parse(value) as Readonly<Record<string, unknown>>;
   const because = cause === '' ? '' : ` (by ${cause})`;
+  if (name === 'log') return String(fields['text']).trim();
   return name === 'state'
     ? `${String(fields['key'])} becomes ${JSON.stringify(fields['value'])}${because}`
     : `${name} ${value}${because}`;
@@ -232,14 +238,15 @@ function markText({ name, value, cause }: TracedAnnotation): string {
 
 function markWords({ name, value }: TracedAnnotation): string {
   const fields = JSON.parse(value) as Readonly<Record<string, unknown>>;
+  if (name === 'log') return String(fields['text']).trim();
   return name === 'state' ? `${String(fields['key'])} = ${JSON.stringify(fields['value'])}` : `${name} ${value}`;
 }
 
-/** An interval in which a node reports that it leads a group, with its ballot or in-sync replicas. */
+/** An interval in which a node reports that it leads a group. */
 export interface Leadership extends Window {
   readonly node: string;
   readonly group: string;
-  /** Such as `ballot 65` or `in sync: n1, n2`. */
+  /** Such as `ballot 65`. */
   readonly under: string;
   /** Whether another node claims leadership of the same group at the same time. */
   readonly isContested: boolean;
@@ -248,8 +255,8 @@ export interface Leadership extends Window {
 type Uncontested = Omit<Leadership, 'isContested'>;
 
 /** All reported leadership intervals, in the order of the reports. */
-export function leadershipsOf(history: History): readonly Leadership[] {
-  const leaderships = [...leasesOf(history), ...partitionsOf(history)];
+export function leadershipsOf(history: History, observations: Vocabulary['observations']): readonly Leadership[] {
+  const leaderships = [...leasesOf(history), ...declaredLeaderships(history, observations)];
   return leaderships.map((leadership) => ({
     ...leadership,
     isContested: leaderships.some((other) => isRival(leadership, other)),
@@ -284,20 +291,21 @@ function leasesOf({ operations }: History): readonly Uncontested[] {
   return [...leases.values()];
 }
 
-/**
- * Leadership of partitions. A leader reports its in-sync replicas at the start and after each change. Its leadership
- * ends when another node reports the same partition.
- */
-function partitionsOf({ operations }: History): readonly Uncontested[] {
+/** Leadership by observations that a system declares as such. Each lasts until the next one about its group. */
+function declaredLeaderships(
+  { operations }: History,
+  observations: Vocabulary['observations'],
+): readonly Uncontested[] {
   const endNanos = operations.at(-1)?.time ?? 0;
-  const stated = operations.flatMap(({ process, f, value, time }) =>
-    f === 'in-sync-replicas' && isFields(value) && Array.isArray(value['inSync'])
-      ? [{ node: String(process), group: String(value['partition']), inSync: value['inSync'].join(', '), time }]
-      : [],
-  );
-  return stated.map(({ node, group, inSync, time }, nth) => {
-    const next = stated.slice(nth + 1).find((other) => other.group === group);
-    return { node, group, under: `in sync: ${inSync}`, fromNanos: time, toNanos: next?.time ?? endNanos };
+  const reports = operations.flatMap(({ process, f, value, time }) => {
+    const fields = observations?.[f]?.leadership;
+    if (fields === undefined || !isFields(value)) return [];
+    const under = `${counterWords(fields.label)}: ${plainValue(value[fields.label])}`;
+    return [{ node: String(process), group: String(value[fields.group]), under, fromNanos: time }];
+  });
+  return reports.map((report, i) => {
+    const next = reports.slice(i + 1).find(({ group }) => group === report.group);
+    return { ...report, toNanos: next?.fromNanos ?? endNanos };
   });
 }
 

@@ -29,9 +29,9 @@ const DASHES: Readonly<Record<ServerState, readonly number[]>> = { down: [], pau
 /** Draws a line for each node, with strips for leadership, gaps for downtime, and the node's clock intervals. */
 export function drawNodes(surface: Surface, model: SpaceTimeModel, grid: Grid): void {
   const { context, palette } = surface;
-  model.columns.forEach((_, nth) => {
+  model.columns.forEach((_, i) => {
     context.fillStyle = palette['strong-rule'];
-    context.fillRect(grid.xOf(nth) - 0.75, grid.top, 1.5, grid.bottom - grid.top);
+    context.fillRect(grid.xOf(i) - 0.75, grid.top, 1.5, grid.bottom - grid.top);
   });
   for (const leadership of model.leaderships)
     if (overlaps(leadership, grid.window)) drawLeadership(surface, model, leadership, grid);
@@ -129,9 +129,9 @@ function drawBeliefs({ context, palette }: Surface, model: SpaceTimeModel, { sca
 
 const HALF = 5;
 const TEXT_HEIGHT = 12;
-const MOST_CHARACTERS = 30;
+const MAX_CHARACTERS = 30;
 /** Maximum number of labels, for readability. */
-const MOST_LABELS = 60;
+const MAX_LABELS = 60;
 
 /**
  * Draws observations and annotations as diamonds, with text if there is space. Those of selected operations come first.
@@ -148,7 +148,7 @@ export function drawMarks(
   const isChosen = ({ operation }: NodeMark): boolean => chosen.has(operation);
   for (const mark of shown) drawDiamond(surface, mark, grid, isChosen(mark));
   const inTurn = [...shown.filter(isChosen), ...shown.filter((mark) => !isChosen(mark))];
-  for (const mark of inTurn.slice(0, MOST_LABELS)) drawWords(surface, mark, grid, places);
+  for (const mark of inTurn.slice(0, MAX_LABELS)) drawWords(surface, mark, grid, places);
 }
 
 function drawDiamond(
@@ -181,7 +181,7 @@ function drawWords(
 ): void {
   context.font = FONT;
   context.textBaseline = 'middle';
-  const text = clipped(words, MOST_CHARACTERS);
+  const text = clipped(words, MAX_CHARACTERS);
   const width = context.measureText(text).width;
   const [left, y] = [grid.xOf(column) - HALF - 4 - width, grid.scale.at(nanos)];
   if (left < grid.left || !places.take(left, y - TEXT_HEIGHT / 2, width, TEXT_HEIGHT)) return;
@@ -197,7 +197,7 @@ const CROSS = 4;
 /** The arrow of a message that the network lost ends after this share of the way. */
 const LOST_SHARE = 0.45;
 /** Minimum length of an arrow with a label. */
-const LEAST_ROOM = 30;
+const MIN_ROOM = 30;
 /** Positions along an arrow to try for its label, in order. */
 const LABEL_SHARES = [0.5, 0.32, 0.68];
 
@@ -301,22 +301,24 @@ export class ArrowPainter {
   }
 
   #label(arrow: Arrow, places: LabelPlaces): void {
-    const { kind } = arrow.message;
+    const { kind, text } = arrow.message;
     if (arrow.fromColumn === arrow.toColumn || kind === 'reply') return;
     const { context, palette } = this.#surface;
     const { x, y, endX, endY } = this.#lineOf(arrow);
     context.font = FONT;
     context.textBaseline = 'middle';
-    const width = context.measureText(kind).width;
-    if (Math.abs(endX - x) < Math.max(LEAST_ROOM, width + 8)) return;
+    const room = Math.floor(Math.abs(endX - x) / context.measureText('0').width) - 1;
+    const label = text === undefined ? kind : clipped(text, Math.max(2, room));
+    const width = context.measureText(label).width;
+    if (Math.abs(endX - x) < Math.max(MIN_ROOM, width + 8)) return;
     for (const share of LABEL_SHARES) {
       const [left, middle] = [x + share * (endX - x) - width / 2, y + share * (endY - y)];
       if (!places.take(left - 2, middle - TEXT_HEIGHT / 2, width + 4, TEXT_HEIGHT)) continue;
       context.lineWidth = 4;
       context.strokeStyle = palette.ground;
-      context.strokeText(kind, left, middle);
+      context.strokeText(label, left, middle);
       context.fillStyle = palette.ink;
-      context.fillText(kind, left, middle);
+      context.fillText(label, left, middle);
       return;
     }
   }

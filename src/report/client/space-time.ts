@@ -10,7 +10,7 @@ import { colourOfFault } from './timeline-picture.ts';
 import { step } from './timeline.ts';
 
 const SCRUB_STEPS = 1000;
-const HINT = 'Point at an arrow or a diamond to read it; click an arrow to pin the operation that it was sent for.';
+const HINT = 'Hover over an arrow or a diamond for details. Click an arrow to pin the operation that caused it.';
 /** Background messages, hidden by default. */
 const QUIET_KINDS = new Set(['time', 'heartbeat', 'gossip', 'ping', 'ack']);
 
@@ -24,7 +24,7 @@ export function startSpaceTime(host: HTMLElement, state: PageState): void {
   const zoom = (factor: number): void =>
     state.change({ window: zoomed(state.window, factor, state.cursorNanos, state.model.whole) });
   const scrub = element('input', {
-    attributes: { type: 'range', min: '0', max: `${SCRUB_STEPS}`, 'aria-label': 'Time that is looked at' },
+    attributes: { type: 'range', min: '0', max: `${SCRUB_STEPS}`, 'aria-label': 'Selected time' },
   });
   scrub.addEventListener('input', () => {
     const { fromNanos, toNanos } = state.window;
@@ -35,8 +35,8 @@ export function startSpaceTime(host: HTMLElement, state: PageState): void {
     element(
       'div',
       { class: 'tools' },
-      button('+', 'Zoom in on the chosen time', () => zoom(0.5)),
-      button('−', 'Zoom out from the chosen time', () => zoom(2)),
+      button('+', 'Zoom in on the selected time', () => zoom(0.5)),
+      button('−', 'Zoom out from the selected time', () => zoom(2)),
       scrub,
       cursor,
       count,
@@ -47,14 +47,14 @@ export function startSpaceTime(host: HTMLElement, state: PageState): void {
     picture.draw(surface);
     const { all, oneIn } = picture.counts;
     count.textContent =
-      oneIn === 1 ? countOf(all, 'message') : `${countOf(all, 'message')}, one in ${oneIn} is drawn: zoom in for all`;
+      oneIn === 1 ? countOf(all, 'message') : `${countOf(all, 'message')}, showing 1 in ${oneIn}; zoom in to see all`;
     const { fromNanos, toNanos } = state.window;
     scrub.value = `${Math.round(((state.cursorNanos - fromNanos) * SCRUB_STEPS) / (toNanos - fromNanos))}`;
     cursor.textContent = instantText(state.cursorNanos);
   };
   const surface = new Surface(
     host,
-    'Space-time diagram: a column a node, time downwards, messages as arrows. Arrow keys up and down pan, plus and minus zoom, n and p pin operations. The messages of a pinned operation are listed with it.',
+    'Space-time diagram: one column per node, time runs downwards, and arrows are messages. Up and down arrows pan, plus and minus zoom, and n and p pin operations. The panel of a pinned operation lists its messages.',
     draw,
   );
   host.append(hint);
@@ -86,14 +86,14 @@ function kindList(model: SpaceTimeModel, picture: SpaceTimePicture, redraw: () =
     });
     return element('label', {}, box, kind);
   });
-  return element('details', { class: 'kinds' }, element('summary', {}, 'Kinds of messages'), ...boxes);
+  return element('details', { class: 'kinds' }, element('summary', {}, 'Message types'), ...boxes);
 }
 
 const HEIGHT = 560;
 const HEAD = 26;
 const GUTTER = 62;
 /** Maximum number of messages outside the selected operations. More would cover the picture. */
-const MOST_OTHERS = 1200;
+const MAX_OTHERS = 1200;
 /** Height of a line of text. */
 const LINE = 13;
 /** Messages that took longer than this multiple of the usual delay don't stretch the time scale. */
@@ -102,7 +102,7 @@ const USUAL_TIMES = 4;
  * Maximum number of messages that stretch the time scale. For an operation with retries, the last ones are the most
  * relevant.
  */
-const MOST_STRETCHED = 32;
+const MAX_STRETCHED = 32;
 
 /** Draws nodes as columns, time downwards, and messages as arrows. */
 class SpaceTimePicture {
@@ -130,10 +130,10 @@ class SpaceTimePicture {
       .flatMap((operation) => this.#model.ofOperation(operation))
       .filter((arrow) => overlaps(arrow, window))
       .sort((a, b) => a.fromNanos - b.fromNanos);
-    const { all, oneIn, arrows } = this.#model.within(window, MOST_OTHERS);
+    const { all, oneIn, arrows } = this.#model.within(window, MAX_OTHERS);
     this.counts = { all, oneIn };
     const others = arrows.filter(({ message }) => !this.hidden.has(message.kind) && !chosen.has(message.operation));
-    this.scale = new ElasticScale(window, HEAD, HEIGHT - HEAD - 4, stretchesOf(own.slice(-MOST_STRETCHED)));
+    this.scale = new ElasticScale(window, HEAD, HEIGHT - HEAD - 4, stretchesOf(own.slice(-MAX_STRETCHED)));
     const painter = new ArrowPainter(surface, this.scale, (column) => this.#xOf(column));
     this.#painter = painter;
     this.#drawFaults(surface);
@@ -154,7 +154,7 @@ class SpaceTimePicture {
       xOf: (column: number): number => this.#xOf(column),
     };
     drawNodes(surface, this.#model, grid);
-    painter.drawChosen(own.slice(0, -MOST_STRETCHED), own.slice(-MOST_STRETCHED), places);
+    painter.drawChosen(own.slice(0, -MAX_STRETCHED), own.slice(-MAX_STRETCHED), places);
     drawMarks(surface, this.#model, grid, chosen, places);
     context.restore();
     this.#drawHeads(surface);
@@ -170,18 +170,19 @@ class SpaceTimePicture {
   describeAt(x: number, y: number): string | undefined {
     const nanos = this.scale.nanosAt(y);
     const reach = this.scale.nanosAt(y + 5) - nanos;
-    const column = this.#model.columns.findIndex((_, nth) => Math.abs(this.#xOf(nth) - x) < 7);
+    const column = this.#model.columns.findIndex((_, i) => Math.abs(this.#xOf(i) - x) < 7);
     const mark = this.#model.marks.find((one) => one.column === column && Math.abs(one.nanos - nanos) < reach);
     if (mark !== undefined) return `${this.#model.columns[column] ?? ''} ${mark.text}`;
     const leadership = this.#model.leaderships.find((one) => this.#isInside(one, x, nanos));
     if (leadership !== undefined) return `${leadership.node} leads ${leadership.group}, ${leadership.under}`;
     const arrow = this.arrowAt(x, y);
     if (arrow === undefined) return undefined;
-    const { from, to, kind, operation } = arrow.message;
+    const { from, to, kind, text = kind, source, operation } = arrow.message;
     const took = ((arrow.toNanos - arrow.fromNanos) / 1e6).toFixed(3);
     const delivery =
-      arrow.delivery === 'lost' ? 'lost' : `after ${took} ms${arrow.delivery === 'doubled' ? ', one of two' : ''}`;
-    return `${kind} ${from} → ${to}, ${delivery}${operation >= 0 ? `, on behalf of operation ${operation}` : ''}`;
+      arrow.delivery === 'lost' ? 'lost' : `after ${took} ms${arrow.delivery === 'doubled' ? ', duplicated' : ''}`;
+    const sender = source === undefined ? '' : `, sent by ${source}`;
+    return `${text} ${from} → ${to}, ${delivery}${sender}${operation >= 0 ? `, for operation ${operation}` : ''}`;
   }
 
   #isInside(leadership: Leadership, x: number, nanos: number): boolean {
@@ -265,7 +266,7 @@ class SpaceTimePicture {
     context.textAlign = 'center';
     context.textBaseline = 'middle';
     const room = (this.#width - GUTTER) / Math.max(1, this.#model.columns.length);
-    this.#model.columns.forEach((name, nth) => context.fillText(clipped(name, 10), this.#xOf(nth), HEAD / 2, room - 4));
+    this.#model.columns.forEach((name, i) => context.fillText(clipped(name, 10), this.#xOf(i), HEAD / 2, room - 4));
     context.textAlign = 'left';
   }
 }

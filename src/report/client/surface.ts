@@ -19,7 +19,7 @@ export class Surface {
     this.canvas.setAttribute('role', 'application');
     this.canvas.setAttribute('aria-label', label);
     const context = this.canvas.getContext('2d');
-    if (context === null) throw new Error('this browser has no canvas');
+    if (context === null) throw new Error('this browser does not support canvas');
     this.context = context;
     this.#draw = draw;
     this.#host = host;

@@ -1,4 +1,4 @@
-import { type FaultGroup, faultGroupOf, type FaultInterval } from '../faults.ts';
+import { type FaultGroup, faultGroupOf } from '../faults.ts';
 import { clipped } from '../../text/plain-text.ts';
 import { packRows, ticksOf } from '../timeline/layout.ts';
 import { LanePainter } from './lane-painter.ts';
@@ -6,6 +6,7 @@ import type { PageModel, LanePosition } from './page-model.ts';
 import type { PageState } from './page-state.ts';
 import { Scale } from './scale.ts';
 import { type ColourName, FONT, type Surface } from './surface.ts';
+import type { FaultInterval } from '../../history/fault-intervals.ts';
 
 const LANE = 34;
 const BAR = 11;
@@ -53,7 +54,7 @@ export class TimelinePicture {
     this.#drawAxis(surface, top, bottom);
     context.restore();
     const seen = this.#model.lanes
-      .map((lane, nth) => ({ lane, laneTop: top + nth * LANE - scrolled }))
+      .map((lane, i) => ({ lane, laneTop: top + i * LANE - scrolled }))
       .filter(({ laneTop }) => laneTop + LANE > top && laneTop < bottom);
     context.save();
     clip(context, gutter, top, width - gutter, bottom - top);
@@ -82,11 +83,11 @@ export class TimelinePicture {
     const nanos = this.scale.nanosAt(x);
     const reach = this.scale.nanosAt(x + 5) - nanos;
     const next = found.firstFrom(nanos);
-    const candidates = [next - 1, next, next - 2].map((nth) => ({ nth, item: found.items[nth] }));
+    const candidates = [next - 1, next, next - 2].map((position) => ({ position, item: found.items[position] }));
     const hit = candidates.find(
       ({ item }) => item !== undefined && item.fromNanos - reach <= nanos && nanos <= item.toNanos + reach,
     );
-    return hit === undefined ? undefined : { lane, nth: hit.nth };
+    return hit === undefined ? undefined : { lane, position: hit.position };
   }
 
   /** Top of the lanes, below the strips of the faults. */
@@ -99,7 +100,7 @@ export class TimelinePicture {
     context.textBaseline = 'alphabetic';
     context.textAlign = 'center';
     const { window, length } = this.scale;
-    for (const { nanos, label } of ticksOf({ ...window, left: 0, width: length })) {
+    for (const { nanos, label } of ticksOf({ ...window, left: 0, width: length }, this.#model.view.isTimed)) {
       const x = Math.round(this.scale.at(nanos)) + 0.5;
       context.fillStyle = palette.rule;
       context.fillRect(x, top, 1, bottom - top + 4);
@@ -161,7 +162,7 @@ function clip(context: CanvasRenderingContext2D, left: number, top: number, widt
 }
 
 const STRIP = 16;
-const MOST_ROWS = 9;
+const MAX_ROWS = 9;
 
 const COLOURS: Readonly<Record<FaultGroup, ColourName>> = {
   network: 'network',
@@ -182,9 +183,9 @@ interface FaultRows {
 }
 
 export function arrangeFaults(faults: readonly FaultInterval[]): FaultRows {
-  const rows = packRows(faults).map((row) => Math.min(row, MOST_ROWS - 1));
+  const rows = packRows(faults).map((row) => Math.min(row, MAX_ROWS - 1));
   return {
-    faults: faults.map((fault, nth) => ({ ...fault, row: rows[nth] ?? 0 })),
+    faults: faults.map((fault, i) => ({ ...fault, row: rows[i] ?? 0 })),
     rows: Math.max(0, ...rows.map((row) => row + 1)),
   };
 }
@@ -205,7 +206,7 @@ export class FaultBands {
 
   constructor() {
     const line = document.createElement('canvas').getContext('2d');
-    if (line === null) throw new Error('this browser has no canvas');
+    if (line === null) throw new Error('this browser does not support canvas');
     this.#line = line;
   }
 

@@ -1,5 +1,5 @@
 import { OUTCOME_TEXT } from '../../text/operation-text.ts';
-import { instantText } from '../../text/plain-text.ts';
+import { momentText } from '../case/case-view.ts';
 import { button, element } from './dom.ts';
 import { type PageModel, rowText } from './page-model.ts';
 import { centred, type PageState, pin, zoomed } from './page-state.ts';
@@ -37,12 +37,12 @@ export function startTimeline(host: HTMLElement, state: PageState): void {
   const draw = (): void => {
     surface.resize(scroller.height);
     picture.draw(surface, scroller.scrolled);
-    where.textContent = `${instantText(state.window.fromNanos)} to ${instantText(state.window.toNanos)}`;
+    where.textContent = `${momentText(model.view, state.window.fromNanos)} to ${momentText(model.view, state.window.toNanos)}`;
   };
   const scroller = new Scroller(host, () => surface.redraw());
   const surface = new Surface(
     scroller.content,
-    'Timeline of operations by client. Arrow keys left and right pan, up and down show other clients, plus and minus zoom, 0 shows the whole run, v the violation, n and p pin the next and the previous operation. The table of the history has the same as text.',
+    'Timeline of operations by client. Left and right arrows pan, up and down arrows scroll through clients, plus and minus zoom, 0 shows the whole run, v shows the violation, and n and p pin the next and previous operation. The history table has the same data as text.',
     draw,
   );
   const hint = element('p', { class: 'hint quiet', attributes: { 'aria-hidden': 'true' } });
@@ -76,7 +76,7 @@ export function startTimeline(host: HTMLElement, state: PageState): void {
   surface.redraw();
 }
 
-const HINT = 'Drag to pan, ctrl and wheel to zoom, click to pin an operation.';
+const HINT = 'Drag to pan, Ctrl+scroll to zoom, click to pin an operation.';
 
 function outcomeWord(outcome: keyof typeof OUTCOME_TEXT | undefined): string {
   return outcome === undefined ? '' : `, ${OUTCOME_TEXT[outcome].word}`;
@@ -92,8 +92,8 @@ export function step(state: PageState, direction: -1 | 1): void {
     return;
   }
   const items = model.lanes[from.lane]?.items ?? [];
-  for (let nth = from.nth + direction; nth >= 0 && nth < items.length; nth += direction) {
-    const item = items[nth];
+  for (let i = from.position + direction; i >= 0 && i < items.length; i += direction) {
+    const item = items[i];
     if (item === undefined || !state.isWanted(item.first.index)) continue;
     pin(state, item.first.index, false);
     const { fromNanos, toNanos } = state.window;
@@ -123,10 +123,10 @@ function drawOverview(host: HTMLElement, state: PageState): void {
     drawFaults(surface, bands, { faults, rows: 0 }, scale, 0, HEIGHT);
     const columns = Math.max(1, Math.ceil(width / COLUMN));
     if (counts.length !== columns) counts = countsOf(model, scale, columns);
-    const most = Math.max(1, ...counts);
+    const max = Math.max(1, ...counts);
     context.fillStyle = palette.ok;
     counts.forEach((count, at) => {
-      const tall = count === 0 ? 0 : 2 + (HEIGHT - BARS_TOP - 4) * Math.sqrt(count / most);
+      const tall = count === 0 ? 0 : 2 + (HEIGHT - BARS_TOP - 4) * Math.sqrt(count / max);
       context.fillRect(at * COLUMN, HEIGHT - tall, COLUMN - 1, tall);
     });
     context.fillStyle = palette.bad;
@@ -145,7 +145,7 @@ function drawOverview(host: HTMLElement, state: PageState): void {
   const place = document.createElement('div');
   place.className = 'overview';
   host.append(place);
-  const surface = new Surface(place, 'The whole run; the frame is what is shown above', draw);
+  const surface = new Surface(place, 'Overview of the run; the frame marks the range shown above', draw);
   // The overview needs no keyboard focus, since the timeline handles the same keys.
   surface.canvas.tabIndex = -1;
   surface.canvas.setAttribute('role', 'img');

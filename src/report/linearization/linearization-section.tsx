@@ -5,8 +5,8 @@ import type { CaseView } from '../case/case-view.ts';
 import { ScrollTable } from '../document.tsx';
 import { clipped, countOf, words } from '../../text/plain-text.ts';
 import { found, shown, shownKey } from '../../text/values.ts';
-import { nameOfClient } from '../timeline/layout.ts';
 import type { OrderlessCore, PartialOrder, Prefix } from './linearization.ts';
+import { invokedName } from '../../checkers/linearizability/rejections.ts';
 
 interface SectionProps {
   readonly view: CaseView;
@@ -19,26 +19,29 @@ interface SectionProps {
 export function LinearizationSection({ view, violation }: SectionProps): VNode {
   const { core, exploration, spec } = violation;
   const { orders, prefixes } = exploration;
-  const sayOf = (operation: number): string => sayingOf(view, core.operations[operation]);
+  const textOf = (operation: number): string => sayingOf(view, core.operations[operation]);
   const about = core.key === undefined ? 'the object' : shownKey(core.key);
   return (
     <section aria-labelledby="linearization">
-      <h2 id="linearization">Why no order explains it</h2>
+      <h2 id="linearization">Why no linearization exists</h2>
       <p>
-        If {about} were one {words(spec)}, each operation would take effect at one instant between its beginning and its
-        end. These {countOf(core.operations.length, 'operation')} alone can’t be ordered so, whatever else happened.{' '}
+        If {about} were a linearizable {words(spec)}, each operation would take effect at one instant between its
+        invocation and its completion. These {countOf(core.operations.length, 'operation')} have no such order, whatever
+        the other operations did.{' '}
+        {core.overwrite !== undefined &&
+          `Operation ${core.overwrite} overwrote the effect of all operations before it. `}
         {core.begin >= 0 && beginningText(about, core)}
       </p>
-      {orders.map((order, nth) => (
-        <details key={nth} class="order" open={nth === 0}>
+      {orders.map((order, i) => (
+        <details key={i} class="order" open={i === 0}>
           <summary>
-            Attempt {nth + 1}: {countOf(order.steps.length, 'operation')} can be ordered, then nothing can follow
+            Attempt {i + 1}: {countOf(order.steps.length, 'operation')} can be linearized, then none can follow
           </summary>
-          <OrderPicture core={core} order={order} sayOf={sayOf} />
-          <OrderSteps about={about} order={order} sayOf={sayOf} />
+          <OrderPicture core={core} order={order} textOf={textOf} />
+          <OrderSteps about={about} order={order} textOf={textOf} />
         </details>
       ))}
-      <Prefixes about={about} core={core} prefixes={prefixes} sayOf={sayOf} />
+      <Prefixes about={about} core={core} prefixes={prefixes} textOf={textOf} />
     </section>
   );
 }
@@ -46,57 +49,57 @@ export function LinearizationSection({ view, violation }: SectionProps): VNode {
 interface OrderProps {
   readonly about: string;
   readonly order: PartialOrder;
-  sayOf(operation: number): string;
+  textOf(operation: number): string;
 }
 
-function OrderSteps({ about, order: { initial, steps, blocked }, sayOf }: OrderProps): VNode {
+function OrderSteps({ about, order: { initial, steps, blocked }, textOf }: OrderProps): VNode {
   const state = steps.at(-1)?.state ?? initial;
   return (
     <ol class="steps">
       {steps.map(({ operation, state: after }) => (
         <li key={operation}>
-          {sayOf(operation)}; then {about} is {found(after)}
+          {textOf(operation)}; then {about} is {found(after)}
         </li>
       ))}
       {blocked.map(({ operation, waitsFor }) => (
         <li key={operation} class="bad">
           {waitsFor === undefined
-            ? `${sayOf(operation)}: impossible, because ${about} is ${found(state)}`
-            : `${sayOf(operation)}: not yet, because this had ended before it began and comes first: ${sayOf(waitsFor)}`}
+            ? `${textOf(operation)}: impossible, because ${about} is ${found(state)}`
+            : `${textOf(operation)}: not yet possible, because it was invoked after this completed: ${textOf(waitsFor)}`}
         </li>
       ))}
     </ol>
   );
 }
 
-interface PrefixesProps extends Pick<OrderProps, 'about' | 'sayOf'> {
+interface PrefixesProps extends Pick<OrderProps, 'about' | 'textOf'> {
   readonly core: Core;
   readonly prefixes: readonly Prefix[];
 }
 
 /** The possible states of the object after each return, over all orders. */
-function Prefixes({ about, core, prefixes, sayOf }: PrefixesProps): VNode {
+function Prefixes({ about, core, prefixes, textOf }: PrefixesProps): VNode {
   return (
-    <ScrollTable caption={`What ${about} can be at each moment, over all orders`}>
+    <ScrollTable caption={`Possible states of ${about} after each completion, over all orders`}>
       <thead>
         <tr>
-          <th scope="col">when this has returned</th>
+          <th scope="col">after this completes</th>
           <th scope="col">{about} can be</th>
-          <th scope="col">still under way</th>
+          <th scope="col">still pending</th>
         </tr>
       </thead>
       <tbody>
-        {prefixes.map(({ operation, states }, nth) => (
+        {prefixes.map(({ operation, states }, i) => (
           <tr key={operation} class={states.length === 0 ? 'cited' : undefined}>
-            <th scope="row">{sayOf(operation)}</th>
+            <th scope="row">{textOf(operation)}</th>
             <td>
               {states.length === 0 ? (
-                <b class="bad">no value at all{beforeText(about, prefixes[nth - 1])}</b>
+                <b class="bad">no possible state{beforeText(about, prefixes[i - 1])}</b>
               ) : (
                 statesText(states)
               )}
             </td>
-            <td>{pendingAt(core, operation).map(sayOf).join('; ') || 'nothing'}</td>
+            <td>{pendingAt(core, operation).map(textOf).join('; ') || 'nothing'}</td>
           </tr>
         ))}
       </tbody>
@@ -114,13 +117,13 @@ function beforeText(about: string, before: Prefix | undefined): string {
 /** Operations that were pending when another one returned. */
 function pendingAt({ operations }: Core, returned: number): readonly number[] {
   const now = operations[returned]?.ret ?? 0;
-  return operations.flatMap(({ call, ret }, nth) => (call < now && (ret === undefined || ret > now) ? [nth] : []));
+  return operations.flatMap(({ call, ret }, i) => (call < now && (ret === undefined || ret > now) ? [i] : []));
 }
 
 /** The possible states before the core, if it begins after the start of the history, in words. */
 function beginningText(about: string, { configurations }: Core): string {
   const states = new Map(configurations.map(({ state }) => [canonicalText(state), state]));
-  return `Before them ${about} can only be ${statesText([...states.values()])}, by what came earlier.`;
+  return `Given the earlier operations, ${about} starts as ${statesText([...states.values()])}.`;
 }
 
 function statesText(states: readonly unknown[]): string {
@@ -132,7 +135,7 @@ function sayingOf(view: CaseView, operation: CoreOperation | undefined): string 
   const { index, f, argument, result, known } = operation;
   const invoke = view.history.invocations.find((one) => one.invoke.index === index)?.invoke;
   const letter = view.citations.cited.find(({ first }) => first.index === index)?.letter;
-  const who = invoke === undefined ? `operation ${index}` : nameOfClient(view, Number(invoke.process));
+  const who = invoke === undefined ? `operation ${index}` : view.wording.client(invoke.process);
   const what =
     f === 'read'
       ? `reads ${known ? found(result) : ''}`
@@ -147,8 +150,8 @@ function sayingOf(view: CaseView, operation: CoreOperation | undefined): string 
 function callText({ f, argument, result, known }: CoreOperation): string {
   if (f === 'cas' && Array.isArray(argument)) return `changes ${found(argument[0])} to ${found(argument[1])}`;
   const [given, answer] = [argument, known ? result : null].map((value) => value ?? undefined);
-  const asked = given === undefined ? f : `${f} ${shown(given)}`;
-  return answer === undefined || sameValue(answer, given) ? `does ${asked}` : `does ${asked} and gets ${found(answer)}`;
+  const call = [invokedName(f), ...(given === undefined ? [] : [shown(given)])].join(' ');
+  return answer === undefined || sameValue(answer, given) ? `calls ${call}` : `calls ${call} and gets ${found(answer)}`;
 }
 
 const ROW = 30;
@@ -161,21 +164,19 @@ const LETTER = 7.3;
 interface PictureProps {
   readonly core: Core;
   readonly order: PartialOrder;
-  sayOf(operation: number): string;
+  textOf(operation: number): string;
 }
 
 /**
  * The operations of a core as bars over the order of their invocations and returns, with numbered linearization points.
  */
-function OrderPicture({ core: { operations }, order, sayOf }: PictureProps): VNode {
+function OrderPicture({ core: { operations }, order, textOf }: PictureProps): VNode {
   const moments = [...new Set(operations.flatMap(({ call, ret }) => (ret === undefined ? [call] : [call, ret])))];
   moments.sort((a, b) => a - b);
   const end = moments.length;
   const at = (moment: number | undefined): number =>
     LEFT + MOMENT * (moment === undefined ? end : moments.indexOf(moment));
-  const labelEnds = operations.map(
-    ({ call }, nth) => at(call) + Math.ceil(LETTER * Math.min(sayOf(nth).length, LONGEST)),
-  );
+  const labelEnds = operations.map(({ call }, i) => at(call) + Math.ceil(LETTER * Math.min(textOf(i).length, LONGEST)));
   const width = Math.max(at(undefined), ...labelEnds) + LEFT;
   const points = pointsIn(operations, order, moments);
   const stuck = new Set(order.blocked.map(({ operation }) => operation));
@@ -188,23 +189,23 @@ function OrderPicture({ core: { operations }, order, sayOf }: PictureProps): VNo
         role="img"
         aria-label="Operations as bars, and the points at which they take effect; the steps are listed below"
       >
-        {operations.map(({ index, call, ret }, nth) => {
-          const y = ROW * nth + 20;
-          const bar = ret === undefined ? 'open' : stuck.has(nth) ? 'stuck' : 'possible';
+        {operations.map(({ index, call, ret }, i) => {
+          const y = ROW * i + 20;
+          const bar = ret === undefined ? 'open' : stuck.has(i) ? 'stuck' : 'possible';
           return (
             <g key={index}>
               <text x={at(call)} y={y - 4}>
-                {clipped(sayOf(nth), LONGEST)}
+                {clipped(textOf(i), LONGEST)}
               </text>
               <rect class={bar} x={at(call)} y={y} width={at(ret) - at(call)} height={BAR} />
             </g>
           );
         })}
-        {points.map(({ operation, moment }, nth) => (
+        {points.map(({ operation, moment }, i) => (
           <g key={operation} class="point">
             <circle cx={LEFT + MOMENT * moment} cy={ROW * operation + 20 + BAR / 2} r={8} />
             <text x={LEFT + MOMENT * moment} y={ROW * operation + 20 + BAR / 2 + 4} text-anchor="middle">
-              {nth + 1}
+              {i + 1}
             </text>
           </g>
         ))}
@@ -219,24 +220,24 @@ interface PlacedPoint {
   readonly moment: number;
 }
 
-/** Places the linearization points of an order one after the other, each within its operation's bar. */
+/** Places the linearization points of an order one at a time, each within its operation's bar. */
 function pointsIn(
   operations: Core['operations'],
   { steps }: PartialOrder,
   moments: readonly number[],
 ): readonly PlacedPoint[] {
-  const latest = (nth: number): number =>
+  const latest = (i: number): number =>
     Math.min(
-      ...steps.slice(nth).map(({ operation }) => {
+      ...steps.slice(i).map(({ operation }) => {
         const ret = operations[operation]?.ret;
         return ret === undefined ? moments.length : moments.indexOf(ret);
       }),
     );
   let now = 0;
-  return steps.map(({ operation }, nth) => {
+  return steps.map(({ operation }, i) => {
     now = Math.max(now, moments.indexOf(operations[operation]?.call ?? 0));
-    const until = Math.max(now, latest(nth));
-    now += (until - now) / (steps.length - nth + 1);
+    const until = Math.max(now, latest(i));
+    now += (until - now) / (steps.length - i + 1);
     return { operation, moment: now };
   });
 }

@@ -1,7 +1,7 @@
 import type { Core, CoreOperation, LinearizationCertificate } from '../../checkers/linearizability/certificate.ts';
 import {
-  checkRegisters,
   LINEARIZABLE_REGISTERS,
+  linearizableRegisters,
   REGISTER_SPEC,
 } from '../../checkers/linearizability/linearizable-registers.ts';
 import type { Spec } from '../../checkers/linearizability/spec.ts';
@@ -10,9 +10,10 @@ import type { Verdict } from '../../checkers/verdict.ts';
 import { canonicalText } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { CaseView } from '../case/case-view.ts';
+import { withRejectedCalls } from '../../checkers/linearizability/rejections.ts';
 
 /** Maximum size of a history whose page has linearization points or a proof of their absence. */
-const MOST_LINES = 20_000;
+const MAX_LINES = 20_000;
 
 /** Linearization points of a run, or a proof that there are none. */
 export interface Linearization {
@@ -33,9 +34,10 @@ export interface OrderlessCore {
 }
 
 /** Undefined for a history without a verdict on linearizability, or with an undecided one. */
-export function linearizationOf({ history, guarantees, spec, endNanos }: CaseView): Linearization | undefined {
-  if (history.operations.length > MOST_LINES) return undefined;
-  const verdict = spec === undefined ? registerVerdict(history, guarantees) : guarantees[0]?.verdict;
+export function linearizationOf(view: CaseView): Linearization | undefined {
+  const { history, guarantees, spec, endNanos } = view;
+  if (history.operations.length > MAX_LINES) return undefined;
+  const verdict = spec === undefined ? registerVerdict(view) : guarantees[0]?.verdict;
   const certificate = verdict !== undefined && 'certificate' in verdict ? verdict.certificate : undefined;
   if (certificate === undefined) return undefined;
   if (certificate.kind === 'core') return violationOf(history, certificate.cores[0], spec ?? REGISTER_SPEC, endNanos);
@@ -45,9 +47,13 @@ export function linearizationOf({ history, guarantees, spec, endNanos }: CaseVie
 }
 
 /** Verdicts of a claim have no certificates, so the one for registers is computed again. */
-function registerVerdict(history: History, guarantees: CaseView['guarantees']): Verdict | undefined {
-  const judged = guarantees.find(({ name }) => name === LINEARIZABLE_REGISTERS.name)?.verdict.verdict;
-  return judged === 'violated' || judged === 'holds' ? checkRegisters(history) : undefined;
+function registerVerdict({ history, guarantees, claim }: CaseView): Verdict | undefined {
+  const checked = guarantees.find(({ name }) => name === LINEARIZABLE_REGISTERS.name)?.verdict.verdict;
+  const claimed = claim?.guarantees.find(({ name }) => name === LINEARIZABLE_REGISTERS.name);
+  if (checked !== 'violated' && checked !== 'holds') return undefined;
+  // Without the claim, the page draws the operations that have the default names.
+  const ignore = [...new Set(history.invocations.map(({ invoke }) => invoke.f))];
+  return (claimed ?? linearizableRegisters({ ignore })).check(history);
 }
 
 function violationOf(
@@ -57,7 +63,10 @@ function violationOf(
   endNanos: number,
 ): Linearization | undefined {
   const spec = typeof given === 'string' ? specOf(given) : given;
-  const exploration = exploreCore(core, spec);
+  const exploration = exploreCore(
+    core,
+    core.rejections === undefined ? spec : withRejectedCalls(spec, core.rejections),
+  );
   if (exploration === undefined) return undefined;
   const order = exploration.orders[0]?.steps.flatMap(({ operation }) => core.operations[operation] ?? []) ?? [];
   const spanOf = spanFinder(history);
@@ -110,27 +119,27 @@ export interface Point {
  */
 export function pointsOf(order: readonly TimedOperation[], endNanos: number): readonly Point[] {
   const latest = new Float64Array(order.length);
-  let least = endNanos;
-  for (let nth = order.length - 1; nth >= 0; nth--) {
-    least = Math.min(least, order[nth]?.toNanos ?? least);
-    latest[nth] = least;
+  let min = endNanos;
+  for (let i = order.length - 1; i >= 0; i--) {
+    min = Math.min(min, order[i]?.toNanos ?? min);
+    latest[i] = min;
   }
   let now = 0;
-  return order.map(({ index, fromNanos }, nth) => {
+  return order.map(({ index, fromNanos }, i) => {
     now = Math.max(now, fromNanos);
-    const until = Math.max(now, latest[nth] ?? now);
+    const until = Math.max(now, latest[i] ?? now);
     // Operations with the same limit get equal parts of the remaining time.
     let sharing = 1;
-    while (latest[nth + sharing] === latest[nth] && (order[nth + sharing]?.fromNanos ?? Infinity) <= now) sharing++;
+    while (latest[i + sharing] === latest[i] && (order[i + sharing]?.fromNanos ?? Infinity) <= now) sharing++;
     now += (until - now) / (sharing + 1);
     return { index, nanos: Math.round(now) };
   });
 }
 
 /** Maximum sizes, for the search and for the reader. */
-const MOST_OPERATIONS = 12;
-const MOST_CONFIGURATIONS = 20_000;
-const MOST_ORDERS = 4;
+const MAX_OPERATIONS = 12;
+const MAX_CONFIGURATIONS = 20_000;
+const MAX_ORDERS = 4;
 
 /** A step of an order: an operation that takes effect, and the state after it. */
 export interface Transition {
@@ -139,7 +148,7 @@ export interface Transition {
   readonly state: unknown;
 }
 
-/** An operation that can't follow an order, by its position in the core. */
+/** An operation that cannot follow an order, by its position in the core. */
 export interface Blocked {
   readonly operation: number;
   /**
@@ -149,7 +158,7 @@ export interface Blocked {
   readonly waitsFor: number | undefined;
 }
 
-/** A partial linearization that can't be extended in a useful way. */
+/** A partial linearization that cannot be extended in a useful way. */
 export interface PartialOrder {
   readonly initial: unknown;
   readonly steps: readonly Transition[];
@@ -184,7 +193,7 @@ interface Configuration {
 /** Tries all orders of a core's operations that agree with real time; undefined if there are too many. */
 export function exploreCore(core: Core, spec: Spec): Exploration | undefined {
   const { operations } = core;
-  if (operations.length === 0 || operations.length > MOST_OPERATIONS) return undefined;
+  if (operations.length === 0 || operations.length > MAX_OPERATIONS) return undefined;
   const all = configurationsOf(core, spec);
   if (all === undefined) return undefined;
   return { orders: longestOrders(operations, all, spec), prefixes: prefixesOf(operations, all) };
@@ -200,12 +209,12 @@ function configurationsOf({ operations, configurations }: Core, spec: Spec): rea
     all.push(configuration);
   };
   for (const { state, done } of configurations) {
-    const before = operations.reduce((bits, { index }, nth) => (done.includes(index) ? bits | (1 << nth) : bits), 0);
+    const before = operations.reduce((bits, { index }, i) => (done.includes(index) ? bits | (1 << i) : bits), 0);
     add({ done: before, state, last: undefined, before: undefined, length: 0 });
   }
-  for (let nth = 0; nth < all.length; nth++) {
-    if (all.length > MOST_CONFIGURATIONS) return undefined;
-    const from = all[nth];
+  for (let i = 0; i < all.length; i++) {
+    if (all.length > MAX_CONFIGURATIONS) return undefined;
+    const from = all[i];
     if (from === undefined) continue;
     operations.forEach((call, operation) => {
       if (isDone(from, operation) || isTooLate(operations, from, operation)) return;
@@ -221,7 +230,7 @@ function isDone({ done }: Configuration, operation: number): boolean {
   return (done & (1 << operation)) !== 0;
 }
 
-/** Whether an operation that began after this one returned was linearized already, so that this one can't follow. */
+/** Whether an operation that began after this one returned was linearized already, so that this one cannot follow. */
 function isTooLate(operations: readonly CoreOperation[], from: Configuration, operation: number): boolean {
   const end = operations[operation]?.ret;
   return end !== undefined && operations.some(({ call }, other) => call > end && isDone(from, other));
@@ -243,7 +252,7 @@ function longestOrders(
   spec: Spec,
 ): readonly PartialOrder[] {
   const gain = (configuration: Configuration): number =>
-    operations.filter((one, nth) => one.ret !== undefined && isDone(configuration, nth)).length;
+    operations.filter((one, i) => one.ret !== undefined && isDone(configuration, i)).length;
   const ranked = all
     .filter(({ length }) => length > 0)
     .map((configuration) => ({ configuration, gained: gain(configuration) }))
@@ -251,7 +260,7 @@ function longestOrders(
   const ends = new Set<number | undefined>();
   const orders: PartialOrder[] = [];
   for (const { configuration } of ranked) {
-    if (orders.length === MOST_ORDERS || ends.has(configuration.last)) continue;
+    if (orders.length === MAX_ORDERS || ends.has(configuration.last)) continue;
     ends.add(configuration.last);
     orders.push(orderOf(operations, configuration, spec));
   }
@@ -283,8 +292,8 @@ function prefixesOf(operations: readonly CoreOperation[], all: readonly Configur
   for (const { ret, operation } of returns) {
     const states = new Map<string, unknown>();
     for (const configuration of all) {
-      const isAt = operations.every((other, nth) => {
-        if (isDone(configuration, nth)) return other.call < ret;
+      const isAt = operations.every((other, i) => {
+        if (isDone(configuration, i)) return other.call < ret;
         return other.ret === undefined || other.skippable === true || other.ret > ret;
       });
       if (isAt) states.set(canonicalText(configuration.state), configuration.state);

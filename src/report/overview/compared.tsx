@@ -19,8 +19,8 @@ export function Compared({ results, other }: ComparedProps): VNode {
     <section aria-labelledby="compared">
       <h2 id="compared">Compared with {other.name}</h2>
       <p class="quiet">
-        {countOf(other.results.length, 'run')} there, {countOf(results.length, 'run')} here;{' '}
-        {countOf(common, 'setting')} of system, variant and faults in both.{' '}
+        {countOf(other.results.length, 'run')} in that report, {countOf(results.length, 'run')} in this one;{' '}
+        {countOf(common, 'setting')} (system, variant and faults) in common.{' '}
         {differences.length === 0
           ? 'All verdicts are the same.'
           : `${countOf(differences.length, 'verdict')} ${differences.length === 1 ? 'differs' : 'differ'}.`}
@@ -31,8 +31,8 @@ export function Compared({ results, other }: ComparedProps): VNode {
             <tr>
               <th scope="col">setting</th>
               <th scope="col">guarantee</th>
-              <th scope="col">there</th>
-              <th scope="col">here</th>
+              <th scope="col">other report</th>
+              <th scope="col">this report</th>
             </tr>
           </thead>
           <tbody>
@@ -41,25 +41,25 @@ export function Compared({ results, other }: ComparedProps): VNode {
                 <th scope="row">{setting}</th>
                 <td>{words(guarantee)}</td>
                 <td>
-                  <VerdictText judged={there} />
+                  <VerdictText checked={there} />
                 </td>
                 <td>
-                  <VerdictText judged={here} />
+                  <VerdictText checked={here} />
                 </td>
               </tr>
             ))}
           </tbody>
         </ScrollTable>
       )}
-      <Only title="Only here" settings={onlyHere} />
-      <Only title="Only there" settings={onlyThere} />
+      <Only title="Only in this report" settings={onlyHere} />
+      <Only title="Only in the other report" settings={onlyThere} />
     </section>
   );
 }
 
-function VerdictText({ judged }: { readonly judged: SettingVerdict | undefined }): VNode {
-  if (judged === undefined) return <span class="quiet">not judged</span>;
-  const { verdict, runs, violated } = judged;
+function VerdictText({ checked }: { readonly checked: SettingVerdict | undefined }): VNode {
+  if (checked === undefined) return <span class="quiet">not checked</span>;
+  const { verdict, runs, violated } = checked;
   return (
     <>
       <VerdictMark verdict={verdict} />{' '}
@@ -96,7 +96,7 @@ interface Difference {
   /** Such as `dynamo / last-writer-wins, everything`. */
   readonly setting: string;
   readonly guarantee: string;
-  /** Undefined if the guarantee was not judged. */
+  /** Undefined if the guarantee was not checked. */
   readonly there: SettingVerdict | undefined;
   readonly here: SettingVerdict | undefined;
 }
@@ -144,5 +144,5 @@ function verdictsOf(results: readonly RunResult[]): ReadonlyMap<string, SettingV
 }
 
 function settingOf({ system, variant, preset, pastContract }: RunResult): string {
-  return `${system}${variant === null ? '' : ` / ${variant}`}, ${pastContract === null ? preset : `past the contract: ${pastContract}`}`;
+  return `${system}${variant === null ? '' : ` / ${variant}`}, ${pastContract === null ? preset : `outside the fault model: ${pastContract}`}`;
 }

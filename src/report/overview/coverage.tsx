@@ -15,7 +15,7 @@ export function NeverHit({ view }: { readonly view: ReportView }): VNode | null 
   return (
     <section aria-labelledby="never-hit">
       <h2 id="never-hit">Unreached coverage marks</h2>
-      <p class="quiet">Coverage marks that no run reached. No verdict covers them.</p>
+      <p class="quiet">No run reached these code paths, so the verdicts say nothing about them.</p>
       <dl class="facts">
         {rows.map(({ name, marks, missed }) => (
           <div key={name}>
@@ -39,12 +39,12 @@ export function CoverageTable({ results }: { readonly results: readonly RunResul
   return (
     <section aria-labelledby="coverage">
       <h2 id="coverage">Coverage marks</h2>
-      <ScrollTable caption="Rare situations that the code marks, and how often runs reached them" class="numbers">
+      <ScrollTable caption="Rare code paths and how often the runs reached them" class="numbers">
         <thead>
           <tr>
             <th scope="col">mark</th>
-            <th scope="col">times</th>
-            <th scope="col">runs of {countText(results.length)}</th>
+            <th scope="col">hits</th>
+            <th scope="col">runs (of {countText(results.length)})</th>
           </tr>
         </thead>
         <tbody>

@@ -4,7 +4,7 @@ import { ScrollTable } from '../document.tsx';
 import { type CaseLink, isViolated, type ReportView } from '../report-view.ts';
 import { countOf, countText, partOf, words } from '../../text/plain-text.ts';
 
-/** A variant or a step past the contract, which must violate a guarantee. */
+/** A variant or a fault outside the fault model, which must violate a guarantee. */
 export interface Expected {
   readonly system: string;
   readonly name: string;
@@ -18,15 +18,15 @@ export interface Expected {
 export function expectedVariants(view: ReportView, isRunOnly: boolean): readonly Expected[] {
   const { variants } = view.groups;
   const all = view.names.flatMap((system) =>
-    (view.factsOf(system)?.variants ?? []).map(({ name, mistake, guarantee }) => {
+    (view.factsOf(system)?.variants ?? []).map(({ name, bug, guarantee }) => {
       const isOf = (result: RunResult): boolean => result.system === system && result.variant === name;
-      return { system, name, what: mistake, guarantee, ...runsOf(view, variants, isOf) };
+      return { system, name, what: bug, guarantee, ...runsOf(view, variants, isOf) };
     }),
   );
   return isRunOnly ? all.filter(({ results }) => results.length > 0) : all;
 }
 
-/** The steps past the contract of all systems in the report, or only those that were run. */
+/** The faults outside the fault model, for all systems in the report, or only those that were run. */
 export function expectedPastContract(view: ReportView, isRunOnly: boolean): readonly Expected[] {
   const all = view.names.flatMap((system) =>
     (view.factsOf(system)?.claim.pastContract ?? []).map(({ name, description, breaks }) => {
@@ -51,7 +51,7 @@ interface ExpectedTableProps {
   readonly rows: readonly Expected[];
 }
 
-/** A table of variants or steps past the contract, with the runs that violated the expected guarantee. */
+/** A table of variants or faults outside the fault model, with the runs that violated the expected guarantee. */
 export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNode {
   return (
     <ScrollTable caption={caption} class="stacked">
@@ -59,7 +59,7 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
         <tr>
           <th scope="col">system</th>
           <th scope="col">{kind}</th>
-          <th scope="col">must break</th>
+          <th scope="col">expected violation</th>
           <th scope="col">caught</th>
           <th scope="col">cases</th>
         </tr>
@@ -71,7 +71,7 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
             <td>
               <b>{name}</b> <span class="quiet">{what}</span>
             </td>
-            <td data-label="must break">{words(guarantee)}</td>
+            <td data-label="expected violation">{words(guarantee)}</td>
             <td data-label="caught">
               <CaughtText tally={tallyExpected(results, guarantee)} hasCase={cases.length > 0} />
             </td>
@@ -83,24 +83,24 @@ export function ExpectedTable({ caption, kind, rows }: ExpectedTableProps): VNod
   );
 }
 
-const MOST_LINKS = 12;
+const MAX_LINKS = 12;
 
 function SeedLinks({ cases }: { readonly cases: readonly CaseLink[] }): VNode {
   return (
     <ul class="inline">
-      {cases.slice(0, MOST_LINKS).map(({ failure, page }) => (
+      {cases.slice(0, MAX_LINKS).map(({ failure, page }) => (
         <li key={page}>
           <a href={page}>seed {failure.result.seed}</a>
         </li>
       ))}
-      {cases.length > MOST_LINKS && <li class="quiet">{countOf(cases.length - MOST_LINKS, 'more page')}</li>}
+      {cases.length > MAX_LINKS && <li class="quiet">{countOf(cases.length - MAX_LINKS, 'more page')}</li>}
     </ul>
   );
 }
 
 function CaughtText({ tally, hasCase }: { readonly tally: ExpectedTally; readonly hasCase: boolean }): VNode {
   const { runs, caught, caughtOtherwise, firstSeed } = tally;
-  if (runs === 0) return <span class="quiet">{hasCase ? 'in the run of the case' : 'not run'}</span>;
+  if (runs === 0) return <span class="quiet">{hasCase ? 'in the saved case' : 'not run'}</span>;
   return (
     <>
       {caught === 0 ? (
@@ -127,8 +127,8 @@ interface ExpectedTally {
 }
 
 function tallyExpected(results: readonly RunResult[], guarantee: string): ExpectedTally {
-  const isCaught = ({ judgement }: RunResult): boolean =>
-    judgement.guarantees.some(({ name, verdict }) => name === guarantee && verdict.verdict === 'violated');
+  const isCaught = ({ claimResult }: RunResult): boolean =>
+    claimResult.guarantees.some(({ name, verdict }) => name === guarantee && verdict.verdict === 'violated');
   const caught = results.filter(isCaught);
   return {
     runs: results.length,

@@ -1,10 +1,9 @@
-import { witnessText } from '../case/plain-witness.ts';
 import type { VNode } from 'preact';
 import { anomalySentence } from '../../claims/guarantees.ts';
 import { groupBy } from '../../group-by.ts';
 import { PRESETS } from '../../nemesis/preset.ts';
 import type { RunResult } from '../../search/run-result.ts';
-import { caseViewOf, witnessOf } from '../case/case-view.ts';
+import { caseViewOf, witnessOf, witnessText } from '../case/case-view.ts';
 import { failureHeadline } from '../case/headline.ts';
 import { ScrollTable, systemPageName } from '../document.tsx';
 import { type CaseLink, isViolated, type ReportView } from '../report-view.ts';
@@ -14,7 +13,8 @@ const SHOWN = 4;
 const MESSAGE_LENGTH = 200;
 
 /**
- * Failures of correct systems within their contracts, by system and guarantee. Expected failures have their own tables.
+ * Failures of correct systems within their fault models, by system and guarantee. Expected failures have their own
+ * tables.
  */
 export function FailureList({ view }: { readonly view: ReportView }): VNode | null {
   const groups = failureGroups(view);
@@ -22,7 +22,7 @@ export function FailureList({ view }: { readonly view: ReportView }): VNode | nu
   if (view.groups.correct.length + groups.length + clean.length === 0) return null;
   return (
     <section aria-labelledby="failures">
-      <h2 id="failures">Failures inside the contract</h2>
+      <h2 id="failures">Failures within the fault model</h2>
       {groups.length === 0 && <p>None.</p>}
       {groups.map((group) => (
         <GroupOfFailures key={group.title} view={view} group={group} />
@@ -30,9 +30,9 @@ export function FailureList({ view }: { readonly view: ReportView }): VNode | nu
       {clean.length > 0 && (
         <p>
           Saved runs without a violation:{' '}
-          {clean.map(({ failure, page }, nth) => (
+          {clean.map(({ failure, page }, i) => (
             <span key={page}>
-              {nth > 0 && ', '}
+              {i > 0 && ', '}
               <a href={page}>
                 {failure.result.system}, seed {failure.result.seed}, {failure.result.preset}
               </a>
@@ -60,9 +60,7 @@ function GroupOfFailures({ view, group }: { readonly view: ReportView; readonly 
           <CaseLinks view={view} links={rest} />
         </details>
       )}
-      {runs > links.length && (
-        <p class="quiet">{countOf(runs - links.length, 'further failing run')} without a page.</p>
-      )}
+      {runs > links.length && <p class="quiet">{countOf(runs - links.length, 'more failing run')} without a page.</p>}
     </div>
   );
 }
@@ -87,7 +85,7 @@ function CaseLinks({ view, links }: { readonly view: ReportView; readonly links:
   );
 }
 
-/** Runs of a correct system within its contract that violate the same guarantee: a bug. */
+/** Runs of a correct system within its fault model that violate the same guarantee: a bug. */
 interface FailureGroup {
   readonly title: string;
   /** Number of failing runs, with or without a page. */
@@ -124,23 +122,25 @@ function titleOf(view: ReportView, result: RunResult): string {
 }
 
 /** With more presets than these, their names are vertical. */
-const MOST_LEVEL = 6;
+const MAX_LEVEL = 6;
 
 /** Violations by system or variant and fault preset; null if there are none, or only single runs of variants. */
 export function HeatMap({ view }: { readonly view: ReportView }): VNode | null {
+  const custom = view.names.flatMap((name) => view.factsOf(name)?.presets ?? []);
+  const known = [...new Map([...PRESETS, ...custom].map((preset) => [preset.name, preset])).values()];
   const results = view.results.filter(
-    ({ preset, pastContract }) => pastContract === null && PRESETS.some(({ name }) => name === preset),
+    ({ preset, pastContract }) => pastContract === null && known.some(({ name }) => name === preset),
   );
-  const presets = PRESETS.filter(({ name }) => results.some((result) => result.preset === name));
+  const presets = known.filter(({ name }) => results.some((result) => result.preset === name));
   const rows = rowsOf(results);
   if (!rows.some(({ variant, own }) => own.some(isViolated) && (variant === null || own.length > 1))) return null;
   return (
     <section aria-labelledby="heat">
       <h2 id="heat">Violations by fault preset</h2>
       <p class="quiet">
-        Runs that broke a guarantee, of all runs. Correct systems are in bold: for them every number but 0 is a bug.
+        Runs that violated a guarantee, out of all runs. Correct systems are in bold: for them, any violation is a bug.
       </p>
-      <ScrollTable caption="Violated runs of all runs" class={presets.length > MOST_LEVEL ? 'heat steep' : 'heat'}>
+      <ScrollTable caption="Violating runs out of all runs" class={presets.length > MAX_LEVEL ? 'heat steep' : 'heat'}>
         <thead>
           <tr>
             <th scope="col">system</th>
@@ -219,10 +219,10 @@ export function Signatures({ view }: { readonly view: ReportView }): VNode | nul
   return (
     <section aria-labelledby="signatures">
       <h2 id="signatures">Failures by signature</h2>
-      <ScrollTable caption="Every failing run, whether it was meant to fail or not" class="signatures stacked">
+      <ScrollTable caption="All failing runs, expected or not" class="signatures stacked">
         <thead>
           <tr>
-            <th scope="col">what is seen</th>
+            <th scope="col">anomaly</th>
             <th scope="col">system</th>
             <th scope="col">guarantee</th>
             <th scope="col" class="number">
@@ -259,7 +259,7 @@ export function Signatures({ view }: { readonly view: ReportView }): VNode | nul
                           href={page}
                           aria-label={`${kind} in ${system}, seed ${failure.result.seed}, ${failure.result.preset}`}
                         >
-                          case of seed {failure.result.seed}
+                          seed {failure.result.seed}
                         </a>
                       </li>
                     ))}

@@ -23,8 +23,8 @@ export function Incidents({ view }: { readonly view: ReportView }): VNode | null
   if (pairs.length === 0) return null;
   return (
     <section aria-labelledby="incidents">
-      <h2 id="incidents">Incidents, as shipped and mended</h2>
-      <p class="quiet">Both runs of an incident have the same planned requests and faults. Bands are faults.</p>
+      <h2 id="incidents">Incidents, before and after the fix</h2>
+      <p class="quiet">Both runs of an incident use the same requests and faults. Shaded bands mark faults.</p>
       {pairs.map((pair) => (
         <Incident key={pair.shipped.page} view={view} {...pair} />
       ))}
@@ -53,13 +53,13 @@ function Incident({ view, shipped, mended }: IncidentProps): VNode {
         {system}: {scenario?.name ?? preset}
       </h3>
       <div class="charts">
-        {sides.map(({ page, result: { variant, judgement }, shown }) => (
+        {sides.map(({ page, result: { variant, claimResult }, shown }) => (
           <div key={page}>
             <p>
-              <a href={page}>{variant === null ? 'Mended' : `As shipped (${variant})`}</a>{' '}
-              <VerdictMark verdict={judgement.verdict} />{' '}
+              <a href={page}>{variant === null ? 'Fixed' : `With the bug (${variant})`}</a>{' '}
+              <VerdictMark verdict={claimResult.verdict} />{' '}
               {listText(
-                judgement.guarantees.flatMap(({ name, verdict }) =>
+                claimResult.guarantees.flatMap(({ name, verdict }) =>
                   verdict.verdict === 'violated' ? words(name) : [],
                 ),
               )}

@@ -9,7 +9,7 @@ import { type Expected, expectedPastContract, ExpectedTable, expectedVariants } 
 import { FailureList, HeatMap, Signatures } from './failures.tsx';
 import { Incidents } from './incidents.tsx';
 import { BoundaryTable, RecallTable } from './measured-tables.tsx';
-import { PriceSection, priceSentence, pricesOf, TradeoffTable } from './price.tsx';
+import { CostSection, costSentence, costsOf, TradeoffTable } from './availability-cost.tsx';
 import { Scorecard } from './scorecard.tsx';
 
 /** The index page as HTML. */
@@ -19,19 +19,23 @@ export function indexPage(view: ReportView): string {
     const results = groups.correct.filter((result) => result.system === system);
     return scoreRuns(results).tradeoffs.map((measure) => ({ system, measure }));
   });
-  const price = priceSentence(pricesOf(view));
+  const availabilityCost = costSentence(costsOf(view));
   const verdict = verdictSentence(groups);
   return documentText(
     'capcheck report',
     <main id="content">
       <header>
         <p class="overline">capcheck report</p>
-        {price !== undefined && <h1 class="sentence">{price}</h1>}
-        {price === undefined ? <h1 class="sentence">{verdict}</h1> : <p class="sentence verdict-line">{verdict}</p>}
+        {availabilityCost !== undefined && <h1 class="sentence">{availabilityCost}</h1>}
+        {availabilityCost === undefined ? (
+          <h1 class="sentence">{verdict}</h1>
+        ) : (
+          <p class="sentence verdict-line">{verdict}</p>
+        )}
         <p class="lead">{runsSentence(groups, names)}</p>
         <div id="row-filter-place" class="filters" />
       </header>
-      <PriceSection view={view} />
+      <CostSection view={view} />
       {measured.other !== undefined && <Compared results={view.results} other={measured.other} />}
       <FailureList view={view} />
       <Incidents view={view} />
@@ -53,12 +57,13 @@ function MeantToBreak({ view }: { readonly view: ReportView }): VNode | null {
   if (variants.length + steps.length === 0) return null;
   return (
     <section aria-labelledby="expected">
-      <h2 id="expected">Meant to break</h2>
+      <h2 id="expected">Expected violations</h2>
       <p class="quiet">
-        These runs have a planted mistake or a fault past the contract. They show that the checkers detect violations.
+        These runs have an injected bug or a fault outside the fault model. They show that the checkers detect
+        violations.
       </p>
-      <Rows caption="Planted mistakes" kind="mistake" rows={variants} />
-      <Rows caption="Past the contract" kind="step" rows={steps} />
+      <Rows caption="Injected bugs" kind="bug" rows={variants} />
+      <Rows caption="Outside the fault model" kind="fault" rows={steps} />
     </section>
   );
 }
@@ -71,12 +76,15 @@ function Rows(props: {
   return props.rows.length === 0 ? null : <ExpectedTable {...props} />;
 }
 
-/** The runs by their purpose: `30 runs of correct systems inside their contracts and 6 runs with a planted mistake (kafka).` */
+/**
+ * The runs by their purpose: `30 runs of correct systems within their fault models and 6 runs with an injected bug
+ * (kafka).`
+ */
 function runsSentence({ correct, variants, pastContract }: RunGroups, systems: readonly string[]): string {
   const kinds = [
-    [correct, 'of correct systems inside their contracts'],
-    [variants, 'with a planted mistake'],
-    [pastContract, 'past a contract'],
+    [correct, 'of correct systems within their fault models'],
+    [variants, 'with an injected bug'],
+    [pastContract, 'outside a fault model'],
   ] as const;
   const parts = kinds
     .filter(([runs]) => runs.length > 0)
@@ -85,17 +93,18 @@ function runsSentence({ correct, variants, pastContract }: RunGroups, systems: r
 }
 
 /**
- * The overall verdict. Variants and runs past the contract must fail, so they count only if there are no other runs.
+ * The overall verdict. Variants and runs outside the fault model must fail, so they count only if there are no other
+ * runs.
  */
 function verdictSentence({ correct, variants, pastContract }: RunGroups): string {
   const broken = correct.filter(isViolated).length;
-  const unknown = correct.filter(({ judgement }) => judgement.verdict === 'unknown').length;
-  if (broken > 0) return `${partOf(broken, correct.length, 'run')} inside the contract broke a guarantee.`;
+  const unknown = correct.filter(({ claimResult }) => claimResult.verdict === 'unknown').length;
+  if (broken > 0) return `${partOf(broken, correct.length, 'run')} within the fault model violated a guarantee.`;
   if (correct.length > 0) {
     const undecided = unknown > 0 ? `, but ${countOf(unknown, 'run')} could not be decided` : '';
-    return `No guarantee broke in ${countOf(correct.length, 'run')} inside the contract${undecided}.`;
+    return `No guarantee was violated in ${countOf(correct.length, 'run')} within the fault model${undecided}.`;
   }
   const expected = [...variants, ...pastContract];
   if (expected.length === 0) return 'Nothing was run.';
-  return `${partOf(expected.filter(isViolated).length, expected.length, 'run')} that were meant to break a guarantee broke one.`;
+  return `${partOf(expected.filter(isViolated).length, expected.length, 'run')} expected to violate a guarantee did so.`;
 }

@@ -15,29 +15,29 @@ export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNo
     <section aria-labelledby="recall">
       <h2 id="recall">Recall</h2>
       <p class="quiet">
-        Each planted mistake was searched for in {countOf(effort.ranges, 'range')} of at most{' '}
-        {countOf(effort.seeds, 'seed')}, by code version {codeVersion}.{' '}
+        Each injected bug was searched for in {countOf(effort.ranges, 'range')} of at most{' '}
+        {countOf(effort.seeds, 'seed')}, with code version {codeVersion}.{' '}
         {lost.length === 0
-          ? 'Every mistake was found in every range.'
-          : `${countText(lost.length)} of ${countText(variants.length)} were missed in some range.`}{' '}
+          ? 'Every bug was found in every range.'
+          : `${countText(lost.length)} of ${countText(variants.length)} were missed in at least one range.`}{' '}
         {accused.length === 0
-          ? `The correct systems violated nothing in ${countOf(runs, 'run')}.`
+          ? `The correct systems had no violation in ${countOf(runs, 'run')}.`
           : `Violations were reported for correct systems: ${listText([...new Set(accused.map(({ system }) => system))])}.`}
       </p>
-      <ScrollTable caption="How planted mistakes were found" class="numbers">
+      <ScrollTable caption="Detection of injected bugs" class="numbers">
         <thead>
           <tr>
-            <th scope="col">mistake</th>
+            <th scope="col">bug</th>
             <th scope="col" class="name">
-              must break
+              expected violation
             </th>
             <th scope="col" class="name">
               faults
             </th>
             <th scope="col">found in</th>
-            <th scope="col">seeds to find it (median)</th>
-            <th scope="col">shrunk to faults</th>
-            <th scope="col">shrunk to operations</th>
+            <th scope="col">seeds until found (median)</th>
+            <th scope="col">faults after shrinking</th>
+            <th scope="col">operations after shrinking</th>
           </tr>
         </thead>
         <tbody>
@@ -72,14 +72,14 @@ function medianText(median: number | null): string {
   return median === null ? '–' : countText(median);
 }
 
-/** Violations within the contract and one step past it, by guarantee. */
+/** Violations within and outside the fault model, by guarantee. */
 export function BoundaryTable({ rows }: { readonly rows: readonly BoundaryRow[] }): VNode {
   return (
     <section aria-labelledby="boundary">
-      <h2 id="boundary">Where promises end</h2>
+      <h2 id="boundary">Faults that break each guarantee</h2>
       <p class="quiet">
-        Runs that violated each guarantee. Inside the contract there must be none; one step past it the framed guarantee
-        must be violated, and others may be.
+        The number of runs that violated each guarantee. Within the fault model there must be none. Outside it, the
+        outlined guarantee must be violated, and others may be.
       </p>
       {[...groupBy(rows, ({ system }) => system)].map(([system, own]) => (
         <SystemBoundary key={system} system={system} rows={own} />
@@ -116,7 +116,7 @@ function SystemBoundary({ system, rows }: { readonly system: string; readonly ro
           {rows.map((row) => (
             <tr key={row.fault} data-filter={`${system} ${row.fault ?? 'inside'}`}>
               <th scope="row">
-                {row.fault ?? 'inside the contract'} <span class="quiet">{row.description}</span>
+                {row.fault ?? 'within the fault model'} <span class="quiet">{row.description}</span>
               </th>
               <td>{countText(row.runs)}</td>
               {shown.map((name) => (
@@ -126,7 +126,7 @@ function SystemBoundary({ system, rows }: { readonly system: string; readonly ro
           ))}
         </tbody>
       </ScrollTable>
-      {held.length > 0 && <p class="quiet">Never broken: {listText(held.map(words))}.</p>}
+      {held.length > 0 && <p class="quiet">Never violated: {listText(held.map(words))}.</p>}
     </>
   );
 }
@@ -148,7 +148,11 @@ function Count({ count, row, isExpected }: CountProps): VNode {
   if (!isExpected) return <td>{count === 0 ? '–' : countText(count)}</td>;
   return (
     <td>
-      {count === 0 ? <strong class="bad">0, but claimed</strong> : <span class="expected">{countText(count)}</span>}
+      {count === 0 ? (
+        <strong class="bad">0, but a violation was expected</strong>
+      ) : (
+        <span class="expected">{countText(count)}</span>
+      )}
     </td>
   );
 }

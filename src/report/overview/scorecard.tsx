@@ -1,14 +1,14 @@
 import type { VNode } from 'preact';
-import { guaranteesOf } from '../../claims/guarantees.ts';
 import { type GuaranteeScore, scoreRuns } from '../../claims/scorecard.ts';
 import type { CapChoice } from '../../claims/vocabulary.ts';
-import { ExercisedList, RunCounts, systemPageName, VerdictMark } from '../document.tsx';
+import { ExercisedList, RunCounts, systemPageName, Terms, VerdictMark } from '../document.tsx';
 import type { ReportView, SystemFacts } from '../report-view.ts';
 import { words } from '../../text/plain-text.ts';
 
-const CHOICES: readonly { readonly cap: CapChoice; readonly title: string }[] = [
-  { cap: 'CP', title: 'CP: refuse rather than be wrong' },
-  { cap: 'AP', title: 'AP: answer, and agree later' },
+const CHOICES: readonly { readonly cap: CapChoice | undefined; readonly title: string }[] = [
+  { cap: 'CP', title: 'CP: consistent under partitions' },
+  { cap: 'AP', title: 'AP: available under partitions' },
+  { cap: undefined, title: 'Applications' },
 ];
 
 /** The verdict on each guarantee of each system, grouped by CAP choice, since such systems have similar guarantees. */
@@ -17,11 +17,10 @@ export function Scorecard({ view }: { readonly view: ReportView }): VNode {
     <section aria-labelledby="scorecard">
       <h2 id="scorecard">Scorecard</h2>
       <p class="quiet">
-        Verdicts on the correct systems, inside their contracts. Below each stands how often the runs exercised the
-        guarantee.
+        Verdicts on the correct systems within their fault models, and how often the runs exercised each guarantee.
       </p>
       {CHOICES.map(({ cap, title }) => (
-        <Choice key={cap} view={view} cap={cap} title={title} />
+        <Choice key={title} view={view} cap={cap} title={title} />
       ))}
     </section>
   );
@@ -29,7 +28,7 @@ export function Scorecard({ view }: { readonly view: ReportView }): VNode {
 
 interface ChoiceProps {
   readonly view: ReportView;
-  readonly cap: CapChoice;
+  readonly cap: CapChoice | undefined;
   readonly title: string;
 }
 
@@ -56,17 +55,25 @@ interface SystemScoresProps {
 
 /** Each system has its own table, since guarantees differ between systems. */
 function SystemScores({ view, system }: SystemScoresProps): VNode {
-  const { guarantees } = scoreRuns(view.groups.correct.filter((result) => result.system === system.name));
+  const { guarantees, caveats = [] } = scoreRuns(view.groups.correct.filter((result) => result.system === system.name));
   return (
     <div class="scorecard">
       <p class="claim">
-        <a href={systemPageName(system.name)}>{system.name}</a> <span class="cap">{system.claim.cap}</span>{' '}
+        <a href={systemPageName(system.name)}>{system.name}</a>{' '}
+        {system.claim.cap !== undefined && <span class="cap">{system.claim.cap}</span>}{' '}
         <span class="statement">{system.claim.statement}</span>
       </p>
+      {caveats.map((caveat) => (
+        <p key={caveat}>
+          <b>Note:</b> {caveat}
+        </p>
+      ))}
       <dl class="scores">
-        {guaranteesOf(system.claim).map(({ name }) => (
+        {system.claim.guarantees.map(({ name, ...terms }) => (
           <div key={name}>
-            <dt>{words(name)}</dt>
+            <dt>
+              {words(name)} <Terms of={terms} />
+            </dt>
             <dd>
               <Score score={guarantees.find((score) => score.name === name)} />
             </dd>
@@ -77,13 +84,13 @@ function SystemScores({ view, system }: SystemScoresProps): VNode {
   );
 }
 
-const MOST_COUNTERS = 3;
+const MAX_COUNTERS = 3;
 
 function Score({ score }: { readonly score: GuaranteeScore | undefined }): VNode {
   if (score === undefined) return <span class="quiet">not run</span>;
   const counters = Object.entries(score.exercised)
     .filter(([, count]) => count > 0)
-    .slice(0, MOST_COUNTERS);
+    .slice(0, MAX_COUNTERS);
   return (
     <>
       <VerdictMark verdict={score.verdict} />

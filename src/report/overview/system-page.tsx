@@ -1,15 +1,15 @@
 import type { VNode } from 'preact';
-import { findGuarantee, guaranteesOf } from '../../claims/guarantees.ts';
+import { findGuarantee } from '../../claims/guarantees.ts';
 import { scoreRuns } from '../../claims/scorecard.ts';
 import type { Claim } from '../../claims/vocabulary.ts';
 import type { RunResult } from '../../search/run-result.ts';
-import { documentText, ExercisedList, RunCounts, ScrollTable, VerdictMark } from '../document.tsx';
+import { documentText, ExercisedList, RunCounts, ScrollTable, Terms, VerdictMark } from '../document.tsx';
 import { groupRuns, type ReportView, type SystemFacts } from '../report-view.ts';
 import { countOf, durationText, listText, words } from '../../text/plain-text.ts';
 import { CoverageTable } from './coverage.tsx';
 import { expectedPastContract, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, HeatMap } from './failures.tsx';
-import { PriceSection, TradeoffTable } from './price.tsx';
+import { CostSection, TradeoffTable } from './availability-cost.tsx';
 
 /** The page of one system as HTML. */
 export function systemPage(report: ReportView, name: string): string {
@@ -25,28 +25,28 @@ export function systemPage(report: ReportView, name: string): string {
         <nav aria-label="Breadcrumb">
           <a href="index.html">Report</a> / {name}
         </nav>
-        <p class="overline">{system === undefined ? 'a system that this version does not have' : system.title}</p>
+        <p class="overline">{system === undefined ? 'unknown to this version of capcheck' : system.title}</p>
         <h1>
-          {name} {system !== undefined && <span class="cap">{system.claim.cap}</span>}
+          {name} {system?.claim.cap !== undefined && <span class="cap">{system.claim.cap}</span>}
         </h1>
         {system !== undefined && <p class="lead">{system.claim.statement}</p>}
       </header>
       <GuaranteeTable results={view.groups.correct} system={system} />
       <FailureList view={view} />
       {system !== undefined && <ContractFacts claim={system.claim} />}
-      <PriceSection view={view} />
+      <CostSection view={view} />
       <TradeoffTable view={view} rows={tradeoffs} />
       <HeatMap view={view} />
       {variants.length > 0 && (
         <section aria-labelledby="variants">
           <h2 id="variants">Variants</h2>
-          <ExpectedTable caption="The same system with one mistake each" kind="mistake" rows={variants} />
+          <ExpectedTable caption="Variants of the system, each with one injected bug" kind="bug" rows={variants} />
         </section>
       )}
       {steps.length > 0 && (
         <section aria-labelledby="past-contract">
-          <h2 id="past-contract">Past the contract</h2>
-          <ExpectedTable caption="Faults that were never promised to be survived" kind="step" rows={steps} />
+          <h2 id="past-contract">Outside the fault model</h2>
+          <ExpectedTable caption="Faults that the system does not claim to tolerate" kind="fault" rows={steps} />
         </section>
       )}
       <CoverageTable results={view.groups.correct} />
@@ -61,20 +61,20 @@ function onlyOf(view: ReportView, name: string): ReportView {
 }
 
 interface GuaranteeTableProps {
-  /** Runs of the correct system within its contract. */
+  /** Runs of the correct system within its fault model. */
   readonly results: readonly RunResult[];
   readonly system: SystemFacts | undefined;
 }
 
-/** Each guarantee of a system with its meaning, its overall verdict, and the counts of its exercise. */
+/** Each guarantee of a system with its meaning, its overall verdict, and how often it was exercised. */
 function GuaranteeTable({ results, system }: GuaranteeTableProps): VNode {
   const { guarantees } = scoreRuns(results);
-  const promised = system === undefined ? [] : guaranteesOf(system.claim);
+  const promised = system === undefined ? [] : system.claim.guarantees;
   const names = [...new Set([...promised, ...guarantees].map(({ name }) => name))];
   return (
     <section aria-labelledby="guarantees">
       <h2 id="guarantees">Guarantees</h2>
-      <ScrollTable caption="Verdicts over all runs of the correct system, inside its contract" class="stacked">
+      <ScrollTable caption="Verdicts over all runs of the correct system within its fault model" class="stacked">
         <thead>
           <tr>
             <th scope="col">guarantee</th>
@@ -89,6 +89,7 @@ function GuaranteeTable({ results, system }: GuaranteeTableProps): VNode {
               <tr key={name}>
                 <th scope="row" class="wide">
                   {words(name)} <span class="quiet">{findGuarantee(name, system?.claim)?.promise}</span>
+                  <Terms of={findGuarantee(name, system?.claim)} />
                 </th>
                 <td>
                   {score === undefined ? (
@@ -117,14 +118,14 @@ function ContractFacts({ claim }: { readonly claim: Claim }): VNode {
   const { contract, recoveryMicros } = claim;
   return (
     <section aria-labelledby="contract">
-      <h2 id="contract">Contract</h2>
+      <h2 id="contract">Fault model</h2>
       <p>
-        The claim must survive {listText(contract.faults.map(words)) || 'no fault'}. After the heal the system has{' '}
+        The system must tolerate {listText(contract.faults.map(words)) || 'no faults'}. After all faults end, it has{' '}
         {durationText(recoveryMicros)} to recover.
       </p>
       <ul>
-        {contract.clockOffsetMicros > 0 && <li>A clock is at most {durationText(contract.clockOffsetMicros)} off.</li>}
-        {contract.clockDriftPpm > 0 && <li>A clock runs at most {contract.clockDriftPpm} ppm fast or slow.</li>}
+        {contract.clockOffsetMicros > 0 && <li>Clock offset is at most {durationText(contract.clockOffsetMicros)}.</li>}
+        {contract.clockDriftPpm > 0 && <li>Clock drift is at most {contract.clockDriftPpm} ppm.</li>}
         {contract.disksLost > 0 && (
           <li>
             At most {countOf(contract.disksLost, 'disk')} {contract.disksLost === 1 ? 'is' : 'are'} lost in a run

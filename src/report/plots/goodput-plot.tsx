@@ -1,16 +1,17 @@
 import { scaleLinear } from 'd3-scale';
 import { curveStepAfter, line } from 'd3-shape';
 import type { VNode } from 'preact';
-import { isServedWell } from '../../checkers/availability/asking.ts';
+import { isServedWell } from '../../checkers/availability/answers.ts';
 import type { History } from '../../history/history.ts';
 import type { Plan } from '../../search/plan.ts';
 import type { CaseView } from '../case/case-view.ts';
-import type { FaultInterval } from '../faults.ts';
 import { durationText } from '../../text/plain-text.ts';
 import { round } from '../timeline/layout.ts';
 import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
+import { declarationsOf } from '../../history/declarations.ts';
+import type { FaultInterval } from '../../history/fault-intervals.ts';
 
-/** Built-in scenarios are named after what happened, and the year. */
+/** Built-in scenarios are named after the incident and its year. */
 const SCENARIO_NAME = /-20\d\d$/;
 
 interface GoodputPlotProps {
@@ -36,25 +37,25 @@ export function GoodputPlot({ view, x, beside = [] }: GoodputPlotProps): VNode |
   const scaled = [...bins, ...others.flatMap((other) => other?.bins ?? [])];
   const rate = (count: number): number => (count * 1e6) / widthMicros;
   const y = scaleLinear(
-    [0, Math.max(1, ...scaled.map(({ asked, done }) => rate(Math.max(asked, done))))],
+    [0, Math.max(1, ...scaled.map(({ invoked, done }) => rate(Math.max(invoked, done))))],
     [PLOT.height - PLOT.bottom, PLOT.top],
   );
-  const path = (field: 'asked' | 'done'): string =>
+  const path = (field: 'invoked' | 'done'): string =>
     line<(typeof bins)[number]>(
-      (_, nth) => round(x(nth * widthMicros)),
+      (_, i) => round(x(i * widthMicros)),
       (bin) => round(y(rate(bin[field]))),
     ).curve(curveStepAfter)([...bins, ...bins.slice(-1)]) ?? '';
   return (
     <PlotFrame
       view={view}
       title="Goodput"
-      summary={`requests that were served well (solid) of all requests (dashed): ${before.toFixed(1)} a second before the first incident, ${during.toFixed(1)} during incidents${recoveryText(view, goodput)}.`}
+      summary={`requests served within the objective (solid) and all requests (dashed): ${before.toFixed(1)} per second before the first incident, ${during.toFixed(1)} during incidents${recoveryText(view, goodput)}.`}
       x={x}
       y={y}
       marks={y.ticks(4)}
       format={(perSecond) => `${perSecond}/s`}
     >
-      <path class="goodput asked" d={path('asked')} />
+      <path class="goodput invoked" d={path('invoked')} />
       <path class="goodput done" d={path('done')} />
     </PlotFrame>
   );
@@ -88,15 +89,15 @@ const OVERLOADS: ReadonlySet<string> = new Set([
   'hung-disk',
 ]);
 
-const MOST_BINS = 60;
+const MAX_BINS = 60;
 /** Narrower bins would show single requests instead of rates. */
-const LEAST_BIN_MICROS = 500_000;
+const MIN_BIN_MICROS = 500_000;
 /** Share of the earlier goodput that counts as recovery. */
 const RECOVERED = 0.9;
 
 /** Numbers of begun and completed requests in one bin. */
 interface GoodputBin {
-  asked: number;
+  invoked: number;
   done: number;
 }
 
@@ -119,33 +120,33 @@ export function goodputOf(
   incidents: readonly FaultInterval[],
   endMicros: number,
 ): Goodput | undefined {
-  if (incidents.length === 0) return undefined;
-  const length = Math.max(1, Math.min(MOST_BINS, Math.floor(endMicros / LEAST_BIN_MICROS)));
+  if (incidents.length === 0 || declarationsOf(history) === undefined) return undefined;
+  const length = Math.max(1, Math.min(MAX_BINS, Math.floor(endMicros / MIN_BIN_MICROS)));
   const widthMicros = endMicros / length;
-  const bins = Array.from({ length }, (): GoodputBin => ({ asked: 0, done: 0 }));
+  const bins = Array.from({ length }, (): GoodputBin => ({ invoked: 0, done: 0 }));
   const binAt = (nanos: number): GoodputBin | undefined =>
     nanos / 1000 > endMicros ? undefined : bins[Math.min(length - 1, Math.floor(nanos / 1000 / widthMicros))];
   for (const invocation of history.invocations) {
     const { invoke, completion } = invocation;
     const begun = binAt(invoke.time);
-    if (begun !== undefined) begun.asked++;
-    const ended = isServedWell(invocation) && completion !== undefined ? binAt(completion.time) : undefined;
+    if (begun !== undefined) begun.invoked++;
+    const ended = isServedWell(history, invocation) && completion !== undefined ? binAt(completion.time) : undefined;
     if (ended !== undefined) ended.done++;
   }
   const first = Math.min(...incidents.map(({ fromNanos }) => fromNanos)) / 1000;
   const last = Math.max(...incidents.map(({ toNanos }) => toNanos)) / 1000;
-  const nths = bins.map((_, nth) => nth);
-  const isDuring = (nth: number): boolean =>
+  const nths = bins.map((_, i) => i);
+  const isDuring = (i: number): boolean =>
     incidents.some(
-      ({ fromNanos, toNanos }) => fromNanos / 1000 < (nth + 1) * widthMicros && toNanos / 1000 > nth * widthMicros,
+      ({ fromNanos, toNanos }) => fromNanos / 1000 < (i + 1) * widthMicros && toNanos / 1000 > i * widthMicros,
     );
   const rateOf = (chosen: readonly number[]): number =>
     chosen.length === 0
       ? 0
-      : (chosen.reduce((sum, nth) => sum + (bins[nth]?.done ?? 0), 0) * 1e6) / (chosen.length * widthMicros);
-  const before = rateOf(nths.filter((nth) => (nth + 1) * widthMicros <= first));
+      : (chosen.reduce((sum, i) => sum + (bins[i]?.done ?? 0), 0) * 1e6) / (chosen.length * widthMicros);
+  const before = rateOf(nths.filter((i) => (i + 1) * widthMicros <= first));
   const again = nths.find(
-    (nth) => nth * widthMicros >= last && ((bins[nth]?.done ?? 0) * 1e6) / widthMicros >= RECOVERED * before,
+    (i) => i * widthMicros >= last && ((bins[i]?.done ?? 0) * 1e6) / widthMicros >= RECOVERED * before,
   );
   return {
     bins,

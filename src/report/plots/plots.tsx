@@ -1,7 +1,7 @@
 import { scaleLinear, scaleLog } from 'd3-scale';
 import { area, curveStepAfter, line } from 'd3-shape';
 import type { VNode } from 'preact';
-import { asksServer, isAnswered } from '../../checkers/availability/asking.ts';
+import { isAnswered, requestsOf } from '../../checkers/availability/answers.ts';
 import { MinoritySide } from '../../checkers/availability/minority-side.ts';
 import { Cluster } from '../../checkers/cluster/cluster.ts';
 import type { Outcome } from '../../history/history.ts';
@@ -11,20 +11,21 @@ import { round } from '../timeline/layout.ts';
 import { PLOT, PlotFrame, type TimeScale, timeScaleUntil } from './frame.tsx';
 import { GoodputPlot } from './goodput-plot.tsx';
 import { StalenessPlot } from './staleness-plot.tsx';
+import { declarationsOf } from '../../history/declarations.ts';
 
-const LEAST_OPERATIONS = 8;
+const MIN_OPERATIONS = 8;
 
 /** Plots of the whole run from the clients' point of view, with bands for the faults. */
 export function Plots({ view }: { readonly view: CaseView }): VNode | null {
   // A shrunk case has too few operations for these plots, and a history without times has no time axis.
-  const isLong = view.isTimed && view.history.invocations.length >= LEAST_OPERATIONS;
+  const isLong = view.isTimed && view.history.invocations.length >= MIN_OPERATIONS;
   const hasClocks = view.trace?.annotations.some(({ name }) => name === 'clock') === true;
   if (!isLong && !hasClocks) return null;
   const x = timeScaleUntil(view.endNanos);
   return (
     <section aria-labelledby="plots">
-      <h2 id="plots">How the run went</h2>
-      <p class="quiet">Bands are faults.</p>
+      <h2 id="plots">Metrics</h2>
+      <p class="quiet">Shaded bands mark faults.</p>
       <div class="charts">
         {isLong && <LatencyPlot view={view} x={x} />}
         {isLong && <ThroughputPlot view={view} x={x} />}
@@ -49,15 +50,15 @@ function ThroughputPlot({ view, x }: { readonly view: CaseView; readonly x: Time
     const bin = counts[Math.min(THROUGHPUT_BINS, Math.floor((completion ?? invoke).time / 1000 / width))];
     if (bin !== undefined) bin[outcome]++;
   }
-  const most = Math.max(...counts.map(({ ok, fail, info }) => ok + fail + info));
-  if (most === 0) return null;
-  const y = scaleLinear([0, most], [PLOT.height - PLOT.bottom, PLOT.top]);
+  const max = Math.max(...counts.map(({ ok, fail, info }) => ok + fail + info));
+  if (max === 0) return null;
+  const y = scaleLinear([0, max], [PLOT.height - PLOT.bottom, PLOT.top]);
   const layerOf = (outcome: Outcome): string | null => {
     const below = OUTCOMES.slice(0, OUTCOMES.indexOf(outcome));
     const baseOf = (bin: Readonly<Record<Outcome, number>>): number =>
       below.reduce((sum, other) => sum + bin[other], 0);
     return area<Readonly<Record<Outcome, number>>>(
-      (_, nth) => round(x(Math.min(endMicros, nth * width))),
+      (_, i) => round(x(Math.min(endMicros, i * width))),
       (bin) => round(y(baseOf(bin))),
       (bin) => round(y(baseOf(bin) + bin[outcome])),
     ).curve(curveStepAfter)(counts);
@@ -67,7 +68,7 @@ function ThroughputPlot({ view, x }: { readonly view: CaseView; readonly x: Time
     <PlotFrame
       view={view}
       title="Throughput"
-      summary={`${countText(total('ok'))} ok, ${countText(total('fail'))} failed, ${countText(total('info'))} unknown; at most ${most} ended within ${(width / 1e6).toFixed(2)} s.`}
+      summary={`${countText(total('ok'))} ok, ${countText(total('fail'))} failed, ${countText(total('info'))} unknown; at most ${max} completed per ${(width / 1e6).toFixed(2)} s.`}
       x={x}
       y={y}
       marks={y.ticks(4).filter(Number.isInteger)}
@@ -81,7 +82,7 @@ function ThroughputPlot({ view, x }: { readonly view: CaseView; readonly x: Time
 }
 
 /** Maximum number of dots, for the size of the page. */
-const MOST_DOTS = 1500;
+const MAX_DOTS = 1500;
 const DECADES = [10, 100, 1000, 10_000, 100_000, 1_000_000, 10_000_000];
 
 interface Dot {
@@ -99,17 +100,17 @@ function LatencyPlot({ view, x }: { readonly view: CaseView; readonly x: TimeSca
   );
   if (all.length === 0) return null;
   const sorted = all.map(({ took }) => took).sort((a, b) => a - b);
-  const [least = 1, most = 1] = [sorted[0], sorted.at(-1)];
-  const y = scaleLog([least / 1.3, most * 1.3], [PLOT.height - PLOT.bottom, PLOT.top]);
-  const stride = Math.ceil(all.length / MOST_DOTS);
-  const dots = all.filter(({ took }, nth) => nth % stride === 0 || took === most);
+  const [min = 1, max = 1] = [sorted[0], sorted.at(-1)];
+  const y = scaleLog([min / 1.3, max * 1.3], [PLOT.height - PLOT.bottom, PLOT.top]);
+  const stride = Math.ceil(all.length / MAX_DOTS);
+  const dots = all.filter(({ took }, i) => i % stride === 0 || took === max);
   const half = sorted[sorted.length >> 1] ?? 0;
-  const marks = DECADES.filter((decade) => decade >= least / 1.3 && decade <= most * 1.3);
+  const marks = DECADES.filter((decade) => decade >= min / 1.3 && decade <= max * 1.3);
   return (
     <PlotFrame
       view={view}
       title="Latency"
-      summary={`half of the operations within ${durationText(Math.round(half))}, the slowest ${durationText(Math.round(most))}.`}
+      summary={`median ${durationText(Math.round(half))}, maximum ${durationText(Math.round(max))}.`}
       x={x}
       y={y}
       marks={marks}
@@ -139,42 +140,42 @@ const SHAPES: Readonly<Record<Outcome, (x: number, y: number) => string>> = {
 const AVAILABILITY_BINS = 40;
 
 interface Bin {
-  readonly nth: number;
-  asked: number;
+  readonly index: number;
+  invoked: number;
   ok: number;
 }
 
 /** Share of answered requests over time, by side of the partition. */
 function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
   const cluster = Cluster.of(view.history);
-  if (cluster === undefined) return null;
+  if (cluster === undefined || declarationsOf(view.history) === undefined) return null;
   const [, endMicros = 1] = x.domain();
   const width = endMicros / AVAILABILITY_BINS;
-  const makeBins = (): Bin[] => Array.from({ length: AVAILABILITY_BINS }, (_, nth) => ({ nth, asked: 0, ok: 0 }));
+  const makeBins = (): Bin[] => Array.from({ length: AVAILABILITY_BINS }, (_, index) => ({ index, invoked: 0, ok: 0 }));
   const sides = { majority: makeBins(), minority: makeBins() };
   const minority = new MinoritySide(view.history, cluster);
-  for (const invocation of view.history.invocations.filter(asksServer)) {
+  for (const invocation of requestsOf(view.history)) {
     const side = minority.has(invocation, 0) ? sides.minority : sides.majority;
     const bin = side[Math.min(AVAILABILITY_BINS - 1, Math.floor(invocation.invoke.time / 1000 / width))];
     if (bin === undefined) continue;
-    bin.asked++;
-    if (isAnswered(invocation)) bin.ok++;
+    bin.invoked++;
+    if (isAnswered(view.history, invocation)) bin.ok++;
   }
   const y = scaleLinear([0, 1], [PLOT.height - PLOT.bottom, PLOT.top]);
   const path = line<Bin>(
-    ({ nth }) => round(x(nth * width)),
-    ({ asked, ok }) => round(y(ok / asked)),
+    ({ index }) => round(x(index * width)),
+    ({ invoked, ok }) => round(y(ok / invoked)),
   )
-    .defined(({ asked }) => asked > 0)
+    .defined(({ invoked }) => invoked > 0)
     .curve(curveStepAfter);
   const words = (bins: readonly Bin[]): string => {
-    const asked = bins.reduce((sum, bin) => sum + bin.asked, 0);
-    return asked === 0
+    const invoked = bins.reduce((sum, bin) => sum + bin.invoked, 0);
+    return invoked === 0
       ? 'no requests'
       : `${shareText(
           bins.reduce((sum, bin) => sum + bin.ok, 0),
-          asked,
-        )} of ${countOf(asked, 'request')} answered`;
+          invoked,
+        )} of ${countOf(invoked, 'request')} answered`;
   };
   return (
     <PlotFrame
@@ -188,9 +189,15 @@ function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: Ti
     >
       <path class="side majority" d={path(sides.majority) ?? ''} />
       {sides.minority
-        .filter(({ asked }) => asked > 0)
-        .map(({ nth, asked, ok }) => (
-          <circle key={nth} class="side minority" cx={round(x((nth + 0.5) * width))} cy={round(y(ok / asked))} r={3} />
+        .filter(({ invoked }) => invoked > 0)
+        .map(({ index, invoked, ok }) => (
+          <circle
+            key={index}
+            class="side minority"
+            cx={round(x((index + 0.5) * width))}
+            cy={round(y(ok / invoked))}
+            r={3}
+          />
         ))}
     </PlotFrame>
   );
@@ -223,7 +230,7 @@ function ClockPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale
     <PlotFrame
       view={view}
       title="Clocks"
-      summary={`the interval in which each server placed the true time at a synchronisation, relative to the true time; ${wrong} of ${beliefs.length} intervals do not contain the true time.`}
+      summary={`each server's clock uncertainty interval at synchronization, relative to true time; ${wrong} of ${beliefs.length} intervals do not contain the true time.`}
       x={x}
       y={y}
       marks={y.ticks(5)}

@@ -7,38 +7,40 @@ import type { CaseView } from '../case/case-view.ts';
 import { countOf, durationText, partOf } from '../../text/plain-text.ts';
 import { round } from '../timeline/layout.ts';
 import { PLOT, PlotFrame, type TimeScale } from './frame.tsx';
+import { isPair } from '../../text/values.ts';
+import { groupBy } from '../../group-by.ts';
 
-const MOST_DOTS = 1500;
+const MAX_DOTS = 1500;
 
 /** Staleness of register reads over time. */
 export function StalenessPlot({ view, x }: { readonly view: CaseView; readonly x: TimeScale }): VNode | null {
   const ages = readAgesOf(view.history);
   if (ages.length === 0) return null;
   const stale = ages.filter(({ staleNanos }) => staleNanos > 0);
-  const most = stale.reduce((longest, { staleNanos }) => Math.max(longest, staleNanos), 0) / 1000;
-  if (most === 0)
+  const max = stale.reduce((longest, { staleNanos }) => Math.max(longest, staleNanos), 0) / 1000;
+  if (max === 0)
     return (
       <p class="quiet">
         Staleness: none of {countOf(ages.length, 'read')} of a register returned a value that had been overwritten
         before it began.
       </p>
     );
-  const y = scaleLinear([0, most], [PLOT.height - PLOT.bottom, PLOT.top]);
-  const stride = Math.ceil(ages.length / MOST_DOTS);
-  const shown = ages.filter(({ staleNanos }, nth) => nth % stride === 0 || staleNanos / 1000 === most);
+  const y = scaleLinear([0, max], [PLOT.height - PLOT.bottom, PLOT.top]);
+  const stride = Math.ceil(ages.length / MAX_DOTS);
+  const shown = ages.filter(({ staleNanos }, i) => i % stride === 0 || staleNanos / 1000 === max);
   return (
     <PlotFrame
       view={view}
       title="Staleness"
-      summary={`${partOf(stale.length, ages.length, 'read')} of a register returned a value that had been overwritten before they began, by up to ${durationText(Math.round(most))}.`}
+      summary={`${partOf(stale.length, ages.length, 'read')} of a register returned a value that had been overwritten before they began, by up to ${durationText(Math.round(max))}.`}
       x={x}
       y={y}
       marks={y.ticks(4)}
       format={(micros) => durationText(Math.round(micros))}
     >
-      {shown.map(({ atNanos, staleNanos }, nth) => (
+      {shown.map(({ atNanos, staleNanos }, i) => (
         <circle
-          key={nth}
+          key={i}
           class={staleNanos > 0 ? 'read stale' : 'read'}
           cx={round(x(atNanos / 1000))}
           cy={round(y(staleNanos / 1000))}
@@ -96,19 +98,12 @@ function outdatedAt(writes: KeyWrites | undefined, value: unknown): number {
   const isUnwritten = value === null || (Array.isArray(value) && value.length === 0);
   const end = isUnwritten ? -Infinity : endOf.get(stringifyJson(value));
   if (end === undefined) return Infinity;
-  return firstEnds[partitionPoint(0, begins.length, (nth) => (begins[nth] ?? 0) < end)] ?? Infinity;
+  return firstEnds[partitionPoint(0, begins.length, (i) => (begins[i] ?? 0) < end)] ?? Infinity;
 }
 
 function writesOf(history: History): ReadonlyMap<string, KeyWrites> {
-  const byKey = new Map<string, Invocation[]>();
-  for (const invocation of history.invocations) {
-    const { f, value } = invocation.invoke;
-    if ((f !== 'write' && f !== 'put') || !isPair(value)) continue;
-    const key = stringifyJson(value[0]);
-    const known = byKey.get(key);
-    if (known === undefined) byKey.set(key, [invocation]);
-    else known.push(invocation);
-  }
+  const writes = history.of('write', 'put').filter(({ invoke }) => isPair(invoke.value));
+  const byKey = groupBy(writes, ({ invoke }) => stringifyJson((invoke.value as readonly unknown[])[0]));
   return new Map([...byKey].map(([key, all]) => [key, keyWritesOf(all)]));
 }
 
@@ -125,13 +120,9 @@ function keyWritesOf(all: readonly Invocation[]): KeyWrites {
     .sort((a, b) => a.begin - b.begin);
   const firstEnds = new Float64Array(done.length);
   let first = Infinity;
-  for (let nth = done.length - 1; nth >= 0; nth--) {
-    first = Math.min(first, done[nth]?.end ?? Infinity);
-    firstEnds[nth] = first;
+  for (let i = done.length - 1; i >= 0; i--) {
+    first = Math.min(first, done[i]?.end ?? Infinity);
+    firstEnds[i] = first;
   }
   return { begins: Float64Array.from(done, ({ begin }) => begin), firstEnds, endOf };
-}
-
-function isPair(value: unknown): value is readonly [unknown, unknown] {
-  return Array.isArray(value) && value.length === 2;
 }

@@ -3,7 +3,12 @@ import type { Outcome } from '../../history/history.ts';
 import { operationText, OUTCOME_TEXT } from '../../text/operation-text.ts';
 import { clipped, millisText } from '../../text/plain-text.ts';
 import { type Lane, type LaneItem, overlaps, type Panel, positionIn, round } from './layout.ts';
-import type { RowSizes } from './timeline.tsx';
+
+/** Heights of the rows, in pixels. */
+export interface RowSizes {
+  readonly lane: number;
+  readonly bar: number;
+}
 
 const FADE = 72;
 const CHARACTER_WIDTH = 6.7;
@@ -19,25 +24,26 @@ interface LaneProps {
   readonly sizes: RowSizes;
   readonly top: number;
   readonly hasLabels: boolean;
+  readonly isTimed: boolean;
 }
 
 /** One client's operations in one time window. */
-export function LaneView({ lane, panel, sizes, top, hasLabels }: LaneProps): VNode {
+export function LaneView({ lane, panel, sizes, top, hasLabels, isTimed }: LaneProps): VNode {
   const centre = top + sizes.lane - sizes.bar / 2 - 5;
   const shown = lane.items.filter((item) => overlaps(panel, visibleSpan(panel, item)));
   let labelledUpTo = 0;
   return (
     <g>
       <line class="lane" x1={0} x2={panel.width} y1={centre} y2={centre} />
-      {shown.map((item, nth) => {
-        const next = shown[nth + 1];
+      {shown.map((item, i) => {
+        const next = shown[i + 1];
         const left = positionIn(panel, item.fromNanos);
         const until = next === undefined ? panel.width : positionIn(panel, next.fromNanos);
         const label = hasLabels ? labelOf(item, left, labelledUpTo, until, panel.width) : undefined;
         if (label !== undefined) labelledUpTo = label.right;
         return (
           <a key={item.first.index} {...linkOf(item)}>
-            <title>{titleOf(item)}</title>
+            <title>{titleOf(item, isTimed)}</title>
             <OperationMark
               outcome={item.invocation?.outcome}
               letter={item.cited?.letter}
@@ -95,8 +101,8 @@ function labelOf(item: LaneItem, left: number, from: number, until: number, widt
     return start + widthOf(text) <= until ? placed(text, start) : undefined;
   }
   const text = `${item.cited.letter}  ${textOf(item)}`;
-  const most = Math.floor((width - start) / CHARACTER_WIDTH);
-  if (most >= Math.min(text.length, SHORTEST_LABEL)) return placed(clipped(text, Math.min(most, LONGEST_LABEL)), start);
+  const max = Math.floor((width - start) / CHARACTER_WIDTH);
+  if (max >= Math.min(text.length, SHORTEST_LABEL)) return placed(clipped(text, Math.min(max, LONGEST_LABEL)), start);
   const short = clipped(text, SHORTEST_LABEL);
   const pulled = width - widthOf(short);
   return pulled >= from ? placed(short, pulled) : placed(item.cited.letter, start);
@@ -114,13 +120,14 @@ function textOf({ first, invocation }: LaneItem): string {
   return invocation === undefined ? first.f : operationText(invocation);
 }
 
-function titleOf(item: LaneItem): string {
+function titleOf(item: LaneItem, isTimed: boolean): string {
   const { first, invocation } = item;
   const what = clipped(textOf(item), TITLE_LENGTH);
-  if (invocation === undefined) return `${first.index}: ${what} at ${millisText(first.time)} ms`;
+  if (invocation === undefined) return `${first.index}: ${what}${isTimed ? ` at ${millisText(first.time)} ms` : ''}`;
   const { completion, outcome } = invocation;
+  const interval = `, ${millisText(item.fromNanos)} to ${millisText(item.toNanos)} ms`;
   const lines = completion === undefined ? String(first.index) : `${first.index}–${completion.index}`;
-  return `${lines}: ${what}, ${OUTCOME_TEXT[outcome].word}, ${millisText(item.fromNanos)} to ${millisText(item.toNanos)} ms`;
+  return `${lines}: ${what}, ${OUTCOME_TEXT[outcome].word}${isTimed ? interval : ''}`;
 }
 
 interface MarkProps {
@@ -184,8 +191,8 @@ const SAMPLES: readonly {
   readonly meaning: string;
 }[] = [
   { outcome: 'ok', meaning: 'ok: it took effect' },
-  { outcome: 'fail', meaning: 'fail: it did not, and never will' },
-  { outcome: 'info', meaning: 'info: unknown, it may take effect at any later time' },
+  { outcome: 'fail', meaning: 'fail: it did not take effect, and never will' },
+  { outcome: 'info', meaning: 'info: unknown; it may take effect at any later time' },
   { outcome: undefined, meaning: 'recorded by a server' },
   { outcome: 'ok', letter: 'A', meaning: 'part of the violation' },
 ];

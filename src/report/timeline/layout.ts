@@ -1,8 +1,8 @@
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import type { CaseView } from '../case/case-view.ts';
-import type { Cited } from '../case/rows.ts';
+import { type CaseView, momentText, NANOS_PER_LINE } from '../case/case-view.ts';
 import { countText } from '../../text/plain-text.ts';
+import type { Cited } from '../case/citations.ts';
 
 /** An item of a lane: a client operation, or an observation of a server. */
 export interface LaneItem {
@@ -13,12 +13,10 @@ export interface LaneItem {
   readonly toNanos: number;
 }
 
-const PROCESSES_TOLD = 3;
-
 /** One row of a timeline. */
 export interface Lane {
   readonly name: string;
-  /** The home server of a client, or its process numbers. */
+  /** The local server of a client or, in a history without a topology, the next client in the lane. */
   readonly detail: string;
   readonly items: readonly LaneItem[];
 }
@@ -49,22 +47,11 @@ function clientLanes(view: CaseView): readonly Lane[] {
     .sort(([a], [b]) => a - b)
     .map(([client, laneItems]) => {
       const planned = view.topology?.clients[client];
-      return planned === undefined
-        ? {
-            name: nameOfClient(view, Number(laneItems[0]!.first.process)),
-            detail: processesOf(laneItems),
-            items: laneItems,
-          }
-        : { name: planned.name, detail: `at ${planned.home}`, items: laneItems };
+      if (planned !== undefined) return { name: planned.name, detail: placeOf(view, client), items: laneItems };
+      const [name = '', next, ...more] = new Set(laneItems.map(({ first }) => view.wording.client(first.process)));
+      const detail = next === undefined ? '' : `then ${next}${more.length > 0 ? ' …' : ''}`;
+      return { name, detail, items: laneItems };
     });
-}
-
-/** The process numbers of a client if it had several, such as `processes 3, 8 …`. */
-function processesOf(items: readonly LaneItem[]): string {
-  const processes = [...new Set(items.map((item) => item.first.process))];
-  if (processes.length < 2) return '';
-  const more = processes.length > PROCESSES_TOLD ? ' …' : '';
-  return `processes ${processes.slice(0, PROCESSES_TOLD).join(', ')}${more}`;
 }
 
 function itemOf(view: CaseView, invocation: Invocation): LaneItem {
@@ -85,23 +72,23 @@ function serverLanes({ citations }: CaseView): readonly Lane[] {
     .map(([name, items]) => ({ name: name, detail: 'server', items }));
 }
 
-/** Such as `c3 (at n3)`; `client 3` if the history has no names of clients. */
+/** The client of a process with its local server, such as `c3 (at n3)`. */
 export function clientName(view: CaseView, process: number): string {
-  const client = view.topology?.clients[clientOf(view, process)];
-  return client === undefined ? nameOfClient(view, process) : `${client.name} (at ${client.home})`;
+  const place = placeOf(view, clientOf(view, process));
+  return `${view.wording.client(process)}${place === '' ? '' : ` (${place})`}`;
 }
 
-/** Such as `c3` or `client 3`. */
-export function nameOfClient(view: CaseView, process: number): string {
-  const client = clientOf(view, process);
-  return view.topology?.clients[client]?.name ?? view.names.get(process) ?? `client ${client}`;
+/** Such as `at n3`. Empty for clients of services, which have no voters: they send each request to any node. */
+function placeOf({ topology }: CaseView, client: number): string {
+  const home = topology?.clients[client]?.home;
+  return home !== undefined && topology?.servers.some(({ votes }) => votes) === true ? `at ${home}` : '';
 }
 
 const MILLI = 1_000_000;
 /** Padding of a window, as a share of the longest cited operation. */
 const PADDING_SHARE = 0.6;
-const LEAST_PADDING_NANOS = 20 * MILLI;
-const MOST_PADDING_NANOS = 400 * MILLI;
+const MIN_PADDING_NANOS = 20 * MILLI;
+const MAX_PADDING_NANOS = 400 * MILLI;
 /** Pauses shorter than this share of the visible time are not skipped. */
 const SHOWN_PAUSE_SHARE = 0.5;
 
@@ -111,10 +98,10 @@ export interface Window {
   readonly toNanos: number;
 }
 
-/** At most `most` disjoint time windows, sorted, that contain the cited intervals with some padding. */
-export function windowsAround(cited: readonly Window[], most = 4): readonly Window[] {
+/** At most `max` disjoint time windows, sorted, that contain the cited intervals with some padding. */
+export function windowsAround(cited: readonly Window[], max = 4): readonly Window[] {
   const longest = Math.max(0, ...cited.map(lengthOf));
-  const padding = Math.min(MOST_PADDING_NANOS, Math.max(LEAST_PADDING_NANOS, longest * PADDING_SHARE));
+  const padding = Math.min(MAX_PADDING_NANOS, Math.max(MIN_PADDING_NANOS, longest * PADDING_SHARE));
   const padded = cited
     .map(({ fromNanos, toNanos }) => ({
       fromNanos: Math.max(0, fromNanos - padding),
@@ -123,7 +110,7 @@ export function windowsAround(cited: readonly Window[], most = 4): readonly Wind
     .sort((a, b) => a.fromNanos - b.fromNanos);
   const shown = padded.reduce((sum, window) => sum + lengthOf(window), 0);
   let windows = mergeCloserThan(padded, shown * SHOWN_PAUSE_SHARE);
-  while (windows.length > most) windows = mergeCloserThan(windows, smallestPause(windows));
+  while (windows.length > max) windows = mergeCloserThan(windows, smallestPause(windows));
   return windows;
 }
 
@@ -146,7 +133,7 @@ function mergeCloserThan(windows: readonly Window[], pauseNanos: number): readon
 }
 
 function smallestPause(windows: readonly Window[]): number {
-  const pauses = windows.slice(1).map((window, nth) => window.fromNanos - (windows[nth]?.toNanos ?? 0));
+  const pauses = windows.slice(1).map((window, i) => window.fromNanos - (windows[i]?.toNanos ?? 0));
   return Math.min(...pauses);
 }
 
@@ -178,7 +165,7 @@ export function round(pixels: number): number {
   return Math.round(pixels * 100) / 100;
 }
 
-const LEAST_DISTANCE = 96;
+const MIN_DISTANCE = 96;
 const FINEST_STEP_NANOS = 1000;
 
 /** A mark on the time axis. */
@@ -187,19 +174,22 @@ interface Tick {
   readonly label: string;
 }
 
-/** Marks at round times, at least 96 pixels apart. */
-export function ticksOf(panel: Panel): readonly Tick[] {
-  const step = roundStep((lengthOf(panel) * LEAST_DISTANCE) / panel.width);
+/** Marks at round times, at least 96 pixels apart. Without times, the marks are positions in the history. */
+export function ticksOf(panel: Panel, isTimed = true): readonly Tick[] {
+  const step = roundStep(Math.max(isTimed ? 0 : NANOS_PER_LINE, (lengthOf(panel) * MIN_DISTANCE) / panel.width));
   const ticks: Tick[] = [];
-  for (let nth = Math.ceil(panel.fromNanos / step); nth * step <= panel.toNanos; nth++)
-    ticks.push({ nanos: nth * step, label: tickLabel(nth * step, step) });
+  for (let i = Math.ceil(panel.fromNanos / step); i * step <= panel.toNanos; i++)
+    ticks.push({
+      nanos: i * step,
+      label: isTimed ? tickLabel(i * step, step) : momentText({ isTimed }, i * step),
+    });
   return ticks;
 }
 
 /** The smallest of 1, 2, 5, 10, 20 … that is at least the given length. */
-function roundStep(leastNanos: number): number {
+function roundStep(minNanos: number): number {
   for (let decade = FINEST_STEP_NANOS; ; decade *= 10)
-    for (const factor of [1, 2, 5]) if (decade * factor >= leastNanos) return decade * factor;
+    for (const factor of [1, 2, 5]) if (decade * factor >= minNanos) return decade * factor;
 }
 
 function tickLabel(nanos: number, step: number): string {
@@ -218,13 +208,13 @@ function trimmed(value: number, digits: number): string {
 export function packRows(intervals: readonly Window[]): readonly number[] {
   const ends: number[] = [];
   const rows = new Array<number>(intervals.length).fill(0);
-  const order = intervals.map((interval, nth) => ({ interval, nth }));
-  order.sort((a, b) => a.interval.fromNanos - b.interval.fromNanos || a.nth - b.nth);
-  for (const { interval, nth } of order) {
+  const order = intervals.map((interval, index) => ({ interval, index }));
+  order.sort((a, b) => a.interval.fromNanos - b.interval.fromNanos || a.index - b.index);
+  for (const { interval, index } of order) {
     const free = ends.findIndex((end) => end <= interval.fromNanos);
     const row = free < 0 ? ends.length : free;
     ends[row] = interval.toNanos;
-    rows[nth] = row;
+    rows[index] = row;
   }
   return rows;
 }

@@ -1,8 +1,10 @@
 import type { VNode } from 'preact';
-import { faultGroupOf, type FaultInterval } from '../faults.ts';
-import { durationText, instantText } from '../../text/plain-text.ts';
-import { LaneView } from './lane-view.tsx';
+import { type CaseView, momentText } from '../case/case-view.ts';
+import { faultGroupOf } from '../faults.ts';
+import { durationText } from '../../text/plain-text.ts';
+import { LaneView, type RowSizes } from './lane-view.tsx';
 import { type Lane, overlaps, packRows, type Panel, positionIn, round, ticksOf } from './layout.ts';
+import type { FaultInterval } from '../../history/fault-intervals.ts';
 
 interface TimelineProps {
   readonly layout: Layout;
@@ -28,8 +30,8 @@ export function Timeline({ layout, label, hasLabels }: TimelineProps): VNode {
             faults
           </text>
         )}
-        {lanes.map((lane, nth) => {
-          const baseline = round(lanesTop + (nth + 1) * sizes.lane - sizes.bar / 2 - 1);
+        {lanes.map((lane, i) => {
+          const baseline = round(lanesTop + (i + 1) * sizes.lane - sizes.bar / 2 - 1);
           return (
             <text key={lane.name} x={0} y={baseline}>
               {lane.name} <tspan class="detail">{lane.detail}</tspan>
@@ -45,10 +47,10 @@ export function Timeline({ layout, label, hasLabels }: TimelineProps): VNode {
         role="group"
         aria-label={label}
       >
-        {panels.map((panel, nth) => (
+        {panels.map((panel, i) => (
           <g key={panel.fromNanos}>
             <PanelView layout={layout} panel={panel} hasLabels={hasLabels} />
-            <Skipped layout={layout} before={panels[nth - 1]} panel={panel} />
+            <Skipped layout={layout} before={panels[i - 1]} panel={panel} />
           </g>
         ))}
       </svg>
@@ -66,7 +68,7 @@ function Skipped({ layout, before, panel }: { layout: Layout; before: Panel | un
     <text class="skipped" x={middle} y={y} text-anchor="middle">
       <tspan x={middle}>···</tspan>
       <tspan x={middle} dy={16}>
-        {durationText(micros)}
+        {layout.isTimed && durationText(micros)}
       </tspan>
     </text>
   );
@@ -79,18 +81,13 @@ export const PANEL_GAP = 64;
 const FAULT_ROW = 17;
 const AXIS = 26;
 
-/** Heights of the rows, in pixels. */
-export interface RowSizes {
-  readonly lane: number;
-  readonly bar: number;
-}
-
 /** Content of a picture, and the positions of its rows in pixels from the top. */
 interface Layout {
   readonly panels: readonly Panel[];
   readonly lanes: readonly Lane[];
   readonly faults: readonly (FaultInterval & { readonly top: number })[];
   readonly healNanos: number | undefined;
+  readonly isTimed: boolean;
   readonly sizes: RowSizes;
   readonly lanesTop: number;
   readonly lanesBottom: number;
@@ -102,8 +99,7 @@ const FAULT_HEIGHT: number = FAULT_ROW - 3;
 export function layoutOf(
   panels: readonly Panel[],
   lanes: readonly Lane[],
-  faults: readonly FaultInterval[],
-  healNanos: number | undefined,
+  { faults, healNanos, isTimed }: Pick<CaseView, 'faults' | 'healNanos' | 'isTimed'>,
   sizes: RowSizes,
 ): Layout {
   const shown = faults.filter((fault) => panels.some((panel) => overlaps(panel, fault)));
@@ -113,8 +109,9 @@ export function layoutOf(
   return {
     panels,
     lanes,
-    faults: shown.map((fault, nth) => ({ ...fault, top: (rows[nth] ?? 0) * FAULT_ROW })),
+    faults: shown.map((fault, i) => ({ ...fault, top: (rows[i] ?? 0) * FAULT_ROW })),
     healNanos,
+    isTimed,
     sizes,
     lanesTop,
     lanesBottom,
@@ -134,7 +131,7 @@ function PanelView({ layout, panel, hasLabels }: PanelProps): VNode {
   return (
     <svg x={panel.left} y={0} width={panel.width} height={height} class="panel">
       <Bands layout={layout} panel={panel} />
-      {ticksOf(panel).map(({ nanos, label }) => {
+      {ticksOf(panel, layout.isTimed).map(({ nanos, label }) => {
         const x = positionIn(panel, nanos);
         const anchor = x < HALF_LABEL ? 'start' : x > panel.width - HALF_LABEL ? 'end' : 'middle';
         return (
@@ -146,19 +143,20 @@ function PanelView({ layout, panel, hasLabels }: PanelProps): VNode {
           </g>
         );
       })}
-      {layout.lanes.map((lane, nth) => (
+      {layout.lanes.map((lane, i) => (
         <LaneView
+          isTimed={layout.isTimed}
           key={lane.name}
           lane={lane}
           panel={panel}
           sizes={sizes}
-          top={lanesTop + nth * sizes.lane}
+          top={lanesTop + i * sizes.lane}
           hasLabels={hasLabels}
         />
       ))}
       {healNanos !== undefined && overlaps(panel, { fromNanos: healNanos, toNanos: healNanos }) && (
         <g class="heal">
-          <title>{`heal at ${instantText(healNanos)}: every fault ends`}</title>
+          <title>{`heal at ${momentText(layout, healNanos)}: all faults end`}</title>
           <line x1={positionIn(panel, healNanos)} x2={positionIn(panel, healNanos)} y1={0} y2={lanesBottom} />
           <text x={round(positionIn(panel, healNanos) + 4)} y={11}>
             heal
@@ -187,7 +185,7 @@ function Bands({ layout, panel }: Omit<PanelProps, 'hasLabels'>): VNode {
             href={`#fault-${fault.number}`}
             tabindex={-1}
           >
-            <title>{`fault ${fault.number}: ${fault.kind}, ${instantText(fault.fromNanos)} to ${instantText(fault.toNanos)}`}</title>
+            <title>{`fault ${fault.number}: ${fault.kind}, ${momentText(layout, fault.fromNanos)} to ${momentText(layout, fault.toNanos)}`}</title>
             <rect
               class="band"
               x={from}

@@ -6,11 +6,11 @@ const WIDEST = 200;
 
 /** Describes a plan whose runs differ between two processes, with the events around the first difference. */
 export function describeNondeterminism({ request, errors, divergence, first }: Nondeterminism): string {
-  const lines = [`${nameSetting(request)}, seed ${request.seed}: not the same in two processes`];
-  for (const [nth, error] of errors.entries())
-    if (error !== null) lines.push(`  process ${nth + 1} failed: ${error.split('\n')[0] ?? ''}`);
+  const lines = [`${nameSetting(request)}, seed ${request.seed}: differs between two processes`];
+  for (const [i, error] of errors.entries())
+    if (error !== null) lines.push(`  process ${i + 1} failed: ${error.split('\n')[0] ?? ''}`);
   if (divergence !== null)
-    lines.push(`  the digests part among events ${divergence.firstEvent} to ${divergence.lastEvent}`);
+    lines.push(`  the digests diverge within events ${divergence.firstEvent} to ${divergence.lastEvent}`);
   const isFailure = divergence === null && errors.every((error) => error !== null);
   if (first !== null) {
     lines.push(
@@ -24,7 +24,7 @@ export function describeNondeterminism({ request, errors, divergence, first }: N
 
 /** Events of one process from the difference on; possibly none. */
 function showSide(margin: string, events: readonly LoggedEvent[]): readonly string[] {
-  return events.length === 0 ? [`${margin} (the run is over)`] : showEvents(margin, events);
+  return events.length === 0 ? [`${margin} (end of run)`] : showEvents(margin, events);
 }
 
 function showEvents(margin: string, events: readonly LoggedEvent[]): readonly string[] {

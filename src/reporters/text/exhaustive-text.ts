@@ -44,21 +44,21 @@ export function describeExploration(exploration: Exploration): string {
 /** The possible faults and their time window. */
 function describeFaults({ deviable }: ExhaustiveTally): string {
   const what =
-    'a message that is lost, or comes 3 ms or 10 ms late; a power loss of a server right before a task goes on, or after an event';
-  if (deviable === undefined) return `  faults: ${what}; until the heal`;
+    'a message lost, or delayed by 3 ms or 10 ms; a server losing power just before a task resumes, or after an event';
+  if (deviable === undefined) return `  faults: ${what}; until all faults end`;
   const { fromMicros, untilMicros } = deviable;
   return `  faults: ${what}; from ${describeMicros(fromMicros)} to ${describeMicros(untilMicros)}`;
 }
 
 function describeViolation({ violation }: ExhaustiveTally, { faults }: KeptViolation, ran: string): readonly string[] {
-  const witnesses = (violation?.judgement.guarantees ?? []).flatMap(({ name, verdict }) =>
+  const witnesses = (violation?.claimResult.guarantees ?? []).flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated'
       ? [`  ${name} violated, ${verdict.anomalies[0].kind}: ${verdict.anomalies[0].message}`]
       : [],
   );
-  const fewest = faults.length === 0 ? 'no fault is needed' : 'no schedule with fewer faults breaks it';
+  const min = faults.length === 0 ? 'no fault is required' : 'no schedule with fewer faults fails';
   return [
-    `  stopped at the first violation, after ${ran}; ${fewest}`,
+    `  stopped at the first violation, after ${ran}; ${min}`,
     ...faults.map((fault) => `    ${fault}`),
     ...witnesses,
   ];
@@ -69,10 +69,10 @@ export function describeDeviation({ event, kind, node, from }: ObservedDeviation
   const message = from === undefined ? '' : `the message from ${from} to ${node}`;
   const endings: Readonly<Record<DeviationKind, string>> = {
     lose: `${message} is lost`,
-    'delay-3ms': `${message} comes 3 ms late`,
-    'delay-10ms': `${message} comes 10 ms late`,
-    'power-loss-before': `right before it ${node} loses power`,
-    'power-loss-after': from === undefined ? `after it ${node} loses power` : `after ${message}, ${node} loses power`,
+    'delay-3ms': `${message} is delayed by 3 ms`,
+    'delay-10ms': `${message} is delayed by 10 ms`,
+    'power-loss-before': `${node} loses power just before it`,
+    'power-loss-after': from === undefined ? `${node} loses power after it` : `after ${message}, ${node} loses power`,
   };
   return `event ${event}: ${endings[kind]}`;
 }

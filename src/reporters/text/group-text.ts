@@ -13,7 +13,7 @@ export function titleOf({ guarantee, anomaly }: KeptGroup['signature']): string 
 
 function describeNeed(necessary: readonly string[]): string {
   // Some of several kinds may only shift the timing of the run.
-  return necessary.length > 1 ? `, narrowed to ${necessary.join(', ')}` : `, needs ${necessary[0] ?? 'no fault'}`;
+  return necessary.length > 1 ? `, narrowed to ${necessary.join(', ')}` : `, requires ${necessary[0] ?? 'no fault'}`;
 }
 
 function describeFaults({ faults }: KeptGroup['signature'], runs: number): string {

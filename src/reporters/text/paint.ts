@@ -1,12 +1,12 @@
 /** Numbers of colours in a terminal's escape sequences. */
 const CODES = { red: 31, green: 32, yellow: 33 } as const;
 
-/** Drawn by each process and never printed, so that no text from a file or an argument can pass for painted. */
+/** Random per process and never printed, so that text from a file or an argument cannot forge a colour mark. */
 const SEAL = String(Math.floor(Math.random() * Number.MAX_SAFE_INTEGER));
 
 const PAINTED = new RegExp(`\u001b\\[${SEAL};(\\d+)m([a-z]+)\u001b\\[${SEAL}m`);
 
-/** Marks a word of small letters to be shown in a colour. Text with such marks must go through `renderPaint`. */
+/** Marks a lowercase word to be coloured. Text with such marks must go through `renderPaint`. */
 export function paint(colour: keyof typeof CODES, word: string): string {
   return `\u001b[${SEAL};${CODES[colour]}m${word}\u001b[${SEAL}m`;
 }
@@ -16,6 +16,6 @@ export function renderPaint(text: string, escape: (text: string) => string): str
   // `split` yields text, colour, word, text and so on.
   const parts = text.split(PAINTED);
   return parts
-    .map((part, nth) => (nth % 3 === 0 ? escape(part) : nth % 3 === 1 ? `\u001b[${part}m` : `${part}\u001b[39m`))
+    .map((part, i) => (i % 3 === 0 ? escape(part) : i % 3 === 1 ? `\u001b[${part}m` : `${part}\u001b[39m`))
     .join('');
 }

@@ -1,9 +1,8 @@
 import type { VerdictKind } from '../../checkers/verdict.ts';
-import type { Price } from '../../claims/judgement.ts';
+import { type AvailabilityCost, rateText } from '../../claims/claim-result.ts';
 import type { GuaranteeScore, Score } from '../../claims/scorecard.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
-import { rateText } from '../../claims/guarantees.ts';
 
 /** The scorecard of a system: a line for each guarantee, the observed trade-offs, and the availability. */
 export function formatScore(heading: string, score: Score): string {
@@ -14,10 +13,12 @@ export function formatScore(heading: string, score: Score): string {
     describeExercised(guarantee.exercised),
   ]);
   const tradeoffs = score.tradeoffs.map(
-    ({ name, observed, of }) =>
-      `  ${name}: ${rateText({ name, observed, of }) ?? `${observed} of ${of}`} (measured, not judged)`,
+    (measure) => `  ${measure.name}: ${rateText(measure) ?? `${measure.observed} of ${measure.of}`} (trade-off)`,
   );
-  return [heading, ...formatTable(rows, '  '), ...tradeoffs, `  price: ${describePrice(score.price)}`, ''].join('\n');
+  const availability = `  availability: ${describeCost(score.availabilityCost)}`;
+  const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
+  const notes = [...new Set([...reasons, ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);
+  return [heading, ...formatTable(rows, '  '), ...tradeoffs, availability, ...notes, ''].join('\n');
 }
 
 function describeRuns({ runs }: GuaranteeScore): string {
@@ -28,12 +29,22 @@ function describeRuns({ runs }: GuaranteeScore): string {
     .join(', ');
 }
 
-function describePrice(price: Price): string {
-  const { operations, answered: ok, refused, unknown, minorityOperations, minorityAnswered, serveAgainMicros } = price;
+function describeCost(availabilityCost: AvailabilityCost): string {
+  const {
+    operations,
+    answered: ok,
+    refused,
+    unknown,
+    minorityOperations,
+    minorityAnswered,
+    serveAgainMicros,
+  } = availabilityCost;
   const parts = [
     `${ok} of ${count(operations, 'operation')} answered, ${refused} refused, ${unknown} unknown`,
-    `${minorityAnswered} of ${minorityOperations} answered on minority sides`,
-    ...(serveAgainMicros === undefined ? [] : [`served again within ${describeMicros(serveAgainMicros)}`]),
+    ...(minorityOperations === 0
+      ? []
+      : [`${minorityAnswered} of ${minorityOperations} answered in a minority partition`]),
+    ...(serveAgainMicros === undefined ? [] : [`recovered within ${describeMicros(serveAgainMicros)}`]),
   ];
   return parts.join('; ');
 }

@@ -3,12 +3,12 @@ const ESCAPES = /\u001B\[[0-9;]*m/g;
 /**
  * Lines of a table with aligned columns. Escape codes of colours have no width.
  *
- * @param most longest line; the last column is wrapped to fit
+ * @param max maximum line length; the last column is wrapped to fit
  */
 export function formatTable(
   rows: readonly (readonly string[])[],
   indent = '',
-  most: number = Infinity,
+  max: number = Infinity,
 ): readonly string[] {
   const widths: number[] = [];
   for (const row of rows)
@@ -16,16 +16,16 @@ export function formatTable(
   const lastColumn = widths.slice(0, -1).reduce((sum, width) => sum + width + 2, indent.length);
   return rows.flatMap((row) => {
     const line = `${indent}${row.map((cell, column) => pad(cell, widths[column] ?? 0)).join('  ')}`.trimEnd();
-    return wrapLine(line, most, lastColumn);
+    return wrapLine(line, max, lastColumn);
   });
 }
 
 /** Breaks a long line between words. The later parts are indented by `hanging` columns. */
-export function wrapLine(line: string, most: number, hanging: number): readonly string[] {
+export function wrapLine(line: string, max: number, hanging: number): readonly string[] {
   const parts: string[] = [];
   let rest = line;
-  while (rest.length > most) {
-    const end = rest.lastIndexOf(' ', most);
+  while (rest.length > max) {
+    const end = rest.lastIndexOf(' ', max);
     if (end <= hanging) break;
     parts.push(rest.slice(0, end));
     rest = ' '.repeat(hanging) + rest.slice(end + 1);

@@ -9,7 +9,7 @@ export function paintVerdict(verdict: VerdictKind): string {
   return pc.isColorSupported ? paint(colours[verdict], verdict) : verdict;
 }
 
-/** Such as `1234 reads, 56 writes`: the counts of a guarantee's exercise, in the checker's order and without zeros. */
+/** Such as `1234 reads, 56 writes`: how often a guarantee was exercised, in the checker's order and without zeros. */
 export function describeExercised(exercised: Exercised): string {
   return Object.entries(exercised)
     .filter(([, times]) => times > 0)
@@ -25,4 +25,9 @@ export function count(times: number, noun: string): string {
 /** A duration in seconds or milliseconds. */
 export function describeMicros(micros: number): string {
   return micros >= 1_000_000 ? `${(micros / 1_000_000).toFixed(1)} s` : `${Math.round(micros / 1000)} ms`;
+}
+
+/** The name of a system with its CAP choice, if it has one. */
+export function withCap(name: string, cap: string | undefined): string {
+  return cap === undefined ? name : `${name} (${cap})`;
 }

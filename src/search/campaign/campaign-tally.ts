@@ -1,13 +1,14 @@
-import { chaosName } from '../../claims/chaos-name.ts';
+import { faultsName } from '../../claims/faults-name.ts';
 import { type Score, ScoreTally } from '../../claims/scorecard.ts';
-import { systemNamed, variantNamed } from '../../models/registry.ts';
 import { type MarkCount, MarkTally } from '../mark-counts.ts';
 import { requestOf } from '../plan.ts';
 import type { BrokenRun, RunOutcome, SeedResult } from '../run-batch.ts';
 import type { RunResult } from '../run-result.ts';
 import { type SeedRange, type Setting, settingKey, settingOf } from '../setting.ts';
 import type { Campaign } from './campaign.ts';
-import { breachesOf, type FailureGroup, FailureGroups } from './failure-groups.ts';
+import { violationsOf, type FailureGroup, FailureGroups } from './failure-groups.ts';
+import type { System } from '../../system/system.ts';
+import { systemNamed, variantNamed } from '../../system/look-up.ts';
 
 /** Results of the canary's runs. */
 export interface CanaryTally {
@@ -31,9 +32,9 @@ export class CampaignTally {
   readonly #canary: Canary | undefined;
   #finished = 0;
 
-  constructor({ settings, canary }: Campaign) {
+  constructor(systems: readonly System[], { settings, canary }: Campaign) {
     for (const setting of settings) this.#settings.set(settingKey(setting), { setting, tally: new SettingTally() });
-    if (canary !== null) this.#canary = new Canary(canary);
+    if (canary !== null) this.#canary = new Canary(systemNamed(systems, canary.system), canary);
   }
 
   add(outcome: RunOutcome): void {
@@ -54,7 +55,7 @@ export class CampaignTally {
     const key = JSON.stringify([system, variant, pastContract]);
     const known = this.#systems.get(key) ?? { presets: new Set(), tally: new SettingTally(), of: setting };
     this.#systems.set(key, known);
-    known.presets.add(chaosName(result));
+    known.presets.add(faultsName(result));
     known.tally.add(result);
     this.#groups.add(result);
   }
@@ -96,9 +97,9 @@ class Canary {
   #runs = 0;
   #caught = 0;
 
-  constructor(setting: Setting) {
+  constructor(system: System, setting: Setting) {
     this.#setting = setting;
-    this.#guarantee = variantNamed(systemNamed(setting.system), setting.variant ?? '').guarantee;
+    this.#guarantee = variantNamed(system, setting.variant ?? '').guarantee;
   }
 
   isOf(result: SeedResult): boolean {
@@ -107,7 +108,7 @@ class Canary {
 
   add(result: SeedResult): void {
     this.#runs++;
-    if (breachesOf(result).some(({ guarantee }) => guarantee === this.#guarantee)) this.#caught++;
+    if (violationsOf(result).some(({ guarantee }) => guarantee === this.#guarantee)) this.#caught++;
     this.#groups.add(result);
   }
 
@@ -138,7 +139,7 @@ export class SettingTally {
     this.#marks.add(result);
     this.#first = Math.min(this.#first, result.seed);
     this.#last = Math.max(this.#last, result.seed);
-    const guarantees = breachesOf(result).map(({ guarantee }) => guarantee);
+    const guarantees = violationsOf(result).map(({ guarantee }) => guarantee);
     if (guarantees.length > 0) this.failures.push({ seed: result.seed, guarantees });
   }
 

@@ -42,7 +42,7 @@ export class RunNumbers {
    */
   requestOf(number: number): PlanRequest {
     const setting = this.#settings[number % this.#settings.length];
-    if (setting === undefined || number >= this.total) throw new RangeError(`there is no run ${number}`);
+    if (setting === undefined || number >= this.total) throw new RangeError(`unknown run ${number}`);
     return { ...setting, seed: this.#firstSeed + Math.floor(number / this.#settings.length) };
   }
 

@@ -7,6 +7,7 @@ import { type Plan, requestOf } from '../plan.ts';
 import type { SeedResult } from '../run-batch.ts';
 import type { RunResult } from '../run-result.ts';
 import { probe } from '../shrink/probe.ts';
+import type { System } from '../../system/system.ts';
 
 /** Failing runs with the same signature. */
 export interface FailureGroup {
@@ -17,9 +18,9 @@ export interface FailureGroup {
   readonly message: string;
 }
 
-/** Failing runs whose breach and kinds of faults are the same. */
+/** Failing runs with the same violation and the same fault kinds. */
 interface Cluster {
-  readonly breach: Breach;
+  readonly violation: Violation;
   runs: number;
   fastest: SeedResult;
   message: string;
@@ -37,12 +38,12 @@ export class FailureGroups {
 
   /** Adds a run. Runs must come in the order of the campaign, since the first of several equally short runs is kept. */
   add(result: SeedResult): void {
-    for (const breach of breachesOf(result)) {
+    for (const violation of violationsOf(result)) {
       const { system, variant, pastContract } = result;
-      const key = JSON.stringify([system, variant, pastContract, breach.guarantee, breach.anomaly.kind]);
+      const key = JSON.stringify([system, variant, pastContract, violation.guarantee, violation.anomaly.kind]);
       let alike = this.#clusters.get(key);
       if (alike === undefined) this.#clusters.set(key, (alike = new Map()));
-      addTo(alike, breach, result);
+      addTo(alike, violation, result);
     }
   }
 
@@ -52,17 +53,17 @@ export class FailureGroups {
   }
 }
 
-function addTo(alike: Map<string, Cluster>, breach: Breach, result: SeedResult): void {
+function addTo(alike: Map<string, Cluster>, violation: Violation, result: SeedResult): void {
   const faults = result.faults.join();
   const cluster = alike.get(faults);
   if (cluster === undefined) {
-    alike.set(faults, { breach, runs: 1, fastest: result, message: breach.anomaly.message });
+    alike.set(faults, { violation, runs: 1, fastest: result, message: violation.anomaly.message });
     return;
   }
   cluster.runs++;
   if (result.events >= cluster.fastest.events) return;
   cluster.fastest = result;
-  cluster.message = breach.anomaly.message;
+  cluster.message = violation.anomaly.message;
 }
 
 /** A mutable group. */
@@ -92,7 +93,7 @@ function mergeByCommonFaults(clusters: readonly Cluster[]): readonly FailureGrou
   }
   return drafts.map(({ first, common, runs, fastest, message }) => {
     const { system, variant, pastContract } = fastest;
-    const { guarantee, anomaly } = first.breach;
+    const { guarantee, anomaly } = first.violation;
     const signature = { system, variant, pastContract, guarantee, anomaly: anomaly.kind, faults: common };
     return { signature, runs, fastest, message };
   });
@@ -107,7 +108,7 @@ function join(draft: Draft, common: readonly FaultKind[], { runs, fastest, messa
 }
 
 /** A violated guarantee, with the first witness. */
-export interface Breach {
+export interface Violation {
   readonly guarantee: string;
   readonly anomaly: Anomaly;
 }
@@ -122,8 +123,8 @@ export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'pastC
 }
 
 /** The guarantees that a run violates, in the order of the claim. */
-export function breachesOf({ judgement }: RunResult): readonly Breach[] {
-  return judgement.guarantees.flatMap(({ name, verdict }) =>
+export function violationsOf({ claimResult }: RunResult): readonly Violation[] {
+  return claimResult.guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ guarantee: name, anomaly: verdict.anomalies[0] }] : [],
   );
 }
@@ -134,8 +135,8 @@ export interface DiagnosedGroup extends FailureGroup {
   readonly necessary: readonly FaultKind[] | null;
 }
 
-/** Maximum number of diagnosed groups. Each takes several runs for every kind of its faults. */
-const MOST_GROUPS = 20;
+/** Maximum number of diagnosed groups. Each takes several runs per fault kind. */
+const MAX_GROUPS = 20;
 
 /**
  * Determines the necessary faults of the first groups, and merges groups that need the same ones, since their other
@@ -147,11 +148,11 @@ export async function diagnoseGroups(
   signal: AbortSignal,
 ): Promise<readonly DiagnosedGroup[]> {
   const diagnosed: DiagnosedGroup[] = [];
-  for (const [nth, group] of groups.entries()) {
+  for (const [i, group] of groups.entries()) {
     // Gives signal handlers a chance to run.
     await setImmediate();
-    const isAsked = nth < MOST_GROUPS && !signal.aborted;
-    diagnosed.push({ ...group, necessary: isAsked ? necessaryOf(group) : null });
+    const isDiagnosed = i < MAX_GROUPS && !signal.aborted;
+    diagnosed.push({ ...group, necessary: isDiagnosed ? necessaryOf(group) : null });
   }
   return [...groupBy(diagnosed, keyOf).values()].map((alike) => alike.reduce(merge));
 }
@@ -169,18 +170,18 @@ function merge(one: DiagnosedGroup, other: DiagnosedGroup): DiagnosedGroup {
 }
 
 /**
- * The kinds of faults that the fastest run of a group needs for this failure, sorted. Removes one kind after the other
- * from its plan, until no further one can be removed. Each removal can make others possible, since faults can hide each
- * other's effects.
+ * The kinds of faults that the fastest run of a group needs for this failure, sorted. Removes kinds from its plan one
+ * at a time until none can be removed. Each removal can enable others, since faults can hide each other's effects.
  */
-export function necessaryFaults({ signature, fastest }: FailureGroup): readonly FaultKind[] {
+export function necessaryFaults(system: System, { signature, fastest }: FailureGroup): readonly FaultKind[] {
   const { guarantee, anomaly: kind } = signature;
-  let enough = drawPlan(requestOf(fastest));
+  let enough = drawPlan(system, requestOf(fastest));
   for (let before: Plan | undefined; before !== enough;) {
     before = enough;
     for (const spared of kindsOf(before)) {
       const plan = withoutKind(enough, spared);
-      if (probe({ plan, signature: { guarantee, kind }, isControlled: false }).evidence !== undefined) enough = plan;
+      if (probe(system, { plan, signature: { guarantee, kind }, isControlled: false }).evidence !== undefined)
+        enough = plan;
     }
   }
   return kindsOf(enough);

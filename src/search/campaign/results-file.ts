@@ -13,8 +13,8 @@ import {
 } from 'node:fs';
 import { requestOf } from '../plan.ts';
 import type { RunOutcome } from '../run-batch.ts';
-import { MOST_SEEDS } from '../setting.ts';
-import { troubleOf, WriteError, writeWhole } from '../../write-whole.ts';
+import { MAX_SEEDS } from '../setting.ts';
+import { causeOfFailure, WriteError, writeAtomically } from '../../write-atomically.ts';
 import { RunNumbers } from './campaign.ts';
 import { formatOutcome, isHead, outcomeOf, parseResultsLine, type ResultsHead } from './results-line.ts';
 import { ResultsFileError, ResultsLock } from './results-lock.ts';
@@ -66,8 +66,8 @@ export class ResultsFile {
    */
   static create(path: string, head: ResultsHead): ResultsFile {
     return withLock(path, (lock) => {
-      if (existsSync(path)) throw new ResultsFileError(path, 'there are results already.');
-      writeWhole(path, `${JSON.stringify(head)}\n`);
+      if (existsSync(path)) throw new ResultsFileError(path, 'results already exist.');
+      writeAtomically(path, `${JSON.stringify(head)}\n`);
       return ResultsFile.#load(path, lock);
     });
   }
@@ -79,7 +79,7 @@ export class ResultsFile {
    * ConflictingResultsError when a run has two different results
    */
   static open(path: string): ResultsFile {
-    if (!existsSync(path)) throw new ResultsFileError(path, 'there is no such file.');
+    if (!existsSync(path)) throw new ResultsFileError(path, 'file not found.');
     return withLock(path, (lock) => ResultsFile.#load(path, lock));
   }
 
@@ -89,7 +89,7 @@ export class ResultsFile {
    * @throws as `open`, except for a lock
    */
   static read(path: string): ResultsFile {
-    if (!existsSync(path)) throw new ResultsFileError(path, 'there is no such file.');
+    if (!existsSync(path)) throw new ResultsFileError(path, 'file not found.');
     return ResultsFile.#load(path, undefined);
   }
 
@@ -137,7 +137,7 @@ export class ResultsFile {
     } catch (error) {
       throw new ResultsFileError(
         this.path,
-        `a result can't be written: ${troubleOf(error) ?? String(error)}. Those before it are kept; make room, and go on with --resume.`,
+        `cannot write a result: ${causeOfFailure(error) ?? String(error)}. Earlier results are kept; free some space and continue with --resume.`,
       );
     }
   }
@@ -152,7 +152,7 @@ export class ResultsFile {
     for (const text of this.texts()) {
       const line = parseResultsLine(text);
       if ('problem' in line || line.kind === 'campaign')
-        throw new ResultsFileError(this.path, 'it changed underneath.');
+        throw new ResultsFileError(this.path, 'the file was modified by another process.');
       yield outcomeOf(line);
     }
   }
@@ -199,37 +199,35 @@ function load(path: string, file: number): Loaded {
   let numbers: RunNumbers | undefined;
   const places = new Map<number, ByteRange>();
   let end = 0;
-  let nth = 0;
-  for (const { text, offset, bytes, isWhole } of readLines(file)) {
-    nth++;
-    if (!isWhole) break;
+  let i = 0;
+  for (const { text, offset, bytes, isComplete } of readLines(file)) {
+    i++;
+    if (!isComplete) break;
     const line = parseResultsLine(text);
     if (head === undefined || numbers === undefined) {
       if (!isHead(line))
-        throw new ResultsFileError(path, 'this is no results file: its first line tells of no campaign.');
+        throw new ResultsFileError(path, 'not a results file: the first line is not a campaign header.');
       const { first, last } = line.seeds;
-      if (last - first >= MOST_SEEDS)
-        throw new ResultsFileError(path, `line 1: seeds ${first} to ${last} are more than ${MOST_SEEDS}.`);
+      if (last - first >= MAX_SEEDS)
+        throw new ResultsFileError(path, `line 1: seeds ${first} to ${last} exceed the limit of ${MAX_SEEDS}.`);
       head = line;
       numbers = new RunNumbers(line);
       end = offset + bytes + 1;
       continue;
     }
     if ('problem' in line)
-      throw new ResultsFileError(path, `line ${nth}: ${line.problem}. Remove the line, and its run is done again.`);
-    if (line.kind === 'campaign') throw new ResultsFileError(path, `line ${nth}: a second campaign begins.`);
+      throw new ResultsFileError(path, `line ${i}: ${line.problem}. Remove the line to repeat its run.`);
+    if (line.kind === 'campaign') throw new ResultsFileError(path, `line ${i}: unexpected second campaign header.`);
     const number = numbers.numberOf(requestOf(line.kind === 'result' ? line : line.request));
-    if (number === undefined) throw new ResultsFileError(path, `line ${nth}: this run is not part of the campaign.`);
+    if (number === undefined) throw new ResultsFileError(path, `line ${i}: this run is not part of the campaign.`);
     const before = places.get(number);
     if (before === undefined) places.set(number, { offset, bytes });
     else if (readText(file, before) !== text)
-      throw new ConflictingResultsError(
-        `${path}: line ${nth} has another result than an earlier line of the same run.`,
-      );
+      throw new ConflictingResultsError(`${path}: line ${i} conflicts with an earlier result of the same run.`);
     end = offset + bytes + 1;
   }
   if (head === undefined || numbers === undefined)
-    throw new ResultsFileError(path, 'this is no results file: it has no whole line.');
+    throw new ResultsFileError(path, 'not a results file: it has no complete line.');
   return { head, numbers, places, bytes: end };
 }
 
@@ -248,7 +246,7 @@ function readText(file: number, { offset, bytes }: ByteRange): string {
  */
 export function mergeResults(parts: readonly [ResultsFile, ...ResultsFile[]], path: string): void {
   const [{ head }] = parts;
-  for (const part of parts) refuseStranger(parts[0], part);
+  for (const part of parts) rejectOtherCampaign(parts[0], part);
   const numbers = new Set(parts.flatMap((part) => [...part.written()]));
   const partial = `${path}.${process.pid}.partial`;
   try {
@@ -271,18 +269,18 @@ function agreedText(parts: readonly ResultsFile[], number: number): string {
   const other = others.findIndex((candidate) => candidate !== text);
   if (other === -1) return text;
   throw new ConflictingResultsError(
-    `${having[0]?.path} and ${having[other + 1]?.path} have different results of the same run: ${text.slice(0, 200)}…`,
+    `${having[0]?.path} and ${having[other + 1]?.path} have different results for the same run: ${text.slice(0, 200)}…`,
   );
 }
 
-function refuseStranger(first: ResultsFile, part: ResultsFile): void {
+function rejectOtherCampaign(first: ResultsFile, part: ResultsFile): void {
   if (part.head.codeVersion !== first.head.codeVersion)
     throw new ResultsFileError(
       part.path,
-      `its results are of code version ${part.head.codeVersion}, those of ${first.path} of ${first.head.codeVersion}; they can't be merged.`,
+      `its results are from code version ${part.head.codeVersion}, but those of ${first.path} are from ${first.head.codeVersion}; they cannot be merged.`,
     );
   if (campaignText(part) !== campaignText(first))
-    throw new ResultsFileError(part.path, `its campaign is another than that of ${first.path}.`);
+    throw new ResultsFileError(part.path, `it belongs to a different campaign than ${first.path}.`);
 }
 
 function campaignText({ head: { settings, seeds, canary } }: ResultsFile): string {
@@ -296,7 +294,7 @@ export interface FileLine {
   readonly offset: number;
   readonly bytes: number;
   /** False for a last line without line feed, which was cut off during a write. */
-  readonly isWhole: boolean;
+  readonly isComplete: boolean;
 }
 
 const CHUNK_BYTES = 1 << 20;
@@ -323,6 +321,6 @@ function* readLines(file: number): Generator<FileLine> {
   if (rest.length > 0) yield lineOf(rest, offset, false);
 }
 
-function lineOf(bytes: Buffer, offset: number, isWhole: boolean): FileLine {
-  return { text: bytes.toString('utf8'), offset, bytes: bytes.length, isWhole };
+function lineOf(bytes: Buffer, offset: number, isComplete: boolean): FileLine {
+  return { text: bytes.toString('utf8'), offset, bytes: bytes.length, isComplete };
 }

@@ -10,11 +10,11 @@ export interface ResultsHead extends Campaign {
   readonly format: 'capcheck-campaign/1';
   /** Version of the code that influences runs and verdicts. */
   readonly codeVersion: string;
-  /** The part of the campaign in this file; null for the whole. */
+  /** The part of the campaign in this file; null for the entire campaign. */
   readonly shard: Shard | null;
 }
 
-/** The result of a judged run. */
+/** The result of a checked run. */
 interface ResultLine extends SeedResult {
   readonly kind: 'result';
   readonly checksum?: string;
@@ -59,7 +59,7 @@ export function parseResultsLine(text: string): ResultsLine | { readonly problem
   try {
     content = JSON.parse(text);
   } catch {
-    return { problem: 'this is no JSON' };
+    return { problem: 'invalid JSON' };
   }
   const line = validateResultsLine(content);
   if ('problem' in line || isHead(line)) return line;
@@ -73,7 +73,7 @@ export function validateResultsLine(content: unknown): ResultsLine | { readonly 
   if (compiled(content)) return content;
   const [error] = compiled.errors ?? [];
   const field = (error?.instancePath ?? '').split('/').slice(1).join('.');
-  return { problem: `${field === '' ? '' : `field "${field}" `}${error?.message ?? 'breaks the schema'}` };
+  return { problem: `${field === '' ? '' : `field "${field}" `}${error?.message ?? 'does not match the schema'}` };
 }
 
 /** Whether a line is the head of a results file. */

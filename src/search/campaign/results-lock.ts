@@ -1,8 +1,8 @@
 import { linkSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { writingTo } from '../../write-whole.ts';
+import { writingTo } from '../../write-atomically.ts';
 
-/** A results file that can't be read or used. The message has the file, the line, the problem and a remedy. */
+/** A results file that cannot be read or used. The message has the file, the line, the problem and a remedy. */
 export class ResultsFileError extends Error {
   override readonly name = 'ResultsFileError';
 
@@ -15,7 +15,7 @@ export class ResultsFileError extends Error {
 interface Holder {
   readonly pid: number;
   readonly host: string;
-  /** Tells it from a later process with the same number. */
+  /** Start time, which distinguishes it from a later process with the same pid. */
   readonly started?: string | undefined;
 }
 
@@ -72,7 +72,7 @@ function removeStale(resultsPath: string, path: string): void {
     const who = holder === undefined ? 'another process' : `process ${holder.pid} on ${holder.host}`;
     throw new ResultsFileError(
       resultsPath,
-      `${who} is at work on it; wait for its end, or give another --out. If there is no such process, remove ${path}.`,
+      `in use by ${who}; wait for it to finish, or use a different --out. If that process no longer exists, remove ${path}.`,
     );
   }
   const aside = `${path}.${process.pid}.stale`;
@@ -109,10 +109,10 @@ function readIfThere(path: string): string | undefined {
   }
 }
 
-/** The start time of a process in ticks since the boot; undefined where Linux's /proc doesn't tell it. */
+/** The start time of a process in clock ticks since boot; undefined if Linux's /proc is unavailable. */
 function startOf(pid: number): string | undefined {
   try {
-    // It is the 20th field behind the name, which may contain anything.
+    // The 20th field after the process name, which may contain any character.
     return readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[19];
   } catch {
     return undefined;

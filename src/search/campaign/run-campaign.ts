@@ -1,13 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import { type Engine, LostBatchError } from '../engine/engine.ts';
-import type { PlanRequest } from '../plan.ts';
+import { completeRequest, type PartialRequest, type PlanRequest } from '../plan.ts';
 import type { RunOutcome } from '../run-batch.ts';
 
 /** Options of a campaign. */
 export interface RunOptions {
   readonly engine: Engine;
   /** Ends the campaign early. Running batches are completed and reported. */
-  readonly signal: AbortSignal;
+  readonly signal?: AbortSignal;
   /** Called with each outcome as soon as it is known. */
   readonly onOutcome: (outcome: RunOutcome) => void;
 }
@@ -16,12 +16,12 @@ export interface RunOptions {
  * Runs requests on an engine, with enough concurrent batches to keep it busy, until all are done or the signal is
  * aborted.
  */
-export async function runCampaign(requests: Iterable<PlanRequest>, options: RunOptions): Promise<void> {
-  const { engine, signal } = options;
+export async function runCampaign(requests: Iterable<PartialRequest>, options: RunOptions): Promise<void> {
+  const { engine, signal = new AbortController().signal } = options;
   const batches = cutIntoBatches(requests, engine.batchRuns);
   const fault = new AbortController();
   const either = AbortSignal.any([signal, fault.signal]);
-  // Each lane may listen.
+  // Each lane may add a listener.
   setMaxListeners(0, either);
   const drain = async (): Promise<void> => {
     for (const batch of batches) {
@@ -42,7 +42,7 @@ export async function runCampaign(requests: Iterable<PlanRequest>, options: RunO
  * Runs a batch. If its worker dies, runs each request separately; a request whose worker dies again is reported as
  * broken.
  */
-async function performBatch(batch: readonly PlanRequest[], options: RunOptions): Promise<void> {
+async function performBatch(batch: readonly PlanRequest[], options: Required<RunOptions>): Promise<void> {
   const { engine, signal, onOutcome } = options;
   if (signal.aborted) return;
   try {
@@ -57,10 +57,10 @@ async function performBatch(batch: readonly PlanRequest[], options: RunOptions):
 }
 
 /** Divides requests into batches. All lanes share one generator, so each batch runs once. */
-function* cutIntoBatches(requests: Iterable<PlanRequest>, size: number): Generator<readonly PlanRequest[]> {
+function* cutIntoBatches(requests: Iterable<PartialRequest>, size: number): Generator<readonly PlanRequest[]> {
   let batch: PlanRequest[] = [];
   for (const request of requests) {
-    batch.push(request);
+    batch.push(completeRequest(request));
     if (batch.length < size) continue;
     yield batch;
     batch = [];

@@ -5,6 +5,7 @@ import type { MarkCount } from '../mark-counts.ts';
 import type { RunResult } from '../run-result.ts';
 import type { SeedRange, Setting } from '../setting.ts';
 import type { DiagnosedGroup } from './failure-groups.ts';
+import type { CapChoice } from '../../claims/vocabulary.ts';
 
 /**
  * The reason for the end of a campaign: all runs done, ended by the user, time limit, or maximum number of failures.
@@ -27,13 +28,14 @@ export interface SettingScore {
   readonly setting: Setting;
   readonly seeds: SeedRange;
   readonly score: Score;
-  /** Coverage marks with their counts, such as fail-overs, retries, duplicates and faults. */
+  /** Coverage marks with their counts, such as failovers, retries, duplicates and faults. */
   readonly marks: readonly MarkCount[];
   readonly failures: readonly FailingSeed[];
 }
 
 /** The aggregated results of one system and variant, over all presets and scenarios. */
 export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'pastContract'> {
+  readonly cap: CapChoice | undefined;
   /** Names of presets or scenarios. */
   readonly presets: readonly string[];
   readonly seeds: SeedRange;
@@ -68,7 +70,7 @@ export interface CampaignSummary {
   readonly verdict: VerdictKind;
   readonly ended: StopReason;
   /** Number of runs in the campaign, or in this shard of it. */
-  readonly asked: number;
+  readonly planned: number;
   readonly finished: number;
   readonly settings: readonly SettingScore[];
   readonly systems: readonly SystemScore[];

@@ -2,9 +2,8 @@
 // each plan.
 import { readFileSync } from 'node:fs';
 import { type Job, runJob } from './run-job.ts';
-import { loadOwnSystems } from '../own-code.ts';
-
-await loadOwnSystems();
+import { loadCatalog } from '../catalog.ts';
 
 const job = JSON.parse(readFileSync(0, 'utf8')) as Job;
-runJob(job, (ran) => process.stdout.write(`${JSON.stringify(ran)}\n`));
+const { systems } = await loadCatalog(job.modules);
+runJob(systems, job, (ran) => process.stdout.write(`${JSON.stringify(ran)}\n`));

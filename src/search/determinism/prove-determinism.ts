@@ -1,5 +1,5 @@
-import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { entryFile, PROGRAMS } from '../../package-files.ts';
 import type { LoggedEvent } from '../../simulation/digest.ts';
 import type { PlanRequest } from '../plan.ts';
 import { type Divergence, findDivergence } from '../replay.ts';
@@ -21,7 +21,7 @@ export interface Nondeterminism {
 }
 
 /** The systems to check, and the processes to compare. */
-export interface ProofOptions {
+export interface ProofOptions extends Pick<Job, 'modules'> {
   /** Path of the Node executable for each process. */
   readonly nodes: readonly [string, string];
   /** Node flags for both processes. */
@@ -29,7 +29,7 @@ export interface ProofOptions {
 }
 
 /** Number of differing plans for which the first different event is determined. */
-const LOOKED_INTO = 3;
+const MAX_LOCATED = 3;
 
 /**
  * Runs each plan in two new processes, with different environments and in opposite order, and compares the digests.
@@ -40,24 +40,24 @@ export async function proveDeterminism(
   options: ProofOptions,
 ): Promise<readonly Nondeterminism[]> {
   const [ones, others] = await runTwice(requests, options, []);
-  const found = requests.flatMap((request, nth) => compare(nth, request, ones[nth], others[nth]) ?? []);
-  return found.length === 0 ? [] : lookInto(found, requests, options);
+  const found = requests.flatMap((request, i) => compare(i, request, ones[i], others[i]) ?? []);
+  return found.length === 0 ? [] : locateDifferences(found, requests, options);
 }
 
 /**
  * Runs all plans again, since a difference may depend on earlier runs, and compares the event logs of the first few
  * that differ.
  */
-async function lookInto(
+async function locateDifferences(
   found: readonly Found[],
   requests: readonly PlanRequest[],
   options: ProofOptions,
 ): Promise<readonly Nondeterminism[]> {
-  const logged = found.slice(0, LOOKED_INTO).map(({ nth }) => nth);
+  const logged = found.slice(0, MAX_LOCATED).map(({ index }) => index);
   const [ones, others] = await runTwice(requests, options, logged);
-  return found.map(({ nth, ...trouble }) => {
-    const [one, other] = [ones[nth], others[nth]];
-    return { ...trouble, first: (one && other && compareLogs(one, other)) ?? null };
+  return found.map(({ index, ...problem }) => {
+    const [one, other] = [ones[index], others[index]];
+    return { ...problem, first: (one && other && compareLogs(one, other)) ?? null };
   });
 }
 
@@ -68,10 +68,10 @@ function compareLogs({ log: one, failedIn }: JobResult, { log: other }: JobResul
 
 function runTwice(
   requests: readonly PlanRequest[],
-  { nodes, nodeFlags }: ProofOptions,
+  { modules, nodes, nodeFlags }: ProofOptions,
   logged: readonly number[],
 ): Promise<[readonly JobResult[], readonly JobResult[]]> {
-  const job: Omit<Job, 'isBackwards'> = { requests, logged };
+  const job: Omit<Job, 'isBackwards'> = { modules, requests, logged };
   return Promise.all([
     spawnJob(job, FIRST_ENVIRONMENT, nodes[0], nodeFlags),
     spawnJob(job, SECOND_ENVIRONMENT, nodes[1], nodeFlags),
@@ -79,20 +79,20 @@ function runTwice(
 }
 
 interface Found extends Omit<Nondeterminism, 'first'> {
-  readonly nth: number;
+  readonly index: number;
 }
 
 function compare(
-  nth: number,
+  index: number,
   request: PlanRequest,
   one: JobResult | undefined,
   other: JobResult | undefined,
 ): Found | undefined {
-  if (one === undefined || other === undefined) throw new Error('a process left out a plan that it was to run');
+  if (one === undefined || other === undefined) throw new Error('a child process skipped one of its plans');
   const isBroken = one.error !== null || other.error !== null;
   const divergence = one.trail && other.trail ? findDivergence(one.trail, other.trail) : undefined;
   if (!isBroken && divergence === undefined) return undefined;
-  return { nth, request, errors: [one.error, other.error], divergence: divergence ?? null };
+  return { index, request, errors: [one.error, other.error], divergence: divergence ?? null };
 }
 
 /** The first difference between two event logs, or an error at the same event in both, with the events around it. */
@@ -142,7 +142,7 @@ function isSame(a: LoggedEvent | undefined, b: LoggedEvent | undefined): boolean
   return a?.event === b?.event && a?.text === b?.text && a?.digest === b?.digest;
 }
 
-const ENTRY: string = fileURLToPath(new URL(`./job-process${extname(import.meta.url)}`, import.meta.url));
+const ENTRY: string = fileURLToPath(entryFile(PROGRAMS.determinismJob));
 
 /**
  * Runs a job in a new process. Returns the results in the order of its requests.
@@ -155,15 +155,15 @@ async function spawnJob(
   node: string,
   nodeFlags: readonly string[],
 ): Promise<readonly JobResult[]> {
-  const { code, out, err } = await runProcess(node, [...nodeFlags, ...flags, ENTRY], {
+  const { code, out, err } = await runProcess(node, [...nodeFlags, ...flags, '--enable-source-maps', ENTRY], {
     environment,
     input: JSON.stringify({ ...job, isBackwards } satisfies Job),
   });
-  if (code !== 0) throw new Error(`a process that was to run plans ended with ${code}: ${err}`);
+  if (code !== 0) throw new Error(`a child process exited with ${code}: ${err}`);
   return parseLines(out);
 }
 
 function parseLines(text: string): readonly JobResult[] {
   const lines = text.split('\n').filter((line) => line !== '');
-  return lines.map((line) => JSON.parse(line) as JobResult).sort((a, b) => a.nth - b.nth);
+  return lines.map((line) => JSON.parse(line) as JobResult).sort((a, b) => a.index - b.index);
 }

@@ -4,13 +4,16 @@ import { drawPlan } from '../draw-plan.ts';
 import type { PlanRequest } from '../plan.ts';
 import type { Trail } from '../replay.ts';
 import { simulate } from '../simulate.ts';
+import type { System } from '../../system/system.ts';
+import { systemNamed } from '../../system/look-up.ts';
 
 /** The job of a process. Plain data. */
 export interface Job {
+  /** The modules that export the systems. */
+  readonly modules: readonly string[];
   readonly requests: readonly PlanRequest[];
   /**
-   * Whether to run the requests in reverse order, after an additional run. This reveals state that runs leave in the
-   * process.
+   * Whether to run the requests in reverse order, after an additional run. This reveals state that leaks between runs.
    */
   readonly isBackwards: boolean;
   /** Indices of the requests whose events must be logged. */
@@ -20,7 +23,7 @@ export interface Job {
 /** The result of one request: its digests, or the error. */
 export interface JobResult {
   /** Index of the request. */
-  readonly nth: number;
+  readonly index: number;
   readonly trail: Trail | null;
   readonly error: string | null;
   /** The event in which the run failed; null if it succeeded, or if the event is unknown. */
@@ -32,19 +35,21 @@ export interface JobResult {
 const WARM_UP_SEEDS_AWAY = 1_000_003;
 
 /** Runs the plans of a job in its order, and emits each result. */
-export function runJob(job: Job, emit: (ran: JobResult) => void): void {
+export function runJob(systems: readonly System[], job: Job, emit: (ran: JobResult) => void): void {
   const order = [...job.requests.entries()];
   if (job.isBackwards) order.reverse();
   const [[, first] = []] = order;
-  if (job.isBackwards && first !== undefined) runOne({ ...first, seed: first.seed + WARM_UP_SEEDS_AWAY }, false);
-  for (const [nth, request] of order) emit({ nth, ...runOne(request, job.logged.includes(nth)) });
+  if (job.isBackwards && first !== undefined)
+    runOne(systems, { ...first, seed: first.seed + WARM_UP_SEEDS_AWAY }, false);
+  for (const [index, request] of order) emit({ index, ...runOne(systems, request, job.logged.includes(index)) });
 }
 
-function runOne(request: PlanRequest, isLogged: boolean): Omit<JobResult, 'nth'> {
+function runOne(systems: readonly System[], request: PlanRequest, isLogged: boolean): Omit<JobResult, 'index'> {
   const log = new EventLog();
   const kept = isLogged ? log.entries : null;
   try {
-    const run = simulate(drawPlan(request), isLogged ? { log } : {});
+    const system = systemNamed(systems, request.system);
+    const run = simulate(system, drawPlan(system, request), isLogged ? { log } : {});
     const { digest, checkpoints, events } = run;
     return { trail: { digest, checkpoints, events }, error: null, failedIn: null, log: kept };
   } catch (error) {
@@ -74,7 +79,7 @@ export const FIRST_ENVIRONMENT: ProcessEnvironment = {
   isBackwards: false,
 };
 
-/** A time zone with a fractional offset, a locale with another lower case of `I`, and other seeds for V8. */
+/** A time zone with a fractional offset, a locale in which `I` lowercases differently, and different V8 seeds. */
 export const SECOND_ENVIRONMENT: ProcessEnvironment = {
   environment: { TZ: 'Pacific/Chatham', LANG: 'tr_TR.UTF-8', LC_ALL: 'tr_TR.UTF-8', NODE_ENV: 'production' },
   flags: ['--hash-seed=271828', '--random-seed=314159'],

@@ -1,9 +1,12 @@
 import { setFlagsFromString } from 'node:v8';
-import { Piscina } from 'piscina';
+import type { Piscina } from 'piscina';
+import { entryFile, PROGRAMS } from '../../package-files.ts';
 import type { PlanRequest } from '../plan.ts';
 import { runBatch, type RunOutcome } from '../run-batch.ts';
+import { startThreads } from '../thread-pool.ts';
+import type { System } from '../../system/system.ts';
 
-/** Runs and judges plans: in this thread, in other threads, or on other machines. */
+/** Runs and checks plans: in this thread, in other threads, or on other machines. */
 export interface Engine {
   /** Number of concurrent batches that keep the engine busy. */
   readonly width: number;
@@ -24,38 +27,29 @@ export class LostBatchError extends Error {
   override readonly name = 'LostBatchError';
 }
 
-/** Runs of one system in one thread, below which V8 spends more time on its best code than that code saves. */
-export const FEW_RUNS = 400;
-
-/** Sets up V8 for a process of the command that simulates. docs/speed.md has what the flags gain. */
-export function tuneV8({ hasFewRuns = false }: { readonly hasFewRuns?: boolean } = {}): void {
-  // V8 takes objects that live as long as a run for permanent, and would allocate their like in the old generation.
+/** Tunes V8 for a CLI process that runs simulations. See docs/speed.md for measurements. */
+export function tuneV8(): void {
+  // V8 mistakes objects that last a whole run for long-lived ones, and would pretenure their allocation sites.
   setFlagsFromString('--no-allocation-site-pretenuring');
-  // Helper threads mostly wait for each other: few objects survive, and every core has work.
+  // Parallel GC threads mostly contend: few objects survive, and every core is already busy.
   setFlagsFromString('--no-parallel-scavenge');
-  // Versions after Node 20 have a quicker compiler for such code, and other flags.
-  if (!hasFewRuns || !process.versions.v8.startsWith('11.')) return;
-  setFlagsFromString('--max-inlined-bytecode-size-cumulative=400');
-  setFlagsFromString('--interrupt-budget=200000');
-  setFlagsFromString('--no-turbo-inline-array-builtins');
-  setFlagsFromString('--no-turbo-loop-peeling');
 }
 
 /** An engine that runs all plans in the calling thread. */
-export function inPlaceEngine(): Engine {
+export function inPlaceEngine(systems: readonly System[]): Engine {
   return {
     width: 1,
     batchRuns: 1,
     perform: async (batch) => {
-      await breathe();
-      return runBatch(batch);
+      await yieldToEventLoop();
+      return runBatch(systems, batch);
     },
     close: () => Promise.resolve(),
   };
 }
 
 /** Gives timers and signal handlers a chance to run. */
-function breathe(): Promise<void> {
+function yieldToEventLoop(): Promise<void> {
   return new Promise((resolve) => {
     setImmediate(resolve);
   });
@@ -67,16 +61,19 @@ const BATCHES_A_THREAD = 2;
 /** Hardly any object outlives its run. With memory for several runs, a garbage collection finds few live objects. */
 const YOUNG_GENERATION_MB = 64;
 
-const WORKER: URL = new URL('../batch-worker.js', import.meta.url);
+const WORKER: URL = entryFile(PROGRAMS.batchWorker);
 
 type Pool = Piscina<readonly PlanRequest[], readonly RunOutcome[]>;
 
 /**
  * An engine that runs batches on threads of this process. Each run is its own batch: a run takes tens of milliseconds,
- * so the transfer is cheap, and results arrive early. `worker` is the module of the threads.
+ * so the transfer is cheap, and results arrive early.
+ *
+ * @param modules the files that export the systems, as for `loadCatalog`
+ * @param worker the entry point of the threads
  */
-export function threadEngine(threads: number, worker: URL = WORKER): Engine {
-  const pool = startPool(worker, threads, BATCHES_A_THREAD);
+export function threadEngine(modules: readonly string[], threads: number, worker: URL = WORKER): Engine {
+  const pool = startPool(worker, modules, threads, BATCHES_A_THREAD);
   let solitary: Pool | undefined;
   return {
     width: threads * BATCHES_A_THREAD,
@@ -86,7 +83,7 @@ export function threadEngine(threads: number, worker: URL = WORKER): Engine {
         return await pool.run(batch);
       } catch {
         // A concurrent batch may have killed the thread, so this one runs again alone.
-        solitary ??= startPool(worker, 1, 1);
+        solitary ??= startPool(worker, modules, 1, 1);
         return performAlone(solitary, batch);
       }
     },
@@ -96,11 +93,9 @@ export function threadEngine(threads: number, worker: URL = WORKER): Engine {
   };
 }
 
-function startPool(worker: URL, threads: number, concurrentTasksPerWorker: number): Pool {
-  return new Piscina<readonly PlanRequest[], readonly RunOutcome[]>({
-    filename: worker.href,
-    minThreads: threads,
-    maxThreads: threads,
+function startPool(worker: URL, modules: readonly string[], threads: number, concurrentTasksPerWorker: number): Pool {
+  return startThreads(worker, threads, {
+    workerData: modules,
     concurrentTasksPerWorker,
     resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
   });

@@ -1,12 +1,11 @@
 import type { History } from '../../history/history.ts';
-import { systemNamed } from '../../models/registry.ts';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import { codeVersion } from '../code-version.ts';
 import type { Plan } from '../plan.ts';
 import { runPlan } from '../run-plan.ts';
 import { keepOperations } from '../shrink/operations.ts';
 import { evidenceOf } from '../shrink/probe.ts';
-import type { Prober } from '../shrink/prober.ts';
+import { inPlaceProber, type Prober } from '../shrink/prober.ts';
 import type { ShrunkFrom } from '../shrink/shrunk-from.ts';
 import { findAnomaly, type Signature } from '../shrink/signature.ts';
 import type { Best } from '../shrink/pass.ts';
@@ -19,11 +18,15 @@ import type {
 } from './explanation.ts';
 import { linksOf } from './links.ts';
 import { findNearestPassing, type PassingPlan } from './nearest-passing.ts';
+import type { System } from '../../system/system.ts';
+import { NANOS_PER_MICRO } from '../../units.ts';
 
 /** Options of an explanation. */
-export interface ExplainOptions extends LikelihoodBudget {
+export interface ExplainOptions extends Partial<LikelihoodBudget> {
+  /** The failure to explain; see `signatureOf`. */
   readonly signature: Signature;
-  readonly prober: Prober;
+  /** Runs the plans. Default: in the calling thread. */
+  readonly prober?: Prober;
   /** The record of shrinking, if the plan was shrunk. */
   readonly shrunk?: ShrunkFrom | undefined;
   /** Called after each run with the number of runs so far. */
@@ -31,13 +34,17 @@ export interface ExplainOptions extends LikelihoodBudget {
 }
 
 /**
- * Explains the failure of a plan; undefined if the plan doesn't fail in this way. Counterfactual runs are judged for
+ * Explains the failure of a plan; undefined if the plan doesn't fail in this way. Counterfactual runs are checked for
  * this failure only.
  */
-export async function explainPlan(plan: Plan, options: ExplainOptions): Promise<Explanation | undefined> {
-  const { signature, prober, shrunk } = options;
-  const { run, result } = runPlan(plan, { trace: true });
-  const anomaly = findAnomaly(result.judgement, signature);
+export async function explainPlan(
+  system: System,
+  plan: Plan,
+  options: ExplainOptions,
+): Promise<Explanation | undefined> {
+  const { signature, prober = inPlaceProber(system), shrunk } = options;
+  const { run, result } = runPlan(system, plan, { trace: true });
+  const anomaly = findAnomaly(result.claimResult, signature);
   if (anomaly === undefined) return undefined;
   let runs = 0;
   const passingFutures: PassingPlan[] = [];
@@ -52,9 +59,15 @@ export async function explainPlan(plan: Plan, options: ExplainOptions): Promise<
   const best: Best = { plan, ...evidenceOf(run, anomaly) };
   const faults = await necessaryFaults(best, shows);
   const operations = await necessaryOperations(best, run.invokedAt, shows);
-  const conditions = await necessaryConditions(best, shows);
+  const conditions = await necessaryConditions(system, best, shows);
   const enough = await enoughFaults(best, shows);
-  const likelihood = await measureLikelihood(plan, run.history, anomaly.operations, options, shows);
+  const likelihood = await measureLikelihood(
+    plan,
+    run.history,
+    anomaly.operations,
+    { ...DEFAULT_LIKELIHOOD, ...options },
+    shows,
+  );
   const removals: PassingPlan[] = [
     ...faults
       .filter(({ isNecessary }) => isNecessary)
@@ -83,12 +96,12 @@ export async function explainPlan(plan: Plan, options: ExplainOptions): Promise<
     likelihood,
     jump: steepestRise(likelihood),
     links: linksOf(run, anomaly.operations),
-    nearestPassing: findNearestPassing(run, [...removals, ...latest(passingFutures, likelihood)]),
+    nearestPassing: findNearestPassing(system, run, [...removals, ...latest(passingFutures, likelihood)]),
     runs,
   };
 }
 
-/** The passing run that diverges latest from the failing one. */
+/** The passing run that diverges from the failing one last. */
 function latest(futures: readonly PassingPlan[], likelihood: readonly LikelihoodPoint[]): readonly PassingPlan[] {
   const last = likelihood.findLast(({ showing, futures: drawn }) => showing < drawn);
   const candidates = futures.filter(({ plan }) => plan.reseed?.atMicros === last?.atMicros);
@@ -99,7 +112,7 @@ function latest(futures: readonly PassingPlan[], likelihood: readonly Likelihood
 export type Shows = (plan: Plan) => Promise<boolean>;
 
 /** Maximum number of operations for which each one is removed in turn. */
-const MOST_OPERATIONS = 60;
+const MAX_OPERATIONS = 60;
 
 /** Tests each fault by removing it. */
 function necessaryFaults({ plan }: Best, shows: Shows): Promise<readonly FaultNecessity[]> {
@@ -115,7 +128,7 @@ async function necessaryOperations(
   shows: Shows,
 ): Promise<readonly OperationNecessity[] | null> {
   const { operations } = best.plan;
-  if (operations.length > MOST_OPERATIONS) return null;
+  if (operations.length > MAX_OPERATIONS) return null;
   return Promise.all(
     operations.map(async (operation) => {
       const isNecessary = !(await shows(withoutOperation(best, operation.id)));
@@ -125,12 +138,15 @@ async function necessaryOperations(
 }
 
 /** Tests each condition of the run by removing it. */
-function necessaryConditions({ plan }: Best, shows: Shows): Promise<readonly ConditionNecessity[]> {
-  const { conditions = [] } = systemNamed(plan.system);
+function necessaryConditions(
+  { conditions = [] }: System,
+  { plan }: Best,
+  shows: Shows,
+): Promise<readonly ConditionNecessity[]> {
   const removals = conditions.map(({ name, without, settings }) => {
     return { name, without, plan: { ...plan, settings: { ...plan.settings, ...settings } } };
   });
-  const latencies = { name: 'chance in latencies', without: 'every message takes the mean latency of its link' };
+  const latencies = { name: 'random latencies', without: 'every message takes the mean latency of its link' };
   const all = [
     ...removals,
     ...withoutPriorities(plan),
@@ -146,7 +162,7 @@ function withoutPriorities({
   ...plan
 }: Plan): readonly (Pick<ConditionNecessity, 'name' | 'without'> & { readonly plan: Plan })[] {
   if (priorities === undefined) return [];
-  return [{ name: 'priorities of links', without: 'no link is served before another', plan }];
+  return [{ name: 'link priorities', without: 'no link is served before another', plan }];
 }
 
 /** A sufficient set of faults: removes each fault that the failure doesn't need, beginning with the last. */
@@ -167,8 +183,6 @@ export function withoutOperation(best: Best, id: number): Plan {
   return keepOperations(best, (operation) => operation.id !== id);
 }
 
-const NANOS_PER_MICRO = 1000;
-
 /** A step of a run, after which random decisions are drawn again. */
 interface RunStep {
   readonly atMicros: number;
@@ -180,6 +194,8 @@ export interface LikelihoodBudget {
   readonly futures: number;
   readonly steps: number;
 }
+
+export const DEFAULT_LIKELIHOOD: LikelihoodBudget = { futures: 16, steps: 24 };
 
 /**
  * The probability of the anomaly if all random decisions after a step are drawn again. The steps are the start of the
@@ -198,7 +214,7 @@ async function measureLikelihood(
   return Promise.all(
     chosen.map(async ({ atMicros, line }) => {
       const outcomes = await Promise.all(
-        Array.from({ length: futures }, (_, nth) => shows({ ...plan, reseed: { atMicros, salt: nth + 1 } })),
+        Array.from({ length: futures }, (_, i) => shows({ ...plan, reseed: { atMicros, salt: i + 1 } })),
       );
       return { atMicros, line, futures, showing: outcomes.filter(Boolean).length };
     }),
@@ -208,12 +224,12 @@ async function measureLikelihood(
 /** Index of the steepest rise; null if there is none. */
 export function steepestRise(points: readonly LikelihoodPoint[]): number | null {
   let steepest: number | null = null;
-  let most = 0;
-  points.forEach(({ showing }, nth) => {
-    const rise = nth === 0 ? 0 : showing - (points[nth - 1]?.showing ?? 0);
-    if (rise <= most) return;
-    most = rise;
-    steepest = nth;
+  let max = 0;
+  points.forEach(({ showing }, i) => {
+    const rise = i === 0 ? 0 : showing - (points[i - 1]?.showing ?? 0);
+    if (rise <= max) return;
+    max = rise;
+    steepest = i;
   });
   return steepest;
 }
@@ -230,9 +246,9 @@ function stepsOf({ operations }: History, lastLine: number): readonly RunStep[] 
   return steps;
 }
 
-/** At most `most` items, evenly spaced, with the first and the last. */
-function spread<Item>(items: readonly Item[], most: number): readonly Item[] {
-  if (items.length <= most) return items;
-  const positions = Array.from({ length: most }, (_, nth) => Math.round((nth * (items.length - 1)) / (most - 1)));
+/** At most `max` items, evenly spaced, with the first and the last. */
+function spread<Item>(items: readonly Item[], max: number): readonly Item[] {
+  if (items.length <= max) return items;
+  const positions = Array.from({ length: max }, (_, i) => Math.round((i * (items.length - 1)) / (max - 1)));
   return [...new Set(positions)].flatMap((position) => items.slice(position, position + 1));
 }

@@ -112,12 +112,12 @@ export function explanationPath(casePath: string): string {
 /**
  * The explanation beside a case, as an object to spread; empty if there is none.
  *
- * @throws CaseError for a file that is no explanation of this format
+ * @throws CaseError for a file that is not an explanation in this format
  */
 export function explanationBeside(casePath: string): { readonly explanation?: Explanation } {
   const path = explanationPath(casePath);
   if (!existsSync(path)) return {};
-  const expected = 'what `capcheck explain` writes';
+  const expected = 'the output of `capcheck explain`';
   compiled ??= compileSchema<Explanation>(SCHEMA, 'case', 'scenario');
   return { explanation: validateFile(path, parseJson(path, readFileSync(path, 'utf8'), expected), compiled, expected) };
 }

@@ -2,10 +2,10 @@ import type { History } from '../../history/history.ts';
 import type { TracedMessage } from '../../simulation/trace.ts';
 import type { Run } from '../simulate.ts';
 import type { CausalEvent } from './explanation.ts';
+import { NANOS_PER_MICRO } from '../../units.ts';
 
-const NANOS_PER_MICRO = 1000;
 /** Maximum number of links. A case with more is too large to explain and must be shrunk first. */
-const MOST_LINKS = 80;
+const MAX_LINKS = 80;
 
 /**
  * The chain of events from the faults to the anomaly, sorted by time: starts and ends of faults, the operations of the
@@ -26,7 +26,7 @@ export function linksOf(run: Run, witness: readonly number[]): readonly CausalEv
   return [...lines, ...messages, ...marks]
     .filter(({ atMicros }) => atMicros <= lastMicros)
     .sort((a, b) => a.atMicros - b.atMicros)
-    .slice(-MOST_LINKS);
+    .slice(-MAX_LINKS);
 }
 
 function citedBy(
@@ -48,9 +48,9 @@ function isFault(process: number | string, f: string): boolean {
   return process === 'nemesis' && (f.startsWith('start-') || f.startsWith('stop-'));
 }
 
-function linkOfMessage({ sentMicros, from, to, kind, arrivals }: TracedMessage): CausalEvent {
+function linkOfMessage({ sentMicros, from, to, kind, text = kind, arrivals }: TracedMessage): CausalEvent {
   const arrivedMicros = arrivals.find(({ isLost }) => !isLost)?.micros ?? null;
-  return { kind: 'message', atMicros: sentMicros, from, to, message: kind, arrivedMicros };
+  return { kind: 'message', atMicros: sentMicros, from, to, message: text, arrivedMicros };
 }
 
 function microsOf({ operations }: History, line: number): number {

@@ -1,11 +1,10 @@
 import type { TracedMessage } from '../../simulation/trace.ts';
-import { operationSentence, outcomeSentence } from '../../text/operation-sentence.ts';
-import { isFields, plainValue } from '../../text/values.ts';
+import { Wording } from '../../text/wording.ts';
 import type { Plan } from '../plan.ts';
 import { type Run, simulate } from '../simulate.ts';
 import type { NearestPassing } from './explanation.ts';
-
-const MICROS_PER_SECOND = 1_000_000;
+import type { System } from '../../system/system.ts';
+import { MICROS_PER_SECOND } from '../../units.ts';
 
 /** A passing plan that differs from the failing one by one change. */
 export interface PassingPlan {
@@ -13,11 +12,15 @@ export interface PassingPlan {
   readonly change: NearestPassing['change'];
 }
 
-/** The passing run that diverges latest from the failing one; null if there is none. */
-export function findNearestPassing(failing: Run, passing: readonly PassingPlan[]): NearestPassing | null {
+/** The passing run that diverges from the failing one last; null if there is none. */
+export function findNearestPassing(
+  system: System,
+  failing: Run,
+  passing: readonly PassingPlan[],
+): NearestPassing | null {
   let nearest: NearestPassing | null = null;
   for (const { plan, change } of passing) {
-    const found = compare(failing, simulate(plan, { trace: true }), change);
+    const found = compare(failing, simulate(system, plan, { trace: true }), change);
     if (nearest === null || found.sharedMessages > nearest.sharedMessages) nearest = found;
   }
   return nearest;
@@ -45,22 +48,17 @@ function firstDifference(ours: readonly string[], theirs: readonly string[]): nu
   return end;
 }
 
-function messageText({ sentMicros, from, to, kind, arrivals }: TracedMessage): string {
+function messageText({ sentMicros, from, to, kind, text = kind, arrivals }: TracedMessage): string {
   const arrived = arrivals.find(({ isLost }) => !isLost);
   const fate = arrived === undefined ? 'lost' : `arrives at ${arrived.micros / MICROS_PER_SECOND} s`;
-  return `${kind} from ${from} to ${to}, sent at ${sentMicros / MICROS_PER_SECOND} s, ${fate}`;
+  return `${text} from ${from} to ${to}, sent at ${sentMicros / MICROS_PER_SECOND} s, ${fate}`;
 }
 
-/** The answers to all clients in their order, without their times. */
-function answersOf({ history, plan }: Run): readonly string[] {
-  const { clients } = plan.topology;
+/** The responses to all clients in order, without times. The default wording is used because it shows every field. */
+function answersOf({ history }: Run): readonly string[] {
+  const wording = new Wording(history.operations);
   return history.invocations
     .filter(({ completion }) => completion !== undefined)
     .toSorted((a, b) => a.completion!.index - b.completion!.index)
-    .map((invocation) => {
-      const { invoke, completion, outcome } = invocation;
-      const all = outcome === 'ok' && isFields(completion!.value) ? ` (${plainValue(completion!.value)})` : '';
-      const name = clients[Number(invoke.process) % clients.length]?.name;
-      return `${name} ${operationSentence(invocation)}${all}. ${outcomeSentence(invocation, undefined)}`;
-    });
+    .map((invocation) => `${wording.client(invocation.invoke.process)}: ${wording.operation(invocation)}`);
 }

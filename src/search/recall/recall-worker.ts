@@ -1,9 +1,10 @@
+import { workerData } from 'node:worker_threads';
 import { performRecallTask, type RecallOutcome, type RecallTask } from './recall-task.ts';
-import { loadOwnSystems } from '../own-code.ts';
+import { loadCatalog } from '../catalog.ts';
 
-await loadOwnSystems();
+const { systems } = await loadCatalog(workerData as readonly string[]);
 
 /** Entry point of a worker thread. */
 export default function work(task: RecallTask): Promise<RecallOutcome> {
-  return performRecallTask(task);
+  return performRecallTask(systems, task);
 }

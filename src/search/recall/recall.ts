@@ -1,7 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { Piscina } from 'piscina';
-import type { PresetName } from '../../claims/vocabulary.ts';
-import type { System, Variant } from '../../models/system.ts';
+import type { Piscina } from 'piscina';
+import { entryFile, PROGRAMS } from '../../package-files.ts';
+import { startThreads } from '../thread-pool.ts';
+import type { System, Variant } from '../../system/system.ts';
 import {
   type CleanRuns,
   type CleanTask,
@@ -25,6 +26,8 @@ export interface RecallOptions {
   readonly cleanSeeds: number;
   readonly shrinkBudget: number;
   readonly workers: number;
+  /** The files that export the systems, as for `loadCatalog`. Without them, all tasks run in the calling thread. */
+  readonly modules?: readonly string[];
   readonly signal?: AbortSignal;
   readonly onDone?: (task: RecallTask, outcome: RecallOutcome) => void;
 }
@@ -33,7 +36,7 @@ export interface RecallOptions {
 export interface VariantRecall {
   readonly system: string;
   readonly variant: string;
-  readonly preset: PresetName;
+  readonly preset: string;
   readonly guarantee: string;
   readonly detections: readonly Detection[];
 }
@@ -41,7 +44,7 @@ export interface VariantRecall {
 /** The runs of the correct system under one preset. */
 export interface CleanRecall extends CleanRuns {
   readonly system: string;
-  readonly preset: PresetName;
+  readonly preset: string;
 }
 
 /** The result of a recall measurement: how reliably the known bugs of all variants are found. */
@@ -65,7 +68,7 @@ export async function recall(systems: readonly System[], options: RecallOptions)
   );
   const cleanTasks = systems.flatMap((system) => cleanTasksOf(system, options));
   const tasks: RecallTask[] = [...detectTasks.map((detect) => ({ detect })), ...cleanTasks.map((clean) => ({ clean }))];
-  const outcomes = await performAll(tasks, options);
+  const outcomes = await performAll(systems, tasks, options);
   const detectionOf = (task: DetectTask): readonly Detection[] => {
     const outcome = outcomes[detectTasks.indexOf(task)];
     return outcome !== undefined && 'detection' in outcome ? [outcome.detection] : [];
@@ -76,8 +79,8 @@ export async function recall(systems: readonly System[], options: RecallOptions)
       return { system, variant, preset, guarantee, detections: ofVariant.flatMap(detectionOf) };
     }),
   );
-  const done = cleanTasks.flatMap((task, nth) => {
-    const outcome = outcomes[detectTasks.length + nth];
+  const done = cleanTasks.flatMap((task, i) => {
+    const outcome = outcomes[detectTasks.length + i];
     return outcome !== undefined && 'cleanRuns' in outcome ? [{ task, runs: outcome.cleanRuns }] : [];
   });
   return { variants, correct: joinClean(done), isInterrupted: outcomes.includes(undefined) };
@@ -95,8 +98,8 @@ function detectTasksOf(system: System, variant: Variant, options: RecallOptions)
 function cleanTasksOf({ name: system, variants }: System, options: RecallOptions): CleanTask[] {
   const { cleanSeeds, operations } = options;
   return [...new Set(variants.map(({ preset }) => preset))].flatMap((preset) =>
-    Array.from({ length: Math.ceil(cleanSeeds / CLEAN_SEEDS_A_TASK) }, (_, nth) => {
-      const begun = nth * CLEAN_SEEDS_A_TASK;
+    Array.from({ length: Math.ceil(cleanSeeds / CLEAN_SEEDS_A_TASK) }, (_, i) => {
+      const begun = i * CLEAN_SEEDS_A_TASK;
       const seeds = Math.min(CLEAN_SEEDS_A_TASK, cleanSeeds - begun);
       return { system, preset, firstSeed: 1 + begun, seeds, operations };
     }),
@@ -122,18 +125,19 @@ function joinClean(done: readonly { readonly task: CleanTask; readonly runs: Cle
 
 /** The outcomes in the order of the tasks; undefined for tasks that were interrupted. */
 async function performAll(
+  systems: readonly System[],
   tasks: readonly RecallTask[],
-  { workers, signal, onDone }: RecallOptions,
+  { workers, modules, signal, onDone }: RecallOptions,
 ): Promise<readonly (RecallOutcome | undefined)[]> {
   const outcomes: (RecallOutcome | undefined)[] = tasks.map(() => undefined);
-  const pool = workers > 1 ? startPool(workers) : undefined;
+  const pool = workers > 1 && modules !== undefined ? startPool(modules, workers) : undefined;
   let next = 0;
   const drain = async (): Promise<void> => {
     for (let at = next++; at < tasks.length && signal?.aborted !== true; at = next++) {
       const task = tasks[at];
       if (task === undefined) return;
       await setImmediate();
-      const outcome = await (pool === undefined ? performRecallTask(task) : runOrAbort(pool, task, signal));
+      const outcome = await (pool === undefined ? performRecallTask(systems, task) : runOrAbort(pool, task, signal));
       if (outcome === undefined) return;
       outcomes[at] = outcome;
       onDone?.(task, outcome);
@@ -161,9 +165,8 @@ async function runOrAbort(
   }
 }
 
-function startPool(workers: number): Piscina<RecallTask, RecallOutcome> {
-  const filename = new URL('./recall-worker.js', import.meta.url).href;
-  return new Piscina<RecallTask, RecallOutcome>({ filename, minThreads: workers, maxThreads: workers });
+function startPool(modules: readonly string[], workers: number): Piscina<RecallTask, RecallOutcome> {
+  return startThreads(entryFile(PROGRAMS.recallWorker), workers, { workerData: modules });
 }
 
 /** The median, or the lower of two middle values; undefined for an empty list. */

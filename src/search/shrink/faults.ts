@@ -1,8 +1,8 @@
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
-import type { Grudge, PartitionShape } from '../../nemesis/faults/partition.ts';
 import type { Plan } from '../plan.ts';
 import type { ObservedFault } from './probe.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
+import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 
 /** Minimum duration of a shortened fault. */
 const SHORTEST_MICROS = 10_000;
@@ -20,8 +20,8 @@ export const dropFaults: Pass = {
 export const dropFaultPairs: Pass = {
   name: 'pairs of faults',
   begin: tryEach(({ plan }) =>
-    plan.faults.flatMap((one, nth) =>
-      plan.faults.slice(nth + 1).map((other) => {
+    plan.faults.flatMap((one, i) =>
+      plan.faults.slice(i + 1).map((other) => {
         return { ...plan, faults: plan.faults.filter((fault) => fault !== one && fault !== other) };
       }),
     ),
@@ -30,7 +30,7 @@ export const dropFaultPairs: Pass = {
 
 /** Reduces the targets, links and amounts of faults. */
 export const weakenFaults: Pass = {
-  name: 'extent of faults',
+  name: 'fault scopes',
   begin: tryEach(({ plan }) =>
     eachFault(plan, (fault) =>
       extentOf(fault).flatMap(([name, value]) =>
@@ -42,7 +42,7 @@ export const weakenFaults: Pass = {
 
 /** Halves the duration of faults, from either end. */
 export const shortenFaults: Pass = {
-  name: 'length of faults',
+  name: 'fault durations',
   begin: tryEach(({ plan }) => eachFault(plan, shorter)),
 };
 
@@ -57,8 +57,8 @@ function shorter(fault: Fault): readonly Fault[] {
 }
 
 function eachFault(plan: Plan, simplerThan: (fault: Fault) => readonly Fault[]): readonly Plan[] {
-  return plan.faults.flatMap((fault, nth) =>
-    simplerThan(fault).map((simpler) => ({ ...plan, faults: plan.faults.with(nth, simpler) })),
+  return plan.faults.flatMap((fault, i) =>
+    simplerThan(fault).map((simpler) => ({ ...plan, faults: plan.faults.with(i, simpler) })),
   );
 }
 
@@ -75,13 +75,16 @@ function withField(fault: Fault, name: string, value: unknown): Fault {
   return { ...fault, [name]: value };
 }
 
-/** Simpler values of a field: numbers closer to 0, and non-empty lists and maps with one name less. */
+/** Simpler values of a field: numbers closer to 0, and non-empty lists and maps with one name removed. */
 export function simplerValues(value: unknown): readonly unknown[] {
   if (typeof value === 'number') return simplerNumbers(value);
-  if (Array.isArray(value)) return value.length < 2 ? [] : value.map((_, nth) => value.toSpliced(nth, 1) as unknown);
+  if (Array.isArray(value)) return value.length < 2 ? [] : value.map((_, i) => value.toSpliced(i, 1) as unknown);
   if (typeof value !== 'object' || value === null) return [];
   const entries: readonly (readonly [string, unknown])[] = Object.entries(value);
-  const fewer = entries.length < 2 ? [] : entries.map((_, nth) => Object.fromEntries(entries.toSpliced(nth, 1)));
+  // A custom fault needs each of its amounts.
+  const areAmounts = entries.every(([, inner]) => typeof inner === 'number');
+  const fewer =
+    entries.length < 2 || areAmounts ? [] : entries.map((_, i) => Object.fromEntries(entries.toSpliced(i, 1)));
   const smaller = entries.flatMap(([key, inner]) =>
     simplerValues(inner).map((simpler) => ({ ...value, [key]: simpler })),
   );
@@ -127,19 +130,19 @@ const DRAWS = 6;
 
 /** Replaces a fault that chooses its targets when it begins by one with these targets. */
 export const fixFaults: Pass = {
-  name: 'faults that choose their targets',
+  name: 'faults with dynamic targets',
   begin: tryEach(({ plan, observedFaults }) =>
-    plan.faults.flatMap((fault, nth) =>
+    plan.faults.flatMap((fault, i) =>
       concreteFaults(fault, observedFaults, plan).map((faults) => ({
         ...plan,
-        faults: plan.faults.toSpliced(nth, 1, ...faults),
+        faults: plan.faults.toSpliced(i, 1, ...faults),
       })),
     ),
   ),
 };
 
 /** Merges two faults of the same kind into one, with the combined interval or with that of either fault. */
-export const mergeFaults: Pass = { name: 'faults that are alike', begin: tryEach(mergedPlans) };
+export const mergeFaults: Pass = { name: 'similar faults', begin: tryEach(mergedPlans) };
 
 /** Shapes whose servers are found when the fault begins. */
 const AIMED_SHAPES: readonly PartitionShape[] = ['primaries', 'swizzle', 'replicas'];
@@ -163,16 +166,16 @@ function concreteFaults(
   if (losses.length === 0) return [];
   const unusedId = Math.max(...faults.map(({ id }) => id)) + 1;
   return Array.from({ length: DRAWS }, (_, draw) =>
-    losses.map(({ atMicros, durationMicros, resolved }, nth): Fault => {
-      const id = unusedId + draw * losses.length + nth;
+    losses.map(({ atMicros, durationMicros, resolved }, i): Fault => {
+      const id = unusedId + draw * losses.length + i;
       return { kind: 'power-loss', id, atMicros, durationMicros, targets: resolved['targets'] as readonly string[] };
     }),
   );
 }
 
 function mergedPlans({ plan }: Best): readonly Plan[] {
-  return plan.faults.flatMap((one, nth) =>
-    plan.faults.slice(nth + 1).flatMap((other) => {
+  return plan.faults.flatMap((one, i) =>
+    plan.faults.slice(i + 1).flatMap((other) => {
       if (one.kind !== other.kind) return [];
       const rest = plan.faults.filter((fault) => fault !== one && fault !== other);
       return mergedFaults(one, other).map((merged) => {

@@ -1,7 +1,7 @@
 import { appendFileSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { codeVersion } from '../code-version.ts';
 import type { Plan } from '../plan.ts';
-import { writeWhole, writingTo } from '../../write-whole.ts';
+import { writeAtomically, writingTo } from '../../write-atomically.ts';
 import { keyOf } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
 
@@ -24,7 +24,7 @@ export class Journal {
     const [first, ...lines] = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
     this.#path = path;
     this.failures = new Set(first === header ? lines : []);
-    writeWhole(path, [header, ...this.failures, ''].join('\n'));
+    writeAtomically(path, [header, ...this.failures, ''].join('\n'));
   }
 
   add(key: string): void {

@@ -2,9 +2,10 @@ import { groupBy } from '../../group-by.ts';
 import type { Plan } from '../plan.ts';
 import { withoutServer } from './faults.ts';
 import { dropInChunks, type Pass, tryEach } from './pass.ts';
+import type { Topology } from '../../simulation/topology.ts';
 
 /** Minimum number of voters in a shrunk cluster. With fewer, a majority is trivial. */
-const FEWEST_VOTERS = 3;
+const MIN_VOTERS = 3;
 
 /** Drops clients without operations, but keeps at least one client. */
 export const dropIdleClients: Pass = {
@@ -22,20 +23,26 @@ export const dropIdleClients: Pass = {
   }),
 };
 
-/** Drops servers, beginning with the last. Their clients move to the first remaining one. */
-export const dropServers: Pass = {
-  name: 'servers',
-  begin: tryEach(({ plan }) =>
-    plan.topology.servers
-      .toReversed()
-      .flatMap(({ name }) => planWithoutServer(plan, name))
-      .filter(({ topology }) => topology.servers.filter(({ votes }) => votes).length >= FEWEST_VOTERS),
-  ),
-};
+/**
+ * Drops servers, beginning with the last. Their clients move to the first remaining server that had a local client in the
+ * `original` topology, since other servers may not serve clients at all.
+ */
+export function dropServers(original: Topology): Pass {
+  const homes = new Set(original.clients.map(({ home }) => home));
+  return {
+    name: 'servers',
+    begin: tryEach(({ plan }) =>
+      plan.topology.servers
+        .toReversed()
+        .flatMap(({ name }) => planWithoutServer(plan, name, homes))
+        .filter(({ topology }) => topology.servers.filter(({ votes }) => votes).length >= MIN_VOTERS),
+    ),
+  };
+}
 
-function planWithoutServer(plan: Plan, gone: string): readonly Plan[] {
+function planWithoutServer(plan: Plan, gone: string, homes: ReadonlySet<string>): readonly Plan[] {
   const servers = plan.topology.servers.filter(({ name }) => name !== gone);
-  const first = servers.find(({ votes }) => votes);
+  const first = servers.find(({ name }) => homes.has(name));
   const isNeeded = plan.operations.some(({ value }) => value === gone);
   if (first === undefined || isNeeded) return [];
   const { rack, zone, region, quorum } = first;
@@ -48,7 +55,8 @@ function planWithoutServer(plan: Plan, gone: string): readonly Plan[] {
   const fewer = prioritiesWithout(plan, new Set([gone]));
   const smaller = { ...plan, topology: { ...plan.topology, servers, clients }, faults, ...fewer };
   const next = core === undefined ? smaller : { ...smaller, core };
-  // Such a plan breaks liveness too, but outside every contract, and would hide the cause of the original failure.
+  // Such a plan breaks liveness too, but lies outside every fault model, and would hide the cause of the original
+  // failure.
   return isCoreMajority(plan) && !isCoreMajority(next) ? [] : [next];
 }
 

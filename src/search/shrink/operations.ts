@@ -17,7 +17,7 @@ export const dropOperations: Pass = {
  * than the witness, or of another kind.
  */
 export const dropUnneeded: Pass = {
-  name: 'operations that the witness does not need',
+  name: 'operations outside the witness',
   begin: tryEach((best) => {
     const { plan, timing, witness } = best;
     const cited = new Set(witness);
@@ -37,7 +37,7 @@ export const dropUnneeded: Pass = {
   }),
 };
 
-/** Drops all operations of one client after the other. */
+/** Drops all operations of one client at a time. */
 export const dropClients: Pass = {
   name: "all of a client's operations",
   begin: dropInChunks<string>({
@@ -81,12 +81,12 @@ function startOf({ timing }: Best, { id }: PlannedOperation): number {
 
 /** Drops steps of transactions. */
 export const dropSteps: Pass = {
-  name: 'steps of transactions',
+  name: 'transaction steps',
   begin: tryEach(({ plan }) =>
-    plan.operations.flatMap((operation, nth) =>
+    plan.operations.flatMap((operation, i) =>
       fewerSteps(operation).map((value) => ({
         ...plan,
-        operations: plan.operations.with(nth, { ...operation, value }),
+        operations: plan.operations.with(i, { ...operation, value }),
       })),
     ),
   ),
@@ -94,7 +94,7 @@ export const dropSteps: Pass = {
 
 function fewerSteps({ value }: PlannedOperation): readonly unknown[] {
   if (!Array.isArray(value) || value.length < 2 || !value.every(Array.isArray)) return [];
-  return value.map((_, nth) => value.toSpliced(nth, 1) as unknown);
+  return value.map((_, i) => value.toSpliced(i, 1) as unknown);
 }
 
 /** Renumbers the values of all operations as 1, 2, 3 … in the order of their first use. */

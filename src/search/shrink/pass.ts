@@ -50,13 +50,13 @@ export function dropInChunks<Item>(droppable: Droppable<Item>): Pass['begin'] {
 
 /** Tries simpler plans one by one. After a success, continues at the same index of the new plan's list. */
 export function tryEach(simplerThan: (best: Best) => readonly Plan[]): Pass['begin'] {
-  const at = (plans: readonly Plan[], nth: number): Trial | undefined => {
-    const candidate = plans[nth];
+  const at = (plans: readonly Plan[], i: number): Trial | undefined => {
+    const candidate = plans[i];
     if (candidate === undefined) return undefined;
     return {
       candidate,
-      onSuccess: (simpler) => at(simplerThan(simpler), nth),
-      onFailure: () => at(plans, nth + 1),
+      onSuccess: (simpler) => at(simplerThan(simpler), i),
+      onFailure: () => at(plans, i + 1),
     };
   };
   return (best) => at(simplerThan(best), 0);

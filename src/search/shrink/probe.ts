@@ -1,12 +1,12 @@
 import type { Anomaly } from '../../checkers/verdict.ts';
-import { guaranteesOf } from '../../claims/guarantees.ts';
-import { judge } from '../../claims/judge.ts';
-import type { Judgement } from '../../claims/judgement.ts';
+import { checkClaim } from '../../claims/check-claim.ts';
+import type { ClaimResult } from '../../claims/claim-result.ts';
 import { faultEventOf } from '../../history/fault-event.ts';
-import { systemNamed } from '../../models/registry.ts';
 import type { Plan } from '../plan.ts';
 import { type Run, simulate } from '../simulate.ts';
 import { findAnomaly, type Signature } from './signature.ts';
+import type { System } from '../../system/system.ts';
+import { NANOS_PER_MICRO } from '../../units.ts';
 
 /** A plan to run, and the failure that it must show. */
 export interface ProbeTask {
@@ -28,43 +28,40 @@ export interface Probe {
  * Runs a plan and checks whether it still fails in the same way. A plan that crashes the code under test doesn't count.
  * If `isControlled`, a plan on which the correct system also fails doesn't count either, since it has another cause.
  */
-export function probe({ plan, signature, isControlled }: ProbeTask): Probe {
-  const run = simulateOrNothing(plan);
+export function probe(system: System, { plan, signature, isControlled }: ProbeTask): Probe {
+  const run = simulateOrNothing(system, plan);
   if (run === undefined) return NOTHING;
-  const judgement = judgeOne(run, signature.guarantee);
-  const anomaly = findAnomaly(judgement, signature);
-  return anomaly !== undefined && (!isControlled || passesWithoutMistake(plan, signature))
+  const claimResult = checkOne(system, run, signature.guarantee);
+  const anomaly = findAnomaly(claimResult, signature);
+  return anomaly !== undefined && (!isControlled || passesWithoutBug(system, plan, signature))
     ? { evidence: evidenceOf(run, anomaly) }
     : NOTHING;
 }
 
 /**
- * Whether the correct system passes this plan. Judges only the guarantee in question, since checks of others can take
+ * Whether the correct system passes this plan. Checks only the guarantee in question, since checks of others can take
  * minutes on a history with many unknown outcomes. An unknown verdict is not a pass.
  */
-function passesWithoutMistake(plan: Plan, { guarantee }: Signature): boolean {
+function passesWithoutBug(system: System, plan: Plan, { guarantee }: Signature): boolean {
   if (plan.variant === null || plan.pastContract !== null) return true;
-  const run = simulateOrNothing({ ...plan, variant: null });
+  const run = simulateOrNothing(system, { ...plan, variant: null });
   if (run === undefined) return false;
-  const { verdict } = judgeOne(run, guarantee);
+  const { verdict } = checkOne(system, run, guarantee);
   return verdict === 'holds' || verdict === 'vacuous';
 }
 
-function judgeOne({ plan, history }: Run, guarantee: string): Judgement {
-  const { claim } = systemNamed(plan.system);
-  const guarantees = guaranteesOf(claim).filter(({ name }) => name === guarantee);
-  return judge(history, { guarantees, tradeoffs: [] });
+function checkOne({ claim }: System, { history }: Run, guarantee: string): ClaimResult {
+  const guarantees = claim.guarantees.filter(({ name }) => name === guarantee);
+  return checkClaim(history, { guarantees, tradeoffs: [] });
 }
 
-function simulateOrNothing(plan: Plan): Run | undefined {
+function simulateOrNothing(system: System, plan: Plan): Run | undefined {
   try {
-    return simulate(plan, { isSearch: true });
+    return simulate(system, plan);
   } catch {
     return undefined;
   }
 }
-
-const NANOS_PER_MICRO = 1000;
 
 /** The actual effect of a fault in a run. */
 export interface ObservedFault {
@@ -93,12 +90,12 @@ export function evidenceOf(run: Run, { operations }: Anomaly): Evidence {
 
 function observedFaultsIn({ history }: Run): readonly ObservedFault[] {
   const events = history.nemesis();
-  return events.flatMap((start, nth) => {
+  return events.flatMap((start, i) => {
     const { time, value } = start;
     const begun = faultEventOf(start);
     if (begun?.isStart !== true || !isResolved(value)) return [];
     const { kind, key } = begun;
-    const end = events.slice(nth + 1).find((event) => faultEventOf(event)?.key === key);
+    const end = events.slice(i + 1).find((event) => faultEventOf(event)?.key === key);
     const { fault, ...resolved } = value;
     const atMicros = time / NANOS_PER_MICRO;
     return [{ fault, kind, atMicros, durationMicros: (end?.time ?? time) / NANOS_PER_MICRO - atMicros, resolved }];

@@ -1,6 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
-import { Piscina } from 'piscina';
+import { entryFile, PROGRAMS } from '../../package-files.ts';
+import { startThreads } from '../thread-pool.ts';
 import { type Probe, probe, type ProbeTask } from './probe.ts';
+import type { System } from '../../system/system.ts';
 
 /** Runs probes, possibly in parallel. */
 export interface Prober {
@@ -9,26 +11,25 @@ export interface Prober {
   close(): Promise<void>;
 }
 
-/** Starts a prober. With one worker, it runs in the calling thread. */
-export function startProber(workers: number): Prober {
-  return workers > 1 ? inThreads(workers) : IN_PLACE;
+/** A prober that runs in the calling thread. */
+export function inPlaceProber(system: System): Prober {
+  return {
+    workers: 1,
+    probe: async (task) => {
+      // Gives signal handlers a chance to run.
+      await setImmediate();
+      return probe(system, task);
+    },
+    close: () => Promise.resolve(),
+  };
 }
 
-const IN_PLACE: Prober = {
-  workers: 1,
-  probe: async (task) => {
-    // Gives signal handlers a chance to run.
-    await setImmediate();
-    return probe(task);
-  },
-  close: () => Promise.resolve(),
-};
-
-function inThreads(workers: number): Prober {
-  const pool = new Piscina<ProbeTask, Probe>({
-    filename: new URL('./probe-worker.js', import.meta.url).href,
-    minThreads: workers,
-    maxThreads: workers,
-  });
+/**
+ * A prober that runs on threads. The caller must close it.
+ *
+ * @param modules the files that export the systems, as for `loadCatalog`
+ */
+export function threadProber(modules: readonly string[], workers: number): Prober {
+  const pool = startThreads<ProbeTask, Probe>(entryFile(PROGRAMS.probeWorker), workers, { workerData: modules });
   return { workers, probe: (task) => pool.run(task), close: () => pool.close() };
 }

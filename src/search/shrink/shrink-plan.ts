@@ -1,27 +1,32 @@
 import { createHash } from 'node:crypto';
-import { systemNamed } from '../../models/registry.ts';
-import { keepWithinContract } from '../../nemesis/within-contract.ts';
+import { keepWithinFaultModel } from '../../nemesis/within-contract.ts';
 import { Random } from '../../workloads/random.ts';
 import type { Plan } from '../plan.ts';
 import { dropFaultPairs, dropFaults, fixFaults, mergeFaults, shortenFaults, weakenFaults } from './faults.ts';
 import { dropIdleClients, dropServers } from './nodes.ts';
 import { dropUnneeded, dropClients, dropOperations, dropSteps, numberValues } from './operations.ts';
 import type { Probe } from './probe.ts';
-import type { Prober } from './prober.ts';
+import { inPlaceProber, type Prober } from './prober.ts';
 import type { Signature } from './signature.ts';
 import type { Best, Pass, Trial } from './pass.ts';
 import { dropPriorities, narrowTime, roundTimes, steadyLatency } from './time.ts';
+import type { System } from '../../system/system.ts';
 
 /** Maximum size of a small case. */
-export const MOST_FAULTS = 3;
-export const MOST_OPERATIONS = 12;
+export const MAX_FAULTS = 3;
+export const MAX_OPERATIONS = 12;
+
+/** Default for the maximum number of runs. */
+export const DEFAULT_BUDGET = 2000;
 
 /** Options of shrinking. */
 export interface ShrinkOptions {
+  /** The failure to preserve; see `signatureOf`. */
   readonly signature: Signature;
-  /** Maximum number of runs. The result doesn't depend on the number of workers. */
-  readonly budget: number;
-  readonly prober: Prober;
+  /** Maximum number of runs. Default: 2,000. */
+  readonly budget?: number;
+  /** Runs the plans. Default: in the calling thread. */
+  readonly prober?: Prober;
   /** Plans that are known not to show the anomaly, by `keyOf`. */
   readonly failures?: ReadonlySet<string>;
   /** Ends the search early, with the best plan so far as the result. */
@@ -45,7 +50,7 @@ export interface ShrinkProgress {
 export interface Shrunk {
   readonly plan: Plan;
   readonly runs: number;
-  /** `minimal`: no smaller plan shows the anomaly; `budget`: no runs left; `interrupted`: ended by the user. */
+  /** `minimal`: no smaller plan shows the anomaly; `budget`: no runs left; `interrupted`: stopped by the user. */
   readonly end: 'minimal' | 'budget' | 'interrupted';
 }
 
@@ -60,24 +65,28 @@ export function keyOf(plan: Plan): string {
  * The sequence of decisions doesn't depend on the number of workers: while one plan runs, other workers speculatively
  * run the plans that follow if it doesn't show the anomaly. Unused results are dropped.
  */
-export async function shrinkPlan(plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
-  return new Search(plan, options).run();
+export async function shrinkPlan(system: System, plan: Plan, options: ShrinkOptions): Promise<Shrunk | undefined> {
+  return new Search(system, plan, { budget: DEFAULT_BUDGET, prober: inPlaceProber(system), ...options }).run();
 }
 
+type SearchOptions = ShrinkOptions & Required<Pick<ShrinkOptions, 'budget' | 'prober'>>;
+
 class Search {
+  readonly #system: System;
   readonly #original: Plan;
-  readonly #options: ShrinkOptions;
+  readonly #options: SearchOptions;
   readonly #isWithinContract: (plan: Plan) => boolean;
   readonly #decided = new Set<string>();
   readonly #detours = new Set<string>();
   readonly #ahead = new Map<string, Promise<Probe>>();
   #runs = 0;
 
-  constructor(plan: Plan, options: ShrinkOptions) {
+  constructor(system: System, plan: Plan, options: SearchOptions) {
+    this.#system = system;
     this.#original = plan;
     this.#options = options;
-    const { contract } = systemNamed(plan.system).claim;
-    const keeps = ({ faults }: Plan): boolean => keepWithinContract(faults, contract).length === faults.length;
+    const { contract } = system.claim;
+    const keeps = ({ faults }: Plan): boolean => keepWithinFaultModel(faults, contract).length === faults.length;
     this.#isWithinContract = keeps(plan) ? keeps : () => true;
   }
 
@@ -87,7 +96,7 @@ class Search {
     this.#decided.add(keyOf(best.plan));
     for (;;) {
       const before: Best = best;
-      for (const pass of PASSES) best = await this.#walk(pass, best);
+      for (const pass of allPasses(this.#original)) best = await this.#walk(pass, best);
       if (best === before && isLarge(best.plan)) best = await this.#takeDetour(best);
       if (this.#isOver || best === before) break;
     }
@@ -97,11 +106,11 @@ class Search {
   }
 
   /**
-   * Leaves a local minimum: drops parts of failing plans that are no smaller than the best one, until one of them gets
-   * smaller than it. Returns that one, or else the best one.
+   * Escapes a local minimum: shrinks other failing plans, which may be larger than the best one, until one becomes
+   * smaller. Returns that plan, or else the best one.
    */
   async #takeDetour(best: Best): Promise<Best> {
-    for (const start of detoursOf(best.plan, this.#original)) {
+    for (const start of detoursOf(this.#system, best.plan, this.#original)) {
       if (this.#isOver) break;
       if (this.#detours.has(keyOf(start)) || !this.#isWithinContract(start)) continue;
       this.#detours.add(keyOf(start));
@@ -110,7 +119,7 @@ class Search {
       if (found === undefined) continue;
       for (let before: Best | undefined; before !== found;) {
         before = found;
-        for (const pass of DETOUR_PASSES) found = await this.#walk(pass, found, best);
+        for (const pass of detourPasses(this.#original)) found = await this.#walk(pass, found, best);
       }
       if (weightOf(found.plan) >= weightOf(best.plan)) continue;
       this.#options.onDecision?.({ plan: found.plan, runs: this.#runs, pass: 'detours' }, true);
@@ -119,7 +128,7 @@ class Search {
     return best;
   }
 
-  /** @param rival on a detour, the plan that stays the best one until its end */
+  /** @param rival during a detour, the best plan found before it */
   async #walk(pass: Pass, from: Best, rival?: Best): Promise<Best> {
     let best = from;
     let trial = this.#nextOpen(pass.begin(best));
@@ -153,7 +162,7 @@ class Search {
     return evidence !== undefined;
   }
 
-  /** The first trial whose plan was not tried yet and is within the contract. */
+  /** The first trial whose plan was not tried yet and is within the fault model. */
   #nextOpen(from: Trial | undefined): Trial | undefined {
     let trial = from;
     while (
@@ -166,7 +175,7 @@ class Search {
 
   #lookAhead(from: Trial): void {
     let trial: Trial | undefined = from;
-    for (let nth = 0; trial !== undefined && nth < this.#options.prober.workers; nth++) {
+    for (let i = 0; trial !== undefined && i < this.#options.prober.workers; i++) {
       // An error is reported when this result is used.
       void this.#probe(trial.candidate).catch(() => undefined);
       trial = this.#nextOpen(trial.onFailure());
@@ -203,24 +212,24 @@ function bestOf(plan: Plan, { evidence }: Probe): Best | undefined {
   return evidence === undefined ? undefined : { plan, ...evidence };
 }
 
-/** A fault is as hard to understand as several operations. */
+/** A fault weighs as much as several operations, since it is as hard to understand. */
 function weightOf({ faults, operations }: Plan): number {
   return 3 * faults.length + operations.length;
 }
 
-/** Whether a case is worth the runs of a detour. */
+/** Whether a case is large enough to justify a detour. */
 function isLarge({ faults, operations }: Plan): boolean {
-  return faults.length > MOST_FAULTS || operations.length > MOST_OPERATIONS;
+  return faults.length > MAX_FAULTS || operations.length > MAX_OPERATIONS;
 }
 
-/** The plans from which detours begin, the cheapest first. Each has other thresholds, other timing or other actors. */
-function detoursOf(best: Plan, original: Plan): readonly Plan[] {
+/** Starting points for detours, cheapest first. Each varies the thresholds, the timing or the actors. */
+function detoursOf(system: System, best: Plan, original: Plan): readonly Plan[] {
   const actors = new Set(best.operations.map(({ client }) => client));
   return [
-    ...otherSettings(best),
+    ...otherSettings(system, best),
     crowded(original),
     original,
-    ...otherSettings(original),
+    ...otherSettings(system, original),
     { ...original, steadyLatency: true },
     ...[...actors].map((actor) => ({
       ...original,
@@ -229,7 +238,7 @@ function detoursOf(best: Plan, original: Plan): readonly Plan[] {
   ];
 }
 
-/** The plan with all clients of a region at the server of its first one, which fewer operations overload. */
+/** Moves all clients of a region to the first client's server, so that fewer operations overload it. */
 function crowded(plan: Plan): Plan {
   const { topology } = plan;
   const clients = topology.clients.map(({ name, region }) => {
@@ -242,12 +251,11 @@ function crowded(plan: Plan): Plan {
 const SETTINGS_DRAWS = 200;
 
 /**
- * The plan with another value of one setting, such as a lower threshold. Settings may depend on each other, so only
- * combinations that the system draws itself are used, and settings that a scenario chose beyond them stay.
+ * The plan with one setting changed, such as a lower threshold. Settings may depend on each other, so only combinations
+ * that the system itself draws are used; other settings from a scenario are kept.
  */
-function otherSettings(plan: Plan): readonly Plan[] {
-  const system = systemNamed(plan.system);
-  const drawn = Array.from({ length: SETTINGS_DRAWS }, (_, nth) => system.drawSettings(new Random(`settings/${nth}`)));
+function otherSettings(system: System, plan: Plan): readonly Plan[] {
+  const drawn = Array.from({ length: SETTINGS_DRAWS }, (_, i) => system.drawSettings(new Random(`settings/${i}`)));
   const isDrawn = Object.entries(plan.settings).every(([name, value]) => drawn.some((other) => other[name] === value));
   if (!isDrawn) return [];
   return [...new Map(drawn.map((settings) => [JSON.stringify(settings), settings])).values()]
@@ -255,10 +263,12 @@ function otherSettings(plan: Plan): readonly Plan[] {
     .map((settings) => ({ ...plan, settings }));
 }
 
-/** Operations come before faults here: many of them may be needed to do the work of one fault that was dropped early. */
-const DETOUR_PASSES: readonly Pass[] = [
+/**
+ * Operations are dropped before faults here: it can take many operations to replace one fault that was dropped early.
+ */
+const detourPasses = ({ topology }: Plan): readonly Pass[] => [
   dropPriorities,
-  dropServers,
+  dropServers(topology),
   dropClients,
   dropOperations,
   dropFaults,
@@ -267,7 +277,7 @@ const DETOUR_PASSES: readonly Pass[] = [
 ];
 
 /** All passes, the most effective first. They are repeated until none succeeds. */
-const PASSES: readonly Pass[] = [
+const allPasses = ({ topology }: Plan): readonly Pass[] => [
   dropPriorities,
   dropUnneeded,
   dropFaults,
@@ -278,7 +288,7 @@ const PASSES: readonly Pass[] = [
   dropFaultPairs,
   steadyLatency,
   dropIdleClients,
-  dropServers,
+  dropServers(topology),
   dropSteps,
   weakenFaults,
   shortenFaults,

@@ -1,4 +1,3 @@
-import type { Fault } from '../../nemesis/faults/catalogue.ts';
 import type { Plan } from '../plan.ts';
 import type { Shrunk } from './shrink-plan.ts';
 import type { Signature } from './signature.ts';
@@ -17,13 +16,13 @@ export interface ShrunkFrom {
   readonly before: PlanSize;
   readonly after: PlanSize;
   /** Numbers of faults whose kind the shrunk plan doesn't need, by kind. */
-  readonly dropped: Readonly<Partial<Record<Fault['kind'], number>>>;
+  readonly dropped: Readonly<Record<string, number>>;
 }
 
 /** The record of a search, finished or not. */
 export function shrunkFrom(original: Plan, { plan, runs, end }: Shrunk, signature: Signature): ShrunkFrom {
   const needed = new Set(plan.faults.map(({ kind }) => kind));
-  const dropped: Partial<Record<Fault['kind'], number>> = {};
+  const dropped: Record<string, number> = {};
   for (const { kind } of original.faults) if (!needed.has(kind)) dropped[kind] = (dropped[kind] ?? 0) + 1;
   const format = 'capcheck-shrunk/1';
   return { format, signature, runs, end, before: sizeOf(original), after: sizeOf(plan), dropped };

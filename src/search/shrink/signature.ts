@@ -1,7 +1,7 @@
 import type { Anomaly } from '../../checkers/verdict.ts';
-import type { Judgement } from '../../claims/judgement.ts';
-import { variantNamed } from '../../models/registry.ts';
-import type { System } from '../../models/system.ts';
+import type { ClaimResult } from '../../claims/claim-result.ts';
+import type { System } from '../../system/system.ts';
+import { variantNamed } from '../../system/look-up.ts';
 
 /** Identity of a failure: the violated guarantee and the kind of its anomaly. */
 export interface Signature {
@@ -12,27 +12,27 @@ export interface Signature {
 
 /**
  * The signature of a failing run. Prefers the guarantee that the variant's bug violates; otherwise uses the first
- * violated one in the order of the claim. Undefined if no guarantee is violated, or not the one in `asked`.
+ * violated one in the order of the claim. Undefined if no guarantee is violated, or the requested one is not.
  */
 export function signatureOf(
-  judgement: Judgement,
+  claimResult: ClaimResult,
   system: System,
   variant: string | null,
-  asked?: string,
+  requested?: string,
 ): Signature | undefined {
-  const signatures = signaturesOf(judgement);
-  const preferred = asked ?? (variant === null ? undefined : variantNamed(system, variant).guarantee);
+  const signatures = signaturesOf(claimResult);
+  const preferred = requested ?? (variant === null ? undefined : variantNamed(system, variant).guarantee);
   const wanted = signatures.find(({ guarantee }) => guarantee === preferred);
-  return wanted ?? (asked === undefined ? signatures[0] : undefined);
+  return wanted ?? (requested === undefined ? signatures[0] : undefined);
 }
 
 /** The first witness of this failure; undefined if the run doesn't have it. */
-export function findAnomaly({ guarantees }: Judgement, { guarantee, kind }: Signature): Anomaly | undefined {
+export function findAnomaly({ guarantees }: ClaimResult, { guarantee, kind }: Signature): Anomaly | undefined {
   const verdict = guarantees.find(({ name }) => name === guarantee)?.verdict;
   return verdict?.verdict === 'violated' ? verdict.anomalies.find((anomaly) => anomaly.kind === kind) : undefined;
 }
 
-function signaturesOf({ guarantees }: Judgement): readonly Signature[] {
+function signaturesOf({ guarantees }: ClaimResult): readonly Signature[] {
   return guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ guarantee: name, kind: verdict.anomalies[0].kind }] : [],
   );

@@ -11,11 +11,11 @@ const ROUND_MICROS: readonly number[] = [100_000, 10_000, 1_000];
 
 /** Removes all link priorities or, if that fails, one change of them. */
 export const dropPriorities: Pass = {
-  name: 'priorities of links',
+  name: 'link priorities',
   begin: tryEach(({ plan: { priorities, ...plan } }) => {
     if (priorities === undefined) return [];
     const { changes } = priorities;
-    const fewer = changes.map((_, nth) => ({ ...priorities, changes: changes.toSpliced(nth, 1) }));
+    const fewer = changes.map((_, i) => ({ ...priorities, changes: changes.toSpliced(i, 1) }));
     return [plan, ...fewer.map((simpler): Plan => ({ ...plan, priorities: simpler }))];
   }),
 };
@@ -58,11 +58,11 @@ function gapsOf({ plan, timing }: Best): readonly Gap[] {
   const points = [...new Set([0, ...operations, ...faults])].sort((a, b) => a - b);
   return points
     .slice(1)
-    .map((to, nth): Gap => [points[nth] ?? 0, to])
+    .map((to, i): Gap => [points[i] ?? 0, to])
     .filter(([from, to]) => to - from > SMALLEST_GAP_MICROS);
 }
 
-/** Compresses a gap to `leftMicros`, and moves everything after it forward. */
+/** Compresses a gap to `leftMicros`, and moves later events earlier. */
 function squeeze(fromMicros: number, toMicros: number, leftMicros: number): Move {
   const lengthMicros = toMicros - fromMicros;
   return (micros) => {

@@ -1,18 +1,18 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-/** A command of the built program that is running. */
+/** A running command of the built program. */
 export interface BuiltProcess {
   readonly child: ChildProcess;
-  /** All that it has written to standard error. */
+  /** Its standard error so far. */
   readonly err: () => string;
-  /** Until standard error has a text. Rejects when the process ends before. */
+  /** Resolves when standard error contains a text. Rejects if the process exits first. */
   readonly says: (text: string) => Promise<void>;
-  /** Its exit code; null when a signal ended it. */
+  /** Its exit code; null if it was killed by a signal. */
   readonly ended: Promise<number | null>;
 }
 
-/** The command line of this work tree, built. */
+/** The built CLI of this working tree. */
 export const BUILT_MAIN: string = fileURLToPath(new URL('../../../dist/cli/main.js', import.meta.url));
 
 /** Starts a command of the built program, or of another installation of it. */

@@ -12,14 +12,14 @@ export interface Disturbances {
   cuts: number;
 }
 
-/** A campaign that is to be disturbed again and again. */
+/** A campaign to disturb repeatedly. */
 export interface Ordeal {
   readonly args: readonly string[];
   readonly cwd: string;
   readonly random: Random;
 }
 
-/** What came of it. */
+/** The result of disturbing it. */
 export interface Survival {
   /** For each disturbance, the number of results that its shard had then. */
   readonly hits: Readonly<Record<keyof Disturbances, readonly number[]>>;
@@ -34,26 +34,26 @@ interface Shard extends Ordeal {
 type Hit = readonly [kind: keyof Disturbances, results: number];
 
 const POLL_MILLIS = 25;
-const MOST_IDLE_ROUNDS = 5;
+const MAX_IDLE_ROUNDS = 5;
 
 /**
  * Runs a campaign with a local shard, which is killed, runs out of space and is resumed, and for cuts a second one over
- * Redis; then merges them. A disturbance counts only if its shard was at work and had runs left. Begins another campaign
- * as long as some are due.
+ * Redis; then merges them. A disturbance counts only if its shard was running and had runs left. Starts further
+ * campaigns until all disturbances have been applied.
  */
-export async function survive(ordeal: Ordeal, asked: Readonly<Disturbances>): Promise<Survival> {
-  const due = { ...asked };
+export async function survive(ordeal: Ordeal, planned: Readonly<Disturbances>): Promise<Survival> {
+  const due = { ...planned };
   const hits: Record<keyof Disturbances, number[]> = { kills: [], fullDisks: [], cuts: [] };
   const merged: string[] = [];
   for (let idle = 0; due.kills + due.fullDisks + due.cuts > 0; idle++) {
-    if (idle > MOST_IDLE_ROUNDS) throw new Error('the campaign is too short to be disturbed');
+    if (idle > MAX_IDLE_ROUNDS) throw new Error('the campaign is too short to be disturbed');
     const folder = join(ordeal.cwd, `round-${merged.length}`);
     const ways = due.cuts > 0 ? [runLocally, runOverRedis] : [runLocally];
     const files: string[] = [];
-    for (const [nth, run] of ways.entries()) {
-      const out = `${folder}-shard-${nth + 1}`;
+    for (const [i, run] of ways.entries()) {
+      const out = `${folder}-shard-${i + 1}`;
       const file = join(out, 'campaign.jsonl');
-      const args = ['campaign', ...ordeal.args, '--shard', `${nth + 1}/${ways.length}`, '--resume', '--out', out];
+      const args = ['campaign', ...ordeal.args, '--shard', `${i + 1}/${ways.length}`, '--resume', '--out', out];
       for (const [kind, results] of await run({ ...ordeal, args, file }, { ...due })) {
         if (results === countResults(file)) continue;
         hits[kind].push(results);
@@ -80,7 +80,7 @@ async function runLocally(shard: Shard, due: Disturbances): Promise<readonly Hit
   return hits;
 }
 
-/** Kills the campaign while it opens its results, or after it has added some. False if it ended before. */
+/** Kills the campaign while it opens its results, or after it has added some. Returns false if it exited first. */
 async function kill({ args, cwd, file, random }: Shard): Promise<boolean> {
   const enough = countResults(file) + random.below(4);
   const campaign = startBuilt(args, cwd);
@@ -95,18 +95,18 @@ async function kill({ args, cwd, file, random }: Shard): Promise<boolean> {
 
 /**
  * A limit on the size of files needs no privileges, and acts like a full disk: one write is cut short, and the next one
- * fails. False if all results had room.
+ * fails. Returns false if all results fit.
  */
 function fillDisk({ args, cwd, file, random }: Shard): boolean {
   const blocks = Math.ceil((existsSync(file) ? statSync(file).size : 0) / 512) + random.between(2, 16);
   const limited = ['--posix', '-c', `ulimit -f ${blocks}; exec "$0" "$@"`, process.execPath, BUILT_MAIN, ...args];
   const { status, stderr } = spawnSync('bash', limited, { cwd, encoding: 'utf8' });
-  const isFull = status === 254 && stderr.includes("can't be written");
+  const isFull = status === 254 && stderr.includes('cannot write');
   if (!isFull && !isVerdict(status)) throw new Error(`on a full disk, the campaign ended with ${status}: ${stderr}`);
   return isFull;
 }
 
-/** Nothing is started again here: campaign and worker must get over each cut by themselves. */
+/** Nothing is restarted here: the campaign and the worker must recover from each cut by themselves. */
 async function runOverRedis({ args, cwd, file, random }: Shard, due: Disturbances): Promise<readonly Hit[]> {
   const redis = await startRedis(cwd);
   const relay = await startRelay(redis.url);
@@ -140,13 +140,13 @@ function isVerdict(code: number | null): boolean {
   return code !== null && code <= 2;
 }
 
-/** Waits for a command, which must end with the code of a verdict. */
+/** Waits for a command, which must exit with a verdict's code. */
 export async function expectVerdict({ ended, err }: BuiltProcess, worker?: BuiltProcess): Promise<void> {
   const code = await ended;
   if (!isVerdict(code)) throw new Error(`the command ended with ${code}: ${err()}${worker?.err() ?? ''}`);
 }
 
-/** Whole lines, without the head. */
+/** Counts complete lines, excluding the header. */
 function countResults(file: string): number {
   return Math.max(0, textOf(file).split('\n').length - 2);
 }

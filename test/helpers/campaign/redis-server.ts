@@ -2,17 +2,17 @@ import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 
-/** A Redis of a test's own. */
+/** A Redis server private to one test. */
 export interface RedisServer {
   /** With its password. */
   readonly url: string;
   readonly stop: () => void;
 }
 
-/** What must never be printed. */
+/** Must never appear in any output. */
 export const REDIS_PASSWORD = 'open-sesame-7c1';
 
-/** Why no Redis can be had here; undefined where one can. */
+/** Why Redis is unavailable here; undefined if it is available. */
 export const NO_REDIS: string | undefined =
   spawnSync('redis-server', ['--version']).status === 0 ? undefined : 'redis-server is not installed';
 
@@ -46,9 +46,9 @@ export async function startRedis(directory: string): Promise<RedisServer> {
   return { url: `redis://:${REDIS_PASSWORD}@127.0.0.1:${port}`, stop: () => server.kill('SIGKILL') };
 }
 
-/** Another address of a Redis, whose connections can be cut. */
+/** A proxy for a Redis server, whose connections can be cut. */
 interface Relay extends RedisServer {
-  /** Lets so many packets and half of the next one pass, then cuts all connections. */
+  /** Lets this many packets and half of the next one pass, then cuts all connections. */
   readonly cutAfter: (packets: number) => Promise<void>;
 }
 
@@ -93,7 +93,7 @@ export async function startRelay(address: string): Promise<Relay> {
   };
 }
 
-function freePort(): Promise<number> {
+export function freePort(): Promise<number> {
   return new Promise((resolve) => {
     const probe = createServer().listen(0, '127.0.0.1', () => {
       const address = probe.address();

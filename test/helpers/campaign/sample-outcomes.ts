@@ -3,7 +3,8 @@ import type { Campaign } from '../../../src/search/campaign/campaign.ts';
 import type { ResultsHead } from '../../../src/search/campaign/results-line.ts';
 import type { RunOutcome, SeedResult } from '../../../src/search/run-batch.ts';
 import type { Setting } from '../../../src/search/setting.ts';
-import { sampleJudgement, sampleResult } from '../report/sample-results.ts';
+import { sampleClaimResult, sampleResult } from '../report/sample-results.ts';
+import { prose } from '../anomalies.ts';
 
 export const SPANNER: Setting = {
   system: 'spanner',
@@ -38,10 +39,10 @@ export function violatedResult(given: Partial<SeedResult> = {}, kind = 'stale-or
   const verdict: Verdict = {
     verdict: 'violated',
     exercised: { transactions: 84 },
-    anomalies: [{ kind, message: `transaction 7 <after> "8" & before 9, 100%`, operations: [7, 9], count: 2 }],
+    anomalies: [{ kind, ...prose(`transaction 7 <after> "8" & before 9, 100%`, [7, 9]), count: 2 }],
   };
   const guarantees = [{ name: 'external-consistency', verdict } as const];
-  return sampleSeedResult({ judgement: sampleJudgement({ verdict: 'violated', guarantees }), ...given });
+  return sampleSeedResult({ claimResult: sampleClaimResult({ verdict: 'violated', guarantees }), ...given });
 }
 
 export function outcome(result: SeedResult): RunOutcome {

@@ -4,7 +4,7 @@ import { sampleSeedResult, SPANNER, SPLIT_BRAIN, violatedResult } from './sample
 
 const HOLDING = [sampleSeedResult({ seed: 1 }), sampleSeedResult({ seed: 2 })];
 
-/** A campaign in which all went well. */
+/** A passing campaign. */
 export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSummary {
   const score = scoreRuns(HOLDING);
   const seeds = { first: 1, last: 2 };
@@ -12,10 +12,12 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
     codeVersion: '1.0.0+code',
     verdict: 'holds',
     ended: 'complete',
-    asked: 2,
+    planned: 2,
     finished: 2,
     settings: [{ setting: SPANNER, seeds, score, marks: [], failures: [] }],
-    systems: [{ system: 'spanner', variant: null, pastContract: null, presets: ['everything'], seeds, score }],
+    systems: [
+      { system: 'spanner', cap: 'CP', variant: null, pastContract: null, presets: ['everything'], seeds, score },
+    ],
     failures: [],
     broken: [],
     canary: null,
@@ -40,7 +42,7 @@ export function sampleGroup(given: Partial<KeptGroup> = {}): KeptGroup {
   };
 }
 
-/** A campaign with failures of every sort: a broken guarantee, an unknown one, a run that could not be judged. */
+/** A campaign with failures of every sort: a broken guarantee, an unknown one, a run that could not be checked. */
 export function failedSummary(): CampaignSummary {
   const failing = [7, 8, 9].map((seed) => violatedResult({ seed, faults: ['clock-offset'] }));
   const score = scoreRuns([...failing, sampleSeedResult({ seed: 10 })]);
@@ -50,7 +52,7 @@ export function failedSummary(): CampaignSummary {
     setting: SPANNER,
     seeds: { first: 7, last: 10 },
     score,
-    marks: [{ name: 'log: leader elected after another', runs: 2, times: 3 }],
+    marks: [{ name: 'log: leader changed', runs: 2, times: 3 }],
     failures: [7, 8, 9].map((seed) => {
       const kept = seed === 7;
       const guarantees = ['external-consistency'];
@@ -61,12 +63,13 @@ export function failedSummary(): CampaignSummary {
   return sampleSummary({
     verdict: 'violated',
     ended: 'time-limit',
-    asked: 10,
+    planned: 10,
     finished: 5,
     settings: [failed],
     systems: [
       {
         system: 'spanner',
+        cap: 'CP',
         variant: null,
         pastContract: null,
         presets: ['everything'],

@@ -6,24 +6,22 @@ import { HistoryError } from '../../../src/history/history-error.ts';
 import { History } from '../../../src/history/history.ts';
 import { formatOperation } from '../../../src/history/json/exact-json.ts';
 import { readHistory } from '../../../src/history/read.ts';
-import { SYSTEMS } from '../../../src/models/registry.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { simulate } from '../../../src/search/simulate.ts';
 import type { Random } from '../../../src/workloads/random.ts';
 import { randomKeyValues } from '../isolation/random-key-values.ts';
-import { randomStoreHistory, storeKinds } from '../isolation/random-stores.ts';
+import { randomStoreHistory } from '../isolation/random-stores.ts';
 import { shapeOf } from '../linearizability/compare-with-brute-force.ts';
 import { randomHistory } from '../linearizability/random-history.ts';
 import { subjects } from '../linearizability/subjects.ts';
 import { withLargeIntegers } from '../linearizability/with-large-integers.ts';
 import { streamBytes } from '../text-stream.ts';
 import { WORKLOAD_FILES } from './workload-files.ts';
+import { drawPlan, simulate, SYSTEMS } from '../bundled.ts';
 
 /** A file that mutations begin with. */
 export interface SeedFile {
   readonly name: string;
   readonly bytes: Buffer;
-  /** The system whose claim its history can be judged by. */
+  /** The system whose claim its history can be checked by. */
   readonly system?: string | undefined;
 }
 
@@ -90,7 +88,7 @@ function generate(random: Random): History {
   const seed = random.below(2 ** 30);
   if (random.percent(75)) return randomHistory(random.pick(subjects).subject, shapeOf(seed), seed);
   if (random.percent(25)) return randomKeyValues(seed);
-  return randomStoreHistory(random.pick(['list-append', 'rw-register'] as const), random.pick(storeKinds), seed);
+  return new History(randomStoreHistory(random.pick(['list-append', 'rw-register'] as const), seed));
 }
 
 /** Keeps the spelling of the tool that wrote the file. A list around the operations is closed, so that it can be read. */

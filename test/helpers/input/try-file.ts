@@ -8,13 +8,13 @@ import {
 import { checkWithPorcupine } from '../../../src/checkers/linearizability/second-opinion.ts';
 import { type SpecName, specNames, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
 import { overallVerdict, type Verdict } from '../../../src/checkers/verdict.ts';
-import { judgeForeign } from '../../../src/claims/judge.ts';
-import { askWorkload, type WorkloadName } from '../../../src/cli/ask-workload.ts';
+import { checkGuarantees } from '../../../src/claims/check-claim.ts';
+import { workloadCheck } from '../../../src/cli/workload-check.ts';
+import { catalogueEntry } from '../../../src/workloads/catalogue/catalogue.ts';
 import type { Columns } from '../../../src/history/columns.ts';
 import { HistoryError } from '../../../src/history/history-error.ts';
 import type { History } from '../../../src/history/history.ts';
 import { readColumns, readHistory } from '../../../src/history/read.ts';
-import { systemNamed } from '../../../src/models/registry.ts';
 import { threadCpuMicros } from '../../../src/search/recall/recall-task.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { withLargeIntegers } from '../linearizability/with-large-integers.ts';
@@ -22,6 +22,7 @@ import { streamBytes } from '../text-stream.ts';
 import { HEAD_BYTES, mutateFile } from './mutate-file.ts';
 import { type Corpus, drawFile, jsonLinesOf, type SeedFile } from './seed-files.ts';
 import { withLargeAmounts } from './with-large-amounts.ts';
+import { systemNamed } from '../bundled.ts';
 
 /** What came of files: how many could be read, and how many verdicts of each kind there were. */
 export type InputTally = Record<string, number>;
@@ -31,7 +32,7 @@ const STEPS = 100_000;
 const STEPS_OF_PORCUPINE = 20_000;
 const STEPS_OF_CORPUS = 10_000_000;
 const MEMORY_BYTES = 64 * 2 ** 20;
-const MOST_CPU_MICROS = 20_000_000;
+const MAX_CPU_MICROS = 20_000_000;
 
 /** Specs whose objects begin without integers and add none: shifted by 2^60, histories of them mean the same. */
 const SHIFTABLE: readonly SpecName[] = [
@@ -50,7 +51,7 @@ const SHIFTABLE: readonly SpecName[] = [
 ];
 
 /** Workloads that have one checker only, by an operation of theirs. */
-const WORKLOADS: ReadonlyMap<string, readonly WorkloadName[]> = new Map([
+export const WORKLOADS: ReadonlyMap<string, readonly string[]> = new Map([
   ['transfer', ['bank']],
   ['txn', ['long-fork']],
   ['insert', ['g2']],
@@ -62,12 +63,12 @@ const WORKLOADS: ReadonlyMap<string, readonly WorkloadName[]> = new Map([
 ]);
 
 /** Workloads that add their integers. A shift would change the sums, so they get a factor instead. */
-const ADDING: readonly WorkloadName[] = ['bank', 'counter', 'pn-counter'];
+const ADDING: readonly string[] = ['bank', 'counter', 'pn-counter'];
 
 interface Trial extends SeedFile {
   readonly random: Random;
   readonly tally: InputTally;
-  /** Asks for every level, with more steps, and reads the large integers from a file. */
+  /** Checks every level with more steps, and reads the large integers from a file. */
   readonly isThorough: boolean;
 }
 
@@ -99,12 +100,10 @@ async function tryFile(trial: Trial): Promise<string | undefined> {
     return `${trial.name}: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`;
   }
   const micros = threadCpuMicros() - begun;
-  return micros > MOST_CPU_MICROS
-    ? `${trial.name}: it took ${Math.round(micros / 1_000_000)} s of CPU time`
-    : undefined;
+  return micros > MAX_CPU_MICROS ? `${trial.name}: it took ${Math.round(micros / 1_000_000)} s of CPU time` : undefined;
 }
 
-/** Reads a file in every way, asks what fits it, and compares those who must agree. */
+/** Reads a file with every reader, runs the applicable checks, and compares those that must agree. */
 async function expectAgreement(trial: Trial): Promise<void> {
   const { bytes, system, random, tally } = trial;
   // Both get the same first piece, from which the format is recognised.
@@ -130,7 +129,7 @@ async function expectAgreement(trial: Trial): Promise<void> {
   for (const workload of trial.isThorough || workloads.length === 0 ? new Set(workloads) : [random.pick(workloads)])
     compareWorkload(trial, workload, history, large);
   if (system !== undefined)
-    count(tally, `by a claim: ${sayingOf(() => overall(judgeForeign(history, systemNamed(system).claim)))}`);
+    count(tally, `by a claim: ${sayingOf(() => overall(checkGuarantees(history, systemNamed(system).claim)))}`);
 }
 
 function* piecesOf(bytes: Buffer, random: Random): Generator<Buffer> {
@@ -157,7 +156,7 @@ function compareLevels(trial: Trial, history: History, large?: History): void {
   const stepBudget = isThorough ? STEPS_OF_CORPUS : STEPS;
   for (const level of isThorough ? isolationLevels : [random.pick(isolationLevels)])
     for (const workload of ['list-append', 'rw-register', 'key-value'] as const) {
-      const options = { level, workload, stepBudget, onlyAsked: isThorough || random.percent(75) };
+      const options = { level, workload, stepBudget, onlyRequested: isThorough || random.percent(75) };
       const said = sayingOf(() => checkIsolation(history, options));
       count(tally, `by a level: ${said}`);
       // Transactions on keys and values may add integers.
@@ -166,13 +165,13 @@ function compareLevels(trial: Trial, history: History, large?: History): void {
     }
 }
 
-function compareWorkload(trial: Trial, workload: WorkloadName, history: History, shifted?: History): void {
-  const { judge } = askWorkload(workload, { maxStaleness: '1' }, {});
-  const said = sayingOf(() => overall(judge(history)));
+function compareWorkload(trial: Trial, workload: string, history: History, shifted?: History): void {
+  const { evaluate } = workloadCheck(catalogueEntry(workload), { maxStaleness: '1' }, {});
+  const said = sayingOf(() => overall(evaluate(history)));
   count(trial.tally, `by a workload: ${said}`);
   const large = ADDING.includes(workload) ? withLargeAmounts(history) : shifted;
   if (large !== undefined)
-    expectSame(trial, workload, said, `large integers in ${workload}`, () => overall(judge(large)));
+    expectSame(trial, workload, said, `large integers in ${workload}`, () => overall(evaluate(large)));
 }
 
 function overall(findings: readonly { readonly verdict: Verdict }[]): Pick<Verdict, 'verdict'> {

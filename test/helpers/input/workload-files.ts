@@ -1,9 +1,9 @@
 import type { SeedFile } from './seed-files.ts';
 
 function fileOf(name: string, ...calls: readonly (readonly [f: string, asked: unknown, answer?: unknown])[]): SeedFile {
-  const operations = calls.flatMap(([f, value, answer = value], nth) => [
-    { process: nth % 2, type: 'invoke', f, value },
-    { process: nth % 2, type: 'ok', f, value: answer },
+  const operations = calls.flatMap(([f, value, answer = value], i) => [
+    { process: i % 2, type: 'invoke', f, value },
+    { process: i % 2, type: 'ok', f, value: answer },
   ]);
   return { name, bytes: Buffer.from(operations.map((operation) => `${JSON.stringify(operation)}\n`).join('')) };
 }

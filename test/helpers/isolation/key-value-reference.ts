@@ -1,5 +1,6 @@
-import { baseOf, type IsolationLevel, orderOf, type RespectedOrder } from '../../../src/checkers/isolation/level.ts';
+import { baseOf, type IsolationLevel, orderOf } from '../../../src/checkers/isolation/level.ts';
 import type { History } from '../../../src/history/history.ts';
+import type { RespectedOrder } from '../../../src/checkers/isolation/cycle-search.ts';
 
 type Step = readonly unknown[];
 type Value = string | number | null;
@@ -17,14 +18,6 @@ interface Placed {
   readonly transaction: Transaction;
   readonly left: ReadonlyMap<string, Value>;
   readonly seen: number;
-}
-
-/** A read after an own write, which read committed leaves nearly free: it may show whatever somebody left there. */
-interface LooseRead {
-  readonly invokedAt: number;
-  readonly key: string;
-  readonly accepts: (value: Value) => boolean;
-  readonly own: readonly Value[];
 }
 
 /**
@@ -53,27 +46,14 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
   function place(left: readonly Transaction[], rule: string, order: RespectedOrder): boolean {
     return search(left, []);
 
-    function search(
-      rest: readonly Transaction[],
-      placed: readonly Placed[],
-      loose: readonly LooseRead[] = [],
-    ): boolean {
-      const isDone = rest.every(({ isAcknowledged }) => !isAcknowledged);
-      if (isDone && loose.every((read) => isExplained(read, placed))) return true;
+    function search(rest: readonly Transaction[], placed: readonly Placed[]): boolean {
+      if (rest.every(({ isAcknowledged }) => !isAcknowledged)) return true;
       return rest.some((next) => {
         if (rest.some((other) => precedes(other, next, order))) return false;
         const others = rest.filter((other) => other !== next);
-        return outcomes(next, placed, rule, order).some(([one, reads]) =>
-          search(others, [...placed, one], [...loose, ...reads]),
-        );
+        return outcomes(next, placed, rule, order).some((one) => search(others, [...placed, one]));
       });
     }
-  }
-
-  function isExplained({ invokedAt, key, accepts, own }: LooseRead, placed: readonly Placed[]): boolean {
-    const others = placed.filter(({ transaction }) => transaction.invokedAt !== invokedAt);
-    const left = others.flatMap((one) => (one.left.has(key) ? [one.left.get(key)!] : []));
-    return [initial, ...own, ...left].some(accepts);
   }
 
   /** All ways in which a transaction can take effect next. */
@@ -82,7 +62,7 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
     placed: readonly Placed[],
     rule: string,
     order: RespectedOrder,
-  ): readonly (readonly [Placed, readonly LooseRead[]])[] {
+  ): readonly Placed[] {
     if (rule === 'read-committed' || rule === 'monotonic-atomic-view')
       return runLoosely(next, placed, rule === 'monotonic-atomic-view');
     const must = maskOf(placed, ({ transaction }) => precedes(transaction, next, order));
@@ -95,7 +75,7 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
       const forbidsConflicts = rule === 'snapshot-isolation' || rule === 'parallel-snapshot-isolation';
       const conflicts = maskOf(placed, (other) => [...left.keys()].some((key) => other.left.has(key)));
       if (forbidsConflicts && (seen & conflicts) !== conflicts) return [];
-      return [[{ transaction: next, left, seen }, []] as const];
+      return [{ transaction: next, left, seen }];
     });
   }
 
@@ -117,13 +97,13 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
     return left;
   }
 
-  /** Each read sees what any earlier transaction left; a monotonic view never goes behind what it saw. */
+  /** Each read sees an own write or what any earlier transaction left; a monotonic view never goes behind what it saw. */
   function runLoosely(
     { steps, isAcknowledged, ...rest }: Transaction,
     placed: readonly Placed[],
     isMonotonic: boolean,
-  ): readonly (readonly [Placed, readonly LooseRead[]])[] {
-    const results: (readonly [Placed, readonly LooseRead[]])[] = [];
+  ): readonly Placed[] {
+    const results: Placed[] = [];
     const demands = steps.map((step) => demandsOf(step, keys, isAcknowledged));
     follow(0, 0, new Map(), new Map(), [], []);
     return results;
@@ -134,12 +114,11 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
       left: ReadonlyMap<string, Value>,
       found: ReadonlyMap<string, Value>,
       sources: readonly number[],
-      loose: readonly LooseRead[],
-      own: readonly (readonly [string, Value])[] = [],
+      own: readonly (readonly [string, Value])[],
     ): void {
       if (at === steps.length) {
         const transaction = { steps, isAcknowledged, ...rest };
-        results.push([{ transaction, left: new Map(left), seen: 0 }, loose]);
+        results.push({ transaction, left: new Map(left), seen: 0 });
         return;
       }
       const next = demands[at]![demand];
@@ -148,20 +127,14 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
         effectOf(steps[at]!, (key) => (left.has(key) ? left.get(key)! : found.get(key)!), after);
         const key = String(steps[at]![1]);
         const written = after.has(key) && demandsWrite(steps[at]!) ? [...own, [key, after.get(key)!] as const] : own;
-        follow(at + 1, 0, after, new Map(), sources, loose, written);
+        follow(at + 1, 0, after, new Map(), sources, written);
         return;
       }
       const [key, accepts] = next;
-      if (left.has(key)) {
-        if (steps[at]![0] === 'inc') {
-          if (accepts(left.get(key)!)) follow(at, demand + 1, left, found, sources, loose, own);
-          return;
-        }
-        const { invokedAt } = rest;
-        const read = { invokedAt, key, accepts, own: own.filter(([k]) => k === key).map(([, value]) => value) };
-        follow(at, demand + 1, left, found, sources, [...loose, read], own);
-        return;
-      }
+      const isIncrement = steps[at]![0] === 'inc' && left.has(key);
+      if (isIncrement ? accepts(left.get(key)!) : own.some(([k, value]) => k === key && accepts(value)))
+        follow(at, demand + 1, left, found, sources, own);
+      if (isIncrement) return;
       for (let source = -1; source < placed.length; source++) {
         if (source >= 0 && !placed[source]!.left.has(key)) continue;
         const value = source === -1 ? initial : placed[source]!.left.get(key)!;
@@ -173,7 +146,6 @@ export function allowsKeyValues(history: History, level: IsolationLevel, initial
           left,
           new Map([...found, [key, value]]),
           [...sources, source].filter((s) => s >= 0),
-          loose,
           own,
         );
       }
@@ -214,10 +186,10 @@ function demandsOf([f, key, ...rest]: Step, keys: readonly string[], isAcknowled
     return covered
       .filter((one) => one >= name && one < String(rest[0]))
       .map((one) => [one, (value) => value === (rows.get(one) ?? null)]);
-  const least = (key as { readonly '>=': number })['>='];
+  const min = (key as { readonly '>=': number })['>='];
   return covered.map((one) => [
     one,
-    (value) => (rows.has(one) ? value === rows.get(one) : !(typeof value === 'number' && value >= least)),
+    (value) => (rows.has(one) ? value === rows.get(one) : !(typeof value === 'number' && value >= min)),
   ]);
 }
 

@@ -50,16 +50,16 @@ export function randomKeyValues(seed: number): History {
     }
     running.delete(client);
     const past = kind === 'newest' ? states.length - 1 : random.below(states.length);
-    const told = execute(
+    const reported = execute(
       one.asked,
       () => states[kind === 'newest' || kind === 'past' ? past : random.below(states.length)]!,
     );
     const fate = random.below(8);
-    if (told !== undefined && fate !== 1) states.push(presentIn(states.at(-1)!, told.left));
+    if (reported !== undefined && fate !== 1) states.push(presentIn(states.at(-1)!, reported.left));
     if (fate === 0) clients[client] = processes++;
-    if (kind === 'broken') for (const step of told?.steps ?? []) twist(step as unknown[], random);
-    const type = fate === 0 ? 'info' : fate === 1 || told === undefined ? 'fail' : 'ok';
-    record(process, type, type === 'ok' ? told!.steps : one.asked.map(withoutResult));
+    if (kind === 'broken') for (const step of reported?.steps ?? []) twist(step as unknown[], random);
+    const type = fate === 0 ? 'info' : fate === 1 || reported === undefined ? 'fail' : 'ok';
+    record(process, type, type === 'ok' ? reported!.steps : one.asked.map(withoutResult));
   }
   return new History(operations);
 }

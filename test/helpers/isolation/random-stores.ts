@@ -1,12 +1,11 @@
-import type { Workload } from '../../../src/checkers/isolation/transactions.ts';
-import { History } from '../../../src/history/history.ts';
+import type { TransactionKind } from '../../../src/checkers/isolation/transactions.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 import { Random } from '../linearizability/random.ts';
 
 /** How a store isolates transactions, or fails to. `any-state`: each read sees whatever state it likes, past or to come. */
-export type StoreKind = (typeof storeKinds)[number];
+type StoreKind = (typeof storeKinds)[number];
 
-export const storeKinds = [
+const storeKinds = [
   'serial',
   'snapshots',
   'stale-snapshots',
@@ -37,16 +36,16 @@ const KEYS = ['x', 'y', 'z'];
 const NOBODYS = 99;
 
 /**
- * A history of up to six transactions at a store of the given kind: some are empty, some of unknown outcome, some fail; keys are read and written
+ * A history of up to six transactions at a store whose kind depends on the seed: some are empty, some of unknown outcome, some fail; keys are read and written
  * more than once in a transaction. All kinds append to one list a key and differ in what a transaction sees of it, and when. `broken` also
  * shows what failed, values of nobody, elements twice and lists reversed.
  */
-export function randomStoreHistory(workload: Workload, kind: StoreKind, seed: number): History {
-  return new RandomStore(workload, kind, new Random(seed)).run();
+export function randomStoreHistory(workload: TransactionKind, seed: number): readonly Operation[] {
+  return new RandomStore(workload, storeKinds[seed % storeKinds.length]!, new Random(seed)).run();
 }
 
 class RandomStore {
-  readonly #workload: Workload;
+  readonly #workload: TransactionKind;
   readonly #kind: StoreKind;
   readonly #random: Random;
   readonly #keys: readonly string[];
@@ -61,7 +60,7 @@ class RandomStore {
   readonly #processes: number[] = [];
   #written = 0;
 
-  constructor(workload: Workload, kind: StoreKind, random: Random) {
+  constructor(workload: TransactionKind, kind: StoreKind, random: Random) {
     this.#workload = workload;
     this.#kind = kind;
     this.#random = random;
@@ -76,7 +75,7 @@ class RandomStore {
     this.#running = this.#processes.map(() => undefined);
   }
 
-  run(): History {
+  run(): readonly Operation[] {
     const random = this.#random;
     let left = 1 + Math.max(random.below(6), random.below(6));
     while (left > 0 || this.#running.some((running) => running !== undefined)) {
@@ -90,7 +89,7 @@ class RandomStore {
       else this.#end(client, running);
     }
     if (this.#kind === 'any-state' || this.#kind === 'broken') this.#readAnything();
-    return new History(this.#operations);
+    return this.#operations;
   }
 
   #begin(client: number): Running {
@@ -158,7 +157,7 @@ class RandomStore {
   }
 
   #shown(list: readonly unknown[]): unknown {
-    if (this.#workload === 'rw-register') return list.at(-1) ?? null;
+    if (this.#workload !== 'list-append') return list.at(-1) ?? null;
     return list.length === 0 && this.#random.chance(50) ? null : list;
   }
 
@@ -188,7 +187,7 @@ class RandomStore {
     this.#operations.push({ index, time: index, process, type, f: 'txn', value: value.map((micro) => [...micro]) });
   }
 
-  /** Puts what reads return anew, from anywhere in the final lists. */
+  /** Puts what reads return again, from anywhere in the final lists. */
   #readAnything(): void {
     const keepsOwn = this.#random.chance(50);
     this.#operations.forEach((operation, at) => {

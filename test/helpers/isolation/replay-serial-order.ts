@@ -25,6 +25,7 @@ export function replaySerialOrder(history: History, order: readonly number[], re
       if (f === 'append') state.set(name, [...((state.get(name) as unknown[] | undefined) ?? []), value]);
       else if (f === 'w') state.set(name, value);
       else if (f === 'delete') state.set(name, null);
+      else if (f === 'inc') state.set(name, Number(state.get(name) ?? 0) + Number(value));
       else if (isOk && text(value) !== text(state.get(name)))
         return `operation ${index} read ${text(value)}, not ${text(state.get(name))}`;
     }

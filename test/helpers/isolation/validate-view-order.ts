@@ -35,9 +35,9 @@ export function followsFromView(history: History, { from, to, key }: CycleEdge, 
 
 function isSeen(all: readonly Cited[], seen: Cited, reader: Cited, kind: ViewKind, place: number): boolean {
   if (kind === 'non-monotonic-view')
-    return microsOf(reader.operation).some((_, earlier) => earlier < place && readsFrom(reader, earlier, seen));
+    return microsOf(reader.operation).some((_, earlier) => earlier < place && shows(reader, earlier, seen));
   const isDirect = (a: Cited, b: Cited): boolean =>
-    microsOf(b.operation).some((_, at) => readsFrom(b, at, a)) ||
+    microsOf(b.operation).some((_, at) => shows(b, at, a)) ||
     (a.operation.type === 'ok' && a.operation.process === b.operation.process && a.completedAt < b.invokedAt);
   if (kind === 'fractured-read') return isDirect(seen, reader);
   const reached = [seen];
@@ -45,12 +45,22 @@ function isSeen(all: readonly Cited[], seen: Cited, reader: Cited, kind: ViewKin
   return reached.includes(reader);
 }
 
-/** Whether a read shows the key as the transaction left it. */
+/** Whether a read returned the key as the writer left it, apart from the reader's own appends. */
 function readsFrom(reader: Cited, place: number, writer: Cited): boolean {
+  const [, key, value] = microsOf(reader.operation)[place]!;
+  const last = [value].flat().findLast((one) => !wrote(reader, key, one));
+  return shows(reader, place, writer) && wrote(writer, key, last);
+}
+
+/** Whether a read returned any value or element of the writer. */
+function shows(reader: Cited, place: number, writer: Cited): boolean {
   const [f, key, value] = microsOf(reader.operation)[place]!;
   if (f !== 'r' || reader.operation.type !== 'ok' || reader === writer) return false;
-  const last = Array.isArray(value) ? value.at(-1) : value;
-  return microsOf(writer.operation).some(([g, k, own]) => g !== 'r' && same(k, key) && same(own, last));
+  return [value].flat().some((one) => wrote(writer, key, one));
+}
+
+function wrote({ operation }: Cited, key: unknown, value: unknown): boolean {
+  return microsOf(operation).some(([f, k, own]) => f !== 'r' && same(k, key) && same(own, value));
 }
 
 function writes({ operation }: Cited, key: unknown): boolean {

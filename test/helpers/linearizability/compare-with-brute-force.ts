@@ -1,6 +1,6 @@
 import { columnsOf } from '../../../src/history/columns.ts';
 import type { History } from '../../../src/history/history.ts';
-import { judgeColumns, verdictOn } from '../../../src/checkers/linearizability/check-linearizability.ts';
+import { checkColumns, verdictOn } from '../../../src/checkers/linearizability/check-linearizability.ts';
 import type { Spec } from '../../../src/checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../../src/checkers/linearizability/specs/catalog.ts';
 import { hasOrder } from './brute-force.ts';
@@ -44,7 +44,7 @@ export function compareWithBruteForce(
     tally[expected]++;
     const columns = columnsOf(history);
     for (const generic of [false, true]) {
-      const findings = judgeColumns(columns, { spec, generic });
+      const findings = checkColumns(columns, { spec, generic });
       // The order is compared also where no answer could have been wrong, and where that is so there must be one.
       const verdict = verdictOn({ ...findings, canBreak: true }, { spec });
       if (!generic && verdict.exercised['searchedKeys'] === 0) tally.polynomial++;

@@ -2,7 +2,7 @@ import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 import { Random } from './random.ts';
 
-/** What a test asks of an object. */
+/** A request to an object. */
 export interface Request {
   readonly f: string;
   readonly argument: unknown;

@@ -8,10 +8,11 @@ interface Both {
 }
 
 /**
- * Whether some calls may be replaced by what is left of them: wherever one of them is possible, what is left of it is, in what
- * the object would be then. Tries every sequence that real time allows until a time, so it asks nothing of how calls were reduced.
+ * Whether calls may be replaced by their reduced forms: wherever a call is possible, its reduced form must be possible
+ * in the reduced state. Tries every sequence that real time allows up to a time, so it does not depend on how calls
+ * were reduced.
  *
- * @param restOf what is left of a call; nothing when the call goes
+ * @param restOf the reduced form of a call; nothing if the call is removed
  */
 export function staysAllowed(
   spec: Spec,

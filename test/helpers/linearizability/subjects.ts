@@ -77,6 +77,40 @@ const versionedSubject: Subject<readonly [number, unknown]> = {
   },
 };
 
+/** Versions have gaps, so that a `cas` may replace a value that no result shows. */
+const versionedCasSubject = (distinct: number): Subject<readonly [number, unknown]> => ({
+  initial: [0, null],
+  request(random) {
+    const f = random.pick(['read', 'write', 'cas']);
+    const [old, value] = [random.chance(15) ? null : random.below(distinct), random.below(distinct)];
+    return { f, argument: [null, f === 'read' ? null : f === 'write' ? value : [old, value]] };
+  },
+  answer(state, { f, argument }, random) {
+    if (f === 'read') return { state, result: state };
+    const [, given] = argument as [null, unknown];
+    const [old, value] = f === 'cas' ? (given as [unknown, unknown]) : [state[1], given];
+    if (old !== state[1] && random.chance(80)) return { state, result: null, failed: true };
+    const version = state[0] + 1 + random.below(2);
+    return { state: [version, value], result: [version, given] };
+  },
+  wrong(random, { f }, result) {
+    const [version, value] = result as [number, unknown];
+    return [Math.max(0, version - random.below(2)), f === 'read' ? random.pick([value, 0, 1]) : value];
+  },
+});
+
+const conditionalPutSubject: Subject<readonly [number, unknown]> = {
+  initial: [0, null],
+  request: (random, unique) =>
+    random.chance(40) ? { f: 'get', argument: null } : { f: 'put-if-version', argument: [random.below(3), unique] },
+  answer(state, { f, argument }) {
+    if (f === 'get') return { state, result: state };
+    const [version, value] = argument as [number, unknown];
+    return version === state[0] ? { state: [version + 1, value], result: null } : { state, result: null, failed: true };
+  },
+  wrong: (random, { f }, result) => (f === 'get' ? [random.below(3), random.pick([null, 0, 1, 2])] : result),
+};
+
 const multiRegisterSubject: Subject<Readonly<Record<string, unknown>>> = {
   initial: {},
   request(random, unique) {
@@ -104,7 +138,7 @@ const NAMES = ['', 'x', 'constructor', '1', 1];
 const CONTENTS = [null, 0, 1, 2];
 
 /**
- * Registers that few transactions connect, so that most calls are judged apart: their names are easily confused, all of them
+ * Registers that few transactions connect, so that most calls are checked apart: their names are easily confused, all of them
  * have the same values, and a transaction may access nothing, or one register twice.
  */
 const scatteredSubject: Subject<ReadonlyMap<string, unknown>> = {
@@ -151,7 +185,10 @@ const keyValueSubject = (deletes: boolean, distinct = 26): Subject => ({
 
 const CONFUSABLE = ['a', 'ab', 'b', 'ba', ''];
 
-/** A key whose texts begin like others, are empty, or are both put and appended, or that is no text: what was read says little. */
+/**
+ * A key with ambiguous reads: its strings may be prefixes of others, empty, or both put and appended, and its value may
+ * not be a string.
+ */
 const confusableSubject: Subject = {
   initial: null,
   request(random) {
@@ -162,7 +199,7 @@ const confusableSubject: Subject = {
   answer(state, { f, argument }) {
     if (f === 'get') return { state, result: state };
     if (f === 'delete') return { state: null, result: null };
-    // What is appended to something that is no text stands alone.
+    // Appending to a non-string starts a new string.
     const isAdded = f === 'append' && typeof state === 'string';
     return { state: isAdded ? `${state}${String(argument)}` : argument, result: argument };
   },
@@ -285,6 +322,9 @@ export const subjects: readonly { readonly spec: SpecName; readonly name: string
     subject: collectionSubject('add', 'take', (items, random) => random.below(items.length)),
   },
   { spec: 'versioned-register', name: 'versioned-register', subject: versionedSubject },
+  { spec: 'versioned-register', name: 'versioned-register with cas, two values', subject: versionedCasSubject(2) },
+  { spec: 'versioned-register', name: 'versioned-register with cas, four values', subject: versionedCasSubject(4) },
+  { spec: 'versioned-key-value', name: 'versioned-key-value', subject: conditionalPutSubject },
   { spec: 'multi-register', name: 'multi-register', subject: multiRegisterSubject },
   { spec: 'multi-register', name: 'multi-register, hardly connected', subject: scatteredSubject },
   { spec: 'key-value', name: 'key-value', subject: keyValueSubject(true) },

@@ -41,9 +41,9 @@ export function faultOf(history: History, spec: Spec, verdict: Verdict): string 
     .find((fault) => fault !== undefined);
 }
 
-const MOST_TRIED = 12;
+const MAX_TRIED = 12;
 /** Brute force starts from each of a core's states, and a state may be a long text. */
-const MOST_CONFIGURATIONS = 100;
+const MAX_CONFIGURATIONS = 100;
 
 /** `faultOf` for histories of any size: a core is tried by brute force if it is small, and not where it comes from. */
 export function faultOfProof(history: History, spec: Spec, verdict: Verdict): string | undefined {
@@ -51,7 +51,7 @@ export function faultOfProof(history: History, spec: Spec, verdict: Verdict): st
   const cores = verdict.certificate?.cores ?? [];
   if (cores.length !== verdict.anomalies.length) return 'not one core an anomaly';
   const small = cores.filter(
-    ({ operations, configurations }) => operations.length <= MOST_TRIED && configurations.length <= MOST_CONFIGURATIONS,
+    ({ operations, configurations }) => operations.length <= MAX_TRIED && configurations.length <= MAX_CONFIGURATIONS,
   );
   return small.some((core) => hasOrder(spec, beginningsOf(core))) ? 'a core has an order' : undefined;
 }
@@ -74,9 +74,21 @@ function faultOfOrder(calls: readonly IndexedCall[], spec: Spec, order: readonly
   return undefined;
 }
 
-function faultOfCore(all: readonly IndexedCall[], spec: Spec, core: Core): string | undefined {
+/** The calls that may follow an overwriting one; nothing if the call of that index is not a completed overwrite. */
+function callsSince(calls: readonly IndexedCall[], spec: Spec, index: number): readonly IndexedCall[] | undefined {
+  const first = calls.find((call) => call.index === index);
+  if (first?.ret === undefined || spec.overwriting?.includes(first.f) !== true) return undefined;
+  return calls.flatMap((call) => {
+    if (call === first || call.call > first.ret!) return [call];
+    return (call.ret ?? Infinity) < first.call || spec.readOnly?.includes(call.f) ? [] : [{ ...call, ret: undefined }];
+  });
+}
+
+function faultOfCore(recorded: readonly IndexedCall[], spec: Spec, core: Core): string | undefined {
   if (hasOrder(spec, beginningsOf(core))) return 'the core has an order';
-  const values = separateValues(spec, all);
+  const all = core.overwrite === undefined ? recorded : callsSince(recorded, spec, core.overwrite);
+  if (all === undefined) return 'the core does not begin at an overwriting call';
+  const values = separateValues(spec, recorded);
   const end = Math.max(...core.operations.map(({ ret }) => ret ?? -1));
   const calls = callsOn(all, values, core.values);
   if (!mayLackOthers(all, values, spec, core, end)) return 'values were left out that others need';
@@ -105,7 +117,7 @@ function faultOfCore(all: readonly IndexedCall[], spec: Spec, core: Core): strin
   return faultWith(new Set(core.operations.flatMap(textsOf)));
 }
 
-/** The values that may be left out: of a call about one that was there at first, that stays. */
+/** The removable values. Initial values are kept. */
 function separateValues(spec: Spec, calls: readonly Call[]): SeparateValues | undefined {
   const values = spec.values ?? spec.valuesIn?.(calls, spec.initial);
   const held = new Set((values?.initialValues?.(spec.initial) ?? []).map((value) => canonicalText(value)));

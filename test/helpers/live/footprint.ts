@@ -2,10 +2,10 @@ import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const NAMESPACES: readonly string[] = ['net', 'mnt', 'pid', 'user'];
-/** The kernel takes mounts and loop devices back some moments after the last process. */
-const PATIENCE_MILLIS = 10_000;
+/** The kernel releases mounts and loop devices shortly after the last process exits. */
+const WAIT_TIMEOUT_MILLIS = 10_000;
 
-/** What a run takes of the machine: processes, namespaces, mounts, loop devices, and files in its working folder. */
+/** The resources that a run uses: processes, namespaces, mounts, loop devices, and files in its working directory. */
 export class Footprint {
   readonly #folder: string;
   readonly #before: ReadonlySet<string>;
@@ -15,7 +15,7 @@ export class Footprint {
   /** Loop devices that were mounted in those. */
   readonly #loops = new Set<string>();
 
-  /** @param folder in which nothing but the run works, and which is its folder for temporary files, too. */
+  /** @param folder the run's private working directory, also used for its temporary files */
   constructor(folder: string) {
     this.#folder = folder;
     this.#before = this.#things();
@@ -43,9 +43,9 @@ export class Footprint {
     return [...found].map((pid) => `process ${pid}: ${textOf(`/proc/${pid}/cmdline`).replaceAll('\0', ' ')}`);
   }
 
-  /** What is still there of the run, once the kernel has had time to take it back. */
+  /** The resources that remain once the kernel has had time to release them. */
   async remains(): Promise<readonly string[]> {
-    const end = Date.now() + PATIENCE_MILLIS;
+    const end = Date.now() + WAIT_TIMEOUT_MILLIS;
     for (;;) {
       const things = [...this.#things()].filter((thing) => !this.#before.has(thing));
       const loops = [...this.#loops].filter((name) => existsSync(`/sys/block/${name}/loop`));
@@ -68,7 +68,7 @@ function namespacesOf(pid: string): readonly string[] {
   return NAMESPACES.map((kind) => linkOf(`/proc/${pid}/ns/${kind}`)).filter((namespace) => namespace !== '');
 }
 
-/** Where a link leads; nothing for one that is gone, or of somebody else. */
+/** A link's target; nothing if it is gone or belongs to another user. */
 function linkOf(path: string): string {
   try {
     return readlinkSync(path);

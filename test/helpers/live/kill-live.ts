@@ -7,16 +7,16 @@ export interface Killed {
   /** Processes and namespaces that it had just before. */
   readonly processes: number;
   readonly namespaces: number;
-  /** What was still there of it afterwards. */
+  /** The resources that remained afterwards. */
   readonly remains: readonly string[];
 }
 
-/** What a run says on its way, in order. */
-export const STAGES = ['are starting', 'clients, ', 'all faults are over'] as const;
+/** Progress messages of a run, in order. */
+export const STAGES = ['are starting', 'clients, ', 'all faults healed'] as const;
 
 /**
- * Starts `capcheck live` in a folder of its own, kills it with SIGKILL some time after it has said something, and looks for what
- * it leaves behind.
+ * Starts `capcheck live` in a separate directory, kills it with SIGKILL some time after a progress message, and looks
+ * for leftovers.
  */
 export async function killLive(
   args: readonly string[],

@@ -6,10 +6,11 @@ import {
   type TransactionResult,
 } from '../../../src/models/stripe/transactions.ts';
 import type { Host } from '../../../src/simulation/host.ts';
+import type { Message } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 
-type Body<R> = (tx: Transaction, host: Host) => Task<R>;
+type Body<R> = (tx: Transaction, host: Host<Message>) => Task<R>;
 
 const DISK_MICROS = 100;
 
@@ -17,7 +18,7 @@ const DISK_MICROS = 100;
 export class Database {
   readonly rows: RowStore = new RowStore();
   readonly #simulation: Simulation;
-  #host!: Host;
+  #host!: Host<Message>;
   #manager!: TransactionManager;
 
   constructor(seed = 1) {
@@ -30,7 +31,7 @@ export class Database {
     this.#simulation.start();
   }
 
-  /** What the transactions see as the replicated store. */
+  /** The replicated store, as the transactions see it. */
   *change(_type: string, procedure: (rows: RowStore) => void): Task<boolean> {
     procedure(this.rows);
     yield* this.#host.sleep(DISK_MICROS);
@@ -45,8 +46,8 @@ export class Database {
     );
   }
 
-  /** Starts a task beside the transactions. */
-  spawn(task: (host: Host) => Task<void>): void {
+  /** Starts a task that runs concurrently with the transactions. */
+  spawn(task: (host: Host<Message>) => Task<void>): void {
     this.#host.spawn('client', task(this.#host));
   }
 

@@ -1,8 +1,9 @@
 import { drawFaults } from '../../../src/nemesis/draw-faults.ts';
 import type { Fault, FaultKind } from '../../../src/nemesis/faults/catalogue.ts';
-import { type Preset, presetNamed } from '../../../src/nemesis/preset.ts';
+import type { Preset } from '../../../src/nemesis/preset.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { topologyOf } from '../topology.ts';
+import { presetNamed } from '../bundled.ts';
 
 const KINDS: readonly FaultKind[] = [
   'partition',

@@ -1,24 +1,26 @@
 import { type Config, drawConfig, readConfig } from '../../../src/models/kafka/config.ts';
+import type { KafkaMessage } from '../../../src/models/kafka/messages.ts';
 import { electClean, Metadata, type MetadataCommand } from '../../../src/models/kafka/metadata.ts';
 import type { LogRecord } from '../../../src/models/kafka/partition-log.ts';
-import { type BrokerContext, Replica } from '../../../src/models/kafka/replica.ts';
+import { Replica } from '../../../src/models/kafka/replica.ts';
 import { CORRECT } from '../../../src/models/kafka/variants.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Request } from '../../../src/simulation/request.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import { Random } from '../../../src/workloads/random.ts';
 import { clusterOf } from '../cluster.ts';
+import type { BrokerContext } from '../../../src/models/kafka/mechanisms.ts';
 
 export const PARTITION = 'orders-0';
 const BROKERS = ['n1', 'n2', 'n3'];
 
-/** A broker with one partition, of which a test decides what the controller does and which followers fetch. */
+/** A broker with one partition. The test scripts the controller and the followers' fetches. */
 export class KafkaBroker {
   readonly replica: Replica;
   readonly context: BrokerContext;
-  /** What it asked the controller for, in order. */
+  /** Its proposals to the controller, in order. */
   readonly proposed: MetadataCommand[] = [];
-  /** What the other brokers do with its requests. */
+  /** How the other brokers handle its requests. */
   onRequest: (request: Request) => void = () => undefined;
   readonly #simulation: Simulation;
   readonly #metadata: Metadata;
@@ -26,8 +28,8 @@ export class KafkaBroker {
 
   /** The first broker leads the partition, and all three are in sync. */
   constructor(name: string, settings: Partial<Config> = {}) {
-    const hosts = new Map<string, Host>();
-    const start = (host: Host): void => void hosts.set(host.name, host);
+    const hosts = new Map<string, Host<KafkaMessage>>();
+    const start = (host: Host<KafkaMessage>): void => void hosts.set(host.name, host);
     this.#simulation = clusterOf({ start, receive: (request) => this.onRequest(request) }, { names: BROKERS });
     this.#simulation.start();
     const host = hosts.get(name);
@@ -81,7 +83,7 @@ export class KafkaBroker {
   }
 
   append(count: number): void {
-    for (let nth = 0; nth < count; nth++) this.replica.append(record(this.replica.log.end));
+    for (let i = 0; i < count; i++) this.replica.append(record(this.replica.log.end));
   }
 
   wait(micros: number): void {

@@ -1,14 +1,15 @@
 import type { IntervalClock } from '../../../src/models/parts/true-time.ts';
 import { CORRECT_LOG, type LogMechanisms, type LogMessage } from '../../../src/models/parts/replicated-log/messages.ts';
-import { type LogOwner, ReplicatedLog } from '../../../src/models/parts/replicated-log/replicated-log.ts';
+import { ReplicatedLog } from '../../../src/models/parts/replicated-log/replicated-log.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../../src/nemesis/nemesis.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Program } from '../../../src/simulation/node.ts';
-import type { Request } from '../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { topologyOf } from '../topology.ts';
+import type { LogOwner } from '../../../src/models/parts/replicated-log/options.ts';
 
 interface LogClusterOptions {
   readonly seed?: number;
@@ -17,11 +18,11 @@ interface LogClusterOptions {
   readonly faults?: readonly Fault[];
   /** How long a leader waits between two commands. */
   readonly thinkMicros?: number;
-  /** Whether leaders propose only what the test tells them to. */
+  /** Whether leaders propose only the commands that the test supplies. */
   readonly isScripted?: boolean;
   /** After how long without an answer a leader resigns. */
   readonly resignMicros?: number;
-  /** Whether a candidate that lost takes back its own lease vote. */
+  /** Whether a candidate that lost withdraws its own lease vote. */
   readonly isLostVoteWithdrawn?: boolean;
   /** After how many commands a snapshot takes their place. */
   readonly snapshotEvery?: number;
@@ -35,7 +36,7 @@ interface LogClusterOptions {
 const UNCERTAINTY_MICROS = 4_000;
 const LEASE_MICROS = 600_000;
 
-/** Servers s1 … that replicate one log. Whoever leads proposes unique commands, one after the other. */
+/** Servers s1 … that replicate one log. The leader proposes unique commands sequentially. */
 export class LogCluster {
   readonly simulation: Simulation;
   readonly nemesis: Nemesis;
@@ -44,7 +45,7 @@ export class LogCluster {
   readonly applied: Map<number, Set<string>> = new Map();
   /** Commands that their leader knows to be chosen. */
   readonly acknowledged: Set<string> = new Set();
-  /** Commands that a server applied although it had been told that their timestamps were closed. */
+  /** Commands that a server applied although it knew that their timestamps were closed. */
   readonly belowClosed: Set<string> = new Set();
   /** Decides which requests never arrive. */
   isLost: (from: string, to: string, message: LogMessage) => boolean = () => false;
@@ -59,9 +60,9 @@ export class LogCluster {
     this.simulation = new Simulation(seed);
     const topology = topologyOf(servers);
     this.names = topology.servers.map(({ name }) => name);
-    topology.servers.forEach(({ name, votes: _, ...place }, nth) => {
+    topology.servers.forEach(({ name, votes: _, ...place }, i) => {
       const node = this.simulation.addNode(name, place, 'server', (host) => this.#programOn(host));
-      node.clock.shift((nth % 2 === 0 ? 1 : -1) * UNCERTAINTY_MICROS);
+      node.clock.shift((i % 2 === 0 ? 1 : -1) * UNCERTAINTY_MICROS);
     });
     this.nemesis = new Nemesis(this.simulation, faults);
     this.simulation.start();
@@ -131,7 +132,7 @@ export class LogCluster {
     return this.simulation.nodeNamed(name).isRunning;
   }
 
-  #programOn(host: Host): Program {
+  #programOn(host: Host<Message>): Program {
     const { mechanisms = CORRECT_LOG, idle, resignMicros, snapshotEvery, isLostVoteWithdrawn = false } = this.#options;
     const clock: IntervalClock = {
       now: () => ({ earliest: host.now() - UNCERTAINTY_MICROS, latest: host.now() + UNCERTAINTY_MICROS }),
@@ -169,8 +170,8 @@ export class LogCluster {
     };
     const log = new ReplicatedLog(host, clock, options, owner);
     this.#logs.set(host.name, log);
-    const receive = (request: Request): void => {
-      if (!this.isLost(request.from, host.name, request.message as LogMessage)) log.receive(request);
+    const receive = (request: Request<LogMessage>): void => {
+      if (!this.isLost(request.from, host.name, request.message)) log.receive(request);
     };
     return { start: () => log.start(), receive };
   }
@@ -180,7 +181,7 @@ export class LogCluster {
     this.applied.set(slot, commands.add(String(command)));
   }
 
-  *#propose(host: Host): Task<void> {
+  *#propose(host: Host<Message>): Task<void> {
     const { thinkMicros = 20_000, isScripted = false } = this.#options;
     if (isScripted) return;
     const log = this.logOf(host.name);

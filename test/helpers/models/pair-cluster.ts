@@ -1,11 +1,13 @@
-import { type LogRecord, PrimaryBackupLog } from '../../../src/models/parts/primary-backup-log.ts';
+import { PrimaryBackupLog, type PrimaryBackupMessage } from '../../../src/models/parts/primary-backup-log.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
 import { Nemesis } from '../../../src/nemesis/nemesis.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Program } from '../../../src/simulation/node.ts';
+import type { Message, Request } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { topologyOf } from '../topology.ts';
+import type { LogRecord } from '../../../src/models/parts/write-ahead-log.ts';
 
 interface PairClusterOptions {
   readonly seed?: number;
@@ -15,7 +17,7 @@ interface PairClusterOptions {
 
 const LEASE_MICROS = 600_000;
 
-/** Servers s1, s2, s3 with a log in a pair. Whoever leads writes unique lines, one after the other. */
+/** Servers s1, s2 and s3 with a primary-backup log. The primary writes unique records sequentially. */
 export class PairCluster {
   readonly simulation: Simulation;
   readonly nemesis: Nemesis;
@@ -75,7 +77,7 @@ export class PairCluster {
     return node.isRunning && node.activePauses === 0;
   }
 
-  #programOn(host: Host): Program {
+  #programOn(host: Host<Message>): Program {
     const log: PrimaryBackupLog = new PrimaryBackupLog(
       host,
       {
@@ -94,17 +96,17 @@ export class PairCluster {
       },
     );
     this.#logs.set(host.name, log);
-    return { start: () => log.start(), receive: (request) => log.receive(request) };
+    return { start: () => log.start(), receive: (request: Request<PrimaryBackupMessage>) => log.receive(request) };
   }
 
-  #elected(host: Host, log: PrimaryBackupLog, records: readonly LogRecord[]): void {
+  #elected(host: Host<Message>, log: PrimaryBackupLog, records: readonly LogRecord[]): void {
     this.terms++;
     const there = new Set(records.map(({ change }) => change));
     for (const line of this.acknowledged) if (!there.has(line)) this.lost.add(line);
     host.spawn('write', this.#write(host, log));
   }
 
-  *#write(host: Host, log: PrimaryBackupLog): Task<void> {
+  *#write(host: Host<Message>, log: PrimaryBackupLog): Task<void> {
     const { serving } = log;
     while (serving !== undefined && log.isCurrent(serving)) {
       if (log.serving === serving) {

@@ -1,8 +1,8 @@
-import type { Settings } from '../../../src/models/system.ts';
+import type { Settings } from '../../../src/system/system.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
 import type { Plan } from '../../../src/search/plan.ts';
 import type { PlannedOperation } from '../../../src/workloads/planned-operation.ts';
+import { drawPlan } from '../bundled.ts';
 
 /** An operation of a client, after a pause; without one, in the final phase. */
 export type Step = readonly [client: string, thinkMicros: number | 'final', f: string, value: unknown];

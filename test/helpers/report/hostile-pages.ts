@@ -5,6 +5,7 @@ import { HistoryBuilder } from './history-builder.ts';
 import { caseOf } from './sample-cases.ts';
 import { sampleResult } from './sample-results.ts';
 import { SAMPLE_SYSTEMS } from './sample-systems.ts';
+import { prose } from '../anomalies.ts';
 
 const SCRIPT = '<script>alert(1)</script>';
 const BREAKOUT = `"'><img src=x onerror=alert(2)>`;
@@ -41,11 +42,11 @@ export function hostilePages(): readonly Page[] {
     .build();
   const anomaly: Anomaly = {
     kind: EVERYTHING,
-    message: `operation 3 ${EVERYTHING}`,
+    ...prose(`operation 3 ${EVERYTHING}`),
     operations: history.operations.map(({ index }) => index),
-    steps: [`T3 ${EVERYTHING}`],
+    steps: [prose(`T3 ${EVERYTHING}`)],
   };
-  const cycle = [{ from: 3, to: 4, type: 'ww' as const, because: EVERYTHING }];
+  const cycle = [{ from: 3, to: 4, type: 'ww' as const, because: prose(EVERYTHING) }];
   const result = sampleResult({
     system: EVERYTHING,
     variant: EVERYTHING,

@@ -4,15 +4,17 @@ import type { Operation } from '../../../src/history/operation.generated.ts';
 import type { FailureCase } from '../../../src/report/report-view.ts';
 import type { RunResult } from '../../../src/search/run-result.ts';
 import type { Topology } from '../../../src/simulation/topology.ts';
+import { labelSource, labelVerdict } from '../../../src/claims/labels.ts';
+import { cite, sentence } from '../../../src/text/sentence.ts';
 import { HistoryBuilder, indicesWhere } from './history-builder.ts';
-import { sampleDynamoResult, sampleJudgement, sampleResult } from './sample-results.ts';
+import { sampleDynamoResult, sampleClaimResult, sampleResult } from './sample-results.ts';
 
 const ZONES = ['a', 'a', 'b', 'b', 'c'];
 
 export const SAMPLE_TOPOLOGY: Topology = {
-  servers: ZONES.map((zone, nth) => ({ name: `n${nth + 1}`, region: 'r1', zone, rack: `${zone}1`, votes: true })),
-  clients: ZONES.map((zone, nth) => {
-    return { name: `c${nth + 1}`, region: 'r1', zone, rack: `${zone}1`, home: `n${nth + 1}` };
+  servers: ZONES.map((zone, i) => ({ name: `n${i + 1}`, region: 'r1', zone, rack: `${zone}1`, votes: true })),
+  clients: ZONES.map((zone, i) => {
+    return { name: `c${i + 1}`, region: 'r1', zone, rack: `${zone}1`, home: `n${i + 1}` };
   }),
 };
 
@@ -38,21 +40,21 @@ function staleReadHistory(): History {
     .operation(3060, 600, 1, 'write', [3, 23], 'info', [3, 23], { error: 'timeout' })
     .operation(3140, 15, 4, 'read', [5, null], 'fail', [5, null], { error: 'no quorum' });
   for (let client = 0; client < 5; client++)
-    for (let nth = 0; nth < 18; nth++) {
-      const millis = 200 + nth * 520 + client * 70;
+    for (let i = 0; i < 18; i++) {
+      const millis = 200 + i * 520 + client * 70;
       if (millis > 2950 && millis < 3700) continue;
-      addFiller(history, client, nth, millis);
+      addFiller(history, client, i, millis);
     }
   return history.build();
 }
 
-function addFiller(history: HistoryBuilder, client: number, nth: number, millis: number): void {
-  const key = 10 + ((client + nth) % 4);
-  const value = 100 + client * 20 + nth;
+function addFiller(history: HistoryBuilder, client: number, i: number, millis: number): void {
+  const key = 10 + ((client + i) % 4);
+  const value = 100 + client * 20 + i;
   const process = client === 1 && millis > 3600 ? 6 : client;
-  if (nth % 6 === 5 && process !== 6 && client !== 1)
+  if (i % 6 === 5 && process !== 6 && client !== 1)
     history.operation(millis, 9, process, 'read', [key, null], 'fail', [key, null], { error: 'no leader' });
-  else if (nth % 2 === 0) history.operation(millis, 14 + nth, process, 'write', [key, value], 'ok');
+  else if (i % 2 === 0) history.operation(millis, 14 + i, process, 'write', [key, value], 'ok');
   else history.operation(millis, 6 + client, process, 'read', [key, null], 'ok', [key, value - 1]);
 }
 
@@ -60,16 +62,14 @@ export function staleReadCase(given: Partial<RunResult> = {}): FailureCase {
   const history = staleReadHistory();
   const on3 = (op: Operation): boolean => Array.isArray(op.value) && op.value[0] === 3 && op.process !== 1;
   const operations = indicesWhere(history, on3);
-  const [w17, r17, w41, ok41, read, okRead] = operations;
+  const [old, newer, read] = history.invocations.filter(({ invoke }) => operations.includes(invoke.index));
   const anomaly: Anomaly = {
     kind: 'stale-read',
-    message: `c1's read of key 3 (operation ${read}) returned 17, although c4's write of 41 to key 3 (operation ${w41}) had been acknowledged (operation ${ok41}) before it began.`,
+    ...sentence`${read!} returned ${17}, although ${newer!} had been acknowledged before it began.`,
     operations,
     steps: [
-      `Operation ${w17} wrote 17 and ended at operation ${r17}.`,
-      `Operation ${w41} overwrote it with 41 and was acknowledged at operation ${ok41}.`,
-      `Operation ${read} began later, so it must see 41 or something newer; operation ${okRead} says 17.`,
-      `No order of operations ${w17}, ${w41} and ${read} fits both the values and the times.`,
+      sentence`${newer!} overwrote ${old!}.`,
+      sentence`${read!} began later, so it must see ${41} or a newer value.`,
     ],
   };
   return caseOf(
@@ -99,25 +99,25 @@ export function lostAdditionCase(): FailureCase {
       keys: { c2: { owners: ['n3', 'n4', 'n5'], siblings: [['item-18']], clock: 'n3:2' } },
     });
   for (let client = 0; client < 5; client++)
-    for (let nth = 0; nth < 16; nth++) {
-      const millis = 180 + nth * 480 + client * 91;
+    for (let i = 0; i < 16; i++) {
+      const millis = 180 + i * 480 + client * 91;
       if (millis > 1300 && millis < 1700) continue;
       builder.operation(
         millis,
-        11 + ((nth * 7) % 20),
+        11 + ((i * 7) % 20),
         client,
         'add',
-        { cart: `c${(nth % 3) + 3}`, item: `item-${client}-${nth}` },
+        { cart: `c${(i % 3) + 3}`, item: `item-${client}-${i}` },
         'ok',
       );
     }
   const history = builder.build();
   const cited = indicesWhere(history, (op) => op.process === 'n4' || JSON.stringify(op.value).includes('item-17'));
   const reads = indicesWhere(history, (op) => op.f === 'cart');
-  const [add, acknowledged] = cited;
+  const add = history.invocations.find(({ invoke }) => invoke.index === cited[0])!;
   const anomaly: Anomaly = {
     kind: 'lost-addition',
-    message: `c1's addition of item-17 to c2 (operation ${add}) was acknowledged (operation ${acknowledged}) and never removed, but the item is missing in the final read (operation ${reads[1]}) and on n4.`,
+    ...sentence`${add} was acknowledged, but the item is missing from ${cite.key('c2')} on ${cite.node('n4')}.`,
     operations: [...cited, ...reads],
   };
   const result = sampleDynamoResult({ variant: 'last-writer-wins', seed: 204 });
@@ -132,16 +132,22 @@ export function caseOf(
   anomalies: readonly [Anomaly, ...Anomaly[]],
   caseFile: string,
 ): FailureCase {
-  const guarantees = result.judgement.guarantees.map((judged) =>
-    judged.name === guarantee
-      ? { name: guarantee, verdict: { verdict: 'violated' as const, exercised: judged.verdict.exercised, anomalies } }
-      : judged,
+  const guarantees = result.claimResult.guarantees.map((checked) =>
+    checked.name === guarantee
+      ? {
+          ...checked,
+          verdict: labelVerdict(
+            { verdict: 'violated', exercised: checked.verdict.exercised, anomalies },
+            labelSource(history),
+          ),
+        }
+      : checked,
   );
-  const judgement = sampleJudgement({ ...result.judgement, verdict: 'violated', guarantees });
+  const claimResult = sampleClaimResult({ ...result.claimResult, verdict: 'violated', guarantees });
   const { system, variant, preset, pastContract, seed } = result;
   return {
     caseFile,
-    result: { ...result, judgement },
+    result: { ...result, claimResult },
     run: {
       history,
       trace: undefined,

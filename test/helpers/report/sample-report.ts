@@ -1,24 +1,20 @@
 import { fileURLToPath } from 'node:url';
-import type { PresetName } from '../../../src/claims/vocabulary.ts';
 import { loadFailureCase } from '../../../src/cli/failing-case.ts';
 import { composeRecall } from '../../../src/cli/recall-document.ts';
-import { ALL_SYSTEMS, systemNamed, SYSTEMS } from '../../../src/models/registry.ts';
 import type { FailureCase, Measured } from '../../../src/report/report-view.ts';
 import { type Page, renderReport } from '../../../src/report/write-report.ts';
 import { measureBoundary } from '../../../src/search/boundary.ts';
-import { readCase } from '../../../src/search/case-file.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
 import type { PlanRequest } from '../../../src/search/plan.ts';
 import { recall } from '../../../src/search/recall/recall.ts';
-import { runPlan } from '../../../src/search/run-plan.ts';
 import type { RunResult } from '../../../src/search/run-result.ts';
+import { ALL_SYSTEMS, drawPlan, readCase, runPlan, systemNamed, SYSTEMS } from '../bundled.ts';
 
-/** Kept cases, one for each thing that a page shows in its own way. */
+/** Saved cases, one for each distinct feature of a page. */
 const KEPT: readonly string[] = [
   'spanner/no-read-locks', // a cycle
   'spanner/no-commit-wait', // timestamps and clocks, explained
-  'spanner/hasty-lease', // what servers state
-  'dynamo/last-writer-wins', // what replicas hold
+  'spanner/hasty-lease', // server observations
+  'dynamo/last-writer-wins', // replica state
   'dynamo/strict-quorum', // a refusal
   'synod/ignores-accepted', // no order of operations
   'stripe/hedged-writes', // money
@@ -35,8 +31,8 @@ const WHOLE: PlanRequest = {
   pastContract: null,
   operations: 240,
 };
-/** The index tells of correct systems by so many seeds under each of these presets. */
-const CORRECT: readonly PresetName[] = ['none', 'split-brain', 'everything'];
+/** The index covers the correct systems with this many seeds under each of these presets. */
+const CORRECT: readonly string[] = ['none', 'split-brain', 'everything'];
 const SEEDS = 3;
 const OPERATIONS = 60;
 const RECALL = { ranges: 1, seeds: 100, operations: OPERATIONS, cleanSeeds: 2, shrinkBudget: 100, workers: 1 };
@@ -63,7 +59,8 @@ export async function makeSampleReport(): Promise<SampleReport> {
 function keptCase(name: string): FailureCase {
   const caseFile = `histories/${name}.case.json`;
   const path = fileURLToPath(new URL(`../../../${caseFile}`, import.meta.url));
-  return { ...loadFailureCase(path, readCase(path)), caseFile, codeVersion: 'sample' };
+  const recorded = readCase(path);
+  return { ...loadFailureCase(systemNamed(recorded.plan.system), path, recorded), caseFile, codeVersion: 'sample' };
 }
 
 function wholeCase(): FailureCase {
@@ -74,8 +71,8 @@ function wholeCase(): FailureCase {
 function correctRuns(): readonly RunResult[] {
   return SYSTEMS.flatMap(({ name: system }) =>
     CORRECT.flatMap((preset) =>
-      Array.from({ length: SEEDS }, (_, nth) => {
-        const request = { system, variant: null, preset, seed: nth + 1, pastContract: null, operations: OPERATIONS };
+      Array.from({ length: SEEDS }, (_, i) => {
+        const request = { system, variant: null, preset, seed: i + 1, pastContract: null, operations: OPERATIONS };
         return runPlan(drawPlan(request)).result;
       }),
     ),

@@ -1,7 +1,7 @@
-import type { Judgement, Price } from '../../../src/claims/judgement.ts';
+import type { ClaimResult, AvailabilityCost } from '../../../src/claims/claim-result.ts';
 import type { RunResult } from '../../../src/search/run-result.ts';
 
-const PRICE: Price = {
+const COST: AvailabilityCost = {
   operations: 200,
   answered: 181,
   refused: 14,
@@ -24,13 +24,13 @@ export function sampleResult(given: Partial<RunResult> = {}): RunResult {
     events: 48_211,
     faults: ['partition'],
     coverage: { 'fault partition': 2, 'leader fails over': 1, 'lease expires in a commit': 0 },
-    judgement: sampleJudgement(),
+    claimResult: sampleClaimResult(),
     ...given,
   };
 }
 
-/** A judgement of a run in which all went well. */
-export function sampleJudgement(given: Partial<Judgement> = {}): Judgement {
+/** The result of a passing run. */
+export function sampleClaimResult(given: Partial<ClaimResult> = {}): ClaimResult {
   return {
     verdict: 'holds',
     guarantees: [
@@ -54,13 +54,13 @@ export function sampleJudgement(given: Partial<Judgement> = {}): Judgement {
       { name: 'liveness', verdict: { verdict: 'holds', exercised: { finalOperations: 40 } } },
     ],
     tradeoffs: [],
-    price: PRICE,
+    availabilityCost: COST,
     ...given,
   };
 }
 
 export function sampleDynamoResult(given: Partial<RunResult> = {}): RunResult {
-  const judgement: Judgement = {
+  const claimResult: ClaimResult = {
     verdict: 'holds',
     guarantees: [
       { name: 'total-availability', verdict: { verdict: 'holds', exercised: { inPartitions: 66, answered: 66 } } },
@@ -81,11 +81,18 @@ export function sampleDynamoResult(given: Partial<RunResult> = {}): RunResult {
       },
       { name: 'stale-reads', observed: 9, of: 120, example: undefined },
     ],
-    price: { ...PRICE, answered: 199, refused: 0, unknown: 1, minorityAnswered: 20, serveAgainMicros: undefined },
+    availabilityCost: {
+      ...COST,
+      answered: 199,
+      refused: 0,
+      unknown: 1,
+      minorityAnswered: 20,
+      serveAgainMicros: undefined,
+    },
   };
   return sampleResult({
     system: 'dynamo',
-    judgement,
+    claimResult,
     coverage: { 'hint is handed over': 12, 'merkle trees differ': 0 },
     ...given,
   });

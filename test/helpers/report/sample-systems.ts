@@ -1,4 +1,6 @@
+import { VOCABULARY } from '../../../src/models/dynamo/operations.ts';
 import type { SystemFacts } from '../../../src/report/report-view.ts';
+import { guaranteesNamed, tradeoffsNamed } from '../bundled-guarantees.ts';
 
 /** Two systems that exist for tests of the report only. */
 export const SAMPLE_SYSTEMS: readonly SystemFacts[] = [
@@ -9,7 +11,14 @@ export const SAMPLE_SYSTEMS: readonly SystemFacts[] = [
       cap: 'CP',
       statement:
         'Transactions are externally consistent: if one commits before another starts, its timestamp is lower. In a partition the minority refuses rather than being wrong.',
-      guarantees: ['external-consistency', 'linearizable-registers', 'no-lost-commit', 'minority-refuses', 'liveness'],
+      operations: {},
+      guarantees: guaranteesNamed(
+        'external-consistency',
+        'linearizable-registers',
+        'no-lost-commit',
+        'minority-refuses',
+        'liveness',
+      ),
       tradeoffs: [],
       contract: {
         faults: ['partition', 'crash', 'clock-offset'],
@@ -32,7 +41,7 @@ export const SAMPLE_SYSTEMS: readonly SystemFacts[] = [
     variants: [
       {
         name: 'unsafe-snapshot',
-        mistake: 'A replica answers a read without waiting until it knows all commits up to that time.',
+        bug: 'A replica answers a read without waiting until it knows all commits up to that time.',
         anomaly: 'stale-read',
         guarantee: 'linearizable-registers',
         preset: 'split-brain',
@@ -45,8 +54,15 @@ export const SAMPLE_SYSTEMS: readonly SystemFacts[] = [
     claim: {
       cap: 'AP',
       statement: 'Writes are always accepted; no acknowledged addition to a cart is ever lost; replicas converge.',
-      guarantees: ['total-availability', 'no-lost-addition', 'convergence', 'no-phantom-values', 'liveness'],
-      tradeoffs: ['resurrected-items', 'stale-reads'],
+      ...VOCABULARY,
+      guarantees: guaranteesNamed(
+        'total-availability',
+        'no-lost-addition',
+        'convergence',
+        'no-phantom-values',
+        'liveness',
+      ),
+      tradeoffs: tradeoffsNamed('resurrected-items', 'stale-reads'),
       contract: {
         faults: ['partition', 'crash', 'disk-loss', 'loss'],
         clockOffsetMicros: 0,
@@ -60,7 +76,7 @@ export const SAMPLE_SYSTEMS: readonly SystemFacts[] = [
     variants: [
       {
         name: 'last-writer-wins',
-        mistake: 'Of two concurrent versions the one with the later wall clock replaces the other.',
+        bug: 'Of two concurrent versions the one with the later wall clock replaces the other.',
         anomaly: 'lost-addition',
         guarantee: 'no-lost-addition',
         preset: 'everything',

@@ -45,8 +45,8 @@ function messages(history: History): readonly Message[] {
   return history.of('send').flatMap((send) => {
     const { from, to, bodies } = valueOf<Written>(send.invoke);
     const ids = send.completion === undefined ? [] : (valueOf<Written>(send.completion).ids ?? []);
-    return bodies.map((body, nth): Message => {
-      return { body, from, to, id: ids[nth], send, place: [send.invoke.index, nth] };
+    return bodies.map((body, i): Message => {
+      return { body, from, to, id: ids[i], send, place: [send.invoke.index, i] };
     });
   });
 }
@@ -63,7 +63,7 @@ function acknowledgements(history: History, { body, from, send }: Message): read
 const isShownTo = (line: Operation, { body, to }: Message): boolean =>
   valueOf<Shown>(line).user === to && valueOf<Shown>(line).body === body;
 
-/** The last look of a user to which something is owed, and until when that was to have happened. */
+/** A user's last read that is required to show something, and its deadline. */
 function lastLook(
   history: History,
   user: string,
@@ -104,7 +104,9 @@ function deadline(history: History, user: string, sinceNanos: number): number {
   return Math.min(...starts.filter(isInReach)) + windowNanos;
 }
 
-/** Some message that was acknowledged in time is not shown before the last look to which it is owed, or later than due. */
+/**
+ * Whether a message that was acknowledged in time is missing from the last read that must show it, or is shown late.
+ */
 export function losesMessages(history: History): boolean {
   return messages(history).some((message) => {
     const look = lastLook(history, message.to);

@@ -58,8 +58,8 @@ export function isDriverIdle(history: History): boolean {
     );
   const mayDrive = (driver: string | null, line: number): boolean =>
     history.of('dispatch').some(({ invoke }) => {
-      const told = answers.filter(({ trip }) => trip === (invoke.value as Told).trip);
-      const isRuledOut = told.some(
+      const reported = answers.filter(({ trip }) => trip === (invoke.value as Told).trip);
+      const isRuledOut = reported.some(
         (answer) =>
           answer.status === 'unmatched' ||
           (answer.driver ?? driver) !== driver ||

@@ -37,7 +37,7 @@ function stated<Value extends { readonly entry: number }>(
   f: string,
 ): readonly (Operation & { value: Value })[] {
   const all = history.operations.filter((operation) => operation.f === f) as (Operation & { value: Value })[];
-  return all.filter((one, nth) => !all.slice(0, nth).some((earlier) => earlier.value.entry === one.value.entry));
+  return all.filter((one, i) => !all.slice(0, i).some((earlier) => earlier.value.entry === one.value.entry));
 }
 
 /** Straight from the definition: some key, or some capture, is wrong. */
@@ -47,12 +47,15 @@ export function chargesWrongly(history: History): boolean {
   const of = (key: string): readonly Invocation[] => attempts.filter((attempt) => askedFor(attempt).key === key);
   const twice = captures.some((a) => captures.some((b) => a !== b && a.value.reference === b.value.reference));
   const phantom = captures.some(({ index, value }) => !of(value.reference).some(({ invoke }) => invoke.index < index));
-  const refused = captures.some(({ value }) => of(value.reference).every(({ outcome }) => outcome === 'fail'));
-  const wrong = captures.some(({ value }) => {
+  const refused = captures.some(({ index, value }) =>
+    of(value.reference).every(({ outcome, invoke }) => outcome === 'fail' || invoke.index > index),
+  );
+  const wrong = captures.some(({ index, value }) => {
     const isLike = (attempt: Invocation): boolean => askedFor(attempt).amount === value.amount;
     const attempted = of(value.reference).filter(({ outcome }) => outcome !== 'fail');
     const succeeded = attempted.filter(({ outcome }) => outcome === 'ok');
-    return !attempted.some(isLike) || (succeeded.length > 0 && !succeeded.some(isLike));
+    const earlier = attempted.filter(({ invoke }) => invoke.index < index);
+    return !earlier.some(isLike) || (succeeded.length > 0 && !succeeded.some(isLike));
   });
   const missing = attempts.some(
     (attempt) =>
@@ -65,9 +68,9 @@ export function chargesWrongly(history: History): boolean {
 /** After some entry, the refunds of its charge are more than its captures. */
 export function refundsTooMuch(history: History): boolean {
   const entries = stated<Capture & { readonly type: string; readonly order?: string }>(history, 'network-entry');
-  return entries.some(({ value: { type, order } }, nth) => {
+  return entries.some(({ value: { type, order } }, i) => {
     if (type !== 'refund') return false;
-    const before = entries.slice(0, nth + 1).map(({ value }) => value);
+    const before = entries.slice(0, i + 1).map(({ value }) => value);
     const sum = (amounts: readonly number[]): number => amounts.reduce((total, amount) => total + amount, 0);
     const refunds = before.filter((entry) => entry.type === 'refund' && entry.order === order);
     const captures = before.filter((entry) => entry.type === 'capture' && entry.reference === order);
@@ -81,15 +84,15 @@ export function capturesTooMuch(history: History): boolean {
     ({ value }) => value,
   );
   const sum = (amounts: readonly Capture[]): number => amounts.reduce((total, { amount }) => total + amount, 0);
-  return entries.some((entry, nth) => {
-    const about = entries.slice(0, nth + 1).filter(({ order }) => order === entry.order);
+  return entries.some((entry, i) => {
+    const about = entries.slice(0, i + 1).filter(({ order }) => order === entry.order);
     const of = (type: string): readonly Capture[] => about.filter((other) => other.type === type);
     const captures = of('capture').filter(({ reference }) => reference !== entry.order);
     const isBeyond = entry.type === 'capture' && captures.length > 0 && sum(captures) > sum(of('authorization'));
     const attempts = history.of('authorize').filter((attempt) => askedFor(attempt).key === entry.order);
     if (entry.type === 'reversal' && attempts.some(({ outcome }) => outcome === 'ok')) return true;
     const isReleased = entries
-      .slice(nth)
+      .slice(i)
       .some(({ type, order }) => order === entry.order && ['void', 'reversal'].includes(type));
     const isDeclined = attempts.some(({ completion }) => completion?.error === 'card declined');
     if (entry.type === 'authorization' && isDeclined && !isReleased) return true;
@@ -101,7 +104,7 @@ export function capturesTooMuch(history: History): boolean {
   });
 }
 
-/** Some answer is not what was asked for, or two successes under one key differ in what they asked for or were answered. */
+/** Whether a reply contradicts its request, or two successes under one key differ in request or reply. */
 export function repliesDiffer(history: History): boolean {
   const successes = history.of('charge').filter(({ outcome }) => outcome === 'ok');
   const unlike = successes.some((one) => {
@@ -125,11 +128,11 @@ export function ledgerIsWrong(history: History): boolean {
   const last = reads.at(-1);
   if (last === undefined) return false;
   const whole = entriesOf(reads.find((a) => reads.every((b) => entriesOf(b).length <= entriesOf(a).length)) ?? last);
-  const rewritten = reads.some((a) => entriesOf(a).some((entry, nth) => text(entry) !== text(whole[nth])));
+  const rewritten = reads.some((a) => entriesOf(a).some((entry, i) => text(entry) !== text(whole[i])));
   const misplaced = readsAtAnotherMoment(history, reads, whole);
   const entries = entriesOf(last);
   const unbalanced = entries.some(({ postings }) => postings.reduce((sum, [, cents]) => sum + cents, 0) !== 0);
-  const twice = entries.some((a, nth) => entries.some((b, other) => nth !== other && a.reference === b.reference));
+  const twice = entries.some((a, i) => entries.some((b, other) => i !== other && a.reference === b.reference));
   const unmatched = entries.some(({ reference, postings }) => {
     const captured = captures.find(({ value }) => value.reference === reference);
     return captured === undefined || postings.find(([, cents]) => cents > 0)?.[1] !== captured.value.amount;
@@ -145,9 +148,12 @@ export function ledgerIsWrong(history: History): boolean {
       attempts.some((attempt) => askedFor(attempt).key === value.reference) &&
       !isBooked(value.reference),
   );
-  const firstOf = (key: string): Invocation | undefined => attempts.find((attempt) => askedFor(attempt).key === key);
-  const disordered = entries.some((early, nth) =>
-    entries.slice(nth + 1).some((late) => {
+  const firstOf = (key: string): Invocation | undefined => {
+    const own = attempts.filter((attempt) => askedFor(attempt).key === key);
+    return own.find(({ outcome }) => outcome !== 'fail') ?? own[0];
+  };
+  const disordered = entries.some((early, i) =>
+    entries.slice(i + 1).some((late) => {
       const begun = firstOf(early.reference)?.invoke.index ?? -1;
       return attempts.some(
         (attempt) => askedFor(attempt).key === late.reference && attempt.outcome === 'ok' && end(attempt) < begun,
@@ -157,7 +163,9 @@ export function ledgerIsWrong(history: History): boolean {
   return rewritten || misplaced || unbalanced || twice || unmatched || lost || missing || disordered;
 }
 
-/** Some reading lacks what was acknowledged or read before it began, or has what nobody asked for until it was over. */
+/**
+ * Whether a read lacks something acknowledged or read before it began, or has something not requested before it ended.
+ */
 function readsAtAnotherMoment(history: History, reads: readonly Invocation[], whole: readonly Entry[]): boolean {
   const attempts = history.of('charge');
   return reads.some((read) => {
@@ -179,13 +187,13 @@ function readsAtAnotherMoment(history: History, reads: readonly Invocation[], wh
   });
 }
 
-/** Some event is lost, applied twice, out of order, or tells of a charge that the ledger doesn't have. */
+/** Some event is lost, applied twice, out of order, or reports a charge that the ledger doesn't have. */
 export function eventsAreWrong(history: History): boolean {
   const events = stated<Applied>(history, 'event-applied');
   const last = history.of('journal').findLast(({ outcome }) => outcome === 'ok');
   const twice = events.some((a) => events.some((b) => a !== b && a.value.event === b.value.event));
-  const disordered = events.some((a, nth) =>
-    events.slice(nth + 1).some((b) => a.value.charge === b.value.charge && a.value.sequence > b.value.sequence),
+  const disordered = events.some((a, i) =>
+    events.slice(i + 1).some((b) => a.value.charge === b.value.charge && a.value.sequence > b.value.sequence),
   );
   if (last === undefined) return twice || disordered;
   const entries = entriesOf(last);

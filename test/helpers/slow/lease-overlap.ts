@@ -6,7 +6,7 @@ export interface ClaimedLease {
   readonly released: boolean;
 }
 
-/** Whether two holders lead at one microsecond, by asking of every microsecond who leads. */
+/** Whether two holders lead at one microsecond, by checking every microsecond. */
 export function twoLeadAtOnce(claims: readonly ClaimedLease[], end: number): boolean {
   const led = new Map<number, Set<number>>();
   for (const { holder, from, until, released } of claims) {

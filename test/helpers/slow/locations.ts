@@ -43,12 +43,12 @@ type Locations = Readonly<Record<string, readonly [version: number, cell: string
 
 /** Whether an acknowledged location is in no store, or some index has not exactly the newest location of each driver in the stores. */
 export function isIndexBehind(history: History): boolean {
-  const stated = history
+  const reported = history
     .observations('locations')
     .map(({ value }) => value as { stored: Locations; indexed: Locations });
   const newestOf = (driver: string): readonly [version: number, cell: string | null] | undefined =>
-    stated.flatMap(({ stored }) => (driver in stored ? [stored[driver]!] : [])).sort(([a], [b]) => b - a)[0];
-  const drivers = new Set(stated.flatMap(({ stored, indexed }) => [...Object.keys(stored), ...Object.keys(indexed)]));
+    reported.flatMap(({ stored }) => (driver in stored ? [stored[driver]!] : [])).sort(([a], [b]) => b - a)[0];
+  const drivers = new Set(reported.flatMap(({ stored, indexed }) => [...Object.keys(stored), ...Object.keys(indexed)]));
   const isLost = history.of('locate').some(({ invoke, outcome }) => {
     const { driver, version } = invoke.value as { readonly driver: string; readonly version: number };
     return outcome === 'ok' && (newestOf(driver)?.[0] ?? 0) < version;
@@ -56,7 +56,7 @@ export function isIndexBehind(history: History): boolean {
   const isElsewhere = (driver: string): boolean => {
     const newest = newestOf(driver);
     const expected = newest === undefined || newest[1] === null ? undefined : newest;
-    return stated.some(({ indexed }) => JSON.stringify(indexed[driver]) !== JSON.stringify(expected));
+    return reported.some(({ indexed }) => JSON.stringify(indexed[driver]) !== JSON.stringify(expected));
   };
   return isLost || [...drivers].some(isElsewhere);
 }

@@ -30,18 +30,18 @@ function allSteps(history: History): readonly Step[] {
 const isOk = ({ operation }: Step): boolean => operation.outcome === 'ok';
 const endOf = ({ operation }: Step): number => operation.completion?.index ?? Infinity;
 
-/** Steps whose offset somebody was told. */
+/** Steps whose offset was reported to a client. */
 function placed(history: History): readonly Step[] {
   return allSteps(history).filter((step) => isOk(step) && step.offset !== undefined);
 }
 
-/** The highest beginning of the partition's log that any server had stated before that index of the history. */
+/** The highest log start offset of the partition that any server had reported before that index of the history. */
 function floorAt(history: History, partition: string, index: number): number {
   const starts = history
     .observations('log-start')
     .filter((statement) => statement.index < index)
     .map(({ value }) => value as { readonly partition: string; readonly start: number });
-  return Math.max(0, ...starts.filter((stated) => stated.partition === partition).map(({ start }) => start));
+  return Math.max(0, ...starts.filter((reported) => reported.partition === partition).map(({ start }) => start));
 }
 
 /** Two placed steps: one offset of a partition, two values. */
@@ -179,7 +179,7 @@ export function missesExactlyOnce(history: History): boolean {
   return isTwice || isMissing;
 }
 
-/** A transaction of which one record was polled, and another never, though its partition was read at the end. */
+/** A transaction of which one record was polled, and another never, though consumers passed it or read its partition at the end. */
 export function tearsTransaction(history: History): boolean {
   const steps = allSteps(history);
   const final = history.operations.findIndex(({ f }) => f === 'final');
@@ -195,6 +195,18 @@ export function tearsTransaction(history: History): boolean {
   return history.of('txn').some((operation) => {
     if (operation.outcome === 'fail') return false;
     const sends = steps.filter((step) => step.operation === operation && step.f === 'send');
-    return sends.some(isPolled) && sends.some(isMissed);
+    const polls = steps.filter(({ f }) => f === 'poll');
+    const isAbout = (a: Step) => (b: Step) => a.partition === b.partition && a.value === b.value;
+    const committedAt = Math.min(...polls.filter((poll) => sends.some(isAbout(poll))).map(endOf));
+    const isSentLater = (poll: Step): boolean =>
+      steps.some((step) => step.f === 'send' && isAbout(poll)(step) && step.operation.invoke.index > committedAt);
+    const isPassed = (sent: Step): boolean =>
+      !isPolled(sent) &&
+      polls.some(
+        (poll) =>
+          poll.partition === sent.partition &&
+          (sent.offset === undefined ? isSentLater(poll) : poll.offset! >= sent.offset),
+      );
+    return sends.some(isPolled) && (sends.some(isMissed) || sends.some(isPassed));
   });
 }

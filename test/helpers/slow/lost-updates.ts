@@ -105,7 +105,10 @@ export function losesHalf(history: History): boolean {
   });
 }
 
-/** Some reading lists a view twice, or one that nobody had asked for in that profile; or a final one lacks an acknowledged view. */
+/**
+ * Whether a read lists a view twice or one that was never requested for that profile, or a final read lacks an
+ * acknowledged view.
+ */
 export function miscountsViews(history: History): boolean {
   type Viewed = { readonly profile: string; readonly view: string };
   type Listed = { readonly profile: string; readonly views: readonly string[] };
@@ -114,7 +117,7 @@ export function miscountsViews(history: History): boolean {
   const plays = history.of('play');
   const isWrong = history.of('activity').some((reading) => {
     const { profile, views } = listOf(reading);
-    return views.some((view, nth) => {
+    return views.some((view, i) => {
       const isAsked = plays.some(
         (play) =>
           viewOf(play).view === view &&
@@ -122,7 +125,7 @@ export function miscountsViews(history: History): boolean {
           play.outcome !== 'fail' &&
           !isAfter(play, reading),
       );
-      return views.indexOf(view) !== nth || !isAsked;
+      return views.indexOf(view) !== i || !isAsked;
     });
   });
   const isLost = plays.some(

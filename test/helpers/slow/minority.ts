@@ -1,6 +1,6 @@
 import type { History, Invocation } from '../../../src/history/history.ts';
 
-/** What the slow twin knows of a run: who was down, and who did not hear whom, line by line. */
+/** The reference implementation's state at each line of a run: which nodes were down, and which links were cut. */
 interface Moment {
   readonly down: ReadonlySet<string>;
   readonly deaf: (to: string, from: string) => boolean;
@@ -28,7 +28,7 @@ function talkersOf(
   history: History,
   { invoke, completion }: Invocation,
   homes: readonly string[],
-): readonly StatedServer[] {
+): readonly ReportedServer[] {
   const home = homes[Number(invoke.process) % homes.length] ?? '';
   const moments = momentsOf(history).slice(invoke.index, completion?.index ?? history.operations.length);
   const works = (from: string, to: string): boolean => from === to || moments.some(({ deaf }) => !deaf(to, from));
@@ -58,10 +58,10 @@ function momentsOf(history: History): readonly Moment[] {
   return history.operations.map((_, at) => {
     const events = history.operations.slice(0, at + 1).filter(({ process }) => process === 'nemesis');
     const active = events.filter(
-      (event, nth) =>
+      (event, i) =>
         event.f.startsWith('start-') &&
         !events
-          .slice(nth)
+          .slice(i)
           .some((later) => later.f === event.f.replace('start', 'stop') && faultOf(later) === faultOf(event)),
     );
     const down = new Set(active.flatMap(({ value }) => (value as { targets?: string[] }).targets ?? []));
@@ -75,12 +75,12 @@ function faultOf({ value }: { readonly value: unknown }): unknown {
   return (value as { fault?: unknown }).fault;
 }
 
-interface StatedServer {
+interface ReportedServer {
   readonly name: string;
   readonly quorum?: string;
 }
 
-function serversOf(history: History): readonly StatedServer[] {
+function serversOf(history: History): readonly ReportedServer[] {
   const topology = history.nemesis().find(({ f }) => f === 'topology');
-  return (topology?.value as { servers: readonly StatedServer[] } | undefined)?.servers ?? [];
+  return (topology?.value as { servers: readonly ReportedServer[] } | undefined)?.servers ?? [];
 }

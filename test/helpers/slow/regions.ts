@@ -2,11 +2,11 @@ import type { History, Invocation } from '../../../src/history/history.ts';
 
 type Pair = readonly [key: unknown, argument: unknown];
 
-/** What somebody did to the register of one key in one region: `isOwed` unless it may never have arrived there. */
+/** What somebody did to the register of one key in one region: `isExpected` unless it may never have arrived there. */
 interface Step {
   readonly call: number;
   readonly end: number;
-  readonly isOwed: boolean;
+  readonly isExpected: boolean;
   /** The register afterwards; undefined if this can't happen to a register that holds `held`. */
   apply(held: unknown): { readonly held: unknown } | undefined;
 }
@@ -25,8 +25,8 @@ export function isRegionalSlowly(history: History, regions: readonly string[]): 
 
 function stepOf({ invoke, completion, outcome }: Invocation, isOwn: boolean): Step {
   const [, argument] = invoke.value as Pair;
-  const isOwed = isOwn && outcome === 'ok';
-  const interval = { call: invoke.index, end: isOwed ? (completion?.index ?? Infinity) : Infinity, isOwed };
+  const isExpected = isOwn && outcome === 'ok';
+  const interval = { call: invoke.index, end: isExpected ? (completion?.index ?? Infinity) : Infinity, isExpected };
   if (['write', 'put', 'delete'].includes(invoke.f)) return { ...interval, apply: () => ({ held: argument }) };
   if (invoke.f === 'cas') {
     const [old, next] = argument as readonly [unknown, unknown];
@@ -38,7 +38,7 @@ function stepOf({ invoke, completion, outcome }: Invocation, isOwn: boolean): St
 }
 
 function canHappen(steps: readonly Step[], held: unknown): boolean {
-  if (steps.every(({ isOwed }) => !isOwed)) return true;
+  if (steps.every(({ isExpected }) => !isExpected)) return true;
   const firstEnd = Math.min(...steps.map(({ end }) => end));
   return steps.some((step) => {
     if (step.call > firstEnd) return false;

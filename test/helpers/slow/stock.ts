@@ -26,7 +26,7 @@ const attemptsOf = (history: History, name: string): readonly Invocation[] =>
   history.of('reserve').filter((one) => asked(one).request === name);
 const endsOf = (history: History, f: string, name: string): readonly Invocation[] =>
   history.of(f).filter((one) => asked(one).reservation === name);
-const statedOf = (history: History, name: string): readonly { readonly index: number; readonly time: number }[] =>
+const reportedOf = (history: History, name: string): readonly { readonly index: number; readonly time: number }[] =>
   history.observations('expired').filter(({ value }) => (value as Asked).reservation === name);
 
 /** Names of all reservations that anything in the history is about. */
@@ -82,19 +82,19 @@ export function endsWrongly(history: History, clockErrorMicros: number): boolean
   return namesIn(history).some((name) => {
     const attempts = attemptsOf(history, name);
     const ends = [...endsOf(history, 'confirm', name), ...endsOf(history, 'cancel', name)].filter(isOk);
-    const stated = statedOf(history, name);
+    const observed = reportedOf(history, name);
     const distinct = new Set([
       ...ends.map((one) => `${one.invoke.f} ${asked(one).request}`),
-      ...stated.map(() => 'time'),
+      ...observed.map(() => 'time'),
     ]);
     if (distinct.size > 1) return true;
-    const told = [...ends.map(end), ...stated.map(({ index }) => index)];
+    const reported = [...ends.map(end), ...observed.map(({ index }) => index)];
     const may = attempts.filter(({ outcome }) => outcome !== 'fail');
-    if (told.length > 0 && !may.some(({ invoke }) => invoke.index < Math.min(...told))) return true;
+    if (reported.length > 0 && !may.some(({ invoke }) => invoke.index < Math.min(...reported))) return true;
     const [first] = attempts;
     const granted = attempts.find(isOk);
     const life = (first === undefined ? 0 : asked(first).lifeMicros) * NANOS;
-    if (first !== undefined && stated.some(({ time }) => time < first.invoke.time + life)) return true;
+    if (first !== undefined && observed.some(({ time }) => time < first.invoke.time + life)) return true;
     if (granted === undefined) return false;
     const surelyOver = (granted.completion?.time ?? 0) + life + 2 * clockErrorMicros * NANOS;
     return endsOf(history, 'confirm', name)
@@ -124,6 +124,6 @@ function cannotBeShown(history: History, name: string, read: Invocation): boolea
   const may = attemptsOf(history, name).filter(({ outcome }) => outcome !== 'fail');
   if (!may.some(({ invoke }) => invoke.index < end(read))) return true;
   const cancelled = endsOf(history, 'cancel', name).filter(isOk);
-  const over = [...cancelled.map(end), ...statedOf(history, name).map(({ index }) => index)];
+  const over = [...cancelled.map(end), ...reportedOf(history, name).map(({ index }) => index)];
   return over.some((at) => at < read.invoke.index);
 }

@@ -24,7 +24,7 @@ export function hasWrongIds(history: History, boundNanos: number): boolean {
   );
 }
 
-/** Whether some final timeline misses a tweet that its user is owed, or shows one that he must not see: by the definition. */
+/** Whether a final timeline misses a required tweet or shows a forbidden one, directly from the definition. */
 export function hasWrongTimeline(history: History, length: number, boundNanos: number): boolean {
   const tweets = history.of('tweet');
   const deletions = history.of('delete-tweet').filter(({ outcome }) => outcome !== 'fail');
@@ -38,8 +38,8 @@ export function hasWrongTimeline(history: History, length: number, boundNanos: n
       const followed = followings(history, user, author);
       if (shown.some(([name]) => name === text)) return !followed.has(true) || isDeleted(tweet, true);
       const pushers = visible.filter((other) => !(endOf(other) < startOf(tweet) - boundNanos));
-      const isOwed = tweet.outcome === 'ok' && !followed.has(false) && !isDeleted(tweet, false);
-      return isOwed && pushers.length <= length;
+      const isExpected = tweet.outcome === 'ok' && !followed.has(false) && !isDeleted(tweet, false);
+      return isExpected && pushers.length <= length;
     });
   });
 }
@@ -70,9 +70,9 @@ export function isDisorderly(history: History): boolean {
     history.of('tweet').some((tweet) => valueOf(tweet).text === text && tweet.invoke.index < until);
   return history.of('timeline').some((timeline) => {
     const { tweets } = valueOf(timeline);
-    const isWrong = ([text, id]: readonly [string, string], nth: number): boolean =>
+    const isWrong = ([text, id]: readonly [string, string], i: number): boolean =>
       !isWritten(text, lineOf(timeline)) ||
-      tweets.slice(nth + 1).some(([later, laterId]) => later === text || BigInt(laterId) > BigInt(id));
+      tweets.slice(i + 1).some(([later, laterId]) => later === text || BigInt(laterId) > BigInt(id));
     return tweets.some(isWrong);
   });
 }
@@ -85,11 +85,11 @@ export function missesOwnTweet(history: History, length: number, boundNanos: num
   return history.of('timeline').some((timeline) =>
     history.of('tweet').some((tweet) => {
       const { text } = valueOf(tweet);
-      const isOwed = lineOf(tweet) < timeline.invoke.index && !isDeletedBefore(history, text, timeline);
+      const isExpected = lineOf(tweet) < timeline.invoke.index && !isDeletedBefore(history, text, timeline);
       const last = history.of('tweet').find((it) => valueOf(it).text === textsOf(timeline).at(-1));
       const hasRoom =
         textsOf(timeline).length < length || (last !== undefined && endOf(last) + boundNanos < startOf(tweet));
-      return isOwed && hasRoom && !textsOf(timeline).includes(text);
+      return isExpected && hasRoom && !textsOf(timeline).includes(text);
     }),
   );
 }
@@ -97,8 +97,8 @@ export function missesOwnTweet(history: History, length: number, boundNanos: num
 /** Whether the only device shows a tweet again that had been deleted, and gone from one timeline to the next. */
 export function showsDeletedAgain(history: History, length: number): boolean {
   const timelines = history.of('timeline');
-  return timelines.some((before, nth) => {
-    const [without, ...later] = timelines.slice(nth + 1);
+  return timelines.some((before, i) => {
+    const [without, ...later] = timelines.slice(i + 1);
     if (without === undefined || textsOf(without).length >= length) return false;
     return textsOf(before).some(
       (text) =>

@@ -38,7 +38,7 @@ export function isTangled(history: History): boolean {
       return before.some((event, at) => at < after.length && JSON.stringify(event) !== JSON.stringify(after[at]));
     }),
   );
-  const longest = reads.map(eventsOf).reduce((most, events) => (events.length > most.length ? events : most), []);
+  const longest = reads.map(eventsOf).reduce((max, events) => (events.length > max.length ? events : max), []);
   return isContradicted || longest.some((_, at) => isWrongStep(longest, at));
 }
 
@@ -99,7 +99,7 @@ export function isUnpunctual(history: History): boolean {
   );
 }
 
-/** Whether the last run is that of a trip or a pass, and has as many ends of activities and timers as it asked for. */
+/** Whether the last run is that of a trip or a pass, and has as many ends of activities and timers as it requested. */
 function hasNothingToWaitFor(events: readonly Event[]): boolean {
   const run = events.slice(startOf(events, events.length - 1));
   const ends = run.filter(({ type }) => type === 'activity-completed' || type === 'timer-fired');

@@ -1,9 +1,10 @@
 import { expect, test } from 'vitest';
 import { overallVerdict, type Verdict } from '../../../src/checkers/verdict.ts';
-import type { Judgement, Price } from '../../../src/claims/judgement.ts';
+import type { ClaimResult, AvailabilityCost } from '../../../src/claims/claim-result.ts';
 import { type ScoredRun, scoreRuns } from '../../../src/claims/scorecard.ts';
+import { prose } from '../../helpers/anomalies.ts';
 
-const PRICE: Price = {
+const COST: AvailabilityCost = {
   operations: 10,
   answered: 7,
   refused: 2,
@@ -13,24 +14,24 @@ const PRICE: Price = {
   serveAgainMicros: undefined,
 };
 
-function run(seed: number, liveness: Verdict, price: Partial<Price> = {}): ScoredRun {
-  const judgement: Judgement = {
+function run(seed: number, liveness: Verdict, availabilityCost: Partial<AvailabilityCost> = {}): ScoredRun {
+  const claimResult: ClaimResult = {
     verdict: overallVerdict([liveness.verdict]),
     guarantees: [{ name: 'liveness', verdict: liveness }],
     tradeoffs: [{ name: 'stale-reads', observed: seed, of: 10, example: seed > 1 ? `example ${seed}` : undefined }],
-    price: { ...PRICE, ...price },
+    availabilityCost: { ...COST, ...availabilityCost },
   };
-  return { seed, judgement };
+  return { seed, claimResult };
 }
 
 const holds = (reads: number): Verdict => ({ verdict: 'holds', exercised: { reads } });
 const vacuous: Verdict = { verdict: 'vacuous', exercised: { reads: 0, writes: 4 }, reason: 'no read' };
 const unknown: Verdict = { verdict: 'unknown', exercised: {}, reason: 'the budget ran out' };
 const violated = (kind: string): Verdict => {
-  return { verdict: 'violated', exercised: { reads: 1 }, anomalies: [{ kind, message: kind, operations: [1] }] };
+  return { verdict: 'violated', exercised: { reads: 1 }, anomalies: [{ kind, ...prose(kind, [1]) }] };
 };
 
-test('one run that holds among vacuous ones is enough; what was exercised adds up', () => {
+test('one run that holds outranks vacuous ones, and exercise counts add up', () => {
   const { verdict, guarantees } = scoreRuns([run(1, vacuous), run(2, holds(3)), run(3, holds(4))]);
   expect(verdict).toBe('holds');
   expect(guarantees).toEqual([
@@ -46,7 +47,7 @@ test('one run that holds among vacuous ones is enough; what was exercised adds u
   ]);
 });
 
-test('one violated run among others: its seed and its witness are kept, those of the first', () => {
+test('keeps the seed and witness of the first violating run', () => {
   const score = scoreRuns([run(1, holds(1)), run(2, unknown), run(3, violated('stuck')), run(4, violated('late'))]);
   expect(score.verdict).toBe('violated');
   expect(score.guarantees[0]).toMatchObject({
@@ -56,7 +57,7 @@ test('one violated run among others: its seed and its witness are kept, those of
   });
 });
 
-test('unknown and vacuous say why', () => {
+test('unknown and vacuous verdicts keep their reason', () => {
   expect(scoreRuns([run(1, holds(1)), run(2, unknown)]).guarantees[0]).toMatchObject({
     verdict: 'unknown',
     reason: 'the budget ran out',
@@ -64,14 +65,14 @@ test('unknown and vacuous say why', () => {
   expect(scoreRuns([run(1, vacuous)]).guarantees[0]).toMatchObject({ verdict: 'vacuous', reason: 'no read' });
 });
 
-test('prices and trade-offs add up, and the longest time to serve again is kept', () => {
-  const { price, tradeoffs, runs } = scoreRuns([
+test('availability costs and trade-offs add up, and the longest recovery time is kept', () => {
+  const { availabilityCost, tradeoffs, runs } = scoreRuns([
     run(1, holds(1), { serveAgainMicros: 30 }),
     run(2, holds(1)),
     run(3, holds(1), { serveAgainMicros: 20 }),
   ]);
   expect(runs).toBe(3);
-  expect(price).toEqual({
+  expect(availabilityCost).toEqual({
     operations: 30,
     answered: 21,
     refused: 6,
@@ -83,6 +84,6 @@ test('prices and trade-offs add up, and the longest time to serve again is kept'
   expect(tradeoffs).toEqual([{ name: 'stale-reads', observed: 6, of: 30, example: 'example 2' }]);
 });
 
-test('no runs say nothing', () => {
+test('no runs give an empty score', () => {
   expect(scoreRuns([])).toMatchObject({ verdict: 'vacuous', runs: 0, guarantees: [] });
 });

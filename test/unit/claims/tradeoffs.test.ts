@@ -1,15 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { judge } from '../../../src/claims/judge.ts';
-import { scoreRuns } from '../../../src/claims/scorecard.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { runPlan } from '../../../src/search/run-plan.ts';
+import { STALE_HOME_PAGES } from '../../../src/models/netflix/checks/stale-home-pages.ts';
 import { Recording } from '../../helpers/recording.ts';
-import { Cluster } from '../../../src/checkers/cluster/cluster.ts';
-import { pairOf } from '../../../src/checkers/values.ts';
-import { placementOf, regionOf } from '../../../src/models/evcache/placement.ts';
+import { tradeoffsNamed } from '../../helpers/bundled-guarantees.ts';
 
 function measured(name: string, recording: Recording): string {
-  const [measure] = judge(recording.history(), { guarantees: [], tradeoffs: [name] }).tradeoffs;
+  const measure = tradeoffsNamed(name)[0]?.measure(recording.history());
   return `${measure?.observed} of ${measure?.of}`;
 }
 
@@ -18,7 +13,7 @@ describe('a cache', () => {
   const get = (recording: Recording, ...values: number[]): Recording =>
     recording.perform(1, 'get', ['x', null], ['x', values]);
 
-  test('a replaced value is a stale hit; a miss is no hit', () => {
+  test('a replaced value is a stale hit; a miss is not a hit', () => {
     expect(measured('stale-hits', get(get(get(filled().perform(0, 'put', ['x', 2]), 1), 2)))).toBe('1 of 2');
   });
 
@@ -50,17 +45,22 @@ describe('a home page', () => {
   const browse = (recording: Recording, title: string, isDegraded = false, profile = 'ada'): Recording =>
     recording.perform(1, 'browse', { profile }, { profile, titles: [title] }, { isDegraded });
 
+  const stalePages = (recording: Recording): string => {
+    const { observed, of } = STALE_HOME_PAGES.measure(recording.history());
+    return `${observed} of ${of}`;
+  };
+
   test('is stale without the last title, or degraded, but not both', () => {
     const pages = browse(browse(browse(played(), 'roma'), 'dark'), 'dark', true);
-    expect(measured('stale-reads', pages)).toBe('1 of 2');
+    expect(stalePages(pages)).toBe('1 of 2');
     expect(measured('degraded-answers', pages)).toBe('1 of 3');
   });
 
-  test('owes no title of another profile, and none while the last one is uncertain', () => {
-    expect(measured('stale-reads', browse(played(), 'dark', false, 'ben'))).toBe('0 of 0');
+  test('expects no title from another profile, and none while the last one is uncertain', () => {
+    expect(stalePages(browse(played(), 'dark', false, 'ben'))).toBe('0 of 0');
     const open = played().invoke(2, 'play', { profile: 'ada', title: 'ozark' });
     browse(open, 'dark').perform(0, 'play', { profile: 'ada', title: 'crown' });
-    expect(measured('stale-reads', browse(open, 'dark'))).toBe('0 of 0');
+    expect(stalePages(browse(open, 'dark'))).toBe('0 of 0');
   });
 });
 
@@ -81,19 +81,19 @@ describe('a timeline', () => {
     ['block', PAIR],
     ['block', { user: 'ben', author: 'ada' }],
     ['delete-tweet', TWEET],
-  ])('owes nothing once %s %j has begun', (f, value) => {
+  ])('expects nothing once %s %j has begun', (f, value) => {
     expect(measured('stale-timelines', read(tweeted().invoke(2, f, value)))).toBe('0 of 0');
   });
 
-  test('owes nothing before both the follow and the tweet are acknowledged', () => {
+  test('expects nothing before both the follow and the tweet are acknowledged', () => {
     const following = tweeted().perform(0, 'unfollow', PAIR).invoke(2, 'follow', PAIR);
     expect(measured('stale-timelines', read(following))).toBe('0 of 0');
     const tweeting = new Recording().perform(0, 'follow', PAIR).invoke(1, 'tweet', TWEET);
     expect(measured('stale-timelines', read(tweeting))).toBe('0 of 0');
   });
 
-  test('that is full owes only newer tweets', () => {
-    const short = (): Recording => tweeted().observe('s1', 'timeline-terms', { length: 1, idBoundMicros: 0 });
+  test('that is full expects only newer tweets', () => {
+    const short = (): Recording => tweeted().observe('s1', 'timeline-terms', { length: 1 });
     expect(measured('stale-timelines', read(short(), '6'))).toBe('0 of 0');
     expect(measured('stale-timelines', read(short(), '4'))).toBe('1 of 1');
   });
@@ -103,33 +103,6 @@ describe('a timeline', () => {
     expect(measured('resurrected-tweets', read(deleted))).toBe('0 of 1');
     expect(measured('resurrected-tweets', read(deleted, '5'))).toBe('1 of 1');
   });
-});
-
-test.each([
-  // Relays between regions lag without faults, too, and deletes are too few to tell the difference.
-  ['evcache', ['stale-hits']],
-  ['netflix', ['stale-reads', 'degraded-answers']],
-  ['twitter', ['stale-timelines', 'resurrected-tweets']],
-])('partitions cost %s more %j than calm runs do', (system, names) => {
-  const [calm, split] = (['none', 'split-brain'] as const).map((preset) => {
-    const request = { system, variant: null, preset, pastContract: null, operations: 200 };
-    const results = Array.from({ length: 10 }, (_, nth) => runPlan(drawPlan({ ...request, seed: nth + 1 })).result);
-    return new Map(scoreRuns(results).tradeoffs.map(({ name, observed, of }) => [name, observed / of]));
-  });
-  for (const name of names) expect(split?.get(name), name).toBeGreaterThan(calm?.get(name) ?? Infinity);
-});
-
-test('evcache resurrects entries without any fault, but only if it has two regions', () => {
-  const regionCounts = Array.from({ length: 10 }, (_, nth) =>
-    drawPlan({ system: 'evcache', variant: null, preset: 'none', pastContract: null, operations: 200, seed: nth + 1 }),
-  )
-    .filter((plan) =>
-      runPlan(plan).result.judgement.tradeoffs.some(
-        ({ name, observed }) => name === 'resurrected-entries' && observed > 0,
-      ),
-    )
-    .map(({ topology }) => new Set(topology.servers.map(({ region }) => region)).size);
-  expect(new Set(regionCounts)).toEqual(new Set([2]));
 });
 
 test('the latency of matches leaves out riders without a driver', () => {
@@ -147,37 +120,4 @@ test('the latency of matches leaves out riders without a driver', () => {
   expect(measured('match-latency', recording)).toBe('2000 of 3');
   expect(measured('matches-over-100-ms', recording)).toBe('2 of 3');
   expect(measured('matches-over-1000-ms', recording)).toBe('1 of 3');
-});
-
-const PARTITIONS = { variant: null, preset: 'split-brain', pastContract: null, operations: 200 } as const;
-
-test('dynamodb resurrects items in partitions, and has load to recover under afterwards', () => {
-  const results = Array.from(
-    { length: 10 },
-    (_, nth) => runPlan(drawPlan({ ...PARTITIONS, system: 'dynamodb', seed: nth + 1 })).result,
-  );
-  expect(scoreRuns(results).tradeoffs.find(({ name }) => name === 'resurrected-entries')?.observed).toBeGreaterThan(0);
-  for (const { judgement } of results)
-    expect(judgement.guarantees.find(({ name }) => name === 'goodput-recovery')?.verdict.verdict).toBe('holds');
-});
-
-test('in partitions, evcache acknowledges every write that reaches the servers of its key in two zones', () => {
-  const reached = Array.from({ length: 20 }, (_, nth) => {
-    const plan = drawPlan({ ...PARTITIONS, system: 'evcache', seed: nth + 1 });
-    const { history } = runPlan({ ...plan, faults: plan.faults.filter(({ kind }) => kind === 'partition') }).run;
-    const { servers, clients } = plan.topology;
-    const cluster = Cluster.of(history)!;
-    const numberOf = (server: string): number => servers.findIndex(({ name }) => name === server);
-    return history
-      .of('put', 'delete')
-      .filter(({ outcome }) => outcome !== 'ok')
-      .map((write) => {
-        const { home, region } = clients[cluster.clientOf(write)]!;
-        const isLinked = (from: string, to: string): boolean =>
-          cluster.statesDuring(write).every(({ links }) => links[numberOf(from) * servers.length + numberOf(to)] === 1);
-        const owners = regionOf(placementOf(servers), region).ownersOf(String(pairOf(write.invoke)[0]));
-        return owners.filter((owner) => isLinked(home, owner) && isLinked(owner, home)).length;
-      });
-  });
-  expect(Math.max(...reached.flat())).toBe(1);
 });

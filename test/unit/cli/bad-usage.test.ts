@@ -5,204 +5,195 @@ import { runCli } from '../../../src/cli/run-cli.ts';
 import type { Terminal } from '../../../src/cli/terminal.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
+import { BUNDLED_MODULE } from '../../helpers/bundled.ts';
 
-/** Lists that grow with the project; what is in them is tested where they are made. */
-const GROWING = /There are: (spanner|--variant|tour|none|external-consistency|disks-of-all-replicas), .*\.$/m;
+/** Lists that grow with the project; their contents are tested where they are defined. */
+const GROWING = /Available: (spanner|--variant|tour|none|external-consistency|disks-of-all-replicas), .*\.$/m;
 
-describe('a command line that can not be used ends with exit code 254 and one sentence', () => {
+describe('an invalid command line exits with 254 and one sentence', () => {
   test.each([
-    [['run', 'spaner'], 'there is no system "spaner". Did you mean "spanner"? There are: …'],
-    [['run', '--sed', '1'], 'there is no option of capcheck run "--sed". Did you mean "--seed"? There are: …'],
-    [
-      ['--vrsion'],
-      'there is no option of capcheck "--vrsion". Did you mean "--version"? There are: --version, --help.',
-    ],
-    [
-      ['run', '--engin=redis://me:secret@host:6379'],
-      'there is no option of capcheck run "--engin=redis://me:***@host:6379". There are: …',
-    ],
-    [['rnu'], 'there is no command "rnu". Did you mean "run"? There are: …'],
-    [['run', '--faults', 'split-brian'], 'there is no preset "split-brian". Did you mean "split-brain"? There are: …'],
-    [['run', '--guarantee', 'livenes'], 'there is no guarantee "livenes". Did you mean "liveness"? There are: …'],
+    [['run', 'spaner'], 'unknown system "spaner". Did you mean "spanner"? Available: …'],
+    [['run', '--sed', '1'], 'unknown option "--sed". Did you mean "--seed"? Available: …'],
+    [['--vrsion'], 'unknown option "--vrsion". Did you mean "--version"? Available: --version, --help.'],
+    [['run', '--engin=redis://me:secret@host:6379'], 'unknown option "--engin=redis://me:***@host:6379". Available: …'],
+    [['rnu'], 'unknown command "rnu". Did you mean "run"? Available: …'],
+    [['run', '--faults', 'split-brian'], 'unknown preset "split-brian". Did you mean "split-brain"? Available: …'],
+    [['run', '--guarantee', 'livenes'], 'unknown guarantee "livenes". Did you mean "liveness"? Available: …'],
     [['run', 'dynamo', '--guarantee', 'external-consistency'], 'dynamo does not claim external-consistency.'],
-    [['run', '--seed', '1.5'], '--seed "1.5" is not a seed; expected an integer from 0 to 9007199254740991.'],
-    [['run', '--seed=-1'], '--seed "-1" is not a seed; expected an integer from 0 to 9007199254740991.'],
+    [['run', '--seed', '1.5'], 'invalid --seed "1.5": expected an integer from 0 to 9007199254740991.'],
+    [['run', '--seed=-1'], 'invalid --seed "-1": expected an integer from 0 to 9007199254740991.'],
     [
       ['run', '--seed', '9007199254740992'],
-      '--seed "9007199254740992" is not a seed; expected an integer from 0 to 9007199254740991.',
+      'invalid --seed "9007199254740992": expected an integer from 0 to 9007199254740991.',
     ],
     [['run', '--seeds', '5..1'], '--seeds "5..1" is an empty range: 5 is greater than 1.'],
-    [['run', '--seeds', '1..2..3'], '--seeds "1..2..3" is not a range of seeds; expected A..B, as in 1..300.'],
-    [['run', '--seeds', '1..2', '--seed', '1'], '--seed and --seeds exclude each other; give one of them.'],
-    [['run', '--seeds', '0..1000000'], '--seeds "0..1000000" has more than 1000000 seeds; run it in parts.'],
-    [['run', '--ops=-5'], '--ops "-5" is not a count; expected an integer from 1 to 100000.'],
-    [['run', '--workers', '0'], '--workers "0" is not a count; expected an integer from 1 to 256.'],
-    [['run', 'dynamo', '--past-contract', 'disk'], 'there is no step past the contract of dynamo "disk". There are: …'],
-    [['run', '--faults', 'none', '--past-contract'], '--past-contract draws its own faults; leave out --faults.'],
+    [['run', '--seeds', '1..2..3'], 'invalid --seeds "1..2..3": expected a range A..B, such as 1..300.'],
+    [['run', '--seeds', '1..2', '--seed', '1'], '--seed and --seeds are mutually exclusive.'],
+    [
+      ['run', '--seeds', '0..1000000'],
+      '--seeds "0..1000000" has more than 1000000 seeds; split it into smaller ranges.',
+    ],
+    [['run', '--ops=-5'], 'invalid --ops "-5": expected an integer from 1 to 100000.'],
+    [['run', '--workers', '0'], 'invalid --workers "0": expected an integer from 1 to 256.'],
+    [['run', 'dynamo', '--past-contract', 'disk'], 'unknown --past-contract fault "disk". Available: …'],
+    [['run', '--faults', 'none', '--past-contract'], '--past-contract selects its own faults; remove --faults.'],
     [
       ['run', '--exhaustive'],
-      '--exhaustive runs one system, as in: capcheck run synod --exhaustive. Small enough: dynamo, inventory, synod.',
+      '--exhaustive runs one system, as in: capcheck run SYSTEM --exhaustive. Supported systems: dynamo, inventory, synod.',
     ],
     [
       ['run', 'synod', '--exhaustive', '--seeds', '1..3'],
-      '--exhaustive enumerates and draws nothing; leave out --seeds.',
+      '--exhaustive enumerates all schedules and cannot be used with --seeds.',
     ],
     [
       ['run', 'synod', '--exhaustive', '--faults', 'everything'],
-      '--faults "everything" is not a count; expected an integer from 1 to 4.',
+      'invalid --faults "everything": expected an integer from 1 to 4.',
     ],
-    [['run', 'synod', '--nodes', '3'], '--nodes goes with --exhaustive; else each system draws its own.'],
-    [['run', '--reporter', 'html'], 'there is no reporter "html". There are: console, json, junit, github.'],
+    [
+      ['run', 'synod', '--nodes', '3'],
+      '--nodes requires --exhaustive; otherwise each system chooses its own cluster size.',
+    ],
+    [['run', '--reporter', 'html'], 'unknown reporter "html". Available: console, json, junit, github.'],
     [
       ['run', '--reporter', 'junit', '--json'],
-      "junit and json can't share standard output; give one a file, as in --reporter junit=junit.out.",
+      'junit and json cannot share standard output; redirect one to a file, as in --reporter junit=junit.out.',
     ],
-    [['run', '--reporter', 'junit='], '--reporter "junit=" names no file; leave out the "=" for standard output.'],
     [
-      ['campaign', '--shard', '4/3'],
-      '--shard "4/3" is not a shard; expected i/n, as in 1/3, 2/3 and 3/3 (n up to 10000).',
+      ['run', '--reporter', 'junit='],
+      'invalid --reporter "junit=": missing file name; omit the "=" to use standard output.',
     ],
+    [['campaign', '--shard', '4/3'], 'invalid --shard "4/3": expected i/n, such as 1/3, 2/3 or 3/3 (n up to 10000).'],
     [
       ['campaign', '--time-limit', '10'],
-      '--time-limit "10" is not a length of time; expected as in 90s, 10m or 1.5h, up to 500h.',
+      'invalid --time-limit "10": expected a duration such as 90s, 10m or 1.5h, up to 500h.',
     ],
-    [['campaign', '--bail', 'x'], '--bail "x" is not a count; expected an integer from 1 to 1000000.'],
+    [['campaign', '--bail', 'x'], 'invalid --bail "x": expected an integer from 1 to 1000000.'],
     [
       ['campaign', 'dynamo', '--variant', 'strict-quorum', '--canary', 'dynamo/strict-quorum'],
-      '--canary "dynamo/strict-quorum" is what the campaign runs anyway; leave it out, or choose another.',
+      '--canary "dynamo/strict-quorum" is already part of the campaign; remove it, or choose another variant.',
     ],
-    [['merge', 'a'], 'say where the results go, as in --out whole.'],
-    [['merge', 'no.jsonl', '--out', 'whole'], 'no.jsonl: there is no such file.'],
+    [['merge', 'a'], 'missing output directory, such as --out merged.'],
+    [['merge', 'no.jsonl', '--out', 'whole'], 'no.jsonl: file not found.'],
     [['replay'], "missing required argument 'case|system'."],
     [['replay', 'a', 'b'], "too many arguments for 'replay'. Expected 1 argument but got 2."],
-    [['replay', 'dynamo'], 'a replay of dynamo needs a seed, as in: capcheck replay dynamo --seed 1.'],
+    [['replay', 'dynamo'], 'replaying dynamo requires a seed, as in: capcheck replay dynamo --seed 1.'],
     [
       ['replay', 'dynamo', '--seed', '1'],
-      'a replay from a seed needs --faults PRESET, as `capcheck list` shows them, or --past-contract.',
+      'replaying a seed requires --faults PRESET (see `capcheck list`) or --past-contract.',
     ],
-    [['replay', 'no.json', '--variant', 'x'], '--variant goes with --seed; a case file has its own plan.'],
-    [['replay', 'no.json', '--scenario', 'x'], '--scenario goes with --seed; a case file has its own plan.'],
-    [['replay', 'no.json', '--ops', '3'], '--ops goes with --seed; a case file has its own plan.'],
-    [['replay', 'no.json'], 'no.json: there is no such file.'],
+    [['replay', 'no.json', '--variant', 'x'], '--variant requires --seed; a case file has its own plan.'],
+    [['replay', 'no.json', '--scenario', 'x'], '--scenario requires --seed; a case file has its own plan.'],
+    [['replay', 'no.json', '--ops', '3'], '--ops requires --seed; a case file has its own plan.'],
+    [['replay', 'no.json'], 'no.json: file not found.'],
     [
       ['check', 'h.jsonl'],
-      'say what to check: one of --spec NAME, --isolation LEVEL, --workload NAME, or --claim SYSTEM.',
+      'missing check: expected one of --spec NAME, --isolation LEVEL, --workload NAME or --claim SYSTEM.',
     ],
     [
       ['check', 'h.jsonl', '--spec', 'set', '--workload', 'x'],
-      '--spec, --claim and --isolation with --workload exclude each other.',
+      '--spec, --claim and --isolation (with or without --workload) are mutually exclusive.',
     ],
-    [
-      ['check', 'h.jsonl', '--claim', 'dynamo', '--initial', '1'],
-      '--initial goes with --spec and --workload bank, rw-register and key-value only.',
-    ],
-    [['check', 'h.jsonl', '--workload', 'rw-register'], '--workload rw-register needs --isolation LEVEL.'],
+    [['check', 'h.jsonl', '--claim', 'dynamo', '--initial', '1'], '--initial does not apply to --claim.'],
+    [['check', 'h.jsonl', '--workload', 'rw-register'], '--workload rw-register requires --isolation LEVEL.'],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-append', '--assume', 'wfr'],
-      'of list-append only timestamps can be assumed: its reads show the order of versions.',
+      'list-append supports only --assume timestamps: its reads already reveal the version order.',
     ],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'rw-register', '--assume', 'wfr,liar'],
-      'there is no assumption "liar". There are: initial-state, writes-follow-reads, sequential-keys, linearizable-keys, timestamps.',
+      'unknown assumption "liar". Available: initial-state, writes-follow-reads, sequential-keys, linearizable-keys, timestamps.',
     ],
-    [['check', 'h.jsonl', '--spec', 'set', '--visualize', 'x.html'], '--visualize goes with --engine porcupine.'],
+    [['check', 'h.jsonl', '--spec', 'set', '--visualize', 'x.html'], '--visualize requires --engine porcupine.'],
     [
       ['check', 'a.jsonl', 'b.jsonl', '--spec', 'set', '--engine', 'porcupine', '--visualize', 'x.html'],
-      '--visualize is for one history.',
+      '--visualize requires a single history.',
     ],
     [
       ['check', 'h.jsonl', '--spec', 'set', '--engine', 'porcupne'],
-      'there is no engine "porcupne". Did you mean "porcupine"? There is: porcupine.',
+      'unknown engine "porcupne". Did you mean "porcupine"? Available: porcupine.',
     ],
     [
       ['check', 'h.jsonl', '--spec', 'set', '--engine', 'porcupine', '--memory', '5'],
-      '--engine porcupine has one thread and counts steps only; leave out --memory and --workers.',
+      '--engine porcupine is single-threaded and limited only by --steps; remove --memory and --workers.',
     ],
     [
       ['check', 'h.jsonl', '--workload', 'bank', '--dot', 'x.dot'],
-      '--dot goes with --workload list-append, rw-register and key-value only.',
+      '--dot does not apply to workload bank, which accepts --only, --isolation, --initial, --negative-balances.',
     ],
     [
       ['check', 'a.jsonl', 'b.jsonl', '--isolation', 'serializable', '--workload', 'list-append', '--dot', 'x.dot'],
-      '--dot is for one history.',
+      '--dot requires a single history.',
     ],
     ...[
-      ['--initial', '1', '--spec and --workload bank, rw-register and key-value'],
-      [
-        '--independent',
-        undefined,
-        '--spec and --workload set-full, total-queue, unique-ids, counter, pn-counter, causal-reverse and g2',
-      ],
-      ['--only', 'read', '--spec'],
-      ['--workers', '2', '--spec'],
-      ['--memory', '5', '--spec and --workload rw-register'],
-      ['--steps', '5', '--spec and --workload list-append, rw-register and key-value'],
-      ['--engine', 'porcupine', '--spec'],
-      ['--visualize', 'x.html', '--spec'],
-      ['--assume', 'wfr', '--workload list-append and --workload rw-register'],
-      ['--negative-balances', undefined, '--workload bank'],
-      ['--dot', 'x.dot', '--workload list-append, rw-register and key-value'],
-    ].map(([flag = '', value, homes]): [string[], string] => [
+      ['--initial', '1'],
+      ['--independent'],
+      ['--workers', '2'],
+      ['--memory', '5'],
+      ['--steps', '5'],
+      ['--engine', 'porcupine'],
+      ['--visualize', 'x.html'],
+      ['--assume', 'wfr'],
+      ['--negative-balances'],
+      ['--at-least-once'],
+      ['--dot', 'x.dot'],
+    ].map(([flag = '', value]): [string[], string] => [
       ['check', 'h.jsonl', '--workload', 'long-fork', flag, ...(value === undefined ? [] : [value])],
-      `${flag} goes with ${homes} only.`,
+      `${flag} does not apply to workload long-fork, which accepts --only, --isolation.`,
     ]),
     [
       ['check', 'h.jsonl', '--spec', 'set', '--engine', 'porcupine', '--workers', '2'],
-      '--engine porcupine has one thread and counts steps only; leave out --memory and --workers.',
+      '--engine porcupine is single-threaded and limited only by --steps; remove --memory and --workers.',
     ],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-append', '--assume', 'timestamps,wfr'],
-      '--assume timestamps settles every order; leave out the others.',
+      '--assume timestamps determines every version order; remove the other assumptions.',
     ],
     [
       ['check', 'h.jsonl', '--workload', 'bank', '--initial', '["a"]'],
-      '--initial ["a"] are no balances; expected {"account": integer, …}.',
+      'invalid initial balances ["a"]; expected {"account": integer, …}',
     ],
     [
       ['check', 'h.jsonl', '--spec', 'set', '--initial', '{'],
-      `--initial { is no JSON; a text needs its quotes, as in --initial '"x"'.`,
+      `invalid --initial {: expected JSON; strings need quotes, as in --initial '"x"'.`,
     ],
     [
       ['check', 'h.jsonl', '--spec', 'set', '--initial', ''],
-      `--initial  is no JSON; a text needs its quotes, as in --initial '"x"'.`,
+      `invalid --initial : expected JSON; strings need quotes, as in --initial '"x"'.`,
     ],
-    [
-      ['check', 'h.jsonl', '--spec', 'set', '--map', 'ts'],
-      '--map ts says nothing; expected their name and ours, such as ts=time.',
-    ],
+    [['check', 'h.jsonl', '--spec', 'set', '--map', 'ts'], 'invalid --map ts: expected FROM=TO, such as ts=time.'],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-apend'],
-      'there is no workload "list-apend". Did you mean "list-append"? There are: list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, set-full, total-queue, counter, pn-counter, unique-ids, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads.',
+      'unknown workload "list-apend". Did you mean "list-append"? Available: register, cas-register, lin-kv, lock, set, counter, g-counter, pn-counter, unique-ids, queue, stream, kafka, payments, list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads.',
     ],
     [
       ['check', 'h.jsonl', '--claim', 'dynamo', '--format', 'ednn'],
-      'there is no format "ednn". Did you mean "edn"? There are: jsonl, json, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-binary.',
+      'unknown format "ednn". Did you mean "edn"? Available: jsonl, json, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-text, dbcop-binary.',
     ],
   ])('%j', async (argv, message) => {
     const { code, out, err } = await runCliHere(...argv);
-    expect({ code, out, err: err.replace(GROWING, 'There are: …') }).toEqual({
+    expect({ code, out, err: err.replace(GROWING, 'Available: …') }).toEqual({
       code: 254,
       out: '',
       err: `capcheck: ${message}\n`,
     });
   });
 
-  test('an unwritable folder is told before anything is run', async () => {
+  test('an unwritable directory is reported before anything runs', async () => {
     const file = join(temporaryFolder(), 'file');
     writeFileSync(file, '');
     const out = join(file, 'reports');
     expect(await runCliHere('run', '--out', out)).toEqual({
       code: 254,
       out: '',
-      err: `capcheck: --out "${out}" can't be written to: a part of the path is a file.\n`,
+      err: `capcheck: cannot write to --out "${out}": a part of the path is a file.\n`,
     });
   });
 
-  test('a system that is too large for every schedule to be run is refused with how many they would be', async () => {
+  test('a system too large for exhaustive search is rejected with the estimated number of schedules', async () => {
     const { code, err } = await runCliHere('run', 'spanner', '--exhaustive');
     expect(code).toBe(254);
     expect(err).toMatch(
-      /^capcheck: spanner is too large for all its schedules to be run: one run of 2 operations has \d+ places .* about \d{8} schedules of at most 2 faults for each workload\. Small enough: dynamo, inventory, synod\.\n$/,
+      /^capcheck: spanner is too large for an exhaustive search: one run of 2 operations has \d+ choice points, .* about \d{8} schedules with at most 2 faults per workload\. Supported systems: dynamo, inventory, synod\.\n$/,
     );
   });
 
@@ -213,7 +204,7 @@ describe('a command line that can not be used ends with exit code 254 and one se
   });
 });
 
-test('a fault of the program itself ends with exit code 255', async () => {
+test('an internal error exits with 255', async () => {
   let err = '';
   const broken: Terminal = {
     out: () => {
@@ -221,13 +212,13 @@ test('a fault of the program itself ends with exit code 255', async () => {
     },
     err: (text) => (err += text),
     annotate: () => undefined,
-    isWatched: false,
+    isInteractive: false,
     signal: new AbortController().signal,
   };
-  expect({ code: await runCli(['list'], broken), err }).toEqual({ code: 255, err: 'capcheck: boom\n' });
+  expect({ code: await runCli(['list'], broken, BUNDLED_MODULE), err }).toEqual({ code: 255, err: 'capcheck: boom\n' });
 });
 
-test('help and version are no errors', async () => {
+test('--help and --version are not errors', async () => {
   expect(await runCliHere('run', '--help')).toMatchObject({ code: 0, err: '' });
   expect(await runCliHere('--version')).toMatchObject({ code: 0, out: expect.stringMatching(/^\d+\.\d+\.\d+\n$/) });
 });

@@ -43,7 +43,7 @@ test('JSON objects may follow each other on one line', async () => {
   expect(await checkContent('h.json', content, '--spec', 'register')).toMatchObject({ code: 1 });
 });
 
-test('events of older versions of dbcop name what they did by a flag', async () => {
+test('older dbcop events mark their operation with a flag', async () => {
   const event = (write: boolean, value: number): Fields => ({ write, variable: 0, value, success: true });
   const session = (...events: readonly Fields[]): readonly Fields[] =>
     events.map((one) => ({ events: [one], success: true }));
@@ -51,13 +51,13 @@ test('events of older versions of dbcop name what they did by a flag', async () 
   expect(await checkContent('h.json', content, '--isolation', 'causal')).toMatchObject({ code: 1 });
 });
 
-test('transactions that only read need no name of a workload', async () => {
+test('read-only transactions need no workload name', async () => {
   const { code, out } = await checkContent('h.txt', 'r(1,5,1,1)\n', '--isolation', 'read-committed');
   expect(code).toBe(1);
   expect(out).toContain('thin-air: T1 (client 1) read key 1 as 5');
 });
 
-test('what each key began with is guessed from reads of one value', async () => {
+test('suggests initial values from reads of a single value', async () => {
   const read = [
     ['r', 'x', 10],
     ['r', 'y', 20],
@@ -81,7 +81,7 @@ test.each<readonly [style: string, f: string, value: unknown]>([
     { time: 2, process: 'nemesis', type: 'info', f, value },
   );
   const { out } = await checkContent('h.jsonl', fault + staleRead((i) => 10 + i), '--spec', 'register');
-  expect(out.split('\n')[1]).toMatch(/in force since 0\.000 s: \w+.* \(/);
+  expect(out.split('\n')[1]).toMatch(/active fault since 0\.000 s: \w+.* \(/);
 });
 
 test.each([
@@ -126,10 +126,10 @@ test.each<readonly [what: string, expected: number, code: number]>([
   ['the newest one', 3, 0],
   ['one that was replaced', 2, 1],
   ['none, although the key was there', 0, 1],
-])('etcd went on after a comparison with a revision: %s', async (_, expected, code) => {
+])('etcd took the success branch of a revision comparison: %s', async (_, expected, code) => {
   const content = lines(putIf(1, 0, 'a', 2), putIf(2, 2, 'b', 3), putIf(3, expected, 'c', 4));
-  const judged = await checkContent('h.json', content, '--isolation', 'strict-serializable');
-  expect(judged).toMatchObject({ code });
+  const checked = await checkContent('h.json', content, '--isolation', 'strict-serializable');
+  expect(checked).toMatchObject({ code });
 });
 
 test.each<readonly [what: string, expected: number, code: number]>([
@@ -140,11 +140,11 @@ test.each<readonly [what: string, expected: number, code: number]>([
   const compared = putIf(3, expected, 'c', 3) as { Output: object };
   const failed = { ...compared, Output: { Txn: { Failure: true, Results: [] }, Revision: 3 } };
   const content = lines(putIf(1, 0, 'a', 2), putIf(2, 2, 'b', 3), failed);
-  const judged = await checkContent('h.json', content, '--isolation', 'strict-serializable');
-  expect(judged).toMatchObject({ code });
+  const checked = await checkContent('h.json', content, '--isolation', 'strict-serializable');
+  expect(checked).toMatchObject({ code });
 });
 
-test('a failed comparison says nothing if the same value was written twice', async () => {
+test('a failed comparison is inconclusive if the same value was written twice', async () => {
   const compared = putIf(3, 2, 'c', 3) as { Output: object };
   const failed = { ...compared, Output: { Txn: { Failure: true, Results: [] }, Revision: 3 } };
   const content = lines(putIf(1, 0, 'a', 2), putIf(2, 2, 'a', 3), failed);
@@ -156,25 +156,25 @@ const call = (process: number | bigint, f: string, argument: unknown, result: un
   { process, type: 'ok', f, value: result },
 ];
 
-test('each key of a workload may be an object of its own', async () => {
+test('each key of a workload can be an independent object', async () => {
   const added = [...call(0, 'add', ['a', 1], ['a', 1]), ...call(0, 'add', ['b', 2], ['b', 2])];
   const read = (b: readonly number[]): string =>
     lines(...added, ...call(1, 'read', ['a', null], ['a', [1]]), ...call(1, 'read', ['b', null], ['b', b]));
-  const judge = (content: string, ...flags: readonly string[]): ReturnType<typeof checkContent> =>
+  const check = (content: string, ...flags: readonly string[]): ReturnType<typeof checkContent> =>
     checkContent('h.jsonl', content, '--workload', 'set-full', ...flags);
-  expect(await judge(read([2]), '--independent')).toMatchObject({ code: 0 });
-  const { code, out } = await judge(read([]), '--independent');
+  expect(await check(read([2]), '--independent')).toMatchObject({ code: 0 });
+  const { code, out } = await check(read([]), '--independent');
   expect(code).toBe(1);
-  expect(out).toContain('lost: key b: 2 is missing');
-  expect((await judge(read([2]))).out).toContain('with --independent');
+  expect(out).toMatch(/lost: Key b: .* is missing 2,/);
+  expect((await check(read([2]))).out).toContain('use --independent');
 });
 
-test('integers beyond 2^53 stay apart in the formats of isolation checkers', async () => {
-  const judge = (content: string): ReturnType<typeof checkContent> =>
+test('integers beyond 2^53 stay distinct in the formats of isolation checkers', async () => {
+  const check = (content: string): ReturnType<typeof checkContent> =>
     checkContent('h.txt', content, '--isolation', 'read-committed');
-  expect(await judge('w(1,9007199254740993,0,0)\nr(1,9007199254740992,1,1)\n')).toMatchObject({ code: 1 });
+  expect(await check('w(1,9007199254740993,0,0)\nr(1,9007199254740992,1,1)\n')).toMatchObject({ code: 1 });
   expect(
-    await judge('w(9007199254740993,1,0,0)\nw(9007199254740992,1,0,0)\nr(9007199254740993,1,1,1)\n'),
+    await check('w(9007199254740993,1,0,0)\nw(9007199254740992,1,0,0)\nr(9007199254740993,1,1,1)\n'),
   ).toMatchObject({ code: 0 });
 });
 
@@ -186,14 +186,14 @@ test('clients may have numbers beyond 2^53', async () => {
   expect(out).toContain('by 9007199254740995');
 });
 
-test('steps of transactions can be renamed', async () => {
+test('transaction steps can be renamed', async () => {
   const content = lines(...call(0, 'txn', [['read', 'x', 5]], [['read', 'x', 5]]));
   expect((await checkContent('h.jsonl', content, '--isolation', 'serializable')).err).toContain('--rename');
   const renamed = await checkContent('h.jsonl', content, '--isolation', 'serializable', '--rename', 'read=r,write=w');
   expect(renamed).toMatchObject({ code: 1 });
 });
 
-test('a folder of runs is judged by the latest', async () => {
+test('a directory of runs resolves to the latest', async () => {
   const folder = temporaryFolder();
   for (const [run, seen] of [
     ['20260101T000000.000Z', 1],
@@ -209,12 +209,12 @@ test('a folder of runs is judged by the latest', async () => {
   expect(out).toContain(join('20260102T000000.000Z', 'history.edn'));
 });
 
-test('opening balances are as good as a first read', async () => {
+test('opening balances are equivalent to a first read', async () => {
   const transfer = { from: 'a', to: 'b', amount: 5 };
   const content = (b: number): string =>
     lines(...call(0, 'transfer', transfer, transfer), ...call(1, 'read', null, { a: 5, b }));
-  const judge = (b: number): ReturnType<typeof checkContent> =>
+  const check = (b: number): ReturnType<typeof checkContent> =>
     checkContent('h.jsonl', content(b), '--workload', 'bank', '--initial', '{"a":10,"b":10}');
-  expect(await judge(15)).toMatchObject({ code: 0 });
-  expect(await judge(14)).toMatchObject({ code: 1 });
+  expect(await check(15)).toMatchObject({ code: 0 });
+  expect(await check(14)).toMatchObject({ code: 1 });
 });

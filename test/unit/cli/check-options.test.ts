@@ -21,7 +21,7 @@ describe('several files', () => {
     [['stale.jsonl', 'good.jsonl'], 1, 'violated', ['violated', 'holds']],
     [['empty.jsonl', 'stale.jsonl'], 1, 'violated', ['vacuous', 'violated']],
     [['good.jsonl', 'good.jsonl'], 0, 'holds', ['holds', 'holds']],
-  ])('%j: the worst verdict is that of all', async (names, expected, verdict, verdicts) => {
+  ])('%j: the worst verdict wins', async (names, expected, verdict, verdicts) => {
     const { code, out, folder } = await checkAll(...names);
     expect(code).toBe(expected);
     expect(JSON.parse(out)).toMatchObject({
@@ -35,14 +35,14 @@ describe('several files', () => {
   });
 });
 
-test('--claim: one guarantee that is violated is enough, whatever the first one says', async () => {
+test('--claim: any violated guarantee fails the check, not only the first', async () => {
   const pairs = STALE.replaceAll(/"value":(\w+)/g, '"value":["x",$1]');
   const { code, out } = await checkContent('h.jsonl', pairs, '--claim', 'spanner');
   expect(code).toBe(1);
   expect(out).toMatch(/external-consistency: vacuous[^]*linearizable-registers: violated/);
 });
 
-test('--claim: a value of another shape is told with its line', async () => {
+test('--claim: a malformed value is reported with its line', async () => {
   const { code, err } = await checkContent('h.jsonl', `\n${written}`, '--claim', 'spanner');
   expect({ code, err }).toEqual({
     code: 254,
@@ -51,7 +51,7 @@ test('--claim: a value of another shape is told with its line', async () => {
 });
 
 describe('--format', () => {
-  /** By its first line it would be EDN, which it is not. */
+  /** Its first line would be misdetected as EDN. */
   const log = (...operations: readonly string[]): string =>
     ['{:nodes ["n1"]}', ...operations.map((operation) => `INFO  jepsen.util - ${operation}`), ''].join('\n');
   const transaction = log('0 :invoke :txn [[:append 1 1] [:r 1 nil]]', '0 :ok :txn [[:append 1 1] [:r 1 [1]]]');
@@ -62,7 +62,7 @@ describe('--format', () => {
     [['--workload', 'list-append', '--isolation', 'serializable'], transaction, 0],
     [['--workload', 'list-append', '--isolation', 'serializable', '--assume', 'timestamps'], transaction, 2],
     [['--workload', 'list-append', '--isolation', 'snapshot-isolation', '--assume', 'timestamps'], transaction, 2],
-  ])('%j reads the format that is named, not the one that it sees', async (question, content, expected) => {
+  ])('%j uses the named format instead of the detected one', async (question, content, expected) => {
     expect((await checkContent('h', content, ...question)).code).toBe(254);
     const { code, err } = await checkContent('h', content, ...question, '--format', 'jepsen-log');
     expect({ code, err }).toEqual({ code: expected, err: '' });
@@ -72,7 +72,7 @@ describe('--format', () => {
     const content = log('0 :invoke :cas 3');
     const { err } = await checkContent('h', content, '--spec', 'cas-register', '--format', 'jepsen-log');
     expect(err).toBe(
-      'capcheck: h, line 2, field "value": 3 does not fit: cas takes a pair [old, new] (spec cas-register)\n',
+      'capcheck: h, line 2, field "value": invalid value 3: cas takes a pair [old, new] (spec cas-register)\n',
     );
   });
 });
@@ -82,7 +82,7 @@ describe.each([[[]], [['--engine', 'porcupine']]])('--spec with %j', (engine) =>
 
   test('--only leaves all other operations out', async () => {
     const mixed = STALE + linesOf('2 invoke compact', '2 ok compact');
-    expect((await ask(mixed, '--spec', 'register')).err).toContain('"compact" is no operation of the spec register');
+    expect((await ask(mixed, '--spec', 'register')).err).toContain('unknown operation "compact" for the spec register');
     expect((await ask(mixed, '--spec', 'register', '--only', 'write')).code).toBe(2);
     expect((await ask(mixed, '--spec', 'register', '--only', 'write', '--only', 'read')).code).toBe(1);
   });
@@ -99,7 +99,7 @@ describe.each([[[]], [['--engine', 'porcupine']]])('--spec with %j', (engine) =>
   });
 
   test('--initial is the state before the first operation', async () => {
-    const zero = linesOf('0 invoke read', '0 ok read 0');
+    const zero = linesOf('0 invoke read', '0 ok read 0', '0 invoke write 1', '0 ok write 1');
     expect((await ask(zero, '--spec', 'register')).code).toBe(1);
     expect((await ask(zero, '--spec', 'register', '--initial', '0')).code).toBe(0);
   });
@@ -112,7 +112,7 @@ describe.each([[[]], [['--engine', 'porcupine']]])('--spec with %j', (engine) =>
 });
 
 test('--memory is in mebibytes', async () => {
-  // Queues of equal items in more orders than can be tried; in the end one is said to be empty.
+  // Queues of equal items with too many orders to try; at the end one is reported empty.
   const clients = Array.from({ length: 20 }, (_, client) => client);
   const additions = ['invoke', 'ok'].flatMap((type) =>
     clients.map((client) => `${client} ${type} enqueue ${client % 10}`),
@@ -120,7 +120,7 @@ test('--memory is in mebibytes', async () => {
   const hard = linesOf(...additions, '0 invoke dequeue', '0 ok dequeue');
   const { code, out } = await checkContent('h.jsonl', hard, '--spec', 'fifo-queue', '--memory', '1');
   expect(code).toBe(2);
-  expect(out).toContain('the memory budget of 1048576 bytes ran out');
+  expect(out).toContain('the memory budget of 1048576 bytes was exhausted');
 });
 
 test('--negative-balances lets accounts be overdrawn', async () => {
@@ -136,23 +136,23 @@ test('--negative-balances lets accounts be overdrawn', async () => {
 });
 
 test.each(['long-fork', 'causal-reverse', 'g2', 'bank'])(
-  '--workload %s at a level that it can not decide',
+  '--workload %s at a level that it cannot decide',
   async (workload) => {
     const { code, err } = await checkContent('h.jsonl', '', '--workload', workload, '--isolation', 'read-uncommitted');
     expect(code).toBe(254);
-    expect(err).toContain(`${workload} can't decide read-uncommitted, which allows the anomaly; it can refute `);
+    expect(err).toContain(`${workload} cannot check read-uncommitted, which allows the anomaly; it can refute `);
   },
 );
 
-test('a level that nobody knows is refused before any file is read', async () => {
+test('an unknown level is rejected before any file is read', async () => {
   const { code, err } = await runCliHere('check', 'none.jsonl', '--workload', 'g2', '--isolation', 'serialisable');
   expect({ code, err }).toEqual({
     code: 254,
-    err: expect.stringMatching(/^capcheck: unknown isolation level "serialisable"; known are /) as unknown,
+    err: expect.stringMatching(/^capcheck: unknown isolation level "serialisable"\. Available: /) as unknown,
   });
 });
 
-test('--dot into a folder that is not there is bad usage, not a fault of this program', async () => {
+test('--dot into a missing directory is a usage error, not an internal one', async () => {
   const cyclic = linesOf(
     '0 invoke txn [["append","x",1],["r","y",null]]',
     '1 invoke txn [["append","y",1],["r","x",null]]',

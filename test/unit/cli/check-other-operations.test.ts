@@ -9,23 +9,26 @@ test.each<readonly [workload: string, f: string, operations: readonly string[]]>
   ['counter', 'reset', ['0 invoke add 1', '0 ok add 1', '0 invoke reset', '0 ok reset', ...read(0)]],
   ['session-guarantees', 'add', ['0 invoke write 1', '0 ok write 1', '0 invoke add 1', '0 ok add 1', ...read(2)]],
   ['bank', 'deposit', [...read({ a: 5 }), '0 invoke deposit 5', '0 ok deposit 5', ...read({ a: 10 })]],
-])('%s does not judge past %s, which would change the verdict', async (workload, f, operations) => {
+])('%s does not skip %s, which would change the verdict', async (workload, f, operations) => {
   const { code, err } = await checkContent('h.jsonl', linesOf(...operations), '--workload', workload);
   expect(code).toBe(254);
-  expect(err).toContain(`"${f}" is no operation of the workload ${workload}`);
+  expect(err).toContain(`unknown operation "${f}" in workload`);
   expect(err).toContain(`--rename ${f}=`);
 });
 
-test('an operation that failed changes nothing, whatever it was', async () => {
+test('an unknown operation is an error even if it failed, unless --only excludes it', async () => {
   const lines = linesOf('0 invoke add 1', '0 ok add 1', '0 invoke reset', '0 fail reset', ...read(1));
-  expect(await checkContent('h.jsonl', lines, '--workload', 'counter')).toMatchObject({ code: 0 });
+  expect(await checkContent('h.jsonl', lines, '--workload', 'counter')).toMatchObject({ code: 254 });
+  expect(
+    await checkContent('h.jsonl', lines, '--workload', 'counter', '--only', 'add', '--only', 'read'),
+  ).toMatchObject({ code: 0 });
 });
 
-test('a history of other operations is vacuous, and says what it has', async () => {
+test('a history of only unknown operations is an error', async () => {
   const lines = linesOf('0 invoke next', '0 ok next 1', '1 invoke next', '1 ok next 1');
-  const { code, out } = await checkContent('h.jsonl', lines, '--workload', 'unique-ids');
-  expect(code).toBe(2);
-  expect(out).toContain('unique-ids is about generate, and the operations are next');
+  const { code, err } = await checkContent('h.jsonl', lines, '--workload', 'unique-ids');
+  expect(code).toBe(254);
+  expect(err).toContain('unknown operation "next" in workload unique-ids, which has generate');
 });
 
 test('a history without operations is vacuous at every isolation level', async () => {
@@ -71,7 +74,7 @@ test('no hint at initial values once a write was acknowledged', async () => {
   expect((await checkContent('h.jsonl', later, '--isolation', 'serializable')).out).not.toContain('--initial');
 });
 
-test('the hint at the initial state of a register says it', async () => {
+test("the hint about a register's initial state includes the value", async () => {
   const { out } = await checkContent(
     'h.jsonl',
     linesOf(...read(0), '0 invoke write 3', '0 ok write 3'),
@@ -85,31 +88,29 @@ test('balances may be a list, as in the first bank tests', async () => {
   const transfer = 'transfer {"from":0,"to":1,"amount":5}';
   const lines = linesOf(...read([10, 10]), `0 invoke ${transfer}`, `0 ok ${transfer}`, ...read([5, 14]));
   const { out } = await checkContent('h.jsonl', lines, '--workload', 'bank');
-  expect(out).toContain('found a total of 19, not 20');
+  expect(out).toContain('found a total of 19 instead of 20');
 });
 
-test('a log that lacks its beginning is told so', async () => {
+test('reports a log that lacks its beginning', async () => {
   const { code, err } = await checkContent('h.jsonl', linesOf('0 ok write 1', ...read(1)), '--spec', 'register');
   expect(code).toBe(254);
-  expect(err).toContain(
-    'line 2, field "type": is an invocation, but the history begins with a completion that has none',
-  );
+  expect(err).toContain('line 2, field "type": unexpected invocation in a history that begins with a completion');
 });
 
-test('an answer is told as it was recorded', async () => {
+test('a response is shown as recorded', async () => {
   const { out } = await checkContent(
     'h.jsonl',
     linesOf('0 invoke add 1', '0 ok add 1', ...read([1, 1])),
     '--spec',
     'set',
   );
-  expect(out).toContain('duplicate: read → [1,1] (operation 2) has 1 twice');
+  expect(out).toContain("duplicate: client 1's read → [1,1] (operation 2) contains 1 twice");
 });
 
 test.each([
   ['nemesis', 'toxiproxy-latency', 'after Toxiproxy latency (ms 500)'],
   ['chaos-mesh', 'network-partition', 'after Network partition (ms 500)'],
-])('faults of other harnesses are told: %s %s', async (process, f, told) => {
+])('describes faults of other harnesses: %s %s', async (process, f, reported) => {
   const event = (time: number, fields: object): string => `${JSON.stringify({ time: time * 1e6, ...fields })}\n`;
   const content = [
     event(0, { process: 0, type: 'invoke', f: 'write', value: 1 }),
@@ -118,5 +119,5 @@ test.each([
     event(5, { process: 1, type: 'invoke', f: 'read', value: null }),
     event(6, { process: 1, type: 'ok', f: 'read', value: null }),
   ];
-  expect((await checkContent('h.jsonl', content.join(''), '--spec', 'register')).out).toContain(told);
+  expect((await checkContent('h.jsonl', content.join(''), '--spec', 'register')).out).toContain(reported);
 });

@@ -10,7 +10,7 @@ import { HistoryBuilder } from '../../helpers/report/history-builder.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
-/** The page that `check --out` writes of a history, and what the command said. */
+/** The page that `check --out` writes for a history, and the command's output. */
 async function pageOf(
   history: History,
   ...argv: readonly string[]
@@ -25,7 +25,7 @@ async function pageOf(
 
 const headlineOf = (html: string): string => textOf(between(html, '<h1', '</h1>'));
 
-/** Client 1 reads what was overwritten before, while the network is cut in two. */
+/** Client 1 reads an overwritten value during a partition. */
 const STALE = new HistoryBuilder()
   .line({ millis: 4, process: 'nemesis', type: 'info', f: 'start-partition', value: 'majorities-ring' })
   .operation(10, 5, 0, 'write', 1, 'ok')
@@ -39,28 +39,28 @@ const FRESH = new HistoryBuilder()
   .build();
 
 describe('capcheck check --out', () => {
-  test('tells a violation as a case page does: headline, steps with the fault in force, order, operations, downloads', async () => {
+  test('describes a violation as a case page does: headline, steps with the active fault, order, operations, downloads', async () => {
     const { html, code } = await pageOf(STALE, '--spec', 'register');
     expect(code).toBe(1);
     expect(headlineOf(html)).toBe('A read returned a value that had already been overwritten when the read began.');
     const story = textOf(between(html, 'id="story"', '</section>'));
     expect(story).toMatch(
-      /0\.004 sFault 1 Partition \(majorities ring\)\..*client 0 writes 1.*client 0 writes 2.*client 1 reads 1/,
+      /0\.004 sFault 1 Partition \(majorities ring\)\..*client 0: write of 1.*client 0: write of 2.*client 1: read returned 1/,
     );
     expect(html).toContain('<svg class="linearization"');
     for (const part of ['timeline-place', 'history-place', 'downloads-place']) expect(html).toContain(`id="${part}"`);
   });
 
-  test('tells what the violation is about, and nothing that was refused', async () => {
+  test('describes the operations of the violation, and omits rejected ones', async () => {
     const builder = new HistoryBuilder();
-    for (let nth = 0; nth < 8; nth++) builder.operation(10 * nth, 5, 2, 'cas', [7, 8], 'fail');
+    for (let i = 0; i < 8; i++) builder.operation(10 * i, 5, 2, 'cas', [7, 8], 'fail');
     const history = builder
       .operation(100, 5, 0, 'acquire', null, 'ok')
       .operation(110, 5, 1, 'acquire', null, 'ok')
       .build();
     const { html } = await pageOf(history, '--spec', 'mutex', '--only', 'acquire');
     const story = textOf(between(html, 'id="story"', '</section>'));
-    expect(story).toMatch(/Each of client 0 and client 1 acquires the lock/);
+    expect(story).toMatch(/client 0 and client 1: acquire succeeded, twice/);
     expect(story).not.toContain('Refused');
   });
 
@@ -76,7 +76,7 @@ describe('capcheck check --out', () => {
     expect(html).toContain('<svg class="cycle"');
   });
 
-  test('says of what holds how strongly it was exercised', async () => {
+  test('shows how thoroughly a guarantee that holds was exercised', async () => {
     const { html, code } = await pageOf(FRESH, '--spec', 'register');
     expect(code).toBe(0);
     expect(headlineOf(html)).toBe('No violation in 2 operations: linearizable register holds.');
@@ -90,16 +90,16 @@ describe('capcheck check --out', () => {
     expect(textOf(html)).not.toMatch(/\d (?:m?s|µs)\b/);
   });
 
-  test('carries the history as it was recorded: times that go back, lines that were cut out', async () => {
+  test('embeds the history as recorded, including times that go backwards and omitted lines', async () => {
     const lines = FRESH.operations.map((operation, position) => {
       return { ...operation, index: 10 + 2 * position, time: operation.time - (position % 2) * 9_000_000 };
     });
     const { html } = await pageOf({ operations: lines } as unknown as History, '--spec', 'register');
-    const { judged } = unpackSubject(decompress(/id="run-data">([^<]*)</.exec(html)?.[1] ?? '') as PageData);
-    expect('run' in judged ? [] : judged.history.operations).toEqual(lines);
+    const { checked } = unpackSubject(decompress(/id="run-data">([^<]*)</.exec(html)?.[1] ?? '') as PageData);
+    expect('run' in checked ? [] : checked.history.operations).toEqual(lines);
   });
 
-  test('gives histories of one name in two folders a page each', async () => {
+  test('writes separate pages for histories with the same name in two directories', async () => {
     const folder = temporaryFolder();
     const files = ['one', 'two'].map((name) => join(folder, `${name}.jsonl`));
     for (const file of files) writeFileSync(file, `${JSON.stringify(FRESH.operations[0])}\n`);

@@ -6,7 +6,7 @@ import { linesOf } from '../../helpers/check-content.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
-/** Checks what comes through a pipe, which can be read once only. */
+/** Checks input from a pipe, which can be read only once. */
 async function checkPiped(content: string, ...flags: readonly string[]): ReturnType<typeof runCliHere> {
   const pipe = join(temporaryFolder(), 'pipe');
   execFileSync('mkfifo', [pipe]);
@@ -19,20 +19,32 @@ test('a stale read in a history from a pipe is found', async () => {
   expect((await checkPiped(stale, '--spec', 'register')).code).toBe(1);
 });
 
-test('a value that does not fit is told with its operation: its line would take a second reading', async () => {
+test.each([
+  ['registers', '["w","x",1]', '["w","x",2]'],
+  ['registers with repeated values', '["w","x",1]', '["w","x",1]'],
+  ['lists', '["append","x",1]', '["append","x",2]'],
+])('transactions on %s are recognized without a second read', async (_, ...writes) => {
+  const steps = [...writes, '["r","x",null]'];
+  const stale = linesOf(...steps.flatMap((step) => [`0 invoke txn [${step}]`, `0 ok txn [${step}]`]));
+  const { code, out } = await checkPiped(stale, '--isolation', 'strict-serializable');
+  expect(code).toBe(1);
+  expect(out).toContain('violated (3 transactions');
+});
+
+test('an invalid value is reported by operation, since its line would require a second read', async () => {
   const { code, err } = await checkPiped(linesOf('0 invoke read', '1 invoke cas 3'), '--spec', 'cas-register');
   expect({ code, err }).toEqual({
     code: 254,
-    err: 'capcheck: pipe, operation 1, field "value": 3 does not fit: cas takes a pair [old, new] (spec cas-register)\n',
+    err: 'capcheck: pipe, operation 1, field "value": invalid value 3: cas takes a pair [old, new] (spec cas-register)\n',
   });
 });
 
-test('a line that is no operation is told with its line', async () => {
+test('a line that is not an operation is reported with its number', async () => {
   const { err } = await checkPiped(`${linesOf('0 invoke read')}[1]\n`, '--spec', 'register');
   expect(err).toMatch(/^capcheck: pipe, line 2: \[ 1 \] is not an operation/);
 });
 
-test('what timestamps show to be wrong is explained without a second reading', async () => {
+test('a timestamp violation is explained without a second read', async () => {
   const stamped = (type: string, list: string): string =>
     `{"process":0,"type":"${type}","f":"txn","value":[["r","x",${list}]],"readTimestamp":20}\n`;
   const appended = linesOf('0 invoke txn [["append","x",1]]').trimEnd();

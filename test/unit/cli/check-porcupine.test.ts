@@ -19,7 +19,7 @@ test('Porcupine finds the stale read, and its page shows it', async () => {
   const { code, out } = await ask('1', '--visualize', page);
   expect(code).toBe(1);
   expect(out).toContain('linearizable register, by porcupine: violated');
-  expect(out).toContain('operation 4 (read → 1) can');
+  expect(out).toContain('read → 1 (operation 4) is impossible');
   expect(readFileSync(page, 'utf8')).toContain('read → 1');
 });
 
@@ -27,8 +27,8 @@ test('and passes the fresh one', async () => {
   expect((await ask('2')).code).toBe(0);
 });
 
-test('out of steps it does not know', async () => {
+test('the verdict is unknown when it runs out of steps', async () => {
   const { code, out } = await ask('2', '--steps', '1');
   expect(code).toBe(2);
-  expect(out).toContain("Porcupine's steps ran out on 1 of 1 objects");
+  expect(out).toContain("Porcupine's step budget was exhausted on 1 of 1 objects");
 });

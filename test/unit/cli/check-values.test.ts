@@ -1,87 +1,82 @@
 import { describe, expect, test } from 'vitest';
 import { checkContent, linesOf, readBack } from '../../helpers/check-content.ts';
 
-describe('values that a spec has no use for are told with the line of the invocation or the completion', () => {
+describe('values that a spec rejects are reported with the line of the invocation or the completion', () => {
   test.each<readonly [spec: string, operations: readonly string[], line: number, message: string]>([
-    ['cas-register', ['0 invoke cas 3', '0 ok cas 3'], 1, '3 does not fit: cas takes a pair [old, new]'],
-    ['cas-register', ['0 invoke cas [1,2,3]'], 1, '[ 1, 2, 3 ] does not fit: cas takes a pair [old, new]'],
+    ['cas-register', ['0 invoke cas 3', '0 ok cas 3'], 1, 'invalid value 3: cas takes a pair [old, new]'],
+    ['cas-register', ['0 invoke cas [1,2,3]'], 1, 'invalid value [ 1, 2, 3 ]: cas takes a pair [old, new]'],
     [
       'cas-register',
       ['0 invoke cas [1,2]', '0 ok cas false'],
       2,
-      'false does not fit: cas is answered by anything but false; a cas that found another value is a fail',
+      'invalid value false: cas returns anything but false; record a cas that found a different value as fail',
     ],
     [
       'versioned-register',
       ['0 invoke read', '0 ok read 5'],
       2,
-      '5 does not fit: read is answered by a pair [version, value] with an integer from 0 as version',
+      'invalid value 5: read returns a pair [version, value] whose version is a non-negative integer',
     ],
-    ['versioned-register', ['0 invoke write 5'], 1, '5 does not fit: write takes a pair [null, value]'],
+    ['versioned-register', ['0 invoke write 5'], 1, 'invalid value 5: write takes a pair [null, value]'],
     [
       'multi-register',
       ['0 invoke txn [["append","x",1]]'],
       1,
-      `[ [ 'append', 'x', 1 ] ] does not fit: txn takes a list of ["r", register, value] and ["w", register, value]`,
+      `invalid value [ [ 'append', 'x', 1 ] ]: txn takes a list of ["r", register, value] and ["w", register, value]`,
     ],
     [
       'multi-register',
       ['0 invoke txn [["w","x",1]]', '0 ok txn 1'],
       2,
-      '1 does not fit: txn is answered by a list of ["r", register, value] and ["w", register, value]',
+      'invalid value 1: txn returns a list of ["r", register, value] and ["w", register, value]',
     ],
     [
       'fenced-lease',
       ['0 invoke acquire', '0 ok acquire 0'],
       2,
-      '0 does not fit: acquire is answered by a token, an integer from 1',
+      'invalid value 0: acquire returns a token (a positive integer)',
     ],
-    ['fenced-lease', ['0 invoke use "a"'], 1, '"a" does not fit: use takes a token, an integer from 1'],
+    ['fenced-lease', ['0 invoke use "a"'], 1, 'invalid value "a": use takes a token (a positive integer)'],
     [
       'fifo-queue',
       ['0 invoke enqueue'],
       1,
-      'null does not fit: enqueue takes an item; null is the answer of a collection that is empty',
+      'invalid value null: enqueue takes an item other than null, which means that the collection is empty',
     ],
     [
       'stack',
       ['0 invoke push'],
       1,
-      'null does not fit: push takes an item; null is the answer of a collection that is empty',
+      'invalid value null: push takes an item other than null, which means that the collection is empty',
     ],
     [
       'bag',
       ['0 invoke add'],
       1,
-      'null does not fit: add takes an item; null is the answer of a collection that is empty',
+      'invalid value null: add takes an item other than null, which means that the collection is empty',
     ],
     [
       'priority-queue',
       ['0 invoke insert "a"'],
       1,
-      '"a" does not fit: insert takes a number, or a list that begins with one',
+      'invalid value "a": insert takes a number, or a list that begins with one',
     ],
-    ['set', ['0 invoke read', '0 ok read 3'], 2, '3 does not fit: read is answered by a list of items'],
-    ['set', ['0 invoke contains 1', '0 ok contains 1'], 2, '1 does not fit: contains is answered by true or false'],
-    ['counter', ['0 invoke add "1"'], 1, '"1" does not fit: add takes an exact number'],
+    ['set', ['0 invoke read', '0 ok read 3'], 2, 'invalid value 3: read returns a list of items'],
+    ['set', ['0 invoke contains 1', '0 ok contains 1'], 2, 'invalid value 1: contains returns true or false'],
+    ['counter', ['0 invoke add "1"'], 1, 'invalid value "1": add takes an exact number'],
     [
       'counter',
       ['0 invoke read', '0 ok read "9007199254740993"'],
       2,
-      '"9007199254740993" does not fit: read is answered by an exact number',
+      'invalid value "9007199254740993": read returns an exact number',
     ],
     [
       'unique-ids',
       ['0 invoke generate', '0 ok generate'],
       2,
-      'null does not fit: generate is answered by the identifier that was given out',
+      'invalid value null: generate returns the issued identifier',
     ],
-    [
-      'append-only-log',
-      ['0 invoke read', '0 ok read "ab"'],
-      2,
-      '"ab" does not fit: read is answered by a list of entries',
-    ],
+    ['append-only-log', ['0 invoke read', '0 ok read "ab"'], 2, 'invalid value "ab": read returns a list of entries'],
   ])('%s %j', async (spec, operations, line, message) => {
     const nemesis = '{"process":"nemesis","type":"info","f":"kill"}\n\n';
     const { code, out, err } = await checkContent('h.jsonl', nemesis + linesOf(...operations), '--spec', spec);
@@ -105,12 +100,12 @@ describe('values that a spec has no use for are told with the line of the invoca
     ] as const) {
       const { err } = await checkContent(name, content, '--spec', 'cas-register');
       expect(err).toBe(
-        `capcheck: ${name}, line 2, field "value": 2 does not fit: cas takes a pair [old, new] (spec cas-register)\n`,
+        `capcheck: ${name}, line 2, field "value": invalid value 2: cas takes a pair [old, new] (spec cas-register)\n`,
       );
     }
   });
 
-  test('a call that failed is not looked at, for it never took effect', async () => {
+  test('a failed call is not validated, since it never took effect', async () => {
     const { code } = await checkContent(
       'h.jsonl',
       readBack + linesOf('0 invoke cas 3', '0 fail cas 3'),
@@ -124,7 +119,7 @@ describe('values that a spec has no use for are told with the line of the invoca
 test.each([
   ['--renumber', 0],
   ['--no-renumber', 254],
-])('a client that goes on after info, with %s, exits with %i', async (flag, code) => {
+])('a client that continues after info, with %s, exits with %i', async (flag, code) => {
   const content = linesOf('0 invoke write 1', '0 info write 1', '0 invoke read', '0 ok read 1');
   expect(await checkContent('h.jsonl', content, '--spec', 'register', flag)).toMatchObject({ code });
 });

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { checkContent } from '../../helpers/check-content.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
-/** The first two lines and the page for calls `process|f|argument|result` in EDN, one after the other. */
+/** The first two lines and the page for calls `process|f|argument|result` in EDN, one at a time. */
 async function told(flags: string, calls: string): Promise<string> {
   const lines = calls.split('; ').flatMap((call) => {
     const [process, f, argument = 'nil', result = argument] = call.split('|');
@@ -28,27 +28,27 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     'two elements are no key and value',
     '--workload g-set',
     '0|add|1; 0|add|2; 0|add|3; 1|read|nil|#{1 2}',
-    /adds 3.*reads 1 and 2/,
+    /addition of 3.*read returned 1 and 2/,
   ],
   [
     'a write is told by its argument, a client by its name',
     '--spec register',
     '"ann"|write|1|"OK"; "bob"|read',
-    /ann writes 1.*bob reads nothing/,
+    /ann: write of 1.*bob: read returned nothing/,
   ],
   [
     'both holders of a lock are named',
     '--spec mutex',
     '0|acquire; 1|acquire',
-    /by client 1.*although acquire by client 0/,
+    /client 0 and client 1: acquire succeeded, twice/,
   ],
   [
     'a fault is told before what follows it',
     '--spec mutex',
     `0|acquire; ${SPLIT}; 1|acquire`,
-    /0 acquires.*Fault 1.*1 acquires/,
+    /0: acquire.*Fault 1.*1: acquire/,
   ],
-  ['a number that is a key says so', '--workload lin-kv', '0|write|[0 1]; 1|read|[0 nil]', /writes 1 to key 0/],
+  ['a number that is a key says so', '--workload lin-kv', '0|write|[0 1]; 1|read|[0 nil]', /write of 1 to key 0/],
   [
     'a semaphore may have several holders',
     '--spec semaphore --initial 2',
@@ -59,7 +59,7 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     'a queue has a headline',
     '--spec fifo-queue',
     '0|enqueue|1; 0|enqueue|2; 1|dequeue|nil|2',
-    /before its turn.*dequeues 2/,
+    /returned out of order.*dequeue returned 2/,
   ],
   [
     'an unordered queue loses its order only',
@@ -77,33 +77,38 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     'an id of two parts is one id',
     '--workload unique-ids',
     '0|generate|nil|["n1" 1]; 1|generate|nil|["n1" 1]',
-    /n1\/1 was given out/,
+    /n1\/1 was issued/,
   ],
   [
     'accounts and amounts are told apart',
     '--workload bank',
     '0|read|nil|{0 5, 1 5}; 1|read|nil|{0 4, 1 5}',
-    /account 0 has 4.*reads 4 in 0/,
+    /account 0 has 4.*read returned 0 = 4, 1 = 5/,
   ],
   [
     'a range is told in words',
     '--isolation :serializable',
     '0|txn|[[:range 1 9 []] [:w 2 1]]; 1|txn|[[:range 1 9 []] [:w 3 1]]',
-    /keys from 1 to 9 and finds nothing/,
+    /read keys 1 to 9 → no rows/,
   ],
   [
     'a fault between the transactions of a cycle is named',
     '--isolation strict-serializable',
     `0|txn|[[:append 1 1]]; ${SPLIT}; 1|txn|[[:r 1 []]]`,
-    /in force since .*n1 cut off from n2 and n3\)/,
+    /active fault: .*n1 cut off from n2 and n3\)/,
   ],
   [
     'a search does not count violations',
     '--workload lin-kv',
     '0|write|[0 1]; 0|write|[0 1]; 1|read|[0 nil]',
-    /key 0.*\n.*more may follow/,
+    /key 0.*\n.*there may be more/,
   ],
-  ['a cas returns nothing', '--spec cas-register', '0|cas|[5 6]', /replaced what nobody/],
+  [
+    'a cas returns nothing',
+    '--spec cas-register',
+    '0|cas|[5 6]',
+    /cas .* replaced a value that no operation had written/,
+  ],
   [
     'one offset has one record',
     '--workload kafka',

@@ -33,11 +33,11 @@ const BOTH = timeline(
 describe('capcheck check --workload', () => {
   test.each([
     [HALF, ['bank'], 'bank: violated', 'wrong-total'],
-    [HALF, ['bank', '--isolation', 'snapshot-isolation'], 'bank at snapshot-isolation: violated', 'wrong-total'],
+    [HALF, ['bank', '--isolation', 'snapshot-isolation'], 'bank: violated', 'wrong-total'],
     [shorthand('wx1 | wy1 | rx1ry_ | rx_ry1'), ['long-fork'], 'long-fork: violated', 'long-fork'],
     [REVERSE, ['causal-reverse', '--independent'], 'causal-reverse: violated', 'causal-reverse'],
     [BOTH, ['g2'], 'g2: violated', 'G2'],
-  ] as const)('%# finds what the workload is for', async (history, argv, verdict, kind) => {
+  ] as const)("%# finds the workload's anomaly", async (history, argv, verdict, kind) => {
     const { code, out } = await runCliHere('check', fileOf(history), '--workload', ...argv);
     expect(code).toBe(1);
     expect(out).toContain(`  ${verdict} (`);
@@ -45,25 +45,33 @@ describe('capcheck check --workload', () => {
     expect(out.split('\n')[0]).toContain(`: ${kind}: `);
   });
 
-  test('tells each finding once, and one of each kind before a second', async () => {
-    // Each reader reads a list twice: one element stands there twice, three that nobody appended, and no two lists are of one order.
+  test('reports each finding once, and one of each kind before a second', async () => {
+    // Each reader reads a list twice: one element is duplicated, three were never appended, and no two lists agree on
+    // the order.
     const file = fileOf(shorthand('ax1 | rx114rx114 | rx5rx5 | rx6rx6'));
     const { out } = await runCliHere('check', file, '--workload', 'list-append', '--isolation', 'serializable');
-    const told = out.split('\n').filter((line) => /^ {4}[\w-]+: T/.test(line));
-    const kinds = told.map((line) => line.trim().split(':')[0]);
-    expect(new Set(told).size).toBe(5);
+    const reported = out.split('\n').filter((line) => /^ {4}[\w-]+: T/.test(line));
+    const kinds = reported.map((line) => line.trim().split(':')[0]);
+    expect(new Set(reported).size).toBe(5);
     expect(new Set(kinds.slice(0, 3))).toEqual(new Set(['duplicate-elements', 'incompatible-order', 'thin-air']));
     expect(new Set(kinds.slice(3))).toEqual(new Set(['incompatible-order', 'thin-air']));
     expect(out).toContain('    and 1 more: thin-air\n');
   });
 
-  test('a cycle is told in one sentence, not again step by step', async () => {
+  test('a lost append is reported at a level that allows it', async () => {
+    const file = fileOf(shorthand('ax1 | ax2 | ax3 | rx13', 'sequence'));
+    const { code, out } = await runCliHere('check', file, '--isolation', 'snapshot-isolation');
+    expect(code).toBe(0);
+    expect(out).toContain("warning: Transaction T3's append of 2 to key x was acknowledged and then lost");
+  });
+
+  test('a cycle is described in one sentence, and not repeated step by step', async () => {
     const file = fileOf(shorthand('ax1ry | ay1rx'));
     const { out } = await runCliHere('check', file, '--workload', 'list-append', '--isolation', 'serializable');
-    expect(out.match(/read key y as nothing/g)).toHaveLength(1);
+    expect(out.match(/read key y as empty/g)).toHaveLength(1);
     const blind = fileOf(shorthand('wx1wy1 | wx2wy2 | rx1ry2'));
     const forced = await runCliHere('check', blind, '--workload', 'rw-register', '--isolation', 'serializable');
-    expect(forced.out).toMatch(/\n {6}T\d wrote key x before T\d: the other way round there would be a cycle/);
+    expect(forced.out).toMatch(/\n {6}T\d wrote key x before T\d, because the opposite order would close a cycle/);
   });
 
   describe('--assume timestamps', () => {
@@ -79,7 +87,7 @@ describe('capcheck check --workload', () => {
       );
 
     test.each(['external-consistency', 'strict-serializable', 'serializable'])(
-      '%s holds where reads see what is below them',
+      '%s holds if reads see all lower timestamps',
       async (level) => {
         const { code, out } = await ask(stamped([1, 2], 20), level);
         expect({ code, holds: out.includes(`  ${level}: holds (2 commits`) }).toEqual({ code: 0, holds: true });
@@ -87,18 +95,18 @@ describe('capcheck check --workload', () => {
       },
     );
 
-    test('a file with something wrong is judged again, with the operations', async () => {
+    test('a file with an anomaly is checked again with its operations', async () => {
       // The snapshot is fine by its timestamp, but in real time the second append was acknowledged before.
       const late = stamped([1], 15);
       const { code, out } = await ask(late, 'external-consistency');
       expect(code).toBe(1);
-      expect(out).toMatch(/stale-order: T5 .* was invoked \(operation 4\) after T3 /);
+      expect(out).toMatch(/stale-order: T3 .* completed 1 ms before T5 .* began \(operations 3 and 4\)/);
       expect((await ask(late, 'strict-serializable')).code).toBe(1);
       expect((await ask(late, 'serializable')).code).toBe(0);
       expect((await ask(stamped([2], 20), 'serializable')).out).toContain('missing-commit: T5');
     });
 
-    test('what the workload does not know is refused, not passed over', async () => {
+    test('an operation unknown to the workload is rejected, not skipped', async () => {
       const write = timeline({
         client: 0,
         from: 0,
@@ -109,18 +117,18 @@ describe('capcheck check --workload', () => {
       });
       const known = await ask(write, 'serializable');
       expect(known.code).toBe(254);
-      expect(known.err).toContain(', line 2, field "value": micro-operation ["w","x",1] is unknown to list-append');
+      expect(known.err).toContain(', line 2, field "value": unknown micro-operation ["w","x",1]; list-append');
       const shapeless = timeline({ client: 0, from: 0, to: 1, f: 'txn', value: 7, extra: { commitTimestamp: 10 } });
       expect((await ask(shapeless, 'snapshot-isolation')).err).toContain(
         'a transaction must be a list of micro-operations',
       );
     });
 
-    test('timestamps are what external consistency is decided by', async () => {
+    test('external consistency is decided by timestamps', async () => {
       const argv = ['--workload', 'list-append', '--isolation', 'external-consistency'];
       const { code, err } = await runCliHere('check', fileOf(stamped([1, 2], 20)), ...argv);
       expect(code).toBe(254);
-      expect(err).toContain('external-consistency is decided by timestamps only; add --assume timestamps.');
+      expect(err).toContain('external-consistency can only be checked with timestamps; add --assume timestamps.');
     });
   });
 
@@ -130,10 +138,10 @@ describe('capcheck check --workload', () => {
     );
     const { code, out } = await runCliHere('check', file, '--workload', 'bank', '--initial', '{"a":10,"b":1}');
     expect(code).toBe(1);
-    expect(out).toContain('found a total of 10, not 11 (-1)');
+    expect(out).toContain('found a total of 10 instead of 11 (-1)');
   });
 
-  test('--assume takes several names, and the verdict states them', async () => {
+  test('--assume takes several names, and the verdict lists them', async () => {
     const file = fileOf(shorthand('ok:0:wx1 | ok:0:wx2 | ok:1:rx1', 'sequence'));
     const argv = ['check', file, '--isolation', 'read-uncommitted', '--workload', 'rw-register'];
     const free = await runCliHere(...argv);
@@ -147,38 +155,45 @@ describe('capcheck check --workload', () => {
     expect(seen.out).toContain('assumed: nothing\n');
   });
 
-  test('--steps bounds the searches, and the verdict says what they left open', async () => {
+  test('--steps bounds the searches, and the verdict lists what is undecided', async () => {
     const file = fileOf(shorthand('wx1wy1 | wx2wy2 | wx3wy3 | rx1ry1 | rx2ry2 | rx3ry3'));
     const argv = ['check', file, '--workload', 'rw-register', '--steps', '100', '--isolation'];
     const asked = await runCliHere(...argv, 'serializable');
     expect(asked.code).toBe(2);
-    expect(asked.out).toContain('    the order of 6 pairs of writes is not certain');
+    expect(asked.out).toContain('    the budget of 100 steps was exhausted; raise it with --steps, or ');
     const weak = await runCliHere(...argv, 'read-committed');
     expect(weak.code).toBe(0);
-    expect(weak.out).toMatch(/\n {4}left open by the budget: [^\n]*snapshot-isolation/);
+    expect(weak.out).toMatch(/\n {4}undecided within the budget: [^\n]*snapshot-isolation/);
     const stamped = await runCliHere(...argv, 'serializable', '--assume', 'timestamps');
     expect(stamped).toMatchObject({
       code: 254,
-      err: 'capcheck: --assume timestamps needs no search, so --steps says nothing.\n',
+      err: 'capcheck: --steps does not apply to --assume timestamps, which needs no search.\n',
     });
   });
 
-  test('--memory keeps a search for the order of writes from beginning', async () => {
-    // 30 blind writes are 30 × 29 / 2 pairs, and a mebibyte has room for 256 of 4 KiB.
-    const steps = [...Array.from({ length: 30 }, (_, nth) => `["w",0,${nth}]`), '["r",0,7]'];
-    const content = linesOf(
-      ...['invoke', 'ok'].flatMap((type) => steps.map((step, nth) => `${nth} ${type} txn [${step}]`)),
-    );
+  test('the verdict on a large history is printed before its explanation', async () => {
+    const writes = Array.from({ length: 5_000 }, (_, i) => `["w",${i},1]`);
+    const content = linesOf(`0 ok txn [${writes.join()}]`, '1 ok txn [["r",0,1],["r",1,null]]');
+    const { code, err } = await checkContent('h.jsonl', content, '--isolation', 'serializable');
+    expect(code).toBe(1);
+    expect(err).toMatch(/^\S*h\.jsonl: serializable: violated; collecting anomalies and checking other levels\n$/);
+  });
+
+  test('--memory limits the search', async () => {
+    // Each read has 100 possible sources, and most reads need a variable for each, because the writes are listed first.
+    const writes = Array.from({ length: 200 }, (_, i) => `["w",0,${i % 2}]`);
+    const reads = Array.from({ length: 200 }, (_, i) => `["r",0,${i % 2}]`);
+    const content = linesOf(...[...writes, ...reads].map((step, i) => `${i} ok txn [${step}]`));
     const within = (mebibytes: string) =>
-      checkContent('h.jsonl', content, '--isolation', 'serializable', '--memory', mebibytes);
+      checkContent('h.jsonl', content, '--workload', 'key-value', '--isolation', 'serializable', '--memory', mebibytes);
     expect(await within('1')).toMatchObject({
       code: 2,
-      out: expect.stringContaining('435 pairs of writes is not certain, and the memory allows a search over 256'),
+      out: expect.stringContaining('the memory limit of 1 MiB was reached; raise it with --memory'),
     });
-    expect((await within('2')).code).toBe(0);
+    expect((await within('100')).code).toBe(0);
   });
 
-  test('--dot writes the most telling cycle, and says so where there is none', async () => {
+  test('--dot writes the most significant cycle, or reports that there is none', async () => {
     const argv = ['--isolation', 'serializable', '--workload', 'list-append', '--dot'];
     const dot = join(temporaryFolder(), 'cycle.dot');
     const cyclic = await runCliHere('check', fileOf(shorthand('ax1ry | ay1rx')), ...argv, dot);
@@ -186,11 +201,11 @@ describe('capcheck check --workload', () => {
     expect(readFileSync(dot, 'utf8')).toMatch(/^digraph cycle \{\n[^]*T2 -> T3[^]*T3 -> T2/);
     expect(await runCliHere('check', fileOf(shorthand('ax1 | rx1')), ...argv, dot)).toMatchObject({
       code: 0,
-      err: `capcheck: no cycle was found, so ${dot} is not written.\n`,
+      err: `capcheck: no cycle was found, so ${dot} was not written.\n`,
     });
   });
 
-  test('a level that can not be decided is refused by name', async () => {
+  test('a level that cannot be decided is rejected by name', async () => {
     const file = fileOf(shorthand('ax1'));
     const { code, err } = await runCliHere(
       'check',
@@ -202,7 +217,7 @@ describe('capcheck check --workload', () => {
     );
     expect(code).toBe(254);
     expect(err).toBe(
-      'capcheck: isolation level "cursor-stability" can\'t be decided: histories do not record cursors\n',
+      'capcheck: isolation level "cursor-stability" is not supported: histories do not record cursors\n',
     );
   });
 });

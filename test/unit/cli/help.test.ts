@@ -6,11 +6,11 @@ const NAMES = [...out.matchAll(/^ {2}([a-z]+) (?:\[options\]|\[command\])/gm)].f
   name === 'help' ? [] : [name],
 );
 
-test('every command has a help', () => {
+test('every command has help', () => {
   expect(NAMES.length).toBeGreaterThan(10);
 });
 
-test.each(NAMES)('the examples of %s use what its help explains', async (name) => {
+test.each(NAMES)('the examples of %s use only documented options', async (name) => {
   const { code, out: help } = await runCliHere(name, '--help');
   const [explained = '', given = ''] = help.split('\nExamples:\n');
   const examples = given.trim().split('\n');

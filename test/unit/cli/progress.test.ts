@@ -8,7 +8,7 @@ function startLines(total: number, before = 0) {
   return { clock, told, lines };
 }
 
-test('the first runs are told without an estimate; then a line every ten seconds, with the pace since the first runs', () => {
+test('reports the first runs without an estimate, then the rate since those runs every ten seconds', () => {
   const { clock, told, lines } = startLines(400);
   // Two slow runs to begin with: at their pace the rest would take more than half an hour.
   clock.millis += 10_000;
@@ -20,7 +20,7 @@ test('the first runs are told without an estimate; then a line every ten seconds
   expect(told).toEqual(['2 of 400 runs, 0 failed\n', '22 of 400 runs, 1 failed, 2.0 runs/s, 3 min left\n']);
 });
 
-test('runs that were done before have no part in the pace', () => {
+test('resumed runs do not affect the rate', () => {
   const { clock, told, lines } = startLines(1000, 900);
   lines.advance(5, 0);
   clock.millis += 10_000;

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { withoutCommands, withoutControls } from '../../../src/cli/terminal.ts';
 import { paint } from '../../../src/reporters/text/paint.ts';
 
-test('characters that would move the cursor, paint or turn text round are written out', () => {
+test('escapes characters that move the cursor, set colours or reverse text', () => {
   expect(withoutControls('a\u001b[2Jb\u009b31m\u007f\r\u202ec\n\td')).toBe(
     'a\\u001b[2Jb\\u009b31m\\u007f\\u000d\\u202ec\n\td',
   );
@@ -14,7 +14,7 @@ test('only what this process has painted gets a colour', () => {
   expect(withoutControls(`${paint('green', 'holds')}, ${green}`)).toBe(`${green}, \\u001b[32mholds\\u001b[39m`);
 });
 
-test('a document of JSON means the same afterwards', () => {
+test('escaping preserves the meaning of a JSON document', () => {
   const values = ['\u007f', '\u2028', '\u202e', '##[group]x', '::error::x'];
   const text = JSON.stringify(values, undefined, 2);
   expect(JSON.parse(withoutCommands(withoutControls(text)))).toEqual(values);

@@ -6,7 +6,7 @@ const PAGES = ['README.md', 'CONTRIBUTING.md', ...readdirSync('docs').map((name)
   page.endsWith('.md'),
 );
 
-/** Pages give paths from one of these folders on. */
+/** Paths in the docs are relative to one of these directories. */
 const BASES = ['.', 'src', 'src/models'];
 
 /** A quoted path is one of the project if it begins with one of these folders. Others are examples. */

@@ -29,14 +29,14 @@ describe('canonicalText', () => {
     expect(canonicalText(a)).not.toBe(canonicalText(b));
   });
 
-  test('refuses what nests too deep', () => {
+  test('rejects values that nest too deeply', () => {
     expect(() => canonicalText(nested(NESTING_LIMIT))).not.toThrow();
     expect(() => canonicalText(nested(NESTING_LIMIT + 1))).toThrow('nests deeper than 500 levels');
   });
 
-  test('refuses what is no data', () => {
+  test('rejects values that are not data', () => {
     expect(errorOf(() => canonicalText([() => 1]))).toBe(
-      'HistoryError: field "value": a function is no value of a history',
+      'HistoryError: field "value": a function is not a valid value in a history',
     );
   });
 });

@@ -5,7 +5,7 @@ import { errorOf } from '../../helpers/error-of.ts';
 import { operationsOf } from '../../helpers/operations.ts';
 
 describe('columnsOf', () => {
-  test('has one row an operation', () => {
+  test('has one row per operation', () => {
     const columns = columnsOf(
       new History(
         operationsOf(
@@ -20,6 +20,7 @@ describe('columnsOf', () => {
     );
     expect(columns).toEqual({
       length: 6,
+      errors: new Map(),
       type: Uint8Array.of(0, 3, 0, 1, 3, 3),
       process: Int8Array.of(0, -1, 1, 0, -2, 1),
       f: Int8Array.of(0, 1, 2, 0, 3, 2),
@@ -35,7 +36,7 @@ describe('columnsOf', () => {
     });
   });
 
-  test('takes keys apart: integers and texts do not collide', () => {
+  test('splits keys: integers and strings do not collide', () => {
     const history = new History(
       operationsOf(
         [0, 'invoke', 'read', [1, null]],
@@ -60,13 +61,13 @@ describe('columnsOf', () => {
     expect([...index]).toEqual(operations.map((operation) => operation.index));
   });
 
-  test('null is a key, where an operation says so', () => {
+  test('null is a valid explicit key', () => {
     const [invocation] = operationsOf([0, 'invoke', 'read']);
     const { keys, key } = columnsOf(new History([{ ...invocation!, key: null }]));
     expect([keys, [...key]]).toEqual([[null], [0]]);
   });
 
-  test('a key that can not be taken apart is told with its operation', () => {
+  test('a value that cannot be split into key and value is reported with its operation', () => {
     const history = new History(operationsOf(['nemesis', 'info', 'kill'], [0, 'invoke', 'read', 7]));
     expect(errorOf(() => columnsOf(history, { independent: true }))).toBe(
       'HistoryError: operation 1, field "value": 7 is not a pair; expected [key, value] of independent objects',
@@ -88,10 +89,12 @@ describe('columnsOf', () => {
   });
 });
 
-test('the builder refuses what contradicts the rows before', () => {
+test('the builder rejects an operation that contradicts earlier rows', () => {
   const builder = new ColumnsBuilder();
   const [first, second] = operationsOf([1, 'invoke', 'read'], [1, 'invoke', 'read']);
   if (first !== undefined) builder.push(first);
-  expect(() => second !== undefined && builder.push(second)).toThrow('process 1 invokes while its operation 0 is open');
+  expect(() => second !== undefined && builder.push(second)).toThrow(
+    'process 1 invokes an operation while operation 0 is pending',
+  );
   expect(builder.length).toBe(1);
 });

@@ -9,7 +9,7 @@ const LINES = [
 ].map((record) => `${JSON.stringify(record)}\n`);
 
 test.each([readHistory, readColumns])(
-  'a completion before all invocations is refused behind an observation, too',
+  'rejects a completion before all invocations, even after an observation',
   async (read) => {
     await expect(read(Readable.from([Buffer.from(LINES.join(''))]))).rejects.toThrow(
       /line 3.*begins with a completion/,

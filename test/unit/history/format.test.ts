@@ -35,15 +35,15 @@ test.each([
   expect(detectFormat(Buffer.from(head))).toBe(format);
 });
 
-test.each(['hello', '<html>', '#<Object>'])('%j is refused', (head) => {
+test.each(['hello', '<html>', '#<Object>'])('%j is rejected', (head) => {
   expect(errorOf(() => detectFormat(Buffer.from(head)))).toBe(
-    'HistoryError: the format is not recognised; expected one of jsonl, json, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-binary',
+    'HistoryError: unknown format; expected one of jsonl, json, edn, jepsen-text, jepsen-log, jepsen-store, plume, awdit, dbcop, dbcop-text, dbcop-binary',
   );
 });
 
 test.each([
   ['little', [0xff, 0xfe, 0x7b, 0x00]],
   ['big', [0xfe, 0xff, 0x00, 0x7b]],
-])('UTF-16 (%s-endian) is refused by name', (_, bytes) => {
+])('UTF-16 (%s-endian) is rejected by name', (_, bytes) => {
   expect(errorOf(() => detectFormat(Uint8Array.from(bytes)))).toBe('HistoryError: is UTF-16; expected UTF-8');
 });

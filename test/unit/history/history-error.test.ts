@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { HistoryError, locate, show } from '../../../src/history/history-error.ts';
 
-test('the message says the place, then the problem; a line says more than an operation', () => {
+test('the message has the location, then the problem; a line takes precedence over an operation', () => {
   expect(new HistoryError('is wrong').message).toBe('is wrong');
   expect(new HistoryError('is wrong', { operation: 3, field: 'f' }).message).toBe('operation 3, field "f": is wrong');
   const place = { file: 'h.edn', line: 7, operation: 3, field: 'f' };
   expect(new HistoryError('is wrong', place).message).toBe('h.edn, line 7, field "f": is wrong');
 });
 
-test('of two places that are told, the first stays: it is the nearer one', () => {
+test('of two locations, the first is kept because it is more specific', () => {
   const error = new HistoryError('is wrong', { line: 2 }).within({ file: 'h.edn', line: 9 });
   expect(error.place).toEqual({ file: 'h.edn', line: 2 });
   expect(error.message).toBe('h.edn, line 2: is wrong');

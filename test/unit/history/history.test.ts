@@ -30,7 +30,7 @@ test('of() takes the invocations of the given names', () => {
   expect(history.of('cas', 'write').map(({ invoke }) => invoke.index)).toEqual([0, 7]);
 });
 
-test('the nemesis is told from others that report something', () => {
+test('distinguishes the nemesis from other observers', () => {
   expect(history.nemesis().map(({ index }) => index)).toEqual([1]);
   expect(history.observations('state').map(({ index }) => index)).toEqual([4, 5]);
   expect(history.observations('kill')).toEqual([]);
@@ -48,7 +48,7 @@ describe('pairOperations', () => {
     expect([...pairOperations(operations)]).toEqual([2, 3, 0, 1, -1]);
   });
 
-  test('never pairs what is no client', () => {
+  test('never pairs entries of non-clients', () => {
     const operations = operationsOf(['nemesis', 'info', 'kill'], ['nemesis', 'info', 'kill'], ['n1', 'ok', 'state']);
     expect([...pairOperations(operations)]).toEqual([-1, -1, -1]);
   });
@@ -61,39 +61,39 @@ describe('pairOperations', () => {
     [
       'a completion without invocation',
       operationsOf([4, 'ok', 'read']),
-      'operation 0, field "type": process 4 completes (ok) what it never invoked',
+      'operation 0, field "type": process 4 completes (ok) without an invocation',
     ],
     [
       'a second completion',
       operationsOf([4, 'invoke', 'read'], [4, 'ok', 'read'], [4, 'fail', 'read']),
-      'operation 2, field "type": process 4 completes (fail) what it never invoked',
+      'operation 2, field "type": process 4 completes (fail) without an invocation',
     ],
     [
       'a second invocation while one is open',
       operationsOf([4, 'invoke', 'read'], [4, 'invoke', 'read']),
-      'operation 1, field "process": process 4 invokes while its operation 0 is open',
+      'operation 1, field "process": process 4 invokes an operation while operation 0 is pending',
     ],
     [
       'a process that goes on after info',
       operationsOf([4, 'invoke', 'read'], [4, 'info', 'read'], [4, 'invoke', 'read']),
-      'operation 2, field "process": process 4 goes on after info retired it',
+      'operation 2, field "process": process 4 continues after an info completion',
     ],
     [
       'a late completion after info',
       operationsOf([4, 'invoke', 'read'], [4, 'info', 'read'], [4, 'ok', 'read']),
-      'operation 2, field "process": process 4 goes on after info retired it',
+      'operation 2, field "process": process 4 continues after an info completion',
     ],
-  ])('refuses %s', (_, operations, message) => {
+  ])('rejects %s', (_, operations, message) => {
     expect(errorOf(() => pairOperations(operations))).toBe(`HistoryError: ${message}`);
   });
 
-  test('refuses time that goes back, unless time is approximate', () => {
+  test('rejects time that goes backwards, unless time is approximate', () => {
     const operations = operationsOf([0, 'invoke', 'read'], [0, 'ok', 'read']).map((operation, position) => ({
       ...operation,
       time: 10 - position,
     }));
     expect(errorOf(() => pairOperations(operations))).toBe(
-      'HistoryError: operation 1, field "time": time goes back from 10 to 9',
+      'HistoryError: operation 1, field "time": time goes backwards from 10 to 9',
     );
     expect([...pairOperations(operations, { approximateTime: true })]).toEqual([1, 0]);
   });

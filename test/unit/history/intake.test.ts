@@ -26,27 +26,27 @@ describe('exact', () => {
     expect(Object.getPrototypeOf(operation)).toBe(Object.prototype);
   });
 
-  test('leaves the record of the caller alone', () => {
+  test("does not modify the caller's record", () => {
     const record = Object.freeze({ process: 0, type: 'invoke', f: 'read' });
     expect(() => new Intake(exact).accept(record)).not.toThrow();
   });
 
-  test('refuses what only foreign histories may do', () => {
+  test('rejects irregularities that only foreign histories may have', () => {
     expect(errorOf(() => new Intake(exact).accept({ type: 'invoke', f: 'txn', value: [] }))).toBe(
       'HistoryError: field "process": is missing; expected an integer (a client) or a string (not a client)',
     );
     expect(errorOf(() => new Intake(exact).accept({ index: -1, process: 0, type: 'invoke', f: 'read' }))).toBe(
-      'HistoryError: field "index": -1 is not an index; expected an integer from 0',
+      'HistoryError: field "index": -1 is not an index; expected a non-negative integer',
     );
   });
 
-  test.each([null, 3, 'x', [[]]])('refuses %o, which is no object', (record) => {
+  test.each([null, 3, 'x', [[]]])('rejects %o, which is not an object', (record) => {
     expect(errorOf(() => new Intake(exact).accept(record))).toMatch(/is not an operation/);
   });
 });
 
 describe('foreign', () => {
-  test('takes -1 and null for an index or time that nobody took', () => {
+  test('treats -1 and null as a missing index or time', () => {
     const intake = new Intake(foreign);
     const record = { process: 0, type: 'invoke', f: 'read' };
     expect(intake.accept({ ...record, index: -1, time: -1 })).toMatchObject({ index: 0, time: 0 });
@@ -65,7 +65,7 @@ describe('foreign', () => {
     });
   });
 
-  test('gives a process that goes on after info a new number', () => {
+  test('gives a process that continues after info a new number', () => {
     const intake = new Intake(foreign);
     const processes = ['invoke', 'info', 'invoke', 'ok'].map(
       (type) => intake.accept({ process: 3, type, f: 'read' }).process,
@@ -73,7 +73,7 @@ describe('foreign', () => {
     expect(processes).toEqual([3, 3, 4, 4]);
   });
 
-  test('transactions without process and f: each is a process of its own', () => {
+  test('transactions without process and f: each is a separate process', () => {
     const intake = new Intake(foreign);
     const value = [['r', 1, null]];
     const operations = ['invoke', 'ok', 'invoke', 'info'].map((type) => intake.accept({ type, value }));
@@ -89,7 +89,7 @@ describe('foreign', () => {
     );
   });
 
-  test.each([undefined, null])('process %s is no process where no invocation without one is open', (process) => {
+  test.each([undefined, null])('process %s is invalid unless an invocation without a process is pending', (process) => {
     expect(errorOf(() => new Intake(foreign).accept({ process, type: 'info', f: 'kill' }))).toBe(
       'HistoryError: field "process": is missing; expected an integer (a client) or a string (not a client)',
     );
@@ -130,7 +130,7 @@ describe('independent', () => {
     ['[ 1 ]', [1]],
     ['[ 1, 2, 3 ]', [1, 2, 3]],
     ['null', null],
-  ])('refuses an invocation or ok whose value is %s, no pair', (shown, value) => {
+  ])('rejects an invocation or ok whose value %s is not a pair', (shown, value) => {
     for (const type of ['invoke', 'ok'])
       expect(errorOf(() => new Intake(independent).accept({ process: 0, type, f: 'read', value }))).toBe(
         `HistoryError: field "value": ${shown} is not a pair; expected [key, value] of independent objects`,
@@ -143,7 +143,7 @@ function rename(...events: readonly (readonly [process: number, type: number])[]
   return events.map(([process, type]) => renumbering.rename(process, type));
 }
 
-test('a number stays while its process lives', () => {
+test('a process keeps its number while it is live', () => {
   expect(rename([4, INVOKE], [2, INVOKE], [4, OK], [4, INVOKE], [2, INFO])).toEqual([4, 2, 4, 4, 2]);
 });
 
@@ -152,11 +152,11 @@ test('each invocation after info starts a new process, whose completions follow 
   expect(lives).toEqual([0, 0, 1, 1, 1, 1, 2]);
 });
 
-test('a new number that the file uses later is given up to neither', () => {
+test('a new number that the file uses later is not shared', () => {
   expect(rename([0, INVOKE], [0, INFO], [0, INVOKE], [1, INVOKE], [1, OK], [0, OK])).toEqual([0, 0, 1, 2, 2, 1]);
 });
 
-test('a new number is that of no process that lives, whichever came last', () => {
+test('a new number never collides with a live process', () => {
   expect(rename([3, INVOKE], [2, INVOKE], [2, INFO], [2, INVOKE], [3, OK], [2, OK])).toEqual([3, 2, 2, 4, 3, 4]);
 });
 
@@ -164,40 +164,26 @@ test('a completion after info stays with the process that retired, where it is a
   expect(rename([0, INVOKE], [0, INFO], [0, OK])).toEqual([0, 0, 0]);
 });
 
-test('without indices and times both are the position', () => {
+test('a missing time is the last given one', () => {
   const sequence = new Sequence(false);
-  const filled = [0, 1, 2].map(() => {
-    const { nextIndex, nextTime } = sequence;
-    sequence.advance(nextIndex, nextTime, false);
-    return [nextIndex, nextTime];
-  });
-  expect(filled).toEqual([
-    [0, 0],
-    [1, 1],
-    [2, 2],
-  ]);
-});
-
-test('missing times behind one that was given are the same time', () => {
-  const sequence = new Sequence(false);
-  sequence.advance(0, 500, true);
-  for (const index of [1, 2]) {
-    expect(sequence.nextTime).toBe(500);
-    sequence.advance(index, sequence.nextTime, false);
-  }
+  sequence.advance(-1, -1, OK);
+  expect(sequence.lastTime).toBeUndefined();
+  sequence.advance(-1, 500, OK);
+  expect(sequence.advance(-1, -1, OK)).toBe(2);
+  expect(sequence.lastTime).toBe(500);
 });
 
 test.each([
   [1, 5, 'HistoryError: field "index": 1 comes after 1; expected 2'],
   [0, 5, 'HistoryError: field "index": 0 comes after 1; expected 2'],
   [3, 5, 'HistoryError: field "index": 3 leaves a gap; expected 2'],
-  [2, 4, 'HistoryError: field "time": time goes back from 5 to 4'],
+  [2, 4, 'HistoryError: field "time": time goes backwards from 5 to 4'],
   [2, 5, undefined],
 ])('exact: index %d at time %d', (index, time, error) => {
   const sequence = new Sequence(false);
-  sequence.advance(0, 0, true);
-  sequence.advance(1, 5, true);
-  expect(errorOf(() => sequence.advance(index, time, true))).toBe(error);
+  sequence.advance(0, 0, OK);
+  sequence.advance(1, 5, OK);
+  expect(errorOf(() => sequence.advance(index, time, OK))).toBe(error);
 });
 
 test.each([
@@ -205,13 +191,13 @@ test.each([
   [9, 0, undefined],
 ])('approximate: index %d at time %d', (index, time, error) => {
   const sequence = new Sequence(true);
-  sequence.advance(1, 5, true);
-  expect(errorOf(() => sequence.advance(index, time, true))).toBe(error);
+  sequence.advance(1, 5, OK);
+  expect(errorOf(() => sequence.advance(index, time, OK))).toBe(error);
 });
 
 const valid = { index: 0, time: 0, process: 1, type: 'ok', f: 'read', value: 3 };
 
-/** What may be in the place of a field, fitting or not. */
+/** Any value for a field, valid or not. */
 const anyField = fc.constantFrom(
   undefined,
   null,
@@ -230,7 +216,7 @@ const anyField = fc.constantFrom(
   true,
 );
 
-test('an operation is valid here exactly when the schema says so', () => {
+test('validation agrees with the schema', () => {
   const schema = new URL('../../../histories/schema/operation.schema.json', import.meta.url);
   const ajv = new Ajv({ discriminator: true, strictRequired: false, allowUnionTypes: true, keywords: ['tsType'] });
   const isValid = ajv.compile(JSON.parse(readFileSync(schema, 'utf8')) as object);
@@ -248,36 +234,36 @@ test('an operation is valid here exactly when the schema says so', () => {
 });
 
 describe('validateOperation', () => {
-  test('answers the very record that it was given, extra fields included', () => {
+  test('returns the same record, extra fields included', () => {
     const record = { ...valid, commitTimestamp: 7 };
     expect(validateOperation(record)).toBe(record);
   });
 
-  test.each(['invoke', 'ok', 'fail', 'info'])('takes the type %s', (type) => {
+  test.each(['invoke', 'ok', 'fail', 'info'])('accepts the type %s', (type) => {
     expect(() => validateOperation({ ...valid, type })).not.toThrow();
   });
 
   test.each([
     [
       { type: 'okay' },
-      'field "type": "okay" is not a type; expected invoke, ok, fail or info. If it is another word for one, say so by --rename okay=…',
+      'field "type": "okay" is not a type; expected invoke, ok, fail or info. To translate it, use --rename okay=…',
     ],
     [
       { type: 3 },
-      'field "type": 3 is not a type; expected invoke, ok, fail or info. If it is another word for one, say so by --rename 3=…',
+      'field "type": 3 is not a type; expected invoke, ok, fail or info. To translate it, use --rename 3=…',
     ],
     [{ type: undefined }, 'field "type": is missing; expected invoke, ok, fail or info'],
-    [{ index: -1 }, 'field "index": -1 is not an index; expected an integer from 0'],
+    [{ index: -1 }, 'field "index": -1 is not an index; expected a non-negative integer'],
     [
       { index: 2 ** 53 },
-      'field "index": 9007199254740992 is not an index; expected an integer from 0, and no integer beyond 2^53',
+      'field "index": 9007199254740992 is not an index; expected a non-negative integer, up to 2^53',
     ],
     [
       { time: 1_700_000_000_000_000_000n },
-      'field "time": 1700000000000000000 is not a time; expected an integer from 0, in nanoseconds since the start, and no integer beyond 2^53',
+      'field "time": 1700000000000000000 is not a time; expected a non-negative integer (nanoseconds since the start), up to 2^53',
     ],
-    [{ time: 0.5 }, 'field "time": 0.5 is not a time; expected an integer from 0, in nanoseconds since the start'],
-    [{ time: '3' }, 'field "time": "3" is not a time; expected an integer from 0, in nanoseconds since the start'],
+    [{ time: 0.5 }, 'field "time": 0.5 is not a time; expected a non-negative integer (nanoseconds since the start)'],
+    [{ time: '3' }, 'field "time": "3" is not a time; expected a non-negative integer (nanoseconds since the start)'],
     [
       { process: 1.5 },
       'field "process": 1.5 is not a process; expected an integer (a client) or a string (not a client)',
@@ -286,10 +272,10 @@ describe('validateOperation', () => {
       { process: null },
       'field "process": null is not a process; expected an integer (a client) or a string (not a client)',
     ],
-    [{ f: '' }, 'field "f": "" is not an f; expected a string that is not empty'],
-    [{ f: undefined }, 'field "f": is missing; expected a string that is not empty'],
+    [{ f: '' }, 'field "f": "" is not an f; expected a non-empty string'],
+    [{ f: undefined }, 'field "f": is missing; expected a non-empty string'],
     [{ value: undefined }, 'field "value": is missing; expected any value; null for none'],
-  ])('refuses %o', (change, message) => {
+  ])('rejects %o', (change, message) => {
     const record = Object.fromEntries(
       Object.entries({ ...valid, ...change }).filter(([, field]) => field !== undefined),
     );
@@ -297,10 +283,10 @@ describe('validateOperation', () => {
   });
 
   test.each([
-    [[1], '[ 1 ] is not an operation; expected an object with the fields of one'],
-    ['x', '"x" is not an operation; expected an object with the fields of one'],
-    [null, 'null is not an operation; expected an object with the fields of one'],
-  ])('refuses %o, which is no object', (record, message) => {
+    [[1], '[ 1 ] is not an operation; expected an object with operation fields'],
+    ['x', '"x" is not an operation; expected an object with operation fields'],
+    [null, 'null is not an operation; expected an object with operation fields'],
+  ])('rejects %o, which is not an object', (record, message) => {
     expect(errorOf(() => validateOperation(record))).toBe(`HistoryError: ${message}`);
   });
 });

@@ -49,7 +49,7 @@ async function fileOf(name: string, content: string | Uint8Array): Promise<strin
 }
 
 describe.each(sameHistory)('%s', (name, text) => {
-  test('is recognised and read, packed or not, as a history and as columns', async () => {
+  test('is recognised and read, compressed or not, as a history and as columns', async () => {
     for (const path of [await fileOf(name, text), await fileOf(`${name}.gz`, gzipSync(text))]) {
       const history = await readHistory(path);
       expect(history.operations).toEqual(expected);
@@ -65,10 +65,10 @@ test('a client by name whose first line completes something gets its invocation 
   const text = '{"process":"a","type":"ok","f":"write","value":1}\n{"process":"a","type":"ok","f":"read","value":1}\n';
   const history = await readHistory(streamText(text));
   expect(history.operations.map(({ type }) => type)).toEqual(['invoke', 'ok', 'invoke', 'ok']);
-  expect(await rejectionOf(readColumns(streamText(text)))).toMatch(/has completions only/);
+  expect(await rejectionOf(readColumns(streamText(text)))).toMatch(/has no invocations/);
 });
 
-test('a bracket behind a first map of EDN opens no list, in either reader', async () => {
+test('a bracket after a first EDN map does not open a list, in either reader', async () => {
   const text = '{:type :invoke, :process 1, :f :write, :value 3}\n[{:type :ok, :process 1, :f :write, :value 3}]\n';
   for (const read of [readHistory, readColumns])
     expect(await rejectionOf(read(streamText(text)))).toMatch(
@@ -77,11 +77,11 @@ test('a bracket behind a first map of EDN opens no list, in either reader', asyn
 });
 
 test.each([
-  ['[[{"events":7}]]', '{ events: 7 } has no list of events'],
-  ['[[null]]', 'null has no list of events'],
+  ['[[{"events":7}]]', '{ events: 7 } is not a transaction with a list of events'],
+  ['[[null]]', 'null is not a transaction with a list of events'],
   ['{"data":7}', '{ data: 7 } has no list of sessions'],
-  ['[[{"events":[{"Read":3}]}]]', '{ Read: 3 } is no event; expected {"Read": …} or {"Write": …}'],
-])("dbcop's %s is refused", async (text, message) => {
+  ['[[{"events":[{"Read":3}]}]]', '{ Read: 3 } is not a valid event; expected {"Read": …} or {"Write": …}'],
+])("dbcop's %s is rejected", async (text, message) => {
   expect(await rejectionOf(readHistory(streamText(text), { format: 'dbcop' }))).toBe(
     `HistoryError: <stream>, line 1: ${message}`,
   );
@@ -96,27 +96,27 @@ describe('errors have file, line and field', () => {
     [
       'an unknown type',
       good + '{"process":0,"type":"okay","f":"read"}',
-      'line 2, field "type": "okay" is not a type; expected invoke, ok, fail or info. If it is another word for one, say so by --rename okay=…',
+      'line 2, field "type": "okay" is not a type; expected invoke, ok, fail or info. To translate it, use --rename okay=…',
     ],
     [
       'a completion without invocation',
       good + '{"process":1,"type":"ok","f":"read"}',
-      'line 2, field "type": process 1 completes (ok) what it never invoked',
+      'line 2, field "type": process 1 completes (ok) without an invocation',
     ],
     [
       'a second invocation',
       good + '\n' + good,
-      'line 3, field "process": process 0 invokes while its operation 0 is open',
+      'line 3, field "process": process 0 invokes an operation while operation 0 is pending',
     ],
     [
       'a process that goes on after info',
       good + '{"process":0,"type":"info","f":"read"}\n' + good,
-      'line 3, field "process": process 0 goes on after info retired it',
+      'line 3, field "process": process 0 continues after an info completion',
     ],
     [
       'time that goes back',
       '{"time":5,"process":0,"type":"invoke","f":"read"}\n{"time":4,"process":0,"type":"ok","f":"read"}',
-      'line 2, field "time": time goes back from 5 to 4',
+      'line 2, field "time": time goes backwards from 5 to 4',
     ],
     [
       'an index twice',
@@ -131,14 +131,14 @@ describe('errors have file, line and field', () => {
     [
       'a last line that is cut off',
       good + '{"process":0,"ty',
-      'line 2: the last line is cut off: it has no end and is no whole JSON',
+      'line 2: the last line is truncated: it has no newline and is not valid JSON',
     ],
     [
       'a line that is no object',
       good + '[1]\n',
-      'line 2: [ 1 ] is not an operation; expected an object with the fields of one',
+      'line 2: [ 1 ] is not an operation; expected an object with operation fields',
     ],
-    ['a line of one digit', good + '7\n', 'line 2: 7 is not an operation; expected an object with the fields of one'],
+    ['a line of one digit', good + '7\n', 'line 2: 7 is not an operation; expected an object with operation fields'],
   ])('%s', async (_, text, message) => {
     expect(await rejectionOf(readHistory(streamText(text), strict))).toBe(`HistoryError: <stream>, ${message}`);
     expect(await rejectionOf(readColumns(streamText(text), strict))).toBe(`HistoryError: <stream>, ${message}`);
@@ -148,7 +148,7 @@ describe('errors have file, line and field', () => {
     expect(await rejectionOf(readHistory(path, strict))).toBe(`HistoryError: ${path}, ${message}`);
   });
 
-  test('a line that is no JSON', async () => {
+  test('a line that is not JSON', async () => {
     expect(await rejectionOf(read(`${good}{"process":0,}\n`))).toMatch(
       /^HistoryError: <stream>, line 2: is not JSON: /,
     );
@@ -156,31 +156,31 @@ describe('errors have file, line and field', () => {
 
   test('a pairing error in another format', async () => {
     expect(await rejectionOf(read('[{:process 0 :type :ok :f :read}]', strict))).toBe(
-      'HistoryError: <stream>, line 1, field "type": process 0 completes (ok) what it never invoked',
+      'HistoryError: <stream>, line 1, field "type": process 0 completes (ok) without an invocation',
     );
   });
 
-  test('a file that is not there, not packed, cut off or damaged', async () => {
+  test('a file that is missing, not compressed, truncated or corrupt', async () => {
     for (const name of ['missing.jsonl', 'missing.jsonl.gz']) {
       const missing = join(folder, name);
-      expect(await rejectionOf(readHistory(missing))).toBe(`HistoryError: ${missing}: there is no such file`);
+      expect(await rejectionOf(readHistory(missing))).toBe(`HistoryError: ${missing}: no such file`);
     }
     const plain = await fileOf('plain.jsonl.gz', good);
     expect(await rejectionOf(readHistory(plain))).toBe(
-      `HistoryError: ${plain}: is not packed by gzip, although its name ends in .gz`,
+      `HistoryError: ${plain}: is not gzip-compressed, although its name ends in .gz`,
     );
     const packed = gzipSync(good);
     for (const length of [0, 30, packed.length - 1]) {
       const cut = await fileOf('cut.jsonl.gz', packed.subarray(0, length));
       expect(await rejectionOf(readHistory(cut))).toBe(
-        `HistoryError: ${cut}: the file is cut off: what gzip packed ends too early`,
+        `HistoryError: ${cut}: the file is truncated: unexpected end of gzip data`,
       );
     }
     // The last eight bytes are the checksum and the length.
     packed[packed.length - 8]! ^= 1;
     const damaged = await fileOf('damaged.jsonl.gz', packed);
     expect(await rejectionOf(readHistory(damaged))).toBe(
-      `HistoryError: ${damaged}: is damaged and can't be unpacked: incorrect data check`,
+      `HistoryError: ${damaged}: is corrupt and can't be decompressed: incorrect data check`,
     );
   });
 
@@ -211,11 +211,11 @@ describe('renumber', () => {
     const { operations } = await readHistory(streamText(edn));
     expect(operations.map(({ process }) => process)).toEqual([3, 3, 4, 4]);
     expect(await rejectionOf(readHistory(streamText(edn), { renumber: false }))).toMatch(
-      /goes on after info retired it$/,
+      /continues after an info completion$/,
     );
   });
 
-  test('time that goes back stays as it was, and the order too', async () => {
+  test('time that goes backwards is preserved, and so is the order', async () => {
     const { operations } = await readHistory(
       streamText(
         '[{:index 7 :time 9 :process 0 :type :invoke :f :read}{:index 9 :time 3 :process 0 :type :ok :f :read}]',
@@ -228,7 +228,7 @@ describe('renumber', () => {
   });
 });
 
-test('independent keys are taken apart alike in a history and in columns', async () => {
+test('independent keys are split identically in a history and in columns', async () => {
   const text =
     '{"process":0,"type":"invoke","f":"write","value":["x",1]}\n{"process":1,"type":"invoke","f":"read","value":[2,null]}\n' +
     '{"process":0,"type":"info","f":"write","value":"?"}\n{"process":1,"type":"ok","f":"read", "value":[2,[3]]}\n';
@@ -242,7 +242,7 @@ test('independent keys are taken apart alike in a history and in columns', async
   expect(await readColumns(streamText(text), { independent: true })).toEqual(columnsOf(history));
 });
 
-test('a history of more than a mebibyte keeps its order, packed or not', async () => {
+test('a history of more than a mebibyte keeps its order, compressed or not', async () => {
   const adds = Array.from({ length: 20_000 }, (_, at) => `{"process":${at},"type":"invoke","f":"add","value":${at}}\n`);
   const text = adds.join('');
   expect(text.length).toBeGreaterThan(2 ** 20);
@@ -253,7 +253,7 @@ test('a history of more than a mebibyte keeps its order, packed or not', async (
   }
 });
 
-test('usual lines are told apart by their whole names and values', async () => {
+test('typical lines are distinguished by their full names and values', async () => {
   const text = [
     ['read', '[1]'],
     ['reads', '5'],
@@ -289,7 +289,7 @@ test('an empty file is an empty history', async () => {
 });
 
 test.each(['jsonl', 'json', 'edn', 'jepsen-text'] as const)(
-  'an operation of more than 32 MiB is refused in %s',
+  'an operation of more than 32 MiB is rejected in %s',
   async (format) => {
     const pieces = ['["', ...Array.from({ length: 40 }, () => 'a'.repeat(2 ** 20)), '"]'];
     const error = await rejectionOf(readHistory(Readable.from(pieces), { format }));
@@ -297,10 +297,10 @@ test.each(['jsonl', 'json', 'edn', 'jepsen-text'] as const)(
   },
 );
 
-test.runIf(process.platform === 'linux')('a file that is refused is closed at once', async () => {
+test.runIf(process.platform === 'linux')('a file that is rejected is closed at once', async () => {
   const texts = ['neither of the formats\n', '{"process":0,"type":"invoke","f":"write"}\n{"process":0}\n'];
-  for (const [nth, text] of texts.entries()) {
-    const path = join(folder, `refused-${nth}.jsonl`);
+  for (const [i, text] of texts.entries()) {
+    const path = join(folder, `refused-${i}.jsonl`);
     // Longer than the part of a file that is read to recognise its format.
     await writeFile(path, text + '\n'.repeat(100_000));
     expect(await rejectionOf(readHistory(path))).toMatch(/^HistoryError/);
@@ -352,7 +352,7 @@ describe('findOperations', () => {
     const { operations } = await readHistory(path);
     const found = await findOperations(path, {}, [0, 4]);
     expect(found.operations.map(({ operation }) => operation)).toEqual([operations[0], operations[4]]);
-    // The client goes on after an unknown outcome, and is then another process.
+    // The client continues after an unknown outcome, as a new process.
     expect(found.operations[1]!.operation.process).toBe(1);
     expect(found.events).toEqual([operations[2]]);
     expect(found.isTimed).toBe(true);

@@ -30,7 +30,7 @@ describe('a line of more than 32 MiB', () => {
     return blocks;
   }
 
-  test('is refused', async () => {
+  test('is rejected', async () => {
     expect(await rejectionOf(countBlocks(Buffer.alloc(2 ** 20, ' ')))).toBe(
       'HistoryError: an operation is longer than 32 MiB',
     );
@@ -47,7 +47,7 @@ test('an empty text has no line', async () => {
   expect(await linesOf('', 10)).toEqual([]);
 });
 
-test('bytes that are no UTF-8 are refused with their line', async () => {
+test('invalid UTF-8 is rejected with its line', async () => {
   const bytes = Buffer.from([0x61, 0x0a, 0xff, 0xfe, 0x0a]);
   expect(await rejectionOf(forEachLine(streamBytes(bytes, 2), () => undefined))).toBe(
     'HistoryError: line 2: is not UTF-8',

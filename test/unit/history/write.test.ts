@@ -19,13 +19,13 @@ const json =
   '{"index":0,"time":0,"process":0,"type":"invoke","f":"read","value":null}\n' +
   '{"index":1,"time":1,"process":0,"type":"ok","f":"read","value":"ä"}\n';
 
-test('writes a JSON document a line', async () => {
+test('writes one JSON document per line', async () => {
   await writeHistory(join(folder, 'h.jsonl'), history);
   expect(await readFile(join(folder, 'h.jsonl'), 'utf8')).toBe(json);
   expect(await readdir(folder)).toEqual(['h.jsonl']);
 });
 
-test('packs a file whose name ends in .gz, and no other', async () => {
+test('compresses a file whose name ends in .gz, and no other', async () => {
   await writeHistory(join(folder, 'h.gz.jsonl'), history);
   expect(await readFile(join(folder, 'h.gz.jsonl'), 'utf8')).toBe(json);
   await writeHistory(join(folder, 'h.jsonl.gz'), history);
@@ -40,7 +40,7 @@ test('writes EDN', async () => {
   );
 });
 
-test('leaves the old file, and nothing else, when a value can not be written', async () => {
+test('leaves only the old file if a value cannot be written', async () => {
   const path = join(folder, 'h.jsonl');
   await writeHistory(path, history);
   const bad = new History(operationsOf([0, 'invoke', 'read'], [0, 'ok', 'read', NaN]));
@@ -51,7 +51,7 @@ test('leaves the old file, and nothing else, when a value can not be written', a
   expect(await readdir(folder)).toEqual(['h.jsonl']);
 });
 
-test('a folder that is not there is an error', async () => {
+test('a missing folder is an error', async () => {
   expect(await rejectionOf(writeHistory(join(folder, 'none', 'h.jsonl'), history))).toMatch(/^Error: ENOENT/);
 });
 

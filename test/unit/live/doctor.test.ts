@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { examine } from '../../../src/live/doctor.ts';
 import type { Store } from '../../../src/live/store.ts';
 
-test('the doctor names what a store lacks, how to get it, and its settings', () => {
+test("the doctor lists a store's missing requirements, how to install them, and its settings", () => {
   const store: Store = {
     name: 'mine',
     electionMillis: 1,

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { checkLinearizability } from '../../../src/checkers/linearizability/check-linearizability.ts';
 import { register } from '../../../src/checkers/linearizability/specs/register.ts';
 import { recorder, Refused } from '../../../src/index.ts';
@@ -7,7 +6,7 @@ import { recorder, Refused } from '../../../src/index.ts';
 const refuse = (): Promise<never> => Promise.reject(new Refused('no'));
 const lose = (): Promise<never> => Promise.reject(new Error('socket hang up'));
 
-test('a call is two lines: what was asked, and how it ended', async () => {
+test('a call is recorded as an invocation and a completion', async () => {
   const record = recorder();
   const client = record.client();
   const written = await client.record({ f: 'write', value: 1, perform: async () => 'OK', fields: { node: 'n1' } });
@@ -24,7 +23,7 @@ test('a call is two lines: what was asked, and how it ended', async () => {
   ]);
 });
 
-test('an error leaves the outcome unknown, and the client goes on as another process', async () => {
+test('an error leaves the outcome unknown, and the client continues as another process', async () => {
   const record = recorder();
   const client = record.client();
   await client.record({ f: 'write', value: 1, perform: refuse });
@@ -37,26 +36,46 @@ test('an error leaves the outcome unknown, and the client goes on as another pro
   ]);
 });
 
-test('what a client changes later stays in the history as it was', async () => {
+test('later mutations by the client do not change the history', async () => {
   const record = recorder();
-  const asked = [['r', 'x', null]];
+  const requested = [['r', 'x', null]];
   const elements = [1];
   const resultOf = (value: unknown) => ({ elements: value });
-  await record.client().record({ f: 'txn', value: asked, perform: async () => elements, resultOf });
-  asked[0]![2] = 'changed';
+  await record.client().record({ f: 'txn', value: requested, perform: async () => elements, resultOf });
+  requested[0]![2] = 'changed';
   elements.push(2);
   expect(record.operations.map(({ value }) => value)).toEqual([[['r', 'x', null]], { elements: [1] }]);
 });
 
-test('an answer after the time-out changes nothing', async () => {
+test('an answer after the timeout changes nothing', async () => {
   const record = recorder();
-  const outcome = await record.client().record({ f: 'write', value: 1, perform: () => sleep(50), timeoutMillis: 5 });
-  await sleep(60);
-  expect(outcome.type).toBe('info');
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const perform = (): Promise<void> => new Promise((resolve) => void setTimeout(resolve, 50));
+  const outcome = record.client().record({ f: 'write', value: 1, perform, timeoutMillis: 5 });
+  await vi.runAllTimersAsync();
+  expect((await outcome).type).toBe('info');
   expect(record.operations.map(({ type }) => type)).toEqual(['invoke', 'info']);
 });
 
-test('the history goes to any checker', async () => {
+test('a read without resultOf is recorded with its response, so a value from nowhere is a violation', async () => {
+  const record = recorder();
+  const client = record.client();
+  await client.record({ f: 'write', value: 1, perform: async () => 'OK' });
+  await client.record({ f: 'read', value: null, isRead: true, perform: async () => 42 });
+  expect(record.operations.map(({ value }) => value)).toEqual([1, 1, null, 42]);
+  expect(checkLinearizability(record.history(), { spec: register }).verdict).toBe('violated');
+});
+
+test('an error whose cause is null is recorded', async () => {
+  const record = recorder();
+  await record
+    .client()
+    .record({ f: 'write', value: 1, perform: () => Promise.reject(new Error('x', { cause: null })) });
+  expect(record.operations[1]).toMatchObject({ type: 'info', error: 'x: null' });
+});
+
+test('the history works with any checker', async () => {
   const record = recorder();
   const writer = record.client();
   await writer.record({ f: 'write', value: 1, perform: async () => undefined });

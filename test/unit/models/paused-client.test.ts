@@ -1,12 +1,11 @@
 import { expect, test } from 'vitest';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { simulate } from '../../../src/search/simulate.ts';
+import { drawPlan, simulate } from '../../helpers/bundled.ts';
 
 test.each([
   ['dynamodb', 'get'],
   ['evcache', 'get'],
   ['twitter', 'tweet'],
-])('a client of %s that stood still past its deadline still asks a live server', (system, f) => {
+])('a client of %s that was paused past its deadline still tries a live server', (system, f) => {
   const plan = drawPlan({ system, variant: null, seed: 1, preset: 'none', pastContract: null, operations: 200 });
   const operation = plan.operations.find((planned) => planned.f === f)!;
   const { home } = plan.topology.clients.find(({ name }) => name === operation.client)!;

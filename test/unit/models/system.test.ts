@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { positiveSettings } from '../../../src/models/system.ts';
+import { positiveSettings } from '../../../src/system/system.ts';
 
-test('gives the settings that were asked for, and no others', () => {
+test('returns exactly the requested settings', () => {
   expect(positiveSettings(['replicas'], { replicas: 3, other: true })).toEqual({ replicas: 3 });
 });
 

@@ -9,7 +9,7 @@ const CORE = ['s1', 's2', 's3'];
 const WHEN = { atMicros: 1_000, durationMicros: 9_000_000 };
 
 describe('when only a core heals', () => {
-  test('who is down or still outside stays so, without coming up in between; the core is whole', () => {
+  test('crashed or paused servers outside the core stay so throughout, and the core is healthy', () => {
     const faults: readonly Fault[] = [
       { kind: 'crash', id: 1, ...WHEN, targets: ['s1', 's4'] },
       { kind: 'pause', id: 2, ...WHEN, targets: ['s2', 's5'] },
@@ -24,7 +24,7 @@ describe('when only a core heals', () => {
       'start-crash start-pause start-crash stop-crash start-pause stop-pause heal'.split(' '),
     );
     expect(faultLines().at(-1)).toEqual([2_000, 'heal', { core: CORE }]);
-    // What began in the plan ends by the plan; what stays does not.
+    // Planned faults end as planned; their permanent parts do not.
     simulation.kernel.runUntil(20_000_000);
     expect(isAnswered('c3', 's4')).toBe(false);
   });
@@ -48,7 +48,7 @@ describe('when only a core heals', () => {
   });
 });
 
-test('who is down or paused stays so, whatever the fault', () => {
+test('crashed or paused servers stay so, for every kind of fault', () => {
   const core = new Set(CORE);
   const left = (fault: Fault, targets = ['s1', 's4']): unknown => {
     const stays = outsideCore(fault, { targets }, core);
@@ -70,15 +70,15 @@ test('who is down or paused stays so, whatever the fault', () => {
 
 describe('a core', () => {
   const topology = topologyOf(5);
-  const servers = topology.servers.map((server, nth) => ({ ...server, votes: nth > 0 }));
+  const servers = topology.servers.map((server, i) => ({ ...server, votes: i > 0 }));
 
-  test('is a majority of the voters, another one for another seed, with all who do not vote and who has to be in it', () => {
+  test('is a seed-dependent majority of the voters, plus all non-voters and required servers', () => {
     const cores = [1, 2, 3, 4, 5, 6].map((seed) => drawMajority(new Random(`${seed}`), { ...topology, servers }, 's3'));
     for (const core of cores) expect([core.length, core.includes('s1'), core.includes('s3')]).toEqual([4, true, true]);
     expect(new Set(cores.map(String)).size).toBeGreaterThan(1);
   });
 
-  test('everyone outside suffers something that the contract knows, from before the heal to after the end', () => {
+  test('every other server has a fault within the fault model, from before the heal until the end', () => {
     const contract = { faults: ['pause', 'crash', 'clock-jump'], clockOffsetMicros: 0, clockDriftPpm: 0 } as const;
     const field = {
       contract: { ...contract, disksLost: 0, settleMicros: 0 },

@@ -12,11 +12,11 @@ test.each([
   expect(parseDuration(text)).toBe(micros);
 });
 
-test.each(['', '2', 's', '-1s', '1 s', '1e3s', '2h', '1.s'])('"%s" is no duration', (text) => {
-  expect(() => parseDuration(text)).toThrow(`"${text}" is no duration`);
+test.each(['', '2', 's', '-1s', '1 s', '1e3s', '2h', '1.s'])('"%s" is not a duration', (text) => {
+  expect(() => parseDuration(text)).toThrow(`invalid duration "${text}"`);
 });
 
-test('what is finer than a microsecond, or longer than any run, is refused rather than rounded', () => {
-  expect(() => parseDuration('0.5us')).toThrow('not a whole number of microseconds');
+test('rejects rather than rounds a duration finer than a microsecond or longer than any run', () => {
+  expect(() => parseDuration('0.5us')).toThrow('expected an integer number of microseconds');
   expect(() => parseDuration('99999999999s')).toThrow('below 1000000000000');
 });

@@ -3,7 +3,7 @@ import { Nemesis } from '../../../src/nemesis/nemesis.ts';
 import { LinkPriorities } from '../../../src/simulation/link-priorities.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 
-test('the heal ends the priorities of links, and tells checkers of them', () => {
+test('the heal ends the link priorities, and records them for checkers', () => {
   const simulation = new Simulation(1);
   const { network, random } = simulation.kernel;
   network.priorities = new LinkPriorities(random, { stepMicros: 500, changes: [] });

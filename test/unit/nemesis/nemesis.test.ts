@@ -17,7 +17,7 @@ describe('Nemesis', () => {
     ]);
   });
 
-  test('the heal ends what lasts, and nothing begins after it', () => {
+  test('the heal ends active faults, and none begins after it', () => {
     const { simulation, nemesis, faultLines } = fieldUnder([CRASH, PAUSE, { ...CRASH, id: 3, atMicros: 20_000 }]);
     simulation.kernel.runUntil(6_000);
     expect(simulation.nodeNamed('s1').isRunning).toBe(false);
@@ -41,9 +41,9 @@ describe('Nemesis', () => {
     expect(simulation.kernel.coverage.counts()).toEqual({ 'fault crash': 2, 'fault pause': 1 });
   });
 
-  test('notes how many there were at once', () => {
+  test('records the maximum number of concurrent faults', () => {
     const long: Fault = { ...CRASH, id: 3, atMicros: 1_000, durationMicros: 900_000 };
-    for (const [faults, most] of [
+    for (const [faults, max] of [
       [[long], 1],
       [[long, { ...long, id: 4, atMicros: 2_000 }, { ...long, id: 5, atMicros: 3_000, durationMicros: 1 }], 3],
       [
@@ -56,7 +56,7 @@ describe('Nemesis', () => {
     ] as const) {
       const { simulation } = fieldUnder(faults);
       simulation.kernel.runUntil(800_000);
-      expect(simulation.kernel.coverage.maxima()).toMatchObject({ 'faults at once': most });
+      expect(simulation.kernel.coverage.maxima()).toMatchObject({ 'faults at once': max });
     }
   });
 });
@@ -85,7 +85,7 @@ describe('overlapping faults of one server', () => {
     }
   });
 
-  test('of messages: each ends for itself, and the links are then as they were', () => {
+  test('message faults end independently, and the links then return to normal', () => {
     const loss: Fault = {
       kind: 'loss',
       id: 1,
@@ -102,11 +102,11 @@ describe('overlapping faults of one server', () => {
       simulation.kernel.runUntil(micros);
       return Array.from({ length: 50 }, (_, label) => [...simulation.kernel.network.arrivals(s1, s4, label)]);
     };
-    const calm = arrivalsAt(500);
+    const faultFree = arrivalsAt(500);
     expect(arrivalsAt(3_000).flat()).toEqual([]);
     const delayed = arrivalsAt(6_500);
     expect(delayed.flat()).toHaveLength(50);
-    expect(delayed).not.toEqual(calm);
-    expect(arrivalsAt(7_500)).toEqual(calm);
+    expect(delayed).not.toEqual(faultFree);
+    expect(arrivalsAt(7_500)).toEqual(faultFree);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { PRESETS, presetNamed } from '../../../src/nemesis/preset.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
+import { PRESETS } from '../../../src/nemesis/preset.ts';
+import { drawPlan, presetNamed, SYSTEMS } from '../../helpers/bundled.ts';
 
 describe('presets', () => {
   test.each(PRESETS)(
@@ -13,7 +13,7 @@ describe('presets', () => {
     },
   );
 
-  test('chaos-gorilla takes the power of the same zone again in about half of the runs', () => {
+  test('chaos-gorilla cuts the power of the same zone again in about half of the runs', () => {
     const request = {
       system: 'twitter',
       variant: null,
@@ -32,8 +32,8 @@ describe('presets', () => {
     expect(share).toBeLessThan(0.7);
   });
 
-  test.each(['flapping', 'power-flicker'] as const)('the faults of %s last as long as it says', (preset) => {
-    const [least, most] = presetNamed(preset).durationMicros!;
+  test.each(['flapping', 'power-flicker'] as const)('the faults of %s have its configured duration', (preset) => {
+    const [min, max] = presetNamed(preset).durationMicros!;
     const { faults } = drawPlan({
       system: 'spanner',
       variant: null,
@@ -44,7 +44,7 @@ describe('presets', () => {
     });
     // A fault and the gap after it take at most 2.6 of the 10 seconds.
     expect(faults.length).toBeGreaterThanOrEqual(4);
-    expect(faults.filter(({ durationMicros }) => durationMicros < least || durationMicros > most)).toEqual([]);
+    expect(faults.filter(({ durationMicros }) => durationMicros < min || durationMicros > max)).toEqual([]);
   });
 
   test('loose-cables cuts single links between voters, several at a time, beside short power losses', () => {
@@ -56,21 +56,21 @@ describe('presets', () => {
     expect(ends.filter((names) => names.length !== 2 || !names.every((name) => voters.includes(name)))).toEqual([]);
     expect(new Set(cuts.map(({ deaf }) => Object.keys(deaf).length))).toEqual(new Set([1, 2]));
     // Cuts are at most 0.4 s apart, and last at least 0.6 s.
-    const isAlone = cuts.slice(1).map((cut, nth) => cut.atMicros > cuts[nth]!.atMicros + cuts[nth]!.durationMicros);
+    const isAlone = cuts.slice(1).map((cut, i) => cut.atMicros > cuts[i]!.atMicros + cuts[i]!.durationMicros);
     expect(new Set(isAlone)).toEqual(new Set([false]));
     const outages = faults.filter(({ kind }) => kind === 'power-loss').map(({ durationMicros }) => durationMicros);
     expect(outages.length).toBeGreaterThanOrEqual(7);
     expect(Math.max(...outages)).toBeLessThanOrEqual(100_000);
   });
 
-  test('have names of their own', () => {
+  test('have unique names', () => {
     expect(new Set(PRESETS.map(({ name }) => name)).size).toBe(PRESETS.length);
     expect(presetNamed('chaos-kong').description).toBe('a whole region goes down');
   });
 
-  test('an unknown name is answered with the nearest one and all there are', () => {
-    expect(() => presetNamed('chaos-king')).toThrow(
-      'there is no preset "chaos-king". Did you mean "chaos-kong"? There are: none, chaos-monkey, latency-monkey, ' +
+  test('an unknown name gets a suggestion and the list of presets', () => {
+    expect(() => drawPlan({ system: SYSTEMS[0]!.name, seed: 1, preset: 'chaos-king' })).toThrow(
+      'unknown preset "chaos-king". Did you mean "chaos-kong"? Available: none, chaos-monkey, latency-monkey, ' +
         'chaos-gorilla, chaos-kong, doctor, janitor, conformity, gameday, leap-second, split-brain, swizzle, ' +
         'flapping, power-flicker, loose-cables, retry-storm, foul-network, core-heal, everything.',
     );

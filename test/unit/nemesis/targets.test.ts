@@ -6,9 +6,9 @@ import { topologyOf } from '../../helpers/topology.ts';
 const TOPOLOGY = topologyOf(7);
 const ALL = TOPOLOGY.servers.map(({ name }) => name);
 
-function draws(scope: Scope, hittable: readonly string[] = ALL): string[][] {
+function draws(scope: Scope, eligible: readonly string[] = ALL): string[][] {
   return Array.from({ length: 40 }, (_, seed) => {
-    const targets = drawTargets(new Random(`${seed}`), [scope], TOPOLOGY, hittable);
+    const targets = drawTargets(new Random(`${seed}`), [scope], TOPOLOGY, eligible);
     return targets === 'primaries' ? ['primaries'] : [...targets];
   });
 }
@@ -29,19 +29,19 @@ describe('drawTargets', () => {
     for (const targets of draws(scope)) expect(new Set(targets).size).toBe(count);
   });
 
-  test.each(['rack', 'zone', 'region'] as const)('%s takes all that stand in the same one, and no other', (scope) => {
+  test.each(['rack', 'zone', 'region'] as const)('%s selects all servers in one place, and no others', (scope) => {
     for (const targets of draws(scope)) {
       const [place] = placesOf(targets, scope);
       expect(targets).toEqual(TOPOLOGY.servers.filter((server) => server[scope] === place).map(({ name }) => name));
     }
   });
 
-  test('primaries are left to be found', () => {
+  test('primaries are resolved later', () => {
     expect(draws('primaries')[0]).toEqual(['primaries']);
   });
 
   test.each(['node', 'rack', 'zone', 'region', 'minority', 'minority-third', 'majority', 'all'] as const)(
-    '%s hits only what may be hit',
+    '%s selects only eligible servers',
     (scope) => {
       for (const targets of draws(scope, ['s2', 's5'])) {
         expect(targets.length).toBeGreaterThan(0);
@@ -50,7 +50,7 @@ describe('drawTargets', () => {
     },
   );
 
-  test('every server has its turn', () => {
+  test('every server is eventually selected', () => {
     expect(new Set(draws('node').flat())).toEqual(new Set(ALL));
   });
 });

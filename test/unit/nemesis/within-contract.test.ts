@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Contract } from '../../../src/claims/vocabulary.ts';
 import type { Fault } from '../../../src/nemesis/faults/catalogue.ts';
-import { keepWithinContract } from '../../../src/nemesis/within-contract.ts';
+import { keepWithinFaultModel } from '../../../src/nemesis/within-contract.ts';
 
 const CONTRACT: Contract = {
   faults: ['crash', 'disk-loss', 'clock-offset', 'clock-jump'],
@@ -29,7 +29,7 @@ function clock(
   return { kind, id, atMicros, durationMicros: 500, targets: [target], amount };
 }
 
-const keptIds = (...faults: Fault[]): number[] => keepWithinContract(faults, CONTRACT).map(({ id }) => id);
+const keptIds = (...faults: Fault[]): number[] => keepWithinFaultModel(faults, CONTRACT).map(({ id }) => id);
 
 describe('lost disks', () => {
   test('no other fault is near them, before or after', () => {
@@ -39,7 +39,7 @@ describe('lost disks', () => {
     expect(keptIds(crash(1, 0, 99_000), diskLoss(2, 10_000))).toEqual([2]);
   });
 
-  test('of two that are too near each other the first stays, and a fault near the second only stays too', () => {
+  test('of two that are too close, the first is kept, as is a fault close only to the second', () => {
     expect(keptIds(diskLoss(1, 10_000), diskLoss(2, 11_000), crash(3, 12_000, 10))).toEqual([1, 3]);
     expect(keptIds(diskLoss(1, 10_000), diskLoss(2, 11_501))).toEqual([1, 2]);
   });
@@ -50,39 +50,39 @@ describe('power losses', () => {
     return { kind: 'power-loss', id, atMicros, durationMicros: 500, targets };
   };
   const few: Contract = { ...CONTRACT, powerLossesAtOnce: 1 };
-  const keptOfFew = (...faults: Fault[]): number[] => keepWithinContract(faults, few).map(({ id }) => id);
+  const keptOfFew = (...faults: Fault[]): number[] => keepWithinFaultModel(faults, few).map(({ id }) => id);
 
-  test('hit so many servers at once, and no others soon after, where memory must not be lost', () => {
+  test('are limited in number within the settle time, if memory must survive', () => {
     expect(keptOfFew(powerLoss(1, 0, ['s1']), powerLoss(2, 1_500, ['s2']), powerLoss(3, 1_501, ['s3']))).toEqual([
       1, 3,
     ]);
     expect(keptOfFew(powerLoss(1, 0, ['s1', 's2']), powerLoss(2, 100, 'primaries'), crash(3, 200, 10))).toEqual([3]);
   });
 
-  test('hit any number where the contract says nothing of them', () => {
+  test('are unlimited if the fault model sets no bound', () => {
     expect(keptIds(powerLoss(1, 0, ['s1', 's2']), powerLoss(2, 100, 'primaries'))).toEqual([1, 2]);
   });
 });
 
 describe('clocks', () => {
-  test('offsets and jumps of one clock stay within the contract together', () => {
+  test('offsets and jumps of one clock stay within the fault model together', () => {
     expect(keptIds(clock(1, 'clock-jump', 0, 60), clock(2, 'clock-offset', 900, 41))).toEqual([1]);
     expect(keptIds(clock(1, 'clock-jump', 0, 60), clock(2, 'clock-offset', 900, 40))).toEqual([1, 2]);
     expect(keptIds(clock(1, 'clock-jump', 0, -60), clock(2, 'clock-jump', 900, -60))).toEqual([1]);
   });
 
-  test('an offset that is over counts no more, a jump does for ever', () => {
+  test('an offset stops counting when it ends, but a jump counts forever', () => {
     expect(keptIds(clock(1, 'clock-offset', 0, 60), clock(2, 'clock-offset', 501, 60))).toEqual([1, 2]);
     expect(keptIds(clock(1, 'clock-offset', 0, 60), clock(2, 'clock-offset', 500, 60))).toEqual([1]);
     expect(keptIds(clock(1, 'clock-jump', 0, 60), clock(2, 'clock-jump', 9_000, 60))).toEqual([1]);
   });
 
-  test('a fault that was left out counts for nothing', () => {
+  test('a removed fault does not count', () => {
     const faults = [clock(1, 'clock-jump', 0, 60), clock(2, 'clock-jump', 10, 60), clock(3, 'clock-jump', 20, 40)];
     expect(keptIds(...faults)).toEqual([1, 3]);
   });
 
-  test('opposite ways and other clocks do not add up', () => {
+  test('opposite directions and different clocks do not add up', () => {
     expect(keptIds(clock(1, 'clock-jump', 0, 60), clock(2, 'clock-jump', 10, -60))).toEqual([1, 2]);
     expect(keptIds(clock(1, 'clock-jump', 0, 60), clock(2, 'clock-jump', 10, 60, 's2'))).toEqual([1, 2]);
   });

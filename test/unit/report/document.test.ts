@@ -28,13 +28,13 @@ test('names are plain where the names of the run are', () => {
   expect(casePageName(sampleResult({ seed: -3 }))).toBe('case-spanner-correct-everything--3.html');
 });
 
-test('a run past the contract has a page beside that of the same seed inside it', () => {
+test('a run outside the fault model gets a different page from the same seed within it', () => {
   expect(casePageName(sampleResult({ pastContract: 'two-disks', seed: 1 }))).toBe(
     'case-spanner-correct-past-two-disks-1.html',
   );
 });
 
-test('a hostile name leaves neither the directory nor the letters that every file system has', () => {
+test('a hostile name cannot escape the directory or use non-portable characters', () => {
   fc.assert(
     fc.property(fc.string({ unit: 'binary', maxLength: 90 }), (name) => {
       const page = systemPageName(name);

@@ -36,7 +36,7 @@ function page(file: string): string {
   return found.html;
 }
 
-test('there is a page a failing case, a page a system, and the index last', () => {
+test('writes one page per failing case and per system, and the index last', () => {
   expect(PAGES.map(({ file }) => file)).toEqual([
     'case-spanner-correct-split-brain-99.html',
     'case-spanner-correct-past-clock-beyond-uncertainty-5.html',
@@ -69,7 +69,7 @@ test('every case is linked from the index and from the page of its system', () =
   }
 });
 
-test('the same run kept twice, shrunk perhaps, has two pages', () => {
+test('the same run saved twice, perhaps shrunk, has two pages', () => {
   const twice = [staleReadCase(), { ...staleReadCase(), caseFile: 'reports/cases/shrunk.json' }];
   const files = renderReport(SAMPLE_SYSTEMS, [], twice).map(({ file }) => file);
   expect(files.slice(0, 2)).toEqual([
@@ -78,31 +78,32 @@ test('the same run kept twice, shrunk perhaps, has two pages', () => {
   ]);
 });
 
-test('the scorecard judges the correct systems inside their contracts only', () => {
-  const cells = textOf(between(page('index.html'), 'CP: refuse rather than be wrong</h3>', '<h3>'));
-  // Four runs of the correct spanner, of which seed 99 violates its registers; variants and steps past the contract don't count.
+test('the scorecard checks the correct systems within their fault models only', () => {
+  const cells = textOf(between(page('index.html'), 'CP: consistent under partitions</h3>', '<h3>'));
+  // Four runs of the correct spanner, of which seed 99 violates its registers; variants and runs outside the fault
+  // model don't count.
   expect(cells).toContain('✕ violated in 1 of 4 runs, 3 holds 388 operations');
   expect(cells).toContain('✓ holds in 4 runs 480 acknowledged');
   expect(cells).toContain('○ vacuous in 4 runs liveness');
 });
 
-test('an index of runs with a planted mistake alone has no scorecard, and counts nothing that was not run', () => {
+test('an index of runs with an injected bug alone has no scorecard, and counts nothing that was not run', () => {
   const index = renderReport(SAMPLE_SYSTEMS, [sampleResult({ variant: 'unsafe-snapshot' })], []).at(-1)?.html ?? '';
   expect(index).not.toContain('id="scorecard"');
-  expect(textOf(between(index, '<p class="lead">', '</p>')).trim()).toBe('1 run with a planted mistake (spanner).');
+  expect(textOf(between(index, '<p class="lead">', '</p>')).trim()).toBe('1 run with an injected bug (spanner).');
 });
 
-test('the index opens with the price of the CAP choice, then the verdict', () => {
+test('the index opens with the availability cost of the CAP choice, then the verdict', () => {
   const header = page('index.html');
   expect(textOf(between(header, '<h1 class="sentence">', '</h1>')).trim()).toBe(
     'Cut off from the majority, spanner (CP) answered 0 of 80 requests, dynamo (AP) 40 of 40.',
   );
   expect(textOf(between(header, '<p class="sentence verdict-line">', '</p>')).trim()).toBe(
-    '1 of 6 runs inside the contract broke a guarantee.',
+    '1 of 6 runs within the fault model violated a guarantee.',
   );
 });
 
-test('a kept run of a correct system that broke nothing is linked, and is no failure', () => {
+test('a saved passing run of a correct system is linked, and is not a failure', () => {
   const held = { ...staleReadCase({ variant: null, seed: 8 }), result: sampleResult({ variant: null, seed: 8 }) };
   const index =
     renderReport(SAMPLE_SYSTEMS, [held.result], [held]).find(({ file }) => file === 'index.html')?.html ?? '';
@@ -111,23 +112,23 @@ test('a kept run of a correct system that broke nothing is linked, and is no fai
 });
 
 test('trade-offs are shown as such, with how often they were seen', () => {
-  const tradeoffs = between(page('index.html'), 'Trade-offs observed inside the contract</caption>', '</table>');
+  const tradeoffs = between(page('index.html'), 'Trade-offs observed within the fault model</caption>', '</table>');
   expect(rowsOf(tradeoffs)[1]?.slice(0, 5)).toEqual(['dynamo', 'resurrected items', '6', '82', '7.3 %']);
 });
 
-test('the price is that of the correct systems, beside their share without faults', () => {
-  const calm = sampleResult({ preset: 'none', seed: 9 });
-  const index = renderReport(SAMPLE_SYSTEMS, [...RESULTS, calm], []).at(-1)?.html ?? '';
-  expect(rowsOf(between(index, '<table class="price stacked">', '</table>')).slice(1)).toEqual([
-    ['spanner CP', '0 of 80', '90.5 % (without faults 90.5 %)', 'served again within 420 ms'],
+test('the availability cost is that of the correct systems, next to their fault-free baseline', () => {
+  const faultFree = sampleResult({ preset: 'none', seed: 9 });
+  const index = renderReport(SAMPLE_SYSTEMS, [...RESULTS, faultFree], []).at(-1)?.html ?? '';
+  expect(rowsOf(between(index, '<table class="cost stacked">', '</table>')).slice(1)).toEqual([
+    ['spanner CP', '0 of 80', '90.5 % (without faults 90.5 %)', 'recovered within 420 ms'],
     ['dynamo AP', '40 of 40', '99.5 %', 'resurrected items 7.3 %; stale reads 7.5 %'],
   ]);
 });
 
-test('what was meant to break says in how many runs it did', () => {
-  const mistakes = rowsOf(between(page('index.html'), 'Planted mistakes</caption>', '</table>'));
-  expect(mistakes[1]?.slice(2)).toEqual(['linearizable registers', '1 of 2 runs, first at seed 17', 'seed 17']);
-  const steps = textOf(between(page('index.html'), 'Past the contract</caption>', '</table>'));
+test('expected violations show in how many runs they occurred', () => {
+  const bugs = rowsOf(between(page('index.html'), 'Injected bugs</caption>', '</table>'));
+  expect(bugs[1]?.slice(2)).toEqual(['linearizable registers', '1 of 2 runs, first at seed 17', 'seed 17']);
+  const steps = textOf(between(page('index.html'), 'Outside the fault model</caption>', '</table>'));
   expect(steps).toContain('not caught in 1 run, 1 violated only other guarantees');
 });
 
@@ -154,12 +155,12 @@ test('a system page lists variants that were not run as not run', () => {
   expect(textOf(pages[0]?.html ?? '')).toContain('linearizable registers not run');
 });
 
-test('a report of nothing says so', () => {
+test('an empty report says so', () => {
   const [index] = renderReport(SAMPLE_SYSTEMS, [], []);
   expect(textOf(index?.html ?? '')).toContain('Nothing was run.');
 });
 
-test('the index tells what was measured beside the runs, and what is not as claimed in words', () => {
+test('the index shows additional measurements, and describes those that contradict the claim', () => {
   const measured: Measured = {
     recall: {
       codeVersion: '1.0',
@@ -185,14 +186,14 @@ test('the index tells what was measured beside the runs, and what is not as clai
   const index = renderReport(SAMPLE_SYSTEMS, RESULTS, [], measured).at(-1)?.html ?? '';
   const recall = between(index, '<section aria-labelledby="recall"', '</section>');
   expect(textOf(recall)).toContain(
-    '1 of 2 were missed in some range. The correct systems violated nothing in 20 runs.',
+    '1 of 2 were missed in at least one range. The correct systems had no violation in 20 runs.',
   );
   const lease = ['spanner / hasty-lease', 'external consistency', 'everything', '2 of 3 ranges', '4', '2', '1'];
   expect(rowsOf(recall)).toContainEqual(lease);
   const boundary = textOf(between(index, '<section aria-labelledby="boundary"', '</section>'));
   expect(boundary).toContain('1, a bug');
-  expect(boundary).toContain('0, but claimed');
+  expect(boundary).toContain('0, but a violation was expected');
   const compared = textOf(between(index, '<section aria-labelledby="compared"', '</section>'));
   expect(compared).toContain('Compared with yesterday');
-  expect(compared).toContain('Only here');
+  expect(compared).toContain('Only in this report');
 });

@@ -29,14 +29,14 @@ describe.each([
   };
 
   test.each(['ink', 'quiet', 'link', 'ok', 'fail', 'info', 'bad', 'good', 'network', 'process', 'clock', 'messages'])(
-    'text in %s stands out by 4.5 from every ground it stands on',
+    'text in %s has a contrast of 4.5 against every background',
     (name) => {
       for (const ground of ['ground', 'raised', 'bad-ground'])
         expect(contrast(colour(name), colour(ground))).toBeGreaterThanOrEqual(4.5);
     },
   );
 
-  test.each(['observed', 'focus', 'bad'])('signs in %s stand out by 3', (name) => {
+  test.each(['observed', 'focus', 'bad'])('signs in %s have a contrast of 3', (name) => {
     expect(contrast(colour(name), colour('ground'))).toBeGreaterThanOrEqual(3);
   });
 });

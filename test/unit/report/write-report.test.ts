@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { writeReport } from '../../../src/report/write-report.ts';
 import { staleReadCase } from '../../helpers/report/sample-cases.ts';
+import { SYSTEMS } from '../../helpers/bundled.ts';
 
 let directory = '';
 beforeEach(() => {
@@ -13,10 +14,10 @@ afterEach(() => {
   rmSync(directory, { recursive: true, force: true });
 });
 
-test('a report is written into a directory that is made for it, with nothing left over', async () => {
+test("creates the report's directory, and leaves no temporary files", async () => {
   const failure = staleReadCase();
   const target = join(directory, 'a', 'b');
-  const { index } = await writeReport(target, [failure.result], [failure]);
+  const { index } = await writeReport(target, SYSTEMS, [failure.result], [failure]);
   expect(index).toBe(join(target, 'index.html'));
   expect(readdirSync(target).toSorted()).toEqual([
     'case-spanner-unsafe-snapshot-split-brain-17.html',
@@ -28,9 +29,9 @@ test('a report is written into a directory that is made for it, with nothing lef
 
 test('a second report replaces the first one and leaves other files alone', async () => {
   writeFileSync(join(directory, 'notes.txt'), 'mine');
-  await writeReport(directory, [], []);
+  await writeReport(directory, SYSTEMS, [], []);
   const failure = staleReadCase();
-  const { index } = await writeReport(directory, [failure.result], [failure]);
+  const { index } = await writeReport(directory, SYSTEMS, [failure.result], [failure]);
   expect(readFileSync(index, 'utf8')).toContain('case-spanner-unsafe-snapshot');
   expect(readFileSync(join(directory, 'notes.txt'), 'utf8')).toBe('mine');
 });
@@ -38,5 +39,5 @@ test('a second report replaces the first one and leaves other files alone', asyn
 test('a directory that cannot be written to is an error', async () => {
   const file = join(directory, 'file');
   writeFileSync(file, '');
-  await expect(writeReport(file, [], [])).rejects.toThrow(/EEXIST|ENOTDIR/);
+  await expect(writeReport(file, SYSTEMS, [], [])).rejects.toThrow(/EEXIST|ENOTDIR/);
 });

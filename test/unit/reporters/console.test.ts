@@ -3,7 +3,7 @@ import { reportOnConsole } from '../../../src/reporters/console.ts';
 import { CANARY } from '../../helpers/campaign/sample-outcomes.ts';
 import { failedSummary, sampleGroup, sampleSummary } from '../../helpers/campaign/sample-summary.ts';
 
-test('a campaign in which all went well is its scorecard', () => {
+test('a passing campaign prints only its scorecard', () => {
   expect(reportOnConsole(sampleSummary())).toMatchInlineSnapshot(`
     "spanner (CP): 2 runs, seeds 1..2, everything
       external-consistency    holds    2 holds    168 transactions, 122 real time orders
@@ -11,13 +11,13 @@ test('a campaign in which all went well is its scorecard', () => {
       no-lost-commit          holds    2 holds    240 acknowledged, 4 fail overs
       minority-refuses        vacuous  2 vacuous
       liveness                holds    2 holds    80 final operations
-      price: 362 of 400 operations answered, 28 refused, 10 unknown; 0 of 40 answered on minority sides; served again within 420 ms
+      availability: 362 of 400 operations answered, 28 refused, 10 unknown; 0 of 40 answered in a minority partition; recovered within 420 ms
 
     "
   `);
 });
 
-test('each kind of failure, with the line that reproduces its fastest run; a canary that was not reported', () => {
+test('each kind of failure, with the line that reproduces its fastest run; a canary that was not detected', () => {
   expect(reportOnConsole(failedSummary())).toMatchInlineSnapshot(`
     "spanner (CP): 4 runs, seeds 7..10, everything
       external-consistency    violated  3 violated, 1 holds  336 transactions, 61 real time orders
@@ -25,17 +25,17 @@ test('each kind of failure, with the line that reproduces its fastest run; a can
       no-lost-commit          holds     1 holds              120 acknowledged, 2 fail overs
       minority-refuses        vacuous   1 vacuous
       liveness                holds     1 holds              40 final operations
-      price: 724 of 800 operations answered, 56 refused, 20 unknown; 0 of 80 answered on minority sides; served again within 420 ms
+      availability: 724 of 800 operations answered, 56 refused, 20 unknown; 0 of 80 answered in a minority partition; recovered within 420 ms
 
     spanner under everything, seed 7:
       external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 <after> "8" & before 9, 100%
     reproduce: npx capcheck replay out/cases/spanner-everything-7.json
-    canary spanner under everything: NOT REPORTED: external-consistency was not seen broken in 4 runs.
+    canary spanner under everything: NOT DETECTED: external-consistency was not violated in 4 runs.
     "
   `);
 });
 
-test('what one run shows is told together; a canary that was reported; where the report is', () => {
+test("groups the failures of one run, and shows a detected canary and the report's path", () => {
   const other = sampleGroup();
   const lost = { ...other, signature: { ...other.signature, anomaly: 'missing-commit', faults: [] }, runs: 1 };
   const diagnosed = { ...other, necessary: ['clock-offset', 'crash'] } as const;
@@ -55,9 +55,9 @@ test('what one run shows is told together; a canary that was reported; where the
       external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 <after> "8" & before 9, 100%
       external-consistency violated, missing-commit in 1 run: transaction 7 <after> "8" & before 9, 100%
       external-consistency violated, stale-order in 3 runs, narrowed to clock-offset, crash: transaction 7 <after> "8" & before 9, 100%
-      external-consistency violated, stale-order in 3 runs, needs no fault: transaction 7 <after> "8" & before 9, 100%
+      external-consistency violated, stale-order in 3 runs, requires no fault: transaction 7 <after> "8" & before 9, 100%
     reproduce: npx capcheck replay out/cases/spanner-everything-7.json
-    canary spanner/no-commit-wait under everything: reported, external-consistency violated in 5 of 30 runs (out/cases/c.json).
+    canary spanner/no-commit-wait under everything: detected, external-consistency violated in 5 of 30 runs (out/cases/c.json).
     report: out/index.html
     "
   `);

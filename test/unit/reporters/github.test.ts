@@ -19,18 +19,18 @@ function unescape(text: string, isProperty: boolean): string {
   return plain.replaceAll('%0D', '\r').replaceAll('%0A', '\n').replaceAll('%25', '%');
 }
 
-test('an error a kind of failure and a broken run, a warning for what was never exercised, and a notice of the whole', () => {
+test('an error per kind of failure and per broken run, a warning per vacuous guarantee, and a summary notice', () => {
   expect(reportToGithub(failedSummary())).toMatchInlineSnapshot(`
     "::error file=out/cases/spanner-everything-7.json,title=spanner under everything%3A external-consistency violated%2C stale-order::seed 7: external-consistency violated, stale-order in 3 runs, all with clock-offset: transaction 7 <after> "8" & before 9, 100%25%0Areproduce: npx capcheck replay out/cases/spanner-everything-7.json
-    ::error title=spanner under split-brain%2C seed 4%3A the run could not be judged::quorum of 0 servers%0A  in event 12%0Areproduce: npx capcheck replay spanner --seed 4 --faults split-brain --ops 200
-    ::error title=canary spanner under everything was not reported::external-consistency was not seen broken in 4 runs.
+    ::error title=spanner under split-brain%2C seed 4%3A the run could not be checked::quorum of 0 servers%0A  in event 12%0Areproduce: npx capcheck replay spanner --seed 4 --faults split-brain --ops 200
+    ::error title=canary spanner under everything was not detected::external-consistency was not violated in 4 runs.
     ::warning title=spanner under everything%3A minority-refuses is vacuous::nobody asked on a minority side
-    ::notice title=capcheck::violated: 5 of 10 runs done, 1 kind of failures
+    ::notice title=capcheck::violated: 5 of 10 runs done, 1 kind of failure
     "
   `);
 });
 
-test('the runner reads what was meant, whatever characters are in it', () => {
+test('the runner parses any characters back to the original', () => {
   const caseFile = 'out,1:2/100%/case.json';
   const message = '50% of ::error:: a, b: c\r\nsecond line %0A';
   const [line = ''] = reportToGithub(sampleSummary({ failures: [sampleGroup({ caseFile, message })] })).split('\n');
@@ -44,11 +44,11 @@ test('the runner reads what was meant, whatever characters are in it', () => {
   });
 });
 
-test('GitHub shows ten errors a step: the tenth tells of all that are beyond', () => {
+test('GitHub shows ten errors per step, so the tenth summarizes the rest', () => {
   const errorsOf = (kinds: number): readonly string[] => {
-    const failures = Array.from({ length: kinds }, (_, nth) => {
+    const failures = Array.from({ length: kinds }, (_, i) => {
       const { signature, ...group } = sampleGroup();
-      return { ...group, signature: { ...signature, anomaly: `kind-${nth + 1}` } };
+      return { ...group, signature: { ...signature, anomaly: `kind-${i + 1}` } };
     });
     return reportToGithub(sampleSummary({ failures }))
       .split('\n')
@@ -61,8 +61,6 @@ test('GitHub shows ten errors a step: the tenth tells of all that are beyond', (
   expect(parseCommand(beyond[9] ?? '')).toEqual({
     level: 'error',
     properties: { title: 'and 3 more' },
-    message: [10, 11, 12]
-      .map((nth) => `spanner under everything: external-consistency violated, kind-${nth}`)
-      .join('\n'),
+    message: [10, 11, 12].map((i) => `spanner under everything: external-consistency violated, kind-${i}`).join('\n'),
   });
 });

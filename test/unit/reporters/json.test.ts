@@ -2,10 +2,15 @@ import { expect, test } from 'vitest';
 import { type RunDocument, reportAsJson } from '../../../src/reporters/json.ts';
 import { failedSummary, sampleSummary } from '../../helpers/campaign/sample-summary.ts';
 
-test('one document, with everything but the scores of systems that settings add up to', () => {
+test('one document, without the per-system scores that follow from the settings', () => {
   const document = JSON.parse(reportAsJson(failedSummary())) as RunDocument;
-  const [{ guarantees, price, tradeoffs, ...result } = { guarantees: [], price: null, tradeoffs: null }] =
-    document.results;
+  const [
+    { guarantees, availabilityCost, tradeoffs, ...result } = {
+      guarantees: [],
+      availabilityCost: null,
+      tradeoffs: null,
+    },
+  ] = document.results;
   expect(guarantees.map(({ name, verdict, firstFailingSeed }) => [name, verdict, firstFailingSeed])).toEqual([
     ['external-consistency', 'violated', 7],
     ['linearizable-registers', 'holds', undefined],
@@ -13,7 +18,7 @@ test('one document, with everything but the scores of systems that settings add 
     ['minority-refuses', 'vacuous', undefined],
     ['liveness', 'holds', undefined],
   ]);
-  expect(price).toMatchObject({ operations: 800 });
+  expect(availabilityCost).toMatchObject({ operations: 800 });
   expect(tradeoffs).toEqual([]);
   expect({ ...document, results: [result] }).toMatchInlineSnapshot(`
     {
@@ -99,7 +104,7 @@ test('one document, with everything but the scores of systems that settings add 
           ],
           "marks": [
             {
-              "name": "log: leader elected after another",
+              "name": "log: leader changed",
               "runs": 2,
               "times": 3,
             },
@@ -117,15 +122,15 @@ test('one document, with everything but the scores of systems that settings add 
         },
       ],
       "runs": {
-        "asked": 10,
         "finished": 5,
+        "planned": 10,
       },
       "verdict": "violated",
     }
   `);
 });
 
-test('what went well has no failures, and says so', () => {
+test('a passing campaign has no failures', () => {
   expect(JSON.parse(reportAsJson(sampleSummary()))).toMatchObject({
     verdict: 'holds',
     ended: 'complete',

@@ -4,8 +4,8 @@ import { failedSummary, sampleGroup, sampleSummary } from '../../helpers/campaig
 import { parseXml, type XmlElement } from '../../helpers/parse-xml.ts';
 
 /**
- * What CI servers demand: the schema of Jenkins' xUnit plug-in (junit-10.xsd), which GitLab, CircleCI and Azure read too.
- * Name of an element → attributes that must be there, attributes that may be, elements inside.
+ * The schema of Jenkins' xUnit plug-in (junit-10.xsd), which GitLab, CircleCI and Azure also read. Element name →
+ * required attributes, optional attributes, child elements.
  */
 const RULES: Readonly<Record<string, readonly [required: string, optional: string, inside: string]>> = {
   testsuites: ['', 'name time tests failures errors disabled', 'testsuite'],
@@ -44,7 +44,7 @@ const countOf = (element: XmlElement, outcome: string): number =>
 test.each([
   ['all went well', sampleSummary()],
   ['there are failures of every sort', failedSummary()],
-])('when %s, it keeps the rules of CI servers, and its counts are right', (_, summary) => {
+])('when %s, it satisfies the schema, and its counts are right', (_, summary) => {
   const root = parseXml(reportAsJunit(summary));
   expect(breaches(root)).toEqual([]);
   for (const element of [root, ...root.children]) {
@@ -57,7 +57,7 @@ test.each([
   expect(new Set(names).size).toBe(names.length);
 });
 
-test('the rules notice what breaks them', () => {
+test('the schema check detects violations', () => {
   const bad = '<testsuites><testsuite name="x" tests="one"><failure/></testsuite>text</testsuites>';
   expect(breaches(parseXml(bad))).toEqual([
     'text in testsuites',
@@ -69,7 +69,7 @@ test('the rules notice what breaks them', () => {
   expect(() => parseXml('<a>\u0000</a>')).toThrow('forbids');
 });
 
-test('what went well', () => {
+test('a passing campaign', () => {
   expect(reportAsJunit(sampleSummary())).toMatchInlineSnapshot(`
     "<?xml version="1.0" encoding="UTF-8"?>
     <testsuites name="capcheck" tests="5" failures="0" errors="0" time="0">
@@ -95,7 +95,7 @@ test('what went well', () => {
   `);
 });
 
-test('what went wrong', () => {
+test('a failing campaign', () => {
   expect(reportAsJunit(failedSummary())).toMatchInlineSnapshot(`
     "<?xml version="1.0" encoding="UTF-8"?>
     <testsuites name="capcheck" tests="7" failures="1" errors="2" time="0">
@@ -123,14 +123,14 @@ test('what went wrong', () => {
       </testsuite>
       <testsuite name="spanner under split-brain" tests="1" failures="0" errors="1" skipped="0" time="0">
         <testcase classname="spanner under split-brain" name="seed 4" time="0">
-          <error message="the run could not be judged" type="error">quorum of 0 servers
+          <error message="the run could not be checked" type="error">quorum of 0 servers
       in event 12
     reproduce: npx capcheck replay spanner --seed 4 --faults split-brain --ops 200</error>
         </testcase>
       </testsuite>
       <testsuite name="canary spanner under everything" tests="1" failures="0" errors="1" skipped="0" time="0">
-        <testcase classname="canary spanner under everything" name="is reported" time="0">
-          <error message="external-consistency was not seen broken in 4 runs" type="error"/>
+        <testcase classname="canary spanner under everything" name="is detected" time="0">
+          <error message="external-consistency was not violated in 4 runs" type="error"/>
         </testcase>
       </testsuite>
     </testsuites>
@@ -138,7 +138,7 @@ test('what went wrong', () => {
   `);
 });
 
-test('whatever is in a message is read as it was meant, but for what XML has no way to say', () => {
+test('any message survives a round trip, except for characters that XML forbids', () => {
   const message = ']]> & <b> "x" \'y\' \u0007 \uD800 é 🙂';
   const { failures, ...summary } = failedSummary();
   const root = parseXml(reportAsJunit({ ...summary, failures: failures.map(() => sampleGroup({ message })) }));

@@ -5,7 +5,7 @@ import { findForgottenTasks } from '../../../scripts/forgotten-tasks.ts';
 
 const FILE = fileURLToPath(new URL('snippet.ts', import.meta.url));
 
-/** Lines and messages of what is found in the body of a task of a host. */
+/** Lines and messages of the findings in a task's body. */
 function foundIn(...statements: string[]): string[] {
   const text = [
     "import type { Host } from '../../../src/simulation/host.ts';",
@@ -37,7 +37,7 @@ function foundIn(...statements: string[]): string[] {
 }
 
 describe('findForgottenTasks', () => {
-  test('finds tasks and waits that nobody takes', () => {
+  test('finds dropped tasks and waits', () => {
     expect(
       foundIn(
         'child(host);',
@@ -49,17 +49,17 @@ describe('findForgottenTasks', () => {
         "host.ask('n1', { kind: 'vote' }).onResolved(() => host.sleep(5));",
       ),
     ).toEqual([
-      '1: this task is made and dropped: yield* it, or spawn it',
-      '2: this wait is made and dropped: yield* it, or spawn it',
-      '3: this wait is made and dropped: yield* it, or spawn it',
-      '4: this wait is made and dropped: yield* it, or spawn it',
-      '5: this task is made and dropped: yield* it, or spawn it',
+      '1: this task is created and dropped: yield* it, or spawn it',
+      '2: this wait is created and dropped: yield* it, or spawn it',
+      '3: this wait is created and dropped: yield* it, or spawn it',
+      '4: this wait is created and dropped: yield* it, or spawn it',
+      '5: this task is created and dropped: yield* it, or spawn it',
       '6: this wait is yielded without a star: yield* it',
-      '7: this function gives a wait to a caller that drops it: spawn it',
+      '7: this function returns a wait to a caller that drops it: spawn it',
     ]);
   });
 
-  test('leaves alone what is yielded, spawned, kept or given on', () => {
+  test('ignores those that are yielded, spawned, stored or passed on', () => {
     expect(
       foundIn(
         'yield* child(host);',

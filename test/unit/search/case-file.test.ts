@@ -2,13 +2,12 @@ import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { runCase } from '../../../src/cli/failing-case.ts';
-import { type CaseFile, caseOf, readCase, writeCase } from '../../../src/search/case-file.ts';
+import { type CaseFile, caseOf, writeCase } from '../../../src/search/case-file.ts';
 import { codeVersion } from '../../../src/search/code-version.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
-import { runPlan } from '../../../src/search/run-plan.ts';
 import { errorOf } from '../../helpers/error-of.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
+import { drawPlan, readCase, runPlan, systemNamed } from '../../helpers/bundled.ts';
 
 let original: CaseFile;
 
@@ -17,7 +16,7 @@ beforeAll(() => {
   original = caseOf(runPlan(drawPlan({ ...request, seed: 5, operations: 40 })));
 });
 
-test('what was written is read again, and nothing else is left in the folder', () => {
+test('round-trips a case, and leaves no other files', () => {
   const folder = temporaryFolder();
   const path = join(folder, 'case.json');
   writeCase(path, original);
@@ -26,7 +25,7 @@ test('what was written is read again, and nothing else is left in the folder', (
   expect(original.codeVersion).toBe(codeVersion());
 });
 
-test('a file that can not be written leaves nothing behind', () => {
+test('a file that cannot be written leaves nothing behind', () => {
   const folder = temporaryFolder();
   expect(() => {
     writeCase(join(folder, 'missing', 'case.json'), original);
@@ -34,7 +33,7 @@ test('a file that can not be written leaves nothing behind', () => {
   expect(readdirSync(folder)).toEqual([]);
 });
 
-describe('a case that is not one', () => {
+describe('an invalid case', () => {
   function problemWith(text: string): string | undefined {
     const path = join(temporaryFolder(), 'case.json');
     writeFileSync(path, text);
@@ -57,42 +56,40 @@ describe('a case that is not one', () => {
     expect(problemWith(changed({ extra: 1 }))).toBe('CaseError: FILE: must NOT have additional properties ("extra").');
   });
 
-  test('says of an unknown fault or shape what there is', () => {
+  test('lists the available names for an unknown fault or shape', () => {
     const cut = { kind: 'partition', id: 1, atMicros: 1, durationMicros: 1, shape: 'halfs', deaf: {} };
     expect(problemWith(planned({ faults: [{ ...cut, kind: 'crush' }] }))).toMatch(
-      /^CaseError: FILE: field "plan\.faults\.0": there is no fault "crush"\. Did you mean "crash"\? There are: partition, crash, .*\.$/,
+      /^CaseError: FILE: field "plan\.faults\.0": unknown fault "crush"\. Did you mean "crash"\? Available: partition, crash, .*\.$/,
     );
     expect(problemWith(planned({ faults: [cut] }))).toMatch(
-      /^CaseError: FILE: field "plan\.faults\.0\.shape": there is no shape "halfs"\. Did you mean "halves"\? There are: halves, .*\.$/,
+      /^CaseError: FILE: field "plan\.faults\.0\.shape": unknown shape "halfs"\. Did you mean "halves"\? Available: halves, .*\.$/,
     );
   });
 
-  test('names what its plan names and does not have', () => {
+  test('reports names that its plan references but does not define', () => {
     const fault = { kind: 'crash', id: 1, atMicros: 1, durationMicros: 1, targets: ['n9'] };
     expect(problemWith(planned({ faults: [fault] }))).toBe(
-      'CaseError: FILE: fault 1 names "n9", which is not in the plan; there are n1, n2, n3, n4, n5, n6.',
+      'CaseError: FILE: fault 1 refers to "n9", which is not in the plan. Available: n1, n2, n3, n4, n5, n6.',
     );
     expect(problemWith(planned({ variant: 'strict' }))).toMatch(
-      /^CaseError: FILE: field "plan.variant": there is no variant of dynamo "strict"/,
+      /^CaseError: FILE: field "plan.variant": unknown dynamo variant "strict"/,
     );
     expect(problemWith(planned({ preset: 'chaos' }))).toMatch(
-      /^CaseError: FILE: field "plan.preset": there is no preset "chaos"/,
+      /^CaseError: FILE: field "plan.preset": unknown preset "chaos"/,
     );
   });
 
-  test('says which setting its system can not have', () => {
+  test('reports a setting that is invalid for its system', () => {
     expect(problemWith(planned({ settings: { ...original.plan.settings, replicas: 0 } }))).toBe(
       'CaseError: FILE: field "plan": setting "replicas" must be a positive integer, not 0.',
     );
   });
 
-  /** Three operations, of which dynamo can't perform the second. */
+  /** Three operations, of which dynamo cannot perform the second. */
   const spoilt = (): CaseFile['plan'] => ({
     ...original.plan,
     faults: [],
-    operations: original.plan.operations
-      .slice(0, 3)
-      .map((one, nth) => (nth === 1 ? { ...one, f: 'add', value: 7 } : one)),
+    operations: original.plan.operations.slice(0, 3).map((one, i) => (i === 1 ? { ...one, f: 'add', value: 7 } : one)),
   });
 
   function replay(text: string): ReturnType<typeof runCliHere> {
@@ -102,7 +99,7 @@ describe('a case that is not one', () => {
   }
 
   test.each([{}, { codeVersion: 'another', planHash: undefined }])(
-    'names the operation that its system can not perform: %o',
+    'names the operation that its system cannot perform: %o',
     async (recorded) => {
       expect(await replay(changed({ ...recorded, plan: spoilt() }))).toMatchObject({
         code: 254,
@@ -111,13 +108,15 @@ describe('a case that is not one', () => {
     },
   );
 
-  test('a plan that nobody has edited is not blamed for an error of the code', () => {
+  test('an unedited plan is not blamed for an error in the code', () => {
     const { run, result } = runPlan({ ...spoilt(), operations: [] });
     const recorded = caseOf({ run: { ...run, plan: spoilt() }, result });
-    expect(errorOf(() => runCase('case.json', recorded))).toMatch(/^SimulationError/);
+    expect(errorOf(() => runCase(systemNamed(recorded.plan.system), 'case.json', recorded))).toMatch(
+      /^SimulationError/,
+    );
   });
 
-  test('another run is an internal fault only if the plan is the recorded one', async () => {
+  test('a diverging run is an internal error only if the plan is the recorded one', async () => {
     const edited = await replay(planned({ faults: [] }));
     expect(edited.err).toContain('Its plan was edited.');
     expect(edited.code).toBeLessThanOrEqual(2);
@@ -128,14 +127,26 @@ describe('a case that is not one', () => {
     });
   });
 
-  test('says that it is cut off, empty, or something else', () => {
+  test('a case without a recording is replayed, and says when it does not show its anomaly', async () => {
+    const expected = { guarantee: 'convergence', kind: 'other' };
+    const { code, out, err } = await replay(JSON.stringify({ format: original.format, plan: original.plan, expected }));
+    expect(code).toBeLessThanOrEqual(2);
+    expect(out).toContain(`digest ${original.digest}`);
+    expect(err).toBe('capcheck: the run does not show the expected anomaly other of convergence.\n');
+  });
+
+  test('a recording must be complete', () => {
+    expect(problemWith(changed({ checkpoints: undefined }))).toContain('checkpoints');
+  });
+
+  test('reports a file that is truncated, empty or of another format', () => {
     const text = JSON.stringify(original);
-    expect(problemWith(text.slice(0, -20))).toBe('CaseError: FILE: the file is cut off: its JSON never ends.');
+    expect(problemWith(text.slice(0, -20))).toBe('CaseError: FILE: the file is truncated: unexpected end of JSON.');
     expect(problemWith('  ')).toBe('CaseError: FILE: the file is empty; expected a case file.');
-    expect(problemWith('PK')).toBe('CaseError: FILE: the file is no JSON; expected a case file.');
+    expect(problemWith('PK')).toBe('CaseError: FILE: the file is not valid JSON; expected a case file.');
     expect(problemWith('null')).toBe(
-      'CaseError: FILE: this is no case file: its format is undefined, not "capcheck-case/1".',
+      'CaseError: FILE: not a case file: its format is undefined, expected "capcheck-case/1".',
     );
-    expect(errorOf(() => readCase('.'))).toBe('CaseError: .: this is a folder; expected a case file.');
+    expect(errorOf(() => readCase('.'))).toBe('CaseError: .: this is a directory; expected a case file.');
   });
 });

@@ -1,28 +1,30 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { codeVersion, packageVersion, withoutComments } from '../../../src/search/code-version.ts';
+import { readManifest } from '../../../src/package-files.ts';
+import { codeVersion, hashCode } from '../../../src/search/code-version.ts';
+import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
-test('the package’s version and a hash of what decides a run', () => {
-  expect(codeVersion()).toMatch(/^\d+\.\d+\.\d+\+[0-9a-f]{16}$/);
-  expect(codeVersion().startsWith(`${packageVersion()}+`)).toBe(true);
-  expect(codeVersion()).toBe(codeVersion());
+const CODE = { 'index.js': 'a', 'cli/main.js': 'b' };
+
+function hashOf(files: Readonly<Record<string, string>>): string {
+  const root = temporaryFolder();
+  for (const [path, content] of Object.entries(files)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), content);
+  }
+  return hashCode(root);
+}
+
+test('the code version is the version of the package and a hash', () => {
+  expect(codeVersion().split('+')).toEqual([readManifest().version, expect.stringMatching(/^[0-9a-f]{16}$/)]);
 });
 
-test('comments have no part in the hash, and code has', () => {
-  const source = `/** A sum. */
-export function add(a, b) {
-    // The order
-    // doesn't matter.
-    /*
-     * Nor do types.
-     */
-    return a + b; /* kept: code stands before it */
-}
-const text = '// no comment';
-`;
-  expect(withoutComments(source)).toBe(`export function add(a, b) {
-    return a + b; /* kept: code stands before it */
-}
-const text = '// no comment';
-`);
-  expect(withoutComments('/* short */ run();\nstop();\n/* long */\n')).toBe('/* short */ run();\nstop();\n');
+test('the hash depends on all code', () => {
+  const changes = [{}, { 'index.js': 'c' }, { 'cli/main.js': 'c' }, { 'page.tsx': '' }];
+  expect(new Set(changes.map((change) => hashOf({ ...CODE, ...change }))).size).toBe(changes.length);
+});
+
+test('the hash does not depend on the folder, on declarations or on source maps', () => {
+  expect(hashOf({ ...CODE, 'index.d.ts': 'c', 'index.js.map': 'd' })).toBe(hashOf(CODE));
 });

@@ -1,14 +1,12 @@
 import { expect, test } from 'vitest';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
 import type { Plan } from '../../../src/search/plan.ts';
-import { runPlan } from '../../../src/search/run-plan.ts';
-import { simulate } from '../../../src/search/simulate.ts';
+import { drawPlan, runPlan, simulate } from '../../helpers/bundled.ts';
 
 function planOf(system: string, preset: 'everything' | 'none'): Plan {
   return drawPlan({ system, variant: null, seed: 5, preset, pastContract: null, operations: 40 });
 }
 
-test('a run whose future is redrawn goes the same way until then, and another way after', () => {
+test('a reseeded run is identical up to that time and differs afterwards', () => {
   const plan = planOf('dynamo', 'everything');
   const atMicros = 5_000_000;
   const linesOf = (run: ReturnType<typeof simulate>, isBefore: boolean): readonly string[] =>
@@ -37,6 +35,6 @@ test('with steady latencies every message of a link takes equally long', () => {
 
 test('spanner keeps its claim with exact time, whatever the faults', () => {
   const plan = planOf('spanner', 'everything');
-  const { judgement } = runPlan({ ...plan, settings: { exactTime: true } }).result;
-  expect(judgement.verdict).toBe('holds');
+  const { claimResult } = runPlan({ ...plan, settings: { exactTime: true } }).result;
+  expect(claimResult.verdict).toBe('holds');
 });

@@ -1,32 +1,29 @@
 import { describe, expect, test } from 'vitest';
-import { SYSTEMS } from '../../../src/models/registry.ts';
 import { SPANNER } from '../../../src/models/spanner/spanner.ts';
-import { keepWithinContract } from '../../../src/nemesis/within-contract.ts';
-import { drawPlan } from '../../../src/search/draw-plan.ts';
+import { keepWithinFaultModel } from '../../../src/nemesis/within-contract.ts';
 import type { Plan, PlanRequest } from '../../../src/search/plan.ts';
-import { runPlan } from '../../../src/search/run-plan.ts';
-import { simulate } from '../../../src/search/simulate.ts';
+import { drawPlan, runPlan, simulate, SYSTEMS } from '../../helpers/bundled.ts';
 
 const REQUEST = { system: 'spanner', variant: null, preset: 'everything', pastContract: null, operations: 60 } as const;
 
 function drawSeeds(count: number, request: Omit<PlanRequest, 'seed'> = REQUEST): readonly Plan[] {
-  return Array.from({ length: count }, (_, nth) => drawPlan({ ...request, seed: nth + 1 }));
+  return Array.from({ length: count }, (_, i) => drawPlan({ ...request, seed: i + 1 }));
 }
 
 test.each(SYSTEMS)(
-  'plans of $name stay within its contract and are the same in any order',
+  'plans of $name stay within its fault model and are the same in any order',
   ({ name: system, claim }) => {
     const forwards = drawSeeds(6, { ...REQUEST, system });
     const backwards = [6, 5, 4, 3, 2, 1].map((seed) => drawPlan({ ...REQUEST, system, seed }));
     expect(backwards.toReversed()).toEqual(forwards);
     for (const { faults } of forwards) {
-      expect(faults).toEqual(keepWithinContract(faults, claim.contract));
+      expect(faults).toEqual(keepWithinFaultModel(faults, claim.contract));
       expect(new Set(faults.map(({ id }) => id)).size).toBe(faults.length);
     }
   },
 );
 
-describe('priorities of links', () => {
+describe('link priorities', () => {
   test('some runs have them, with up to three changes in order of time, and the correct system passes', () => {
     const plans = drawSeeds(80);
     const drawn = plans.flatMap(({ priorities }) => priorities ?? []);
@@ -39,10 +36,10 @@ describe('priorities of links', () => {
       expect(times).toEqual(times.toSorted((a, b) => a - b));
     }
     const [first] = plans.filter(({ priorities }) => priorities !== undefined);
-    expect(first && runPlan(first).result.judgement.verdict).toBe('holds');
+    expect(first && runPlan(first).result.claimResult.verdict).toBe('holds');
   });
 
-  test('nothing but drawn faults comes with them: no script, no step past the contract, no run without faults', () => {
+  test('occur only with random faults: not with scripts, --past-contract or fault-free runs', () => {
     const pastContract = SPANNER.claim.pastContract[0]?.name ?? '';
     const undisturbed = [
       ...drawSeeds(20, { ...REQUEST, preset: 'none' }),
@@ -52,7 +49,7 @@ describe('priorities of links', () => {
     expect(undisturbed.filter(({ priorities }) => priorities !== undefined)).toEqual([]);
   });
 
-  test('each link has a level of its own, a changed one comes after all others, and all ends with the heal', () => {
+  test('each link has a distinct level, a changed one gets the lowest, and all end at the heal', () => {
     const plan = drawPlan({ ...REQUEST, seed: 1 });
     const [{ name: to, home: from } = { name: '', home: '' }] = plan.topology.clients;
     const atMicros = 4_000_000;

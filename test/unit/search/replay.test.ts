@@ -3,7 +3,7 @@ import { findDivergence, type Trail } from '../../../src/search/replay.ts';
 
 const TRAIL: Trail = { digest: 'd', checkpoints: ['a', 'b'], events: 2500 };
 
-test('equal runs do not part', () => {
+test('equal runs do not diverge', () => {
   expect(findDivergence(TRAIL, { ...TRAIL })).toBeUndefined();
 });
 
@@ -20,7 +20,7 @@ test('a difference after the last checkpoint is among the events that follow it'
   expect(findDivergence(TRAIL, { ...TRAIL, digest: 'e' })).toEqual({ firstEvent: 2048, lastEvent: 2499 });
 });
 
-test('a run that ends earlier parts where the other goes on', () => {
+test('a shorter run diverges where the other continues', () => {
   expect(findDivergence(TRAIL, { digest: 'e', checkpoints: ['a'], events: 1500 })).toEqual({
     firstEvent: 1024,
     lastEvent: 2047,

@@ -10,7 +10,7 @@ describe('Clock', () => {
     expect(new Clock(1_000).read(5)).toBe(1_005);
   });
 
-  test('shifts add up and are taken back in any order', () => {
+  test('shifts add up and can be undone in any order', () => {
     const clock = new Clock(0);
     clock.shift(500);
     clock.shift(-70);
@@ -28,7 +28,7 @@ describe('Clock', () => {
     expect(clock.read(3_000_000)).toBe(3_000_200);
   });
 
-  test('a clock that would stand still or run backwards is refused', () => {
+  test('a clock that would stand still or run backwards is rejected', () => {
     expect(() => new Clock(0).changeDrift(0, -1_000_000)).toThrow(RangeError);
   });
 
@@ -42,7 +42,7 @@ describe('Clock', () => {
     );
   });
 
-  test('no timer rings early by the clock it was set on, and none more than two microseconds late', () => {
+  test('no timer fires early by its own clock, or more than two microseconds late', () => {
     fc.assert(
       fc.property(anyDrift, anyMicros, anyMicros, (drift, at, micros) => {
         const clock = new Clock(0);
@@ -55,7 +55,7 @@ describe('Clock', () => {
     );
   });
 
-  test('longer by the clock is never shorter in truth', () => {
+  test('true duration is monotonic in clock duration', () => {
     fc.assert(
       fc.property(anyDrift, anyMicros, anyMicros, (drift, one, other) => {
         const clock = new Clock(0);

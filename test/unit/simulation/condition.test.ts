@@ -8,7 +8,7 @@ function* waiter(condition: Condition, name: string, log: string[]): Task<void> 
 }
 
 describe('Condition', () => {
-  test('wakes all who wait, once for each notify', () => {
+  test('wakes all waiters once per notify', () => {
     const log: string[] = [];
     const simulation = clusterWithTask(function* (host) {
       const condition = new Condition(host, 'news');
@@ -22,7 +22,7 @@ describe('Condition', () => {
     expect(log).toEqual(['a 1: true', 'b 1: true', 'a 2: true', 'b 2: true']);
   });
 
-  test('what was notified before is not remembered: the wait lasts to its timeout', () => {
+  test('an earlier notify is not remembered, so the wait times out', () => {
     const log: string[] = [];
     const simulation = clusterWithTask(function* (host) {
       const condition = new Condition(host, 'news');
@@ -34,7 +34,7 @@ describe('Condition', () => {
     expect(log).toEqual(['a 1: undefined', 'a 2: undefined', '200']);
   });
 
-  test('waitFor sleeps until the notify at which its state has come, or to its timeout', () => {
+  test('waitFor sleeps until a notify at which its predicate is true, or until its timeout', () => {
     const log: string[] = [];
     const simulation = clusterWithTask(function* (host) {
       const condition = new Condition(host, 'news');
@@ -54,7 +54,7 @@ describe('Condition', () => {
     expect(log).toEqual(['1: true at 10', '3: true at 30', '4: undefined at 100']);
   });
 
-  test('says what is waited for', () => {
+  test('describes itself', () => {
     const simulation = clusterWithTask(function* (host) {
       yield* new Condition(host, 'a new leader').wait(100);
     });

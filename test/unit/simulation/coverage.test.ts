@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Coverage } from '../../../src/simulation/coverage.ts';
 
-test('counts what was met, knows what was only asked for, and sorts by name', () => {
+test('counts hits, registers marks without hits, and sorts by name', () => {
   const coverage = new Coverage();
   coverage.sometimes('never met', false);
   coverage.reachable('visited');
@@ -11,7 +11,7 @@ test('counts what was met, knows what was only asked for, and sorts by name', ()
   expect(JSON.stringify(coverage.counts())).toBe('{"met":2,"never met":0,"visited":1}');
 });
 
-test('keeps the furthest that something went, also where that is below nothing', () => {
+test('keeps the maximum of a value, even if it is negative', () => {
   const coverage = new Coverage();
   for (const value of [2, 7, 3]) coverage.recordMax('queue', value);
   coverage.recordMax('debt', -4);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { type Deviation, Deviations, type TimeWindow } from '../../../src/simulation/deviations.ts';
 import type { Host } from '../../../src/simulation/host.ts';
+import type { Message } from '../../../src/simulation/request.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
@@ -39,12 +40,12 @@ function runIn(span: TimeWindow | undefined, planned: readonly Deviation[] = [])
     },
     { names: ['n1', 'n2'] },
   );
-  function* ask(host: Host): Task<void> {
-    const reply = yield* host.call<true>('n2', { kind: 'question' }, 50_000);
+  function* ask(host: Host<Message>): Task<void> {
+    const reply = yield* host.call('n2', { kind: 'question' }, 50_000);
     log.push(`answer ${String(reply)}`);
   }
   const deviations = new Deviations(simulation, planned, span);
-  simulation.kernel.deviations = deviations;
+  simulation.kernel.hooks = deviations;
   simulation.start();
   simulation.kernel.runUntil(100_000);
   return { simulation, deviations, log };
@@ -53,7 +54,7 @@ function runIn(span: TimeWindow | undefined, planned: readonly Deviation[] = [])
 const UNDISTURBED = run();
 const received = Number(UNDISTURBED.log[1]?.split('@')[1]);
 
-/** The number of the first event that may deviate so. */
+/** The number of the first event that allows this deviation. */
 function eventOf(kind: Deviation['kind']): number {
   return UNDISTURBED.deviations.choices.find((choice) => choice.kind === kind)!.event;
 }
@@ -69,14 +70,14 @@ test('a lost message never arrives', () => {
 test.each([
   ['delay-3ms', 3_000],
   ['delay-10ms', 10_000],
-] as const)('%s: the message arrives so much later, and can not be turned aside again', (kind, micros) => {
+] as const)('%s: the message is delayed by that time, and cannot deviate again', (kind, micros) => {
   const { log, deviations } = run({ event: eventOf(kind), kind });
   expect(log[1]).toBe(`received @${received + micros}`);
   const again = deviations.choices.filter((choice) => choice.kind === 'lose');
   expect(again).toHaveLength(UNDISTURBED.deviations.choices.filter((choice) => choice.kind === 'lose').length - 1);
 });
 
-test('a power loss after an event takes what it wrote, and the server starts again', () => {
+test('a power loss after an event loses its writes, and the server restarts', () => {
   expect(run({ event: eventOf('power-loss-after'), kind: 'power-loss-after' }).log).toEqual([
     'start 0 with 0 records',
     `received @${received}`,
@@ -85,7 +86,7 @@ test('a power loss after an event takes what it wrote, and the server starts aga
   ]);
 });
 
-test('a power loss before a task goes on leaves what it had waited to be synced', () => {
+test('a power loss before a task resumes keeps the writes that it synced', () => {
   expect(run({ event: eventOf('power-loss-before'), kind: 'power-loss-before' }).log).toEqual([
     'start 0 with 0 records',
     `received @${received}`,
@@ -94,7 +95,7 @@ test('a power loss before a task goes on leaves what it had waited to be synced'
   ]);
 });
 
-test('what went otherwise is in the history', () => {
+test('deviations are recorded in the history', () => {
   const event = eventOf('lose');
   const { operations } = run({ event, kind: 'lose' }).simulation.recorder;
   expect(operations).toMatchObject([
@@ -102,7 +103,7 @@ test('what went otherwise is in the history', () => {
   ]);
 });
 
-test('after the end nothing goes otherwise', () => {
+test('nothing deviates after the end', () => {
   const { deviations } = run();
   deviations.end();
   const count = deviations.choices.length;
@@ -110,7 +111,7 @@ test('after the end nothing goes otherwise', () => {
   expect(deviations.choices).toHaveLength(count);
 });
 
-test('only what comes up within a span is noted as what could go otherwise; the events keep their numbers', () => {
+test('only events within the window are listed as choices, and they keep their numbers', () => {
   const { choices } = UNDISTURBED.deviations;
   const arrival = eventOf('lose');
   const later = runIn({ fromMicros: received + 1, untilMicros: 100_000 });

@@ -69,18 +69,18 @@ describe('Digest', () => {
         [10, 2, 1, 78],
       ],
     ],
-  ] as [string, Event[]][])('%s makes another', (_, events) => {
+  ] as [string, Event[]][])('%s changes it', (_, events) => {
     expect(digestOf(events)).not.toBe(digestOf(EVENTS));
   });
 
-  test('a line of the history makes another, at the very end too', () => {
+  test('a history line changes it, even at the very end', () => {
     const digest = new Digest();
     for (const event of EVENTS) digest.add(...event);
     digest.addData({ f: 'read' });
     expect(digest.text()).not.toBe(digestOf(EVENTS));
   });
 
-  test('data that differs in a value, a key, a type, its order or its nesting makes another', () => {
+  test('a different value, key, type, order or nesting changes it', () => {
     const scalars = [0, 1, -1, 2 ** 32, 1.5, 1.25, '1', '', null, 'null', true, false];
     const all = [...scalars, [], [[]], [0], [1, 2], [2, 1], [[1], 2], [1, [2]], {}, { a: 1 }, { b: 1 }, { a: 2 }];
     const digests = all.map((data) => {
@@ -91,7 +91,7 @@ describe('Digest', () => {
     expect(new Set(digests).size).toBe(all.length);
   });
 
-  test('keeps a checkpoint each 1,024 events, which only what came before decides', () => {
+  test('keeps a checkpoint every 1,024 events, which depends only on earlier events', () => {
     const [one, other] = [new Digest(), new Digest()];
     for (let i = 0; i < 3_000; i++) {
       one.add(i, 0, 0, i);

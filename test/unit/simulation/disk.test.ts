@@ -11,7 +11,7 @@ function newDisk(seed = 1): { disk: Disk; kernel: Kernel } {
   return { kernel, disk: new Disk(kernel, 1) };
 }
 
-/** What is left of log "l" after a power loss, over many draws, as JSON texts. */
+/** The surviving records of log "l" after a power loss, over many draws, as JSON. */
 function outcomes(prepare: (disk: Disk, kernel: Kernel) => void): Set<string> {
   return new Set(
     SEEDS.map((seed) => {
@@ -38,14 +38,14 @@ describe('Disk', () => {
     expect(() => record.list.push(2)).toThrow(TypeError);
   });
 
-  test('a power loss takes a suffix of what is not synced, of any length', () => {
+  test('a power loss drops a suffix of the unsynced records, of any length', () => {
     const left = outcomes((disk) => {
       for (const record of [1, 2, 3]) disk.append('l', record);
     });
     expect([...left].sort()).toEqual(['[1,2,3]', '[1,2]', '[1]', '[]']);
   });
 
-  test('at the worst a power loss takes all that is not synced, and brings the old version of a replaced log back', () => {
+  test('a worst-case power loss drops all unsynced records, and restores the old version of a replaced log', () => {
     const { disk, kernel } = newDisk();
     disk.append('l', 1);
     disk.append('replaced', 'old');
@@ -63,7 +63,7 @@ describe('Disk', () => {
     expect(disk.read('l')).toEqual([1]);
   });
 
-  test('a power loss takes nothing that is synced', () => {
+  test('a power loss keeps all synced records', () => {
     const left = outcomes((disk, kernel) => {
       for (const record of [1, 2]) disk.append('l', record);
       disk.sync();
@@ -102,7 +102,7 @@ describe('Disk', () => {
     expect(done.isDone).toBe(false);
   });
 
-  test('each log is drawn for itself', () => {
+  test('each log is drawn independently', () => {
     const both = new Set(
       SEEDS.map((seed) => {
         const { disk } = newDisk(seed);
@@ -135,7 +135,7 @@ describe('Disk', () => {
     expect(done.isDone).toBe(false);
   });
 
-  test('counts what a power loss could take', () => {
+  test('counts unsynced records', () => {
     const { disk, kernel } = newDisk();
     disk.append('l', 1);
     disk.append('m', 1);
@@ -165,7 +165,7 @@ describe('Disk.replace', () => {
     expect([...left].sort()).toEqual(['[10,20,30]', '[10,20]', '[]']);
   });
 
-  test('is for good once it is synced', () => {
+  test('is permanent once synced', () => {
     const left = outcomes((disk, kernel) => {
       disk.append('l', 1);
       disk.replace('l', [10]);
@@ -175,7 +175,7 @@ describe('Disk.replace', () => {
     expect([...left]).toEqual(['[10]']);
   });
 
-  test('does not make durable what it replaced, nor takes it back when the sync began before', () => {
+  test('neither makes the replaced records durable, nor undoes an earlier sync of them', () => {
     const left = outcomes((disk, kernel) => {
       for (const record of [1, 2]) disk.append('l', record);
       disk.sync();
@@ -186,7 +186,7 @@ describe('Disk.replace', () => {
     expect([...left].sort()).toEqual(['[1,2]', '[10]']);
   });
 
-  test('a sync that began before the replacement and ends after its own takes nothing back', () => {
+  test("a sync that began before the replacement and ends after the replacement's sync undoes nothing", () => {
     const left = outcomes((disk, kernel) => {
       disk.append('l', 1);
       disk.slowMicros = 50_000;
@@ -199,7 +199,7 @@ describe('Disk.replace', () => {
     expect([...left]).toEqual(['[10]']);
   });
 
-  test('nor when it was replaced twice meanwhile', () => {
+  test('even if the log was replaced twice meanwhile', () => {
     const left = outcomes((disk, kernel) => {
       for (const record of [1, 2]) disk.append('l', record);
       disk.slowMicros = 50_000;

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { EventQueue } from '../../../src/simulation/event-queue.ts';
 
 describe('EventQueue', () => {
-  test('an empty one has nothing, infinitely late', () => {
+  test('an empty queue has no payload, and its next time is infinity', () => {
     const queue = new EventQueue<string>();
     expect(queue.pop()).toBeUndefined();
     expect(queue.nextTime).toBe(Infinity);

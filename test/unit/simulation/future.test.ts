@@ -1,11 +1,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Future } from '../../../src/simulation/future.ts';
 import type { Host } from '../../../src/simulation/host.ts';
+import type { Message } from '../../../src/simulation/request.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { clusterOf, clusterWithTask } from '../../helpers/cluster.ts';
 
 describe('Future', () => {
-  test('gives its value to all who wait, in the order in which they began to', () => {
+  test('delivers its value to all waiters, in the order in which they began to wait', () => {
     const log: string[] = [];
     const simulation = clusterWithTask(function* (host) {
       const future = host.future<string>();
@@ -15,7 +16,7 @@ describe('Future', () => {
       log.push('resolver goes on');
     });
     simulation.kernel.runUntil(1_000);
-    // A task runs undisturbed until its next wait: whoever it wakes comes after it.
+    // A task runs uninterrupted until its next wait, so tasks that it wakes run after it.
     expect(log).toEqual(['resolver goes on', 'first value', 'second value', 'third value']);
   });
 
@@ -62,7 +63,7 @@ describe('Future', () => {
     expect(woken).toBe(1_100);
   });
 
-  test('once it is there, it is there at once, and for ever the same', () => {
+  test('once resolved, returns the same value immediately', () => {
     const log: unknown[] = [];
     const simulation = clusterWithTask(function* (host) {
       const future = host.future<number>();
@@ -75,7 +76,7 @@ describe('Future', () => {
     expect(log).toEqual([1, 10]);
   });
 
-  test('tells every listener, early and late ones alike', () => {
+  test('notifies every listener, early or late', () => {
     const log: string[] = [];
     const simulation = clusterWithTask(function* (host) {
       const future = host.future<string>();
@@ -94,7 +95,7 @@ describe('Host.call', () => {
     const log: unknown[] = [];
     const simulation = clusterWithTask(
       function* (host) {
-        log.push(yield* host.call<string>('n2', { kind: 'greet' }, 1_000_000));
+        log.push(yield* host.call('n2', { kind: 'greet' }, 1_000_000));
       },
       (request, host) => request.reply(`${host.name} greets ${request.from}: ${request.message.kind}`),
     );
@@ -106,17 +107,17 @@ describe('Host.call', () => {
     const log: unknown[] = [];
     const simulation = clusterWithTask(
       function* (host) {
-        log.push(yield* host.call<string>('n2', { kind: 'greet' }, 100), simulation.kernel.nowMicros);
-        log.push(yield* host.call<string>('n3', { kind: 'greet' }, 1_000_000));
+        log.push(yield* host.call('n2', { kind: 'greet' }, 100), simulation.kernel.nowMicros);
+        log.push(yield* host.call('n3', { kind: 'greet' }, 1_000_000));
       },
       (request, host) => request.reply(host.name),
     );
     simulation.kernel.runUntil(2_000_000);
-    // The floor of the latency in a zone is 150 µs a way.
+    // The minimum latency within a zone is 150 µs each way.
     expect(log).toEqual([undefined, 100, 'n3']);
   });
 
-  test('to the same node goes through the loopback, which takes no time to speak of', () => {
+  test('to the same node goes through the loopback, with negligible latency', () => {
     let took = 0;
     const simulation = clusterWithTask(
       function* (host) {
@@ -145,9 +146,9 @@ describe('Host.call', () => {
     expect(replies).toEqual([]);
   });
 
-  test('nor is it told to whoever listened for the one that died', () => {
+  test('nor is it delivered to a listener of the dead incarnation', () => {
     const replies: unknown[] = [];
-    const start = (host: Host): void => {
+    const start = (host: Host<Message>): void => {
       if (host.name === 'n1' && host.restarts === 0)
         host.ask('n2', { kind: 'greet' }).onResolved((reply) => replies.push(reply));
     };
@@ -159,7 +160,7 @@ describe('Host.call', () => {
     expect(replies).toEqual([]);
   });
 
-  test('a reply to a message that was only sent goes nowhere', () => {
+  test('a reply to a one-way message is dropped', () => {
     const simulation = clusterWithTask(
       function* (host) {
         host.send('n2', { kind: 'note' });
@@ -174,16 +175,22 @@ describe('Host.call', () => {
 
   test('a node that does not exist is named', () => {
     expect(() => clusterWithTask((host) => host.call('n9', { kind: 'x' }, 1) as unknown as Task<void>)).toThrow(
-      'there is no node "n9"; there are n1, n2, n3',
+      'unknown node "n9". Available: n1, n2, n3',
     );
   });
 });
 
-function* logged(host: Host, future: Future<string>, timeoutMicros: number, name: string, log: string[]): Task<void> {
+function* logged(
+  host: Host<Message>,
+  future: Future<string>,
+  timeoutMicros: number,
+  name: string,
+  log: string[],
+): Task<void> {
   log.push(`${name} ${yield* host.wait(future, timeoutMicros, 'a value')}`);
 }
 
-function* resolver(host: Host, future: Future<string>, micros: number): Task<void> {
+function* resolver(host: Host<Message>, future: Future<string>, micros: number): Task<void> {
   yield* host.sleep(micros);
   future.resolve('value');
 }

@@ -48,13 +48,13 @@ describe('withGuards', () => {
     expect(() => withGuards(use)).toThrow(`${what.replace('Math.', '')} used inside a run`);
   });
 
-  test('a promise is noticed, also where it is caught or only made on the way', () => {
-    expect(() => withGuards(() => void Promise.resolve(1))).toThrow('promise(s) made inside a run');
+  test('detects a promise, even if it is caught or only created indirectly', () => {
+    expect(() => withGuards(() => void Promise.resolve(1))).toThrow('promise(s) created inside a run');
     const later = async (): Promise<number> => Promise.resolve(1);
     expect(() => withGuards(() => void later())).toThrow(NondeterminismError);
   });
 
-  test('the first promise says in which event it was made', () => {
+  test('reports the event in which the first promise was created', () => {
     let event = 0;
     const making = (): void => {
       for (event = 1; event < 10; event++) if (event === 4 || event === 7) void Promise.resolve();
@@ -62,11 +62,11 @@ describe('withGuards', () => {
     expect(errorThrownBy(() => withGuards(making, () => event))).toMatchObject({ event: 4 });
   });
 
-  test('gives what the run gives, and lets arithmetic be', () => {
+  test("returns the run's result, and leaves arithmetic alone", () => {
     expect(withGuards(() => Math.floor(Math.max(1.5, 2.5)))).toBe(2);
   });
 
-  test('puts everything back, after a good run, a bad one and one that threw', () => {
+  test('restores everything, whether the run passed, failed or threw', () => {
     const before = globalsNow();
     withGuards(() => 1);
     expect(globalsNow()).toEqual(before);
@@ -80,7 +80,7 @@ describe('withGuards', () => {
     globalsNow().forEach((value, i) => expect(value).toBe(before[i]));
   });
 
-  test('promises made outside are nobody’s business', async () => {
+  test('ignores promises created outside the run', async () => {
     await Promise.resolve();
     expect(withGuards(() => 'calm')).toBe('calm');
     await Promise.resolve();

@@ -42,7 +42,7 @@ describe('KeyedRandom', () => {
     expect(LABELS.every((label) => random.chance(1_000_000, label, PURPOSE))).toBe(true);
   });
 
-  test('exponential draws have the mean asked for, and an end', () => {
+  test('exponential draws have the requested mean, and are bounded', () => {
     const random = new KeyedRandom(3);
     const draws = LABELS.map((label) => random.exponential(1_000, label, PURPOSE));
     const mean = draws.reduce((sum, draw) => sum + draw, 0) / draws.length;
@@ -66,8 +66,8 @@ describe('hash', () => {
     expect(new Set(hashes).size).toBe(hashes.length);
   });
 
-  // Seeds in case files and bug reports mean these numbers: another hash would make every one of them another run.
-  test('numbers stay what they are', () => {
+  // Seeds in case files and bug reports depend on these numbers: another hash would change every run.
+  test('the output is stable', () => {
     expect([hashText('capcheck'), mix(1, 2), new KeyedRandom(42).bits(7, purposeOf('delay'))]).toMatchInlineSnapshot(`
       [
         1258564544,

@@ -67,7 +67,7 @@ describe('cuts', () => {
     expect(network.arrivals(near, here, 1)).toHaveLength(1);
   });
 
-  test('stack, and the way is open when the last is mended', () => {
+  test('stack, and the link reopens when the last one ends', () => {
     const { network } = simulationOfPlaces().kernel;
     network.beginCut('a', 'b');
     network.beginCut('a', 'b');
@@ -77,7 +77,7 @@ describe('cuts', () => {
     expect(network.isCut('a', 'b')).toBe(false);
   });
 
-  test('lose what is on its way when they begin', () => {
+  test('lose messages in flight when they begin', () => {
     const heard: string[] = [];
     const simulation = clusterOf({
       start: (host) => {
@@ -102,7 +102,7 @@ describe('disturbances', () => {
     expect(Math.abs(lost - 1_000)).toBeLessThan(4 * 27);
   });
 
-  test('double their share of the messages, the copy later than the message', () => {
+  test('duplicate their share of the messages, with the copy arriving later', () => {
     const simulation = simulationOfPlaces();
     simulation.kernel.network.beginDisturbance(disturbance({ duplicatePerMillion: 500_000 }));
     const doubled = arrivals(simulation, 'beside').filter((copies) => copies.length === 2);
@@ -112,22 +112,22 @@ describe('disturbances', () => {
   });
 
   test('hold back their share of the messages, so that later ones overtake them', () => {
-    const calm = arrivals(simulationOfPlaces(), 'beside').flat();
+    const faultFree = arrivals(simulationOfPlaces(), 'beside').flat();
     const simulation = simulationOfPlaces();
     simulation.kernel.network.beginDisturbance(disturbance({ reorderPerMillion: 500_000, reorderMicros: 10_000 }));
     const held = arrivals(simulation, 'beside')
       .flat()
-      .filter((delay, label) => delay > (calm[label] ?? 0));
+      .filter((delay, label) => delay > (faultFree[label] ?? 0));
     expect(Math.abs(held.length - 2_000)).toBeLessThan(4 * 40);
   });
 
-  test('delay every message by an exponential time of the mean asked for', () => {
-    const calm = arrivals(simulationOfPlaces(), 'beside').flat();
+  test('delay every message by an exponential time with the requested mean', () => {
+    const faultFree = arrivals(simulationOfPlaces(), 'beside').flat();
     const simulation = simulationOfPlaces();
     simulation.kernel.network.beginDisturbance(disturbance({ delayMicros: 50_000 }));
     const extra = arrivals(simulation, 'beside')
       .flat()
-      .map((delay, label) => delay - (calm[label] ?? 0));
+      .map((delay, label) => delay - (faultFree[label] ?? 0));
     const mean = extra.reduce((sum, delay) => sum + delay, 0) / extra.length;
     // The standard deviation of the mean of 4,000 draws is 50,000 / 63 = 790.
     expect(Math.abs(mean - 50_000)).toBeLessThan(4 * 790);
@@ -156,7 +156,7 @@ describe('disturbances', () => {
     expect(arrivals(simulation, 'beside')).toEqual(arrivals(simulationOfPlaces(), 'beside'));
   });
 
-  test('decide alike whatever other disturbances there are', () => {
+  test('make the same decisions regardless of other disturbances', () => {
     const lossy = disturbance({ key: 7, lossPerMillion: 300_000 });
     const alone = simulationOfPlaces();
     alone.kernel.network.beginDisturbance(lossy);
@@ -169,7 +169,7 @@ describe('disturbances', () => {
     expect(lost(among)).toEqual(lost(alone));
   });
 
-  test('copies of one message have their own fates from then on: the answers to them differ', () => {
+  test('copies of a message are independent, so the replies to them differ', () => {
     const simulation = clusterOf(
       {
         start: (host) => {

@@ -4,7 +4,7 @@ import type { Simulation } from '../../../src/simulation/simulation.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 
 const COUNT = 200;
-const IN_ORDER = Array.from({ length: COUNT }, (_, nth) => `m${nth}`);
+const IN_ORDER = Array.from({ length: COUNT }, (_, i) => `m${i}`);
 /** The longest that a message takes in a region without a disturbance: 0.5 ms and 62 times 0.3 ms. */
 const LONGEST_MICROS = 20_000;
 
@@ -63,7 +63,7 @@ describe('messages of a link', () => {
     expect(kindsOf(connection)).toEqual(IN_ORDER);
   });
 
-  test('are sent again on an ordered link when they are lost, and hold up those behind them; none comes twice', () => {
+  test('are retransmitted on an ordered link if lost, delay later ones, and never arrive twice', () => {
     const connection = link(true);
     const { network } = connection.simulation.kernel;
     network.beginDisturbance(disturbance({ lossPerMillion: 50_000, duplicatePerMillion: 300_000 }));
@@ -89,7 +89,7 @@ describe('messages of a link', () => {
 });
 
 describe('an ordered link breaks', () => {
-  test('by a reset: what was on its way is lost, and what is sent afterwards does not wait for it', () => {
+  test('on a reset: messages in flight are lost, and later ones do not wait for them', () => {
     const connection = link(true);
     const { simulation } = connection;
     const { network } = simulation.kernel;
@@ -110,7 +110,7 @@ describe('an ordered link breaks', () => {
     [true, ['afterwards']],
     [false, ['behind it', 'afterwards']],
   ])(
-    'by a cut that loses a message: none behind it comes, though the cut has ended (ordered: %s)',
+    'on a cut that loses a message: later ones are lost too, even after the cut ends (ordered: %s)',
     (isOrdered, come) => {
       const connection = link(isOrdered);
       const { simulation } = connection;
@@ -133,18 +133,15 @@ describe('an ordered link breaks', () => {
   test.each([
     [true, ['afterwards']],
     [false, ['before', 'afterwards']],
-  ])(
-    'with the process at its end: the next one gets nothing that was meant for it (ordered: %s)',
-    (isOrdered, come) => {
-      const connection = link(isOrdered);
-      const { simulation } = connection;
-      send(simulation, 'before');
-      const receiver = simulation.nodeNamed('n2');
-      simulation.crash(receiver);
-      simulation.restart(receiver);
-      send(simulation, 'afterwards');
-      wait(connection, LONGEST_MICROS);
-      expect(kindsOf(connection).sort()).toEqual([...come].sort());
-    },
-  );
+  ])('when its receiver crashes: the next incarnation gets none of its messages (ordered: %s)', (isOrdered, come) => {
+    const connection = link(isOrdered);
+    const { simulation } = connection;
+    send(simulation, 'before');
+    const receiver = simulation.nodeNamed('n2');
+    simulation.crash(receiver);
+    simulation.restart(receiver);
+    send(simulation, 'afterwards');
+    wait(connection, LONGEST_MICROS);
+    expect(kindsOf(connection).sort()).toEqual([...come].sort());
+  });
 });

@@ -31,7 +31,7 @@ function ticking(): Subject {
   return { simulation, node: simulation.nodeNamed('n1'), log };
 }
 
-/** Lets time pass, and says what n1 did meanwhile. */
+/** Advances time, and returns what n1 did meanwhile. */
 function after(micros: number, { simulation, log }: Subject): string[] {
   log.length = 0;
   simulation.kernel.runUntil(simulation.kernel.nowMicros + micros);
@@ -43,7 +43,7 @@ function sendFromN2({ simulation, node }: Subject, kind: string): void {
 }
 
 describe('crash and restart', () => {
-  test('a crashed node does nothing and hears nothing; its restart begins anew', () => {
+  test('a crashed node does nothing and hears nothing; its restart begins again', () => {
     const subject = ticking();
     expect(after(250, subject)).toEqual(['tick @100', 'tick @200']);
     subject.simulation.crash(subject.node);
@@ -69,7 +69,7 @@ describe('crash and restart', () => {
     expect(after(10, subject)).toContain('to myself');
   });
 
-  test('a node that two faults hold down comes back when both let go', () => {
+  test('a node with two crashes restarts when both have ended', () => {
     const subject = ticking();
     subject.simulation.crash(subject.node);
     subject.simulation.losePower(subject.node);
@@ -79,7 +79,7 @@ describe('crash and restart', () => {
     expect(subject.node.isRunning).toBe(true);
   });
 
-  test('a crash keeps what was written, a power loss only what was synced for sure, a lost disk nothing', () => {
+  test('a crash keeps all writes, a power loss guarantees only synced ones, and a disk loss keeps nothing', () => {
     const { simulation, node } = ticking();
     const { disk } = node;
     disk.append('log', 'synced');
@@ -96,7 +96,7 @@ describe('crash and restart', () => {
     expect(disk.read('log')).toEqual([]);
   });
 
-  test('a sync goes on across a crash of the process: the operating system keeps its cache', () => {
+  test('a sync continues across a crash of the process: the operating system keeps its cache', () => {
     const { simulation, node } = ticking();
     node.disk.append('log', 1);
     node.disk.sync();
@@ -107,7 +107,7 @@ describe('crash and restart', () => {
 });
 
 describe('pause and resume', () => {
-  test('a paused node misses nothing: it does all of it, in order, when it goes on', () => {
+  test('a paused node handles all its events in order when it resumes', () => {
     const subject = ticking();
     subject.simulation.beginPause(subject.node);
     sendFromN2(subject, 'first');
@@ -123,7 +123,7 @@ describe('pause and resume', () => {
     expect(after(40, subject)).toEqual([]);
   });
 
-  test('a node that two faults hold still goes on when both let go', () => {
+  test('a node with two pauses resumes when both have ended', () => {
     const subject = ticking();
     subject.simulation.beginPause(subject.node);
     subject.simulation.beginPause(subject.node);
@@ -136,10 +136,10 @@ describe('pause and resume', () => {
 
 describe('messages that wait at a node', () => {
   const cut = ({ simulation }: Subject): void => simulation.kernel.network.beginCut('n2', 'n1');
-  const mend = ({ simulation }: Subject): void => simulation.kernel.network.endCut('n2', 'n1');
+  const fix = ({ simulation }: Subject): void => simulation.kernel.network.endCut('n2', 'n1');
   const onlyMessages = (lines: readonly string[]): string[] => lines.filter((line) => !line.startsWith('tick'));
 
-  test('what a paused node received before its link was cut, it does when it goes on; what came too late never came', () => {
+  test('a resumed node handles messages received before its link was cut, but not later ones', () => {
     const subject = ticking();
     subject.simulation.beginPause(subject.node);
     sendFromN2(subject, 'before the cut');
@@ -147,19 +147,19 @@ describe('messages that wait at a node', () => {
     sendFromN2(subject, 'on its way when the link is cut');
     cut(subject);
     after(10_000, subject);
-    mend(subject);
+    fix(subject);
     cut(subject);
     subject.simulation.endPause(subject.node);
     expect(onlyMessages(after(50, subject))).toEqual(['before the cut']);
   });
 
-  test('a link that was cut when the message came does not bring it back by being mended', () => {
+  test('a message lost to a cut is not restored when the link heals', () => {
     const subject = ticking();
     subject.simulation.beginPause(subject.node);
     sendFromN2(subject, 'lost');
     cut(subject);
     after(10_000, subject);
-    mend(subject);
+    fix(subject);
     subject.simulation.endPause(subject.node);
     expect(onlyMessages(after(10_000, subject))).toEqual([]);
   });
@@ -229,7 +229,7 @@ describe('pause and crash together', () => {
     ],
   ];
 
-  test.each(orders)('%s: starts once, when nothing holds it any more', (_, play) => {
+  test.each(orders)('%s: starts once, when all faults have ended', (_, play) => {
     const subject = ticking();
     subject.log.length = 0;
     play(subject);
@@ -237,7 +237,7 @@ describe('pause and crash together', () => {
     expect(after(150, subject)).toEqual(['tick @2100']);
   });
 
-  test('what a paused process had not yet taken in dies with it', () => {
+  test('messages that a paused process had not handled die with it', () => {
     const subject = ticking();
     subject.simulation.beginPause(subject.node);
     sendFromN2(subject, 'for the dead');
@@ -255,14 +255,15 @@ describe('pause and crash together', () => {
 });
 
 describe('Simulation', () => {
-  test('two nodes of one name, and a name that nobody has, are errors', () => {
+  test('duplicate and unknown node names are errors', () => {
     const simulation = clusterOf({}, { names: ['n1'] });
-    const { place, role, factory } = simulation.nodeNamed('n1');
-    expect(() => simulation.addNode('n1', place, role, factory)).toThrow('there are two nodes "n1"');
-    expect(() => simulation.nodeNamed('n2')).toThrow('there is no node "n2"; there are n1');
+    const { place, role } = simulation.nodeNamed('n1');
+    const factory = () => ({ receive: () => {} });
+    expect(() => simulation.addNode('n1', place, role, factory)).toThrow('duplicate node "n1"');
+    expect(() => simulation.nodeNamed('n2')).toThrow('unknown node "n2". Available: n1');
   });
 
-  test('asks every running program, and no dead one, to state what it knows', () => {
+  test('collects reports from running programs, and not from dead ones', () => {
     const simulation = clusterOf({ report: (host) => host.observe('state', host.restarts) });
     simulation.start();
     simulation.crash(simulation.nodeNamed('n2'));
@@ -276,7 +277,7 @@ describe('Simulation', () => {
   test('time does not run backwards', () => {
     const { kernel } = clusterOf({});
     kernel.runUntil(10);
-    expect(() => kernel.runUntil(9)).toThrow('cannot run until 9 µs: it is 10 µs already');
+    expect(() => kernel.runUntil(9)).toThrow('cannot run until 9 µs: the time is already 10 µs');
   });
 
   test('what a node draws when it starts does not depend on the nodes beside it', () => {

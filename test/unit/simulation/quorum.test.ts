@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { QuorumResult } from '../../../src/simulation/quorum.ts';
-import type { Request } from '../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../src/simulation/request.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { clusterOf, clusterWithTask } from '../../helpers/cluster.ts';
 
@@ -13,19 +13,13 @@ interface Outcome {
   readonly atMicros: number;
 }
 
-/** Asks five nodes, who answer what `answers` says, for `need` times "yes"; a node without an answer keeps silent. */
+/** Sends a request to five nodes and waits for `need` "yes" replies. Nodes reply as in `answers`, or stay silent. */
 function ask(need: number, answers: Readonly<Record<string, string>>): Outcome {
   const outcomes: Outcome[] = [];
   const simulation = clusterWithTask(
-    function* (host) {
+    function* (host: Host<Message<string, string>>) {
       const startedAt = host.now();
-      const result = yield* host.quorum<string>(
-        ASKED,
-        { kind: 'vote' },
-        need,
-        TIMEOUT_MICROS,
-        (vote) => vote === 'yes',
-      );
+      const result = yield* host.quorum(ASKED, { kind: 'vote' }, need, TIMEOUT_MICROS, (vote) => vote === 'yes');
       outcomes.push({ result, atMicros: host.now() - startedAt });
     },
     (request, host) => {
@@ -64,7 +58,7 @@ describe('Host.quorum', () => {
     expect(atMicros).toBeLessThan(TIMEOUT_MICROS);
   });
 
-  test('is not reached when too many keep silent, and says who answered what by the timeout', () => {
+  test('is not reached if too many stay silent, and returns the replies received by the timeout', () => {
     const { result, atMicros } = ask(3, { n2: 'yes', n3: 'yes', n4: 'no' });
     expect(result.isReached).toBe(false);
     expect(names(result.accepted)).toEqual(['n2', 'n3']);
@@ -72,12 +66,12 @@ describe('Host.quorum', () => {
     expect(atMicros).toBe(TIMEOUT_MICROS);
   });
 
-  test('of nobody is reached at once, of more than were asked never', () => {
+  test('of zero is reached immediately, and of more than the number of nodes never', () => {
     expect(ask(0, {})).toMatchObject({ result: { isReached: true, accepted: [] }, atMicros: 0 });
     expect(ask(6, { n2: 'yes' })).toMatchObject({ result: { isReached: false }, atMicros: 0 });
   });
 
-  test('a result stays as it was when it was given: late replies are not added to it', () => {
+  test('late replies do not change a result', () => {
     const { result } = ask(2, { n2: 'yes', n3: 'yes', n4: 'yes', n5: 'yes', n6: 'no' });
     // `ask` has run on for long after the last reply.
     expect(result.accepted.length + result.rejected.length).toBeLessThanOrEqual(3);
@@ -86,14 +80,14 @@ describe('Host.quorum', () => {
 });
 
 describe('Host.collect', () => {
-  test('counts questions that are on their way, again and with another need', () => {
+  test('counts requests already in flight, repeatedly and with a different need', () => {
     const log: unknown[] = [];
     const simulation = clusterWithTask(
-      function* (host) {
-        const asked = ASKED.map((name) => [name, host.ask<string>(name, { kind: 'vote' })] as const);
+      function* (host: Host<Message<string, string>>) {
+        const requests = ASKED.map((name) => [name, host.ask(name, { kind: 'vote' })] as const);
         const yes = (vote: string): boolean => vote === 'yes';
-        const first = yield* host.collect(asked, 1, TIMEOUT_MICROS, yes, 'vote');
-        const all = yield* host.collect(asked, 5, TIMEOUT_MICROS, yes, 'vote');
+        const first = yield* host.collect(requests, 1, TIMEOUT_MICROS, yes, 'vote');
+        const all = yield* host.collect(requests, 5, TIMEOUT_MICROS, yes, 'vote');
         log.push(first.accepted.length, all.accepted.length, all.isReached);
       },
       (request) => request.reply('yes'),
@@ -106,9 +100,9 @@ describe('Host.collect', () => {
   test('two tasks can collect the same answers', () => {
     const log: string[] = [];
     const simulation = clusterWithTask(
-      function* (host) {
-        const asked = ASKED.map((name) => [name, host.ask<string>(name, { kind: 'vote' })] as const);
-        for (const need of [2, 4]) host.spawn(`needs ${need}`, counted(host, asked, need, log));
+      function* (host: Host<Message<string, string>>) {
+        const requests = ASKED.map((name) => [name, host.ask(name, { kind: 'vote' })] as const);
+        for (const need of [2, 4]) host.spawn(`needs ${need}`, counted(host, requests, need, log));
         yield* host.sleep(1);
       },
       (request) => request.reply('yes'),
@@ -120,7 +114,7 @@ describe('Host.collect', () => {
 
   test('a task that answers does not let the collector run inside it', () => {
     const log: string[] = [];
-    const simulation = clusterWithTask(function* (host) {
+    const simulation = clusterWithTask(function* (host: Host<Message<string, string>>) {
       const answer = host.future<string>();
       host.spawn('collector', counted(host, [['n1', answer]], 1, log));
       yield* host.sleep(10);
@@ -135,7 +129,7 @@ describe('Host.collect', () => {
 test('a duplicated request is handled twice, and its sender counts once', () => {
   let handled = 0;
   const log: string[][] = [];
-  const start = (host: Host): void => {
+  const start = (host: Host<Message<string, string>>): void => {
     if (host.name === 'n1') host.spawn('task', asker(host, log));
   };
   const receive = (request: Request): void => {
@@ -151,17 +145,17 @@ test('a duplicated request is handled twice, and its sender counts once', () => 
   expect(log).toEqual([['n2', 'n3']]);
 });
 
-function* asker(host: Host, log: string[][]): Task<void> {
-  const { accepted } = yield* host.quorum<string>(['n2', 'n3'], { kind: 'vote' }, 2, 100_000, () => true);
+function* asker(host: Host<Message<string, string>>, log: string[][]): Task<void> {
+  const { accepted } = yield* host.quorum(['n2', 'n3'], { kind: 'vote' }, 2, 100_000, () => true);
   log.push(names(accepted));
 }
 
 function* counted(
   host: Host,
-  asked: Parameters<typeof host.collect<string>>[0],
+  requests: Parameters<typeof host.collect<string>>[0],
   need: number,
   log: string[],
 ): Task<void> {
-  const { accepted } = yield* host.collect(asked, need, TIMEOUT_MICROS, () => true, 'vote');
+  const { accepted } = yield* host.collect(requests, need, TIMEOUT_MICROS, () => true, 'vote');
   log.push(`${accepted.length} of ${need}`);
 }

@@ -23,7 +23,7 @@ describe('Recorder', () => {
     expect(() => (value[1] as number[]).push(2)).toThrow(TypeError);
   });
 
-  test('a history that differs in one value makes another digest', () => {
+  test('a history that differs in one value has a different digest', () => {
     const digests = [1, 2, 1].map((value) => {
       const { kernel, recorder } = clusterOf({});
       recorder.record(0, 'ok', 'read', value);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../src/simulation/host.ts';
+import type { Message } from '../../../src/simulation/request.ts';
 import type { Task, Wait } from '../../../src/simulation/task.ts';
 import { clusterOf, clusterWithTask } from '../../helpers/cluster.ts';
 
@@ -17,7 +18,7 @@ describe('Task', () => {
     expect(simulation.kernel.nowMicros).toBe(1_000);
   });
 
-  test('a time that is over is now, infinity is never', () => {
+  test('a negative sleep returns immediately, and an infinite one never', () => {
     const log: string[] = [];
     const simulation = clusterWithTask(function* (host) {
       yield* host.sleep(10);
@@ -31,9 +32,9 @@ describe('Task', () => {
   });
 
   test.each([0.5, Number.NaN])('a sleep of %s microseconds is an error', (micros) => {
-    const start = (host: Host): void => void host.spawn('task', sleeper(host, micros));
+    const start = (host: Host<Message>): void => void host.spawn('task', sleeper(host, micros));
     expect(() => clusterOf({ start }).start()).toThrow(
-      `a delay is a whole number of microseconds from 0 on, not ${micros}`,
+      `a delay must be a non-negative integer number of microseconds, not ${micros}`,
     );
   });
 
@@ -58,7 +59,7 @@ describe('Task', () => {
     expect(simulation.kernel.nowMicros).toBe(5);
   });
 
-  test('a task of a crashed node stops where it stands, and not even its finally runs', () => {
+  test('a task of a crashed node stops immediately, without running its finally blocks', () => {
     const log: string[] = [];
     const simulation = clusterOf(
       {
@@ -76,7 +77,7 @@ describe('Task', () => {
     expect(log).toEqual(['begun 0', 'begun 1', 'slept', 'finally']);
   });
 
-  test('tells what each task of a node waits for', () => {
+  test('reports what each task of a node waits for', () => {
     const simulation = clusterWithTask(function* (host) {
       yield* host.wait(host.future<true>(), 70, 'the moon to rise');
       yield* host.sleep(30);
@@ -95,7 +96,7 @@ describe('Task', () => {
 });
 
 describe('a forgotten yield*', () => {
-  const makers: [string, (host: Host) => Wait<unknown>][] = [
+  const makers: [string, (host: Host<Message>) => Wait<unknown>][] = [
     ['sleep', (host) => host.sleep(5)],
     ['wait', (host) => host.wait(host.future(), 5, 'nothing')],
     ['call', (host) => host.call('n2', { kind: 'ping' }, 5)],
@@ -109,17 +110,17 @@ describe('a forgotten yield*', () => {
       make(host);
       yield* host.sleep(10);
     });
-    expect(() => simulation.kernel.runUntil(100)).toThrow('1 wait(s) made without yield*, in a timeout event');
+    expect(() => simulation.kernel.runUntil(100)).toThrow('1 wait(s) created without yield*, in a timeout event');
     expect(simulation.kernel.nowMicros).toBe(10);
   });
 
   test('at the start is an error even when nothing ever happens', () => {
     const simulation = clusterOf({ start: (host) => void host.sleep(5) }, { names: ['n1'] });
     simulation.start();
-    expect(() => simulation.kernel.runUntil(100)).toThrow('1 wait(s) made without yield*, outside of all events');
+    expect(() => simulation.kernel.runUntil(100)).toThrow('1 wait(s) created without yield*, outside any event');
   });
 
-  test('is none if only the star is missing: the task waits, and gets the result', () => {
+  test('is not an error if only the star is missing: the task waits, and gets the result', () => {
     const seen: unknown[] = [];
     const simulation = clusterWithTask(function* (host) {
       const start = host.now();
@@ -129,7 +130,7 @@ describe('a forgotten yield*', () => {
     expect(seen).toEqual([{ isReached: false, accepted: [], rejected: [] }, 10]);
   });
 
-  test('a wait is good for one time', () => {
+  test('a wait can be used only once', () => {
     const simulation = clusterWithTask(function* (host) {
       const wait = host.sleep(1);
       yield* wait;
@@ -139,17 +140,17 @@ describe('a forgotten yield*', () => {
   });
 });
 
-function* sleeper(host: Host, micros: number): Task<void> {
+function* sleeper(host: Host<Message>, micros: number): Task<void> {
   yield* host.sleep(micros);
 }
 
-function* adder(host: Host, log: string[]): Task<number> {
+function* adder(host: Host<Message>, log: string[]): Task<number> {
   log.push('child begins');
   yield* host.sleep(20);
   return 1 + 2;
 }
 
-function* careful(host: Host, log: string[]): Task<void> {
+function* careful(host: Host<Message>, log: string[]): Task<void> {
   log.push(`begun ${host.restarts}`);
   try {
     yield* host.sleep(100);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Program } from '../../../src/simulation/node.ts';
-import type { Request } from '../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 
@@ -9,10 +9,10 @@ const PLACE = { rack: 'k', zone: 'z', region: 'r' };
 const INVOCATION = 0;
 
 class Asker implements Program {
-  readonly #host: Host;
+  readonly #host: Host<Message>;
   readonly #simulation: Simulation;
 
-  constructor(host: Host, simulation: Simulation) {
+  constructor(host: Host<Message>, simulation: Simulation) {
     this.#host = host;
     this.#simulation = simulation;
   }
@@ -32,11 +32,11 @@ class Asker implements Program {
   }
 }
 
-/** Answers after a while, from a task of its own, with the help of another server. */
+/** Replies after a delay, from a separate task, with the help of another server. */
 class Answerer implements Program {
-  readonly #host: Host;
+  readonly #host: Host<Message>;
 
-  constructor(host: Host) {
+  constructor(host: Host<Message>) {
     this.#host = host;
   }
 
@@ -76,13 +76,13 @@ test('messages carry the operation that caused them, through tasks, waits and ot
   ]);
 });
 
-test('a mark says who made it, when, for which operation and because of what', () => {
+test('an annotation records its node, time, operation and cause', () => {
   const [mark, ...others] = simulated(true).kernel.trace?.annotations ?? [];
   expect(others).toEqual([]);
   expect(mark).toMatchObject({ node: 'a', name: 'state', operation: INVOCATION, cause: 'ask', clockOffsetMicros: 0 });
   expect(JSON.parse(mark?.value ?? '')).toEqual({ key: 'k', value: 1 });
 });
 
-test('a run goes the same way whether it is traced or not', () => {
+test('tracing does not change a run', () => {
   expect(simulated(true).kernel.digest.text()).toBe(simulated(false).kernel.digest.text());
 });

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { Host } from '../../../src/simulation/host.ts';
-import type { Request } from '../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../src/simulation/request.ts';
 import type { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { clusterOf } from '../../helpers/cluster.ts';
 
-function* asker(host: Host): Task<void> {
+function* asker(host: Host<Message>): Task<void> {
   for (;;) {
     yield* host.call('n2', { kind: 'get' }, 10_000);
     yield* host.sleep(1_000);
@@ -13,7 +13,7 @@ function* asker(host: Host): Task<void> {
 }
 
 function asking(trace: boolean): Simulation {
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name === 'n1') host.spawn('asker', asker(host));
   };
   const simulation = clusterOf({ start, receive: (request: Request) => request.reply(1) }, { trace });
@@ -31,7 +31,7 @@ describe('Trace', () => {
     expect(answer).toMatchObject({ sentMicros: question?.arrivals[0]?.micros, from: 'n2', to: 'n1', kind: 'reply' });
   });
 
-  test('tells messages lost at once, lost on arrival, and doubled', () => {
+  test('records messages that are lost on sending, lost on arrival, or duplicated', () => {
     const simulation = asking(true);
     const { kernel } = simulation;
     simulation.crash(simulation.nodeNamed('n2'));

@@ -1,30 +1,31 @@
 import { expect, test } from 'vitest';
 import type { Host } from '../../../src/simulation/host.ts';
+import type { Message } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Task } from '../../../src/simulation/task.ts';
 import { waitGraph } from '../../../src/simulation/wait-graph.ts';
 
 const PLACE = { rack: 'r', zone: 'z', region: 'g' };
 
-function* ask(host: Host): Task<void> {
+function* ask(host: Host<Message>): Task<void> {
   yield* host.sleep(500);
   yield* host.call('a', { kind: 'order' }, 40_000);
 }
 
-function* rest(host: Host): Task<void> {
+function* rest(host: Host<Message>): Task<void> {
   yield* host.sleep(1_000_000);
 }
 
 /** Answers when two of three others have: one of them never does. */
-function* serve(host: Host): Task<void> {
+function* serve(host: Host<Message>): Task<void> {
   yield* host.quorum(['b', 'c', 'd'], { kind: 'copy' }, 2, Infinity, Boolean);
 }
 
-function* neverSync(host: Host): Task<void> {
+function* neverSync(host: Host<Message>): Task<void> {
   yield* host.wait(host.future<true>(), Infinity, 'its disk');
 }
 
-test('goes from an open operation over calls and results to whoever is at work, and no further', () => {
+test('follows an open operation through calls and results to the tasks at work, and no further', () => {
   const simulation = new Simulation(1);
   simulation.addNode('user', PLACE, 'client', (host) => ({
     start: () => {

@@ -1,317 +1,138 @@
-import { expect, test } from 'vitest';
-import type { Invocation } from '../../../src/history/history.ts';
+import { describe, expect, test } from 'vitest';
+import type { Invocation, Outcome } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
-import { observedSentence } from '../../../src/text/observed-sentence.ts';
-import { operationNoun, operationSentence } from '../../../src/text/operation-sentence.ts';
-import { keysOf, operationText } from '../../../src/text/operation-text.ts';
+import { extraText, operationText } from '../../../src/text/operation-text.ts';
+import { type Fields, found, phrase } from '../../../src/text/values.ts';
+import type { Vocabulary } from '../../../src/text/vocabulary.ts';
+import { Wording } from '../../../src/text/wording.ts';
 
-function invocation(f: string, asked: unknown, outcome: 'ok' | 'fail' | 'info', result: unknown = asked): Invocation {
-  const line = (index: number, type: Operation['type'], value: unknown): Operation => {
-    return { index, time: index, process: 0, type, f, value };
+function call(f: string, value: unknown, result: unknown = value, outcome: Outcome = 'ok', more = {}): Invocation {
+  return {
+    invoke: { index: 0, time: 0, process: 0, type: 'invoke', f, value, ...more },
+    completion: { index: 1, time: 3_000_000, process: 0, type: outcome, f, value: result, ...more },
+    outcome,
   };
-  return { invoke: line(0, 'invoke', asked), completion: line(1, outcome, result), outcome };
 }
 
-test.each<[string, Invocation]>([
-  ['read 3', invocation('read', [3, null], 'fail')],
-  ['read 3 → 17', invocation('read', [3, null], 'ok', [3, 17])],
-  ['read 3 → nil', invocation('read', [3, null], 'ok')],
-  ['write 3 = 17', invocation('write', [3, 17], 'info')],
-  ['cas 3 1 → 2', invocation('cas', [3, [1, 2]], 'ok')],
-  ['put "k" = 5', invocation('put', ['k', 5], 'ok')],
-  ['get "k" → [5 6]', invocation('get', ['k', null], 'ok', ['k', [5, 6]])],
-  ['add "milk" to "c1"', invocation('add', { cart: 'c1', item: 'milk' }, 'ok')],
-  ['remove "milk" from "c1"', invocation('remove', { cart: 'c1', item: 'milk' }, 'ok')],
-  ['cart "c1" → ["milk"]', invocation('cart', { cart: 'c1', items: null }, 'ok', { cart: 'c1', items: ['milk'] })],
-  ['cart "c1"', invocation('cart', { cart: 'c1', items: null }, 'info')],
-  ['transfer 5 from 1 to 2', invocation('transfer', { from: 1, to: 2, amount: 5 }, 'fail')],
-  ['balances → x 10', invocation('balances', { x: null }, 'ok', { x: 10 })],
-  ['balances', invocation('balances', { x: null }, 'info')],
-  ['join n6', invocation('join', { server: 'n6' }, 'ok')],
-  ['trip t1 → status ended', invocation('trip', { trip: 't1', status: null }, 'ok', { trip: 't1', status: 'ended' })],
-  ['read → []', invocation('read', null, 'ok', [])],
-])('%s', (expected, given) => {
-  expect(operationText(given)).toBe(expected);
-});
-
-test('a transaction is its micro-operations, with what they read', () => {
-  const asked = [
-    ['r', 1, null],
-    ['append', 2, 7],
-    ['w', 3, 8],
-  ];
-  const result = [['r', 1, [5, 6]], ...asked.slice(1)];
-  expect(operationText(invocation('txn', asked, 'ok', result))).toBe('r 1 → [5 6], append 2 7, w 3 = 8');
-  expect(operationText(invocation('txn', asked, 'ok'))).toBe('r 1 → nil, append 2 7, w 3 = 8');
-  expect(operationText(invocation('txn', asked, 'info'))).toBe('r 1, append 2 7, w 3 = 8');
-});
-
-test('an operation without a completion is what was asked for', () => {
-  const { invoke } = invocation('write', [3, 17], 'info');
-  expect(operationText({ invoke, completion: undefined, outcome: 'info' })).toBe('write 3 = 17');
-});
-
-const sampleLine = (f: string, value: unknown, type: Operation['type'], process: number | string = 0): Operation => {
-  return { index: 0, time: 0, process, type, f, value };
-};
-
-function succeeded(f: string, asked: unknown, result: unknown = asked): Invocation {
-  return { invoke: sampleLine(f, asked, 'invoke'), completion: sampleLine(f, result, 'ok'), outcome: 'ok' };
+function report(f: string, value: unknown, process = 'n1'): Operation {
+  return { index: 0, time: 0, process, type: 'info', f, value };
 }
 
-const LEVEL = {
-  item: 'hot-0',
-  stock: 20,
-  available: 18,
-  reserved: [
-    ['r4', 3],
-    ['r11', 1],
-  ],
-  sold: [],
-} as const;
+const steps = (json: string): unknown => JSON.parse(json);
+const TRANSACTION = steps('[["r", 1, null], ["append", 2, 7], ["w", "x", 8]]');
 
-test.each<[string, string, Invocation]>([
-  ['reports d1 near airport', 'report of d1 near airport', succeeded('locate', { driver: 'd1', cell: 'airport' })],
-  [
-    'asks who is near cell 2827 and is shown d1 and d2',
-    'look at who is near cell 2827',
-    succeeded(
-      'nearby',
-      { cell: '89283082827ffff' },
-      {
-        cell: '89283082827ffff',
-        drivers: [
-          ['d1', 4],
-          ['d2', 7],
-        ],
+describe('without a vocabulary', () => {
+  test.each<[string, string, Invocation]>([
+    ['read of key 3 returned 17', 'read 3 → 17', call('read', [3, null], [3, 17])],
+    ['read of key 3 returned nothing', 'read 3 → nothing', call('read', [3, null])],
+    ['read of key 3 failed', 'read 3', call('read', [3, null], [3, 17], 'fail')],
+    ['read returned 1 and 2', 'read → 1 and 2', call('read', null, [1, 2])],
+    ['write of 17 to x ended with an unknown outcome', 'write x = 17', call('write', ['x', 17], null, 'info')],
+    ['write of [1 2] to x succeeded', 'write x = [1 2]', call('write', [1, 2], [1, 2], 'ok', { key: 'x' })],
+    ['compare-and-set of x from 1 to 2 succeeded', 'cas x [1 2]', call('cas', ['x', [1, 2]])],
+    ['compare-and-set from a to b succeeded', 'cas ["a" "b"]', call('cas', ['a', 'b'])],
+    ['transfer of 5 from 1 to 2 succeeded', 'transfer 1 2 5', call('transfer', { from: 1, to: 2, amount: 5 })],
+    [
+      'transaction (read key 1 → [5 6], append 7 to key 2) succeeded',
+      'r 1 → [5 6], append 2 7',
+      call('txn', TRANSACTION, steps('[["r", 1, [5, 6]], ["append", 2, 7]]')),
+    ],
+    [
+      'transaction (read key 1, append 7 to key 2, write 8 to x) failed',
+      'r 1, append 2 7, w x 8',
+      call('txn', TRANSACTION, TRANSACTION, 'fail'),
+    ],
+    [
+      'poll returned 7 and 8 at offsets 2 to 3 of p',
+      'poll → 7 and 8 at offsets 2 to 3 of p',
+      call('poll', [['poll']], steps('[["poll", { "p": [[2, 7], [3, 8]], "q": [] }]]')),
+    ],
+    [
+      'send of 7 to p returned offset 2',
+      'send 7 to p → offset 2',
+      call('send', [['send', 'p', 7]], [['send', 'p', [2, 7]]]),
+    ],
+  ])("Jepsen's formats: %s", (clause, notation, invocation) => {
+    expect(new Wording([]).operation(invocation)).toBe(clause);
+    expect(operationText(invocation)).toBe(notation);
+  });
+
+  test.each<[string, Invocation]>([
+    ['swap of ["a" "b"] succeeded', call('swap', ['a', 'b'])],
+    ['get of ["a" "b"] returned 1 and 2', call('get', ['a', 'b'], [1, 2])],
+    [
+      'quote with from EUR, to USD, amount 5 returned rate 2',
+      call('quote', { from: 'EUR', to: 'USD', amount: 5 }, { rate: 2 }),
+    ],
+    ['addition with cart c1, item milk succeeded', call('add', { cart: 'c1', item: 'milk' })],
+    ['batch (lock a 5) succeeded', call('batch', [['lock', 'a', 5]])],
+    ['constructor returned 4', call('constructor', null, 4)],
+  ])('anything else is shown as recorded: %s', (clause, invocation) => {
+    expect(new Wording([]).operation(invocation)).toBe(clause);
+  });
+
+  test('a pair is a value, not a key and a value, if reads name no key', () => {
+    const { invoke } = call('write', [1, 2]);
+    expect(new Wording([call('read', null).invoke]).noun(invoke)).toBe('write of [1 2]');
+    expect(new Wording([call('read', [1, null]).invoke]).noun(invoke)).toBe('write of 2 to key 1');
+  });
+
+  test('the outcome has the latency and the error', () => {
+    const failed = call('write', 1, 1, 'fail', { error: 'no quorum' });
+    expect(new Wording([]).operation(failed, true)).toBe('write of 1 failed after 3 ms: no quorum');
+    expect(new Wording([]).operation({ ...failed, completion: undefined })).toBe('write of 1 never completed');
+  });
+
+  test('an observation is reduced to its cited fields', () => {
+    const state = report('replica-state', { keys: { x: 1, y: 2 }, term: 3 });
+    expect(new Wording([]).observation(state, (name) => name === 'y')).toBe('reports replica state: keys: y 2');
+    expect(new Wording([]).observation(state, () => false)).toBe('reports replica state: keys: x 1, y 2; term 3');
+  });
+
+  test.each<[readonly string[], Invocation]>([
+    [['x'], call('write', ['x', 1])],
+    [['1', '2', 'x'], call('txn', TRANSACTION)],
+    [['q'], call('poll', [['poll']], [['poll', { p: [], q: [[0, 1]] }]])],
+    [[], call('look', { cart: 'c1' })],
+  ])('the keys are %j', (keys, invocation) => {
+    expect(new Wording([]).keys(invocation)).toEqual(keys);
+  });
+});
+
+describe('with a vocabulary', () => {
+  const vocabulary: Vocabulary = {
+    operations: {
+      look: {
+        access: 'read',
+        describe: ({ cart }: Fields) => phrase`read of ${cart}`,
+        describeResult: ({ items }: Fields) => found(items),
+        keyFields: ['cart'],
       },
-    ),
-  ],
-  [
-    'asks who is near airport and is shown nothing',
-    'look at who is near airport',
-    succeeded('nearby', { cell: 'airport' }, { cell: 'airport', drivers: [] }),
-  ],
-  [
-    'asks for a driver near airport for trip t1 and hears that nobody was free',
-    'request for trip t1',
-    succeeded(
-      'dispatch',
-      { trip: 't1', cell: 'airport' },
-      { trip: 't1', cell: 'airport', driver: null, status: 'unmatched' },
-    ),
-  ],
-  [
-    'plays roma for ada (v1)',
-    'view v1 of roma for ada',
-    succeeded('play', { profile: 'ada', title: 'roma', view: 'v1' }, { profile: 'ada', title: 'roma', view: 'v1' }),
-  ],
-  [
-    'opens the home page of ada and is shown roma and dark',
-    'home page of ada',
-    succeeded('browse', { profile: 'ada' }, { profile: 'ada', titles: ['roma', 'dark'] }),
-  ],
-  [
-    'looks up what ada has watched and finds nothing',
-    'look at what ada has watched',
-    succeeded('activity', { profile: 'ada' }, { profile: 'ada', views: [] }),
-  ],
-  [
-    'ends trip t1 and hears that d1 drove, and it has ended',
-    'end of trip t1',
-    succeeded('end-trip', { trip: 't1' }, { trip: 't1', driver: 'd1', status: 'ended' }),
-  ],
-  [
-    'looks up trip t1 and hears that d1 is on the way',
-    'look at trip t1',
-    succeeded('trip', { trip: 't1' }, { trip: 't1', driver: 'd1', status: 'under-way' }),
-  ],
-  [
-    'books trip t1 from west to east',
-    'booking of trip t1',
-    succeeded('travel', { trip: 't1', from: 'west', to: 'east' }),
-  ],
-  ['books trip t2 inside west', 'booking of trip t2', succeeded('ride', { trip: 't2', from: 'west', to: 'west' })],
-  [
-    'reserves 3 units of hot-0 (reservation r4)',
-    'reservation r4 of 3 units of hot-0',
-    succeeded('reserve', { request: 'r4', item: 'hot-0', units: 3 }),
-  ],
-  [
-    'confirms reservation r4 of 3 units of hot-0',
-    'confirmation of r4',
-    succeeded(
-      'confirm',
-      { request: 'q1', reservation: 'r4', item: 'hot-0' },
-      { request: 'q1', reservation: 'r4', item: 'hot-0', units: 3 },
-    ),
-  ],
-  [
-    'cancels reservation r4 of hot-0',
-    'cancellation of r4',
-    succeeded('cancel', { request: 'q1', reservation: 'r4', item: 'hot-0' }),
-  ],
-  [
-    'looks at the stock: hot-0 has 18 units free, 4 reserved (r4: 3, r11: 1), none sold, of 20',
-    'look at the stock of hot-0',
-    succeeded('stock', { item: 'hot-0' }, LEVEL),
-  ],
-  [
-    'writes ann, 12 to trip-0a/base/1',
-    'write of ann, 12 to trip-0a/base/1',
-    succeeded('write-cell', { row: 'trip-0a', column: 'base', ref: 1, body: ['ann', 12] }),
-  ],
-  [
-    'reads row trip-0a and finds ann, 12 in base/1',
-    'read of row trip-0a',
-    succeeded(
-      'read-row',
-      { row: 'trip-0a' },
-      { row: 'trip-0a', cells: [{ column: 'base', ref: 1, body: ['ann', 12] }] },
-    ),
-  ],
-  [
-    'reads the latest base of trip-0a and finds nothing',
-    'read of the latest base of trip-0a',
-    succeeded('read-latest', { row: 'trip-0a', column: 'base' }, { row: 'trip-0a', column: 'base', cells: [] }),
-  ],
-  [
-    'looks up ann in the index and finds trip-0a/base/1',
-    'search for ann',
-    succeeded('find-cells', { driver: 'ann' }, { driver: 'ann', cells: ['trip-0a/base/1'] }),
-  ],
-  [
-    'looks up group 1 in the index and finds cart = 4',
-    'query of group 1',
-    succeeded('query', { group: 1, groups: 3, items: null }, { group: 1, groups: 3, items: [['cart', 4]] }),
-  ],
-  [
-    'renews the session ann with t1',
-    'renewal of the session ann',
-    succeeded('put-session', { session: 'ann', token: 't1', lifeMicros: 5 }),
-  ],
-  [
-    'reads the session ann and finds nothing',
-    'read of the session ann',
-    succeeded('get-session', { session: 'ann', token: null }, { session: 'ann', token: null }),
-  ],
-  ['has shard 3 moved to cluster 1', 'move of shard 3', succeeded('move-shard', { shard: 3, to: 1 })],
-  ['tweets t4', 'tweet t4', succeeded('tweet', { user: 'c1', text: 't4' }, { user: 'c1', text: 't4', id: '488' })],
-  ['deletes the tweet t4', 'deletion of t4', succeeded('delete-tweet', { user: 'c1', text: 't4' })],
-  ['unfollows c2', 'decision to unfollow c2', succeeded('unfollow', { user: 'c1', author: 'c2' })],
-  [
-    'reads the timeline on device 1 and sees t4 and t2',
-    'look at the timeline',
-    succeeded(
-      'timeline',
-      { user: 'c1', device: 1 },
-      {
-        user: 'c1',
-        device: 1,
-        tweets: [
-          ['t4', '488'],
-          ['t2', '487'],
-        ],
-      },
-    ),
-  ],
-  ['starts trip-3', 'start of trip-3', succeeded('start-workflow', { workflow: 'trip-3', input: 'rider-3' })],
-  [
-    'sends the signal rated to trip-3',
-    'signal rated to trip-3',
-    succeeded('signal-workflow', { workflow: 'trip-3', signal: 'rated', request: 's4' }),
-  ],
-  [
-    'reads the history of trip-3 and finds 1 event',
-    'reading of trip-3',
-    succeeded('read-history', { workflow: 'trip-3' }, { workflow: 'trip-3', events: [{ type: 'signaled', at: 1 }] }),
-  ],
-  ['sends m1 to c3', 'message to c3', succeeded('send', { from: 'c2', to: 'c3', bodies: ['m1'] })],
-  [
-    'sends 5 messages, a to e, to c3',
-    'message to c3',
-    succeeded('send', { from: 'c2', to: 'c3', bodies: ['a', 'b', 'c', 'd', 'e'] }),
-  ],
-  ['loses the network for 1.69 s', 'loss of the network', succeeded('offline', { user: 'c3', micros: 1_690_621 })],
-  ['puts the app to sleep', 'sleeping app', succeeded('sleep', { user: 'c3' })],
-  [
-    'looks at the device, which has shown 1 message so far',
-    'look at the device',
-    succeeded('look', { user: 'c3', owedMicros: 1 }, { user: 'c3', owedMicros: 1, shown: 1 }),
-  ],
-])('%s; %s', (sentence, noun, given) => {
-  expect(operationSentence(given)).toBe(sentence);
-  expect(operationNoun(given)).toBe(noun);
+    },
+    observations: { held: { describe: ({ items }: Fields) => phrase`holds ${items}` } },
+  };
+  const wording = new Wording([], vocabulary);
+
+  test('the declarations describe requests, results, keys and observations', () => {
+    const look = call('look', { cart: 'c1' }, { cart: 'c1', items: ['milk', 'tea'] });
+    expect(wording.operation(look)).toBe('read of c1 returned milk and tea');
+    expect(wording.keys(look)).toEqual(['c1']);
+    expect(wording.observation(report('held', { items: [] }), () => false)).toBe('holds nothing');
+  });
+
+  test('a value that a description cannot read gets the default', () => {
+    expect(wording.noun(call('look', null).invoke)).toBe('look');
+  });
 });
 
-test.each<[string, string, unknown]>([
-  ['sees the first tick (a server has it) on m1', 'tick', { user: 'c1', body: 'm1', id: 'c1.1', tick: 'sent' }],
-  ['shows m1 from c2', 'displayed', { user: 'c1', from: 'c2', body: 'm1' }],
-  ['states that the session s1 of c3 has crashed', 'session', { session: 's1', user: 'c3', event: 'crashed' }],
-  [
-    'still has m1 from c4 to c3, in the queue of c3',
-    'waiting',
-    { items: [{ queue: 'the queue of c3', what: 'm1', from: 'c4', to: 'c3' }] },
-  ],
-  [
-    'takes back 3 units of flash-0 from reservation r4, whose time is over',
-    'expired',
-    { reservation: 'r4', item: 'flash-0', units: 3 },
-  ],
-  [
-    'counts n1 and n2 in sync for orders-0',
-    'in-sync-replicas',
-    { partition: 'orders-0', inSync: ['n1', 'n2'], minimum: 2 },
-  ],
-  ['has n1 and n2 in its ring', 'ring', { members: ['n1', 'n2'], owners: {} }],
-  ['declares n4 dead', 'declared-dead', { member: 'n4', toleratedMicros: 800_000 }],
-  [
-    'does not make call 7 to profiles: its breaker is open',
-    'dependency-call',
-    { dependency: 'profiles', call: 7, what: 'refused', at: 1 },
-  ],
-  ['makes call 7 to profiles', 'dependency-call', { dependency: 'profiles', call: 7, what: 'admitted', at: 1 }],
-  [
-    'sees that call 7 to profiles has failed after 2 attempts',
-    'dependency-call',
-    { dependency: 'profiles', call: 7, what: 'failed', at: 1, attempts: 2 },
-  ],
-  ['takes the money for trip-3', 'payment', { entry: 0, token: 'trip-3/2', workflow: 'trip-3' }],
-  ['runs the code of trip-3 again', 'replayed', { workflow: 'trip-3', run: 1, decisions: [] }],
-  ['runs a trigger for trip-0a/base/1', 'triggered', { shard: 0, position: 0, row: 'trip-0a', column: 'base', ref: 1 }],
-  ['has 1 event waiting in its outbox', 'backlog', { queue: 'outbox', pending: 1 }],
-  [
-    'states that hot-0 has 18 units free, 4 reserved (r4: 3, r11: 1), none sold, of 20',
-    'stock-levels',
-    { applied: 3, levels: [LEVEL, { ...LEVEL, item: 'shelf-0' }] },
-  ],
-])('%s', (sentence, f, value) => {
-  expect(observedSentence(sampleLine(f, value, 'info', 'n1'), 'about hot-0')).toBe(sentence);
+test('a client is named by the topology, else by the file, else by its process', () => {
+  const topology = report('topology', { servers: [], clients: [{ name: 'c1' }, { name: 'c2' }] }, 'nemesis');
+  const named = call('read', null, 1, 'ok', { client: 'alice' }).invoke;
+  expect(new Wording([topology, named]).client(3)).toBe('c2');
+  expect([0, 3].map((process) => new Wording([named]).client(process))).toEqual(['alice', 'client 3']);
 });
 
-test.each([
-  [
-    'has n1 in its ring, and says that airport belongs to n1',
-    'ring',
-    { members: ['n1'], owners: { airport: 'n1', harbour: 'n2' } },
-  ],
-  [
-    'has driver d1-2 in cell 2827 by its index, at version 3',
-    'locations',
-    { indexed: { 'd1-2': [3, '89283082827ffff'] } },
-  ],
-  ['does not find driver d1-2 in its index', 'locations', { indexed: {} }],
-])('%s: what the checker asks about', (sentence, f, value) => {
-  const about = 'n1 says that airport belongs to n1; the index of n1 does not find driver d1-2; he is elsewhere.';
-  expect(observedSentence(sampleLine(f, value, 'info', 'n1'), about)).toBe(sentence);
-});
-
-test.each<[readonly string[], Invocation]>([
-  [['hot-0'], succeeded('stock', { item: 'hot-0' })],
-  [['order-3'], succeeded('charge', { key: 'order-3', amount: 1 })],
-  [['orders-1'], succeeded('send', [['send', 'orders-1', 4]], [['send', 'orders-1', [0, 4]]])],
-  // A poll asks for everything; it is about what it got.
-  [['orders-2'], succeeded('poll', [['poll']], [['poll', { 'orders-1': [], 'orders-2': [[0, 1]] }]])],
-])('the keys %j', (keys, given) => {
-  expect(keysOf(given)).toEqual(keys);
+test('a timestamp is a time of the run only in a simulation', () => {
+  expect(extraText({ commitTimestamp: 1_000_250_000 }, true)).toBe('commit timestamp 0.250000 s');
+  expect(extraText({ commitTimestamp: 1_000_250_000 }, false)).toBe('commit timestamp 1000250000');
 });

@@ -16,7 +16,7 @@ test('counts are grouped by thousands', () => {
   expect([0, 999, 1000, 1234567].map(countText)).toEqual(['0', '999', '1,000', '1,234,567']);
 });
 
-test('one of a thing is singular', () => {
+test('a count of one is singular', () => {
   expect([countOf(1, 'run'), countOf(0, 'run'), countOf(2, 'anomaly', 'anomalies')]).toEqual([
     '1 run',
     '0 runs',
@@ -50,7 +50,7 @@ test('times are milliseconds to the microsecond', () => {
   expect(millisText(3_204_518_000)).toBe('3,204.518');
 });
 
-test('an instant is in seconds, and in hours where seconds say nothing', () => {
+test('an instant is in seconds, or in hours for long runs', () => {
   expect([instantText(3_204_518_000), instantText(119_999_000_000), instantText(18_023_200_000_000)]).toEqual([
     '3.205 s',
     '119.999 s',

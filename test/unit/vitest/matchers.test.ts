@@ -2,8 +2,9 @@ import { describe, expect, it } from 'vitest';
 import { checkLinearizability } from '../../../src/checkers/linearizability/check-linearizability.ts';
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
-import { systemNamed } from '../../../src/models/registry.ts';
 import { simulate } from '../../../src/vitest/index.ts';
+import { systemNamed } from '../../helpers/bundled.ts';
+import { guaranteesNamed } from '../../helpers/bundled-guarantees.ts';
 
 function registerHistory(read: number): History {
   const lines: readonly (readonly [number, Operation['type'], string, unknown])[] = [
@@ -18,12 +19,12 @@ function registerHistory(read: number): History {
 }
 
 describe('matchers', () => {
-  it('should tell linearizable histories from others', () => {
+  it('should distinguish linearizable histories from others', () => {
     expect(registerHistory(1)).toBeLinearizable('register', { initial: null });
     expect(registerHistory(2)).not.toBeLinearizable('register', { initial: null });
   });
 
-  it('should say what was found', () => {
+  it('should report what was found', () => {
     expect(() => expect(registerHistory(2)).toBeLinearizable('register', { initial: null })).toThrow(/thin-air/);
   });
 
@@ -37,7 +38,7 @@ describe('matchers', () => {
     expect(() => expect(operations).toBeLinearizable('register')).toThrow('(operation 2)');
   });
 
-  it('should refuse what is no history', () => {
+  it('should reject a value that is not a history', () => {
     expect(() => expect('history.jsonl').toBeLinearizable('register')).toThrow('expected a History');
   });
 
@@ -48,13 +49,12 @@ describe('matchers', () => {
   });
 
   it('should count a guarantee that was never exercised as broken', () => {
-    expect(registerHistory(1)).not.toSatisfyClaim({ guarantees: ['minority-refuses'], tradeoffs: [] });
+    expect(registerHistory(1)).not.toSatisfyClaim({ guarantees: guaranteesNamed('minority-refuses') });
   });
 });
 
 describe('the simulate fixture', () => {
-  const { claim } = systemNamed('spanner');
   simulate('runs a system a seed', { system: systemNamed('spanner'), seeds: [1, 2], operations: 40 }, (run) => {
-    expect(run.history).toSatisfyClaim({ guarantees: ['no-lost-commit', 'liveness'], tradeoffs: claim.tradeoffs });
+    expect(run.history).toSatisfyClaim({ guarantees: guaranteesNamed('no-lost-commit', 'liveness') });
   });
 });

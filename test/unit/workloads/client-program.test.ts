@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import type { Message } from '../../../src/simulation/request.ts';
 import { Simulation } from '../../../src/simulation/simulation.ts';
 import type { Host } from '../../../src/simulation/host.ts';
 import type { Task } from '../../../src/simulation/task.ts';
@@ -10,8 +11,8 @@ const PLACE = { rack: 'r1', zone: 'z1', region: 'eu' };
 
 /** Takes 100 µs for each operation, and completes it as its value says. */
 class SlowClient implements Client {
-  readonly #host: Host;
-  constructor(host: Host) {
+  readonly #host: Host<Message>;
+  constructor(host: Host<Message>) {
     this.#host = host;
   }
   *perform({ value }: PlannedOperation): Task<Completion> {
@@ -27,9 +28,9 @@ function planned(id: number, what: Partial<PlannedOperation>): PlannedOperation 
 /** Runs the operations of clients c1 and c2, processes 0 and 1 of 2. Lines: "µs process type f value". */
 function run(operations: readonly PlannedOperation[]): { simulation: Simulation; lines(): string[] } {
   const simulation = new Simulation(1);
-  ['c1', 'c2'].forEach((name, nth) => {
-    const make = (host: Host): ClientProgram =>
-      new ClientProgram(host, new SlowClient(host), simulation.recorder, operations, PHASES, nth, 2);
+  ['c1', 'c2'].forEach((name, i) => {
+    const make = (host: Host<Message>): ClientProgram =>
+      new ClientProgram(host, new SlowClient(host), simulation.recorder, operations, PHASES, i, 2);
     simulation.addNode(name, PLACE, 'client', make);
   });
   simulation.start();
@@ -42,7 +43,7 @@ function run(operations: readonly PlannedOperation[]): { simulation: Simulation;
 }
 
 describe('ClientProgram', () => {
-  test('performs its own operations, one after the other, and records both ends of each', () => {
+  test('performs its own operations, one at a time, and records both ends of each', () => {
     const { lines } = run([planned(1, {}), planned(2, { client: 'c2', thinkMicros: 50 }), planned(3, { f: 'write' })]);
     const invoked = (id: number): string => JSON.stringify({ type: 'ok', value: id });
     expect(lines()).toEqual([
@@ -55,7 +56,7 @@ describe('ClientProgram', () => {
     ]);
   });
 
-  test('a process whose operation ended unknown retires; the client goes on under another', () => {
+  test('a process retires after an unknown outcome, and its client continues as a new one', () => {
     const unknown = { value: { type: 'info', value: null, error: 'timeout' } };
     const { simulation } = run([
       planned(1, unknown),
@@ -76,7 +77,7 @@ describe('ClientProgram', () => {
     expect(simulation.recorder.operations[3]).toMatchObject({ type: 'ok', commitTimestamp: 7 });
   });
 
-  test('begins nothing in the quiet, and final operations after the servers’ statements', () => {
+  test("invokes nothing in the quiet period, and final operations only after the servers' reports", () => {
     const { lines } = run([
       planned(1, { thinkMicros: 999 }),
       planned(2, { thinkMicros: 1 }),
@@ -90,9 +91,9 @@ describe('ClientProgram', () => {
     ).toEqual(['999', '5001']);
   });
 
-  test('a message that no call asked for is an error of the system', () => {
+  test('an unsolicited message is an error in the system', () => {
     const { simulation } = run([]);
     simulation.kernel.network.send(simulation.nodeNamed('c2'), simulation.nodeNamed('c1'), { kind: 'gossip' });
-    expect(() => simulation.kernel.runUntil(1_000_000)).toThrow('client c1 was sent a message that it did not ask for');
+    expect(() => simulation.kernel.runUntil(1_000_000)).toThrow('client c1 received an unsolicited message');
   });
 });

@@ -5,12 +5,12 @@ const draws = (random: Random, count: number, bound: number): number[] =>
   Array.from({ length: count }, () => random.below(bound));
 
 describe('Random', () => {
-  test('the same name gives the same stream, another one another', () => {
+  test('equal names give equal streams, and different names different ones', () => {
     expect(draws(new Random('a'), 20, 1_000)).toEqual(draws(new Random('a'), 20, 1_000));
     expect(draws(new Random('b'), 20, 1_000)).not.toEqual(draws(new Random('a'), 20, 1_000));
   });
 
-  test('streams of its own do not depend on what was drawn before', () => {
+  test('derived streams do not depend on earlier draws', () => {
     const random = new Random('a');
     const early = draws(random.stream('clients'), 20, 1_000);
     draws(random, 7, 10);
@@ -46,12 +46,12 @@ describe('Random', () => {
     expect(items).toEqual([1, 2, 3]);
   });
 
-  test('there is nothing to pick from an empty list', () => {
-    expect(() => new Random('a').pick([])).toThrow('nothing to pick from');
+  test('cannot pick from an empty list', () => {
+    expect(() => new Random('a').pick([])).toThrow('cannot pick from an empty list');
   });
 
-  // Seeds in case files and bug reports mean these numbers: another generator would make every one of them another plan.
-  test('numbers stay what they are', () => {
+  // Seeds in case files and bug reports depend on these numbers: another generator would change every plan.
+  test('the output is stable', () => {
     expect(draws(new Random('spanner/1').stream('faults'), 5, 1_000_000)).toMatchInlineSnapshot(`
       [
         823493,

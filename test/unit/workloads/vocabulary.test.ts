@@ -8,10 +8,10 @@ import { untilOk } from '../../../src/workloads/until-ok.ts';
 import { zipf } from '../../../src/workloads/zipf.ts';
 import { clusterWithTask } from '../../helpers/cluster.ts';
 
-test('a mix has each of its parts about as often as its share says, and a part without a share never', () => {
+test('a mix draws each option in proportion to its weight, and never one with weight 0', () => {
   const random = new Random('mix');
   const counts = { a: 0, b: 0, c: 0 };
-  for (let nth = 0; nth < 4_000; nth++)
+  for (let i = 0; i < 4_000; i++)
     counts[
       mix<'a' | 'b' | 'c'>(random, [
         [3, () => 'a'],
@@ -24,17 +24,17 @@ test('a mix has each of its parts about as often as its share says, and a part w
   expect(Math.abs(counts.a - 3_000)).toBeLessThan(6 * 27);
 });
 
-test('a mix makes only what it gives', () => {
+test('a mix evaluates only the option that it draws', () => {
   const made: string[] = [];
   const note = (name: string) => () => made.push(name);
   const random = new Random('once');
-  for (let nth = 0; nth < 20; nth++)
+  for (let i = 0; i < 20; i++)
     mix(random, [
       [1, note('a')],
       [1, note('b')],
     ]);
   expect(made).toHaveLength(20);
-  expect(() => mix(random, [])).toThrow('nothing to mix');
+  expect(() => mix(random, [])).toThrow('cannot mix an empty list');
 });
 
 test('staggered operations come in bursts and at times spread below a bound', () => {
@@ -50,24 +50,24 @@ test('staggered operations come in bursts and at times spread below a bound', ()
 });
 
 describe('zipf', () => {
-  test('the n-th of four things is picked 1/n as often as the first', () => {
+  test('the n-th of four items is picked 1/n as often as the first', () => {
     const random = new Random('zipf');
     const counts = [0, 0, 0, 0];
-    for (let nth = 0; nth < 5_000; nth++) {
+    for (let i = 0; i < 5_000; i++) {
       const picked = zipf(random, [0, 1, 2, 3]);
       counts[picked] = (counts[picked] ?? 0) + 1;
     }
     // 1 + 1/2 + 1/3 + 1/4 = 25/12, so 2,400, 1,200, 800 and 600; the standard deviation of the first is 35.
-    for (const [nth, expected] of [2_400, 1_200, 800, 600].entries())
-      expect(Math.abs((counts[nth] ?? 0) - expected)).toBeLessThan(6 * 35);
+    for (const [i, expected] of [2_400, 1_200, 800, 600].entries())
+      expect(Math.abs((counts[i] ?? 0) - expected)).toBeLessThan(6 * 35);
   });
 
-  test('one thing is picked always, none never', () => {
+  test('always picks a single item, and rejects an empty list', () => {
     expect(zipf(new Random('one'), ['only'])).toBe('only');
-    expect(() => zipf(new Random('none'), [])).toThrow('nothing to pick from');
+    expect(() => zipf(new Random('none'), [])).toThrow('cannot pick from an empty list');
   });
 
-  test('skewed keys: spanner writes most to its first register, and to all alike without', () => {
+  test('with skewed keys, spanner writes mostly to its first register; without, uniformly', () => {
     const share = (skewedKeys: boolean): number => {
       const topology = SPANNER.drawTopology(new Random('topology'));
       const operations = SPANNER.drawOperations(new Random('operations'), topology, { skewedKeys }, 2_000);
@@ -81,7 +81,7 @@ describe('zipf', () => {
 });
 
 describe('reserve', () => {
-  test('the first clients are reserved in their order, the others are left', () => {
+  test('reserves the first clients in order, and leaves the rest', () => {
     expect([
       ...reserve(
         ['c1', 'c2', 'c3', 'c4'],
@@ -100,12 +100,12 @@ describe('reserve', () => {
     expect([...reserve(['c1'], [], 'both')]).toEqual([['c1', 'both']]);
   });
 
-  test('no more than there are', () => {
-    expect(() => reserve(['c1'], [[2, 'read']], 'both')).toThrow('2 clients are reserved, and there are 1');
+  test('cannot reserve more clients than exist', () => {
+    expect(() => reserve(['c1'], [[2, 'read']], 'both')).toThrow('cannot reserve 2 clients: only 1 exist');
   });
 });
 
-test('until-ok tries until something comes of it, and no longer', () => {
+test('until-ok retries until it gets a result, and no longer', () => {
   const tries: number[] = [];
   let result: number | undefined;
   const simulation = clusterWithTask(function* run(host) {

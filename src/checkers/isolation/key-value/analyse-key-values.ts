@@ -1,22 +1,23 @@
 import type { Anomaly } from '../../verdict.ts';
 import { Findings } from '../../findings.ts';
-import type { StepBudget } from '../../graph/path.ts';
-import { analyseReads } from '../analyse.ts';
+import { analyseReads, type RegisterAnalysis } from '../analyse-registers.ts';
 import { UNUSABLE } from '../dependencies.ts';
-import { citedIndex, introduce } from '../describe.ts';
-import type { Analysis, IsRuledOut, LevelBudget, LevelDecision } from '../level-placement.ts';
-import { type BaseLevel, baseOf, impliedLevels, type IsolationLevel, orderOf } from '../level.ts';
+import type { Analysis, Explain, IsRuledOut, LevelBudget, LevelDecision } from '../level-placement.ts';
+import { type BaseLevel, baseOf, type IsolationLevel, orderOf, strongerLevels } from '../level.ts';
 import { decidePerKey, groupByKey } from '../per-key.ts';
-import type { InitialValues } from '../read-transactions.ts';
-import { isSearched } from '../search/constraint-graph.ts';
-import { READ, type Transactions } from '../transactions.ts';
-import { explainJointly, explainSources } from './explain-sources.ts';
+import { isSearched } from '../search/event-graph.ts';
+import { searchOrder } from '../search/search-order.ts';
+import type { Transactions } from '../transactions.ts';
+import { explainOrder } from './explain-order.ts';
+import { explainSources } from './explain-sources.ts';
 import { findImpossibleReads } from './impossible-reads.ts';
-import { searchJointly } from './joint-search.ts';
-import { replay } from './replay.ts';
-import { type Sources, SourceSearch } from './source-search.ts';
-import { Condition, Increment, isOfAbsentRow } from './values.ts';
-import { OPEN, type Scope, Versions } from './versions.ts';
+import { type SourceQuestion, type Sources, SourceSearch } from './source-search.ts';
+import { type ValueAccesses, valueAccesses } from './value-accesses.ts';
+import { isOfAbsentRow } from './values.ts';
+import { type Scope, Versions } from './versions.ts';
+
+/** Limits the passes that settle reads with one possible source. */
+const CERTAIN_STEPS_PER_OPERATION = 300;
 
 const SCOPES: Partial<Record<BaseLevel, Scope>> = {
   'read-uncommitted': 'dirty',
@@ -25,127 +26,109 @@ const SCOPES: Partial<Record<BaseLevel, Scope>> = {
 };
 
 /**
- * The part of the budget for trying the sources of reads one by one, which explains a violation best. If it does not
- * suffice, sources and orders are searched together.
- */
-const SOURCES_SHARE = 20;
-
-/** For explanations with fewer cases. */
-const SHORTENING_STEPS = 20_000_000;
-
-/**
  * Analyses transactions whose reads may not identify the write that they saw, because values repeat, keys are deleted,
- * or counters are incremented. Once the source of each read is chosen, the history is a register history, so a level
- * holds exactly if it allows some choice.
- *
- * @param witnessBudget for work that only explains a violation
+ * or counters are incremented. From parallel snapshot isolation up, one search finds the order and the sources together.
+ * Below, the sources are tried case by case: each choice is a register history.
  */
-export function analyseKeyValues(
-  transactions: Transactions,
-  initial: InitialValues,
-  witnessBudget: StepBudget,
-): Analysis {
-  const { order, stuck } = replay(transactions, initial, 'serial');
-  if (order !== undefined) return provenBy(order);
-  const versions = new Versions(transactions, initial);
+export function analyseKeyValues(transactions: Transactions): Analysis {
+  const versions = new Versions(transactions);
   const findings = new Findings();
   findImpossibleReads(versions, findings);
-  const decideKeys = (budget: LevelBudget): LevelDecision =>
-    decidePerKey(transactions, groupByKey(transactions), undefined, budget, (ofKey) =>
-      analyseKeyValues(ofKey, initial, witnessBudget),
-    );
   const absentRows = findAbsentRows(versions);
-  const analyse = (sources: Sources): Analysis => {
-    const reads = { present: sources.present, readsFrom: withoutInternal(versions, sources) };
-    const told = { ...transactions, opValue: valuesAt(versions, sources) };
-    return analyseReads({ transactions: told, reads, assumed: [], findings }, witnessBudget, decideKeys);
+  let certain: RegisterAnalysis | undefined;
+  let allAccesses: ValueAccesses | undefined;
+  return {
+    findings,
+    get cycles() {
+      return certain?.cycles ?? new Map();
+    },
+    searchCycles: (steps) => analyseCertain().searchCycles(steps),
+    easierLevels: (level) =>
+      strongerLevels(
+        level,
+        baseOf(level) === 'snapshot-isolation' ? ['snapshot-isolation'] : ['serializable', 'snapshot-isolation'],
+      ),
+    decide,
+    explain: (cycle, alike) => analyseCertain().explain(cycle, alike),
   };
-  // Repeatable read allows cycles that only a phantom closes. They must not refute a level by their kind.
-  const certain = new SourceSearch({
-    versions,
-    scope: 'loose',
-    judge: () => ({ verdict: 'holds' }),
-    budget: witnessBudget,
-    ignored: absentRows,
-  }).certain();
-  const isSnapshotIsolated = replay(transactions, initial, 'snapshots').order !== undefined;
-  return { ...analyse(certain), decide };
+
+  function decideKeys(budget: LevelBudget): LevelDecision {
+    return decidePerKey(transactions, groupByKey(transactions), undefined, budget, analyseKeyValues);
+  }
+
+  function analyse(sources: Sources): RegisterAnalysis {
+    const reads = { present: sources.present, readsFrom: withoutOwnWrites(versions, sources) };
+    return analyseReads({ transactions, reads, assumed: [], findings }, decideKeys);
+  }
+
+  /** Repeatable read allows cycles that only a phantom closes. Their kind alone must not refute a level. */
+  function analyseCertain(): RegisterAnalysis {
+    if (certain !== undefined) return certain;
+    const question: SourceQuestion = {
+      versions,
+      scope: 'loose',
+      decide: () => ({ verdict: 'holds' }),
+      ignored: absentRows,
+    };
+    const steps = { stepsLeft: CERTAIN_STEPS_PER_OPERATION * transactions.opKind.length };
+    return (certain = analyse(new SourceSearch(question, { steps, memoryBytes: Infinity }).certain()));
+  }
 
   function decide(level: IsolationLevel, budget: LevelBudget): LevelDecision {
     const base = baseOf(level);
-    if (isSnapshotIsolated && impliedLevels('strong-snapshot-isolation').has(level)) return { verdict: 'holds' };
     if (base === 'per-key-linearizable') return decideKeys(budget);
-    const judge = (sources: Sources): LevelDecision =>
-      base === 'read-uncommitted' ? { verdict: 'holds' } : analyse(sources).decide(level, budget);
-    const isRepeatableRead = level === 'repeatable-read';
-    const view: LevelDecision = isRepeatableRead ? decide('monotonic-atomic-view', budget) : { verdict: 'holds' };
-    if (view.verdict !== 'holds') return view;
-    const question = {
+    const allowsPhantoms = level === 'repeatable-read' && absentRows.size > 0;
+    const view: LevelDecision = allowsPhantoms ? decide('monotonic-atomic-view', budget) : { verdict: 'holds' };
+    if (view.verdict === 'violated') return view;
+    const question: SourceQuestion = {
       versions,
       scope: SCOPES[base] ?? 'strict',
-      judge,
-      budget: budget.steps,
-      ignored: isRepeatableRead ? absentRows : new Set<number>(),
+      decide: (sources, limits) =>
+        base === 'read-uncommitted' ? { verdict: 'holds' } : analyse(sources).decide(level, limits),
+      ignored: allowsPhantoms ? absentRows : new Set(),
     };
-    const shortened = { ...question, budget: { stepsLeft: SHORTENING_STEPS } };
-    const few = isSearched(base) ? { stepsLeft: budget.steps.stepsLeft / SOURCES_SHARE } : budget.steps;
-    const result = new SourceSearch({ ...question, budget: few }).run();
-    if (result.verdict === 'holds') return result.decision;
-    if (result.verdict === 'unknown' && level === 'strict-serializable' && stuck !== undefined)
-      return { verdict: 'violated', explain: () => [describeStuck(transactions, stuck)] };
-    if (result.verdict === 'unknown' && isSearched(base)) {
-      const joint = { versions, ignored: question.ignored, base, order: orderOf(level), budget: budget.steps };
-      const found = searchJointly(joint);
-      if (found.verdict === 'holds')
-        return base === 'serializable' && !isRepeatableRead
-          ? { verdict: 'holds', serialOrder: () => found.serialOrder }
-          : { verdict: 'holds' };
-      if (found.verdict === 'violated') return refutedBy((isRuledOut) => explainJointly(joint, shortened, isRuledOut));
-    }
+    if (!isSearched(base)) return decideByCases(question, budget);
+    const order = orderOf(level);
+    // Without sessions, pruning may overlook a cycle of certain dependencies.
+    const cycle = order === 'none' ? analyseCertain().refute(base, order, budget) : undefined;
+    if (cycle !== undefined) return cycle;
+    const accesses = allowsPhantoms
+      ? valueAccesses(transactions, (read) => absentRows.has(read))
+      : (allAccesses ??= valueAccesses(transactions, () => false));
+    const result = searchOrder({ accesses, base, order }, budget);
     if (result.verdict === 'unknown') return result;
-    return refutedBy((isRuledOut) => explainSources(shortened, result.refutation, isRuledOut));
+    if (result.verdict === 'holds')
+      return base === 'serializable' && !allowsPhantoms
+        ? { verdict: 'holds', serialOrder: () => result.commitOrder }
+        : view;
+    const suspects = result.core.reads.map((read) => accesses.readOp[read]!);
+    return refutedBy((isRuledOut, limits) => explainOrder({ question, base, order, suspects }, isRuledOut, limits));
   }
 }
 
-/** A refutation whose anomalies name phantoms as such. */
-function refutedBy(explain: Extract<LevelDecision, { verdict: 'violated' }>['explain']): LevelDecision {
+function decideByCases(question: SourceQuestion, budget: LevelBudget): LevelDecision {
+  const result = new SourceSearch(question, budget).run();
+  if (result.verdict === 'holds') return result.decision;
+  if (result.verdict === 'unknown') return result;
+  return refutedBy((isRuledOut, limits) => explainSources(question, result.refutation, isRuledOut, limits));
+}
+
+/** A refutation whose anomalies are labelled as phantoms where that applies. */
+function refutedBy(explain: Explain): LevelDecision {
   return {
     verdict: 'violated',
-    explain: (isRuledOut) => {
-      const [first, ...rest] = explain(isRuledOut);
+    explain: (isRuledOut, budget) => {
+      const [first, ...rest] = explain(isRuledOut, budget);
       return [withPhantoms(first, isRuledOut), ...rest.map((anomaly) => withPhantoms(anomaly, isRuledOut))];
     },
-  };
-}
-
-/** The analysis of a history with a serial order in real time, which satisfies every level. */
-function provenBy(order: Int32Array): Analysis {
-  return {
-    findings: new Findings(),
-    cycles: new Map(),
-    searchCycles: () => undefined,
-    decide: () => ({ verdict: 'holds', serialOrder: () => order }),
-    explain: () => {
-      throw new Error('a history with a serial order has no cycles');
-    },
-  };
-}
-
-/** The violation if every serial execution in real time was tried. */
-function describeStuck(transactions: Transactions, stuck: number): Anomaly {
-  const what = `${introduce(transactions, stuck)} fits nowhere between its start and its end`;
-  return {
-    kind: 'no-version-order',
-    message: `${what}: whatever the order of the transactions before it, one of its results contradicts them`,
-    operations: [citedIndex(transactions, stuck)],
   };
 }
 
 /** Reads of keys that a range or a predicate did not return, except after the transaction's own writes. */
 function findAbsentRows(versions: Versions): ReadonlySet<number> {
   const reads = new Set<number>();
-  versions.transactions.opValue.forEach((told, op) => {
-    if (isOfAbsentRow(told) && versions.isExternal(op)) reads.add(op);
+  versions.transactions.opValue.forEach((result, op) => {
+    if (isOfAbsentRow(result) && versions.isExternal(op)) reads.add(op);
   });
   return reads;
 }
@@ -155,22 +138,7 @@ function withPhantoms(anomaly: Anomaly, isRuledOut: IsRuledOut): Anomaly {
   return isRuledOut(anomaly.kind) ? { ...anomaly, kind: anomaly.kind.replace('G2-item', 'G2') } : anomaly;
 }
 
-/** Drops reads after an own write, because they do not order transactions. */
-function withoutInternal(versions: Versions, { readsFrom }: Sources): Int32Array {
-  return readsFrom.map((version, read) => (versions.isExternal(read) ? version : UNUSABLE));
-}
-
-/**
- * The values that were read and written, as far as they are known: the results of increments, and the values behind
- * conditions.
- */
-function valuesAt(versions: Versions, { readsFrom }: Sources): readonly unknown[] {
-  const { opKind, opKey, opValue } = versions.transactions;
-  return opValue.map((told, op) => {
-    if (!(told instanceof Condition) && !(told instanceof Increment)) return told;
-    const version = opKind[op] === READ ? readsFrom[op]! : op;
-    const value = version === UNUSABLE ? OPEN : versions.valueOf(version, opKey[op]!, readsFrom);
-    if (typeof value !== 'symbol') return value;
-    return told instanceof Condition ? told.text : `+${told.amount}`;
-  });
+/** Drops reads of a transaction's own writes, because they do not order transactions. */
+function withoutOwnWrites({ transactions: { opTransaction } }: Versions, { readsFrom }: Sources): Int32Array {
+  return readsFrom.map((version, read) => (opTransaction[version] === opTransaction[read] ? UNUSABLE : version));
 }

@@ -1,52 +1,100 @@
 import type { Anomaly } from '../../verdict.ts';
 import { INITIAL } from '../dependencies.ts';
-import { citedIndex, nameOf, showKey } from '../describe.ts';
-import type { IsRuledOut } from '../level-placement.ts';
+import { cite, type Sentence, sentence, sentenceOf } from '../../../text/sentence.ts';
+import { citedIndex, citeKey, describeStep, introduceStep, ownerOf } from '../describe.ts';
+import { describeInternal } from '../read-anomalies.ts';
+import { type IsRuledOut, type LevelBudget, type LevelDecision, withinSteps } from '../level-placement.ts';
 import { forbiddenCycles } from '../level.ts';
-import { READ } from '../transactions.ts';
-import { describeRead } from './impossible-reads.ts';
-import { type JointQuestion, searchJointly } from './joint-search.ts';
-import { type Refutation, type SourceQuestion, SourceSearch } from './source-search.ts';
+import { READ, type Transactions } from '../transactions.ts';
+import { agrees, ANY_INTEGER, Condition } from './values.ts';
+import { groupReads, type Refutation, type SourceQuestion, SourceSearch } from './source-search.ts';
 import type { Versions } from './versions.ts';
 
 /** The anomaly if every possible source of a read leads to a different contradiction. */
-const NO_SOURCE = 'no-version-order';
+export const NO_SOURCE = 'no-version-order';
 
 /** Maximum number of cases in a message. */
-const SHOWN_CASES = 12;
+export const SHOWN_CASES = 12;
+
+type Violation = Extract<LevelDecision, { verdict: 'violated' }>;
 
 /**
  * Explains why no choice of sources satisfies a level: by one contradiction, or by one for each case.
- *
- * @param question its budget is for shortening the explanation
  */
 export function explainSources(
   question: SourceQuestion,
   found: Refutation,
   isRuledOut: IsRuledOut,
+  budget: LevelBudget,
 ): readonly [Anomaly, ...Anomaly[]] {
-  const refutation = withFewestCases(question, found);
-  if (refutation.why === 'level') return refutation.decision.explain(isRuledOut);
-  const { versions } = question;
-  // Contradictions of the level come first, because they say more than impossible values.
-  const ends = endsOf(versions, refutation, isRuledOut, []).toSorted(
-    (a, b) => Number(a.kind === NO_SOURCE) - Number(b.kind === NO_SOURCE),
+  const refutation = withinSteps(budget, budget.steps.stepsLeft / 2, (half) => withFewestCases(question, found, half));
+  const explain = (decision: Violation) => decision.explain(isRuledOut, budget);
+  if (refutation.why === 'level') return explain(refutation.decision);
+  const { transactions } = question.versions;
+  if (refutation.why === 'value') {
+    const anomaly = explainValue(question, refutation.read);
+    return [anomaly.kind === NO_SOURCE && !isRuledOut('thin-air') ? { ...anomaly, kind: 'thin-air' } : anomaly];
+  }
+  // Contradictions of the level come first, because they are more informative than impossible values.
+  const ends = endsOf(question, refutation, (decision) => explain(decision)[0], []).toSorted(
+    (a, b) => Number(a.anomaly.kind === NO_SOURCE) - Number(b.anomaly.kind === NO_SOURCE),
   );
-  const operations = [...new Set(ends.flatMap((end) => end.operations))];
-  const cases = ends.map(({ suppositions, message }) => `${suppositions.join(', and ')}: ${message}`);
+  const { read, cases } = refutation;
+  const [{ headline }, ...others] = ends.map(({ anomaly }) => anomaly) as [Anomaly, ...Anomaly[]];
+  const operations = [...new Set(ends.flatMap(({ anomaly }) => anomaly.operations))];
+  const informative =
+    transactions.opValue[read] === ANY_INTEGER ? (exactRead(transactions, read, operations) ?? read) : read;
+  // Cases with impossible values cannot have happened, so only the others are reported.
+  const isCommon =
+    headline !== undefined &&
+    others.every((other) => other.kind === NO_SOURCE || other.headline?.message === headline.message);
   return [
-    refutation.why === 'value'
-      ? { kind: isRuledOut('thin-air') ? 'internal' : 'thin-air', message: ends[0]!.message, operations }
-      : {
-          kind: mildest(
-            ends.map(({ kind }) => kind),
-            isRuledOut,
-          ),
-          message: `${describeRead(versions, refutation.read)}, and no order of the transactions explains that: each of the ${refutation.cases.length} states that it may have seen leads to a contradiction`,
-          operations,
-          steps: cases.slice(0, SHOWN_CASES),
-        },
+    {
+      kind: mildest(
+        ends.map(({ anomaly }) => anomaly.kind),
+        isRuledOut,
+      ),
+      ...sentence`${introduceStep(transactions, read)}, but each of the ${cite.count(cases.length, 'version')} that it may have seen leads to a contradiction`,
+      headline: isCommon
+        ? headline
+        : sentence`No order of the transactions explains that ${ownerOf(transactions, informative)} ${describeStep(transactions, informative)}.`,
+      operations,
+      steps: ends
+        .slice(0, SHOWN_CASES)
+        .map(
+          ({ suppositions, anomaly }) => sentence`${cite.join(suppositions, ', and ')}: ${sentenceOf(anomaly.parts)}`,
+        ),
+    },
   ];
+}
+
+/** The read of an increment has no value that could be wrong, so this finds one of the same key in the cited transactions. */
+function exactRead(transactions: Transactions, increment: number, cited: readonly number[]): number | undefined {
+  const { opKind, opKey, opValue, opTransaction } = transactions;
+  const read = opValue.findLastIndex(
+    (value, op) =>
+      opKind[op] === READ &&
+      opKey[op] === opKey[increment] &&
+      !(value instanceof Condition) &&
+      cited.includes(citedIndex(transactions, opTransaction[op]!)),
+  );
+  return read === -1 ? undefined : read;
+}
+
+/** Explains a read for which no version is left. Other reads of its transaction may have ruled out the last ones. */
+function explainValue({ versions, scope, ignored = new Set() }: SourceQuestion, read: number): Anomaly {
+  const { transactions } = versions;
+  const { opValue } = transactions;
+  const reads = [read, ...((scope === 'strict' ? groupReads(versions, ignored).get(read) : undefined) ?? [])];
+  const exact = reads.find((one) => !(opValue[one] instanceof Condition));
+  const other = exact === undefined ? undefined : reads.find((one) => !agrees(opValue[one], opValue[exact]));
+  if (exact !== undefined && other !== undefined)
+    return { kind: 'internal', ...describeInternal(transactions, [Math.min(exact, other)], Math.max(exact, other)) };
+  const steps = cite.list([
+    introduceStep(transactions, read),
+    ...reads.slice(1).map((one) => describeStep(transactions, one)),
+  ]);
+  return { kind: NO_SOURCE, ...sentence`${steps}, but no write or increment can have left the key in that state` };
 }
 
 /**
@@ -62,63 +110,13 @@ function mildest(kinds: readonly string[], isRuledOut: IsRuledOut): string {
   return first;
 }
 
-/** Steps of each attempt to leave out reads, and of all of them. */
-const STEPS_PER_ATTEMPT = 2_000_000;
-const STEPS_OF_ATTEMPTS = 100_000_000;
-
-/**
- * Explains a refutation that took the sources of reads and the order of writes together. Leaves out reads as long as the
- * level stays refuted (Zeller and Hildebrandt, 2002), until the cases of the others are few.
- *
- * @param question its budget is for the explanation
- */
-export function explainJointly(
-  joint: JointQuestion,
-  question: SourceQuestion,
-  isRuledOut: IsRuledOut,
-): readonly [Anomaly, ...Anomaly[]] {
-  const { versions } = joint;
-  const { opKind, opTransaction, outcome, count } = versions.transactions;
-  const isCandidate = (read: number): boolean =>
-    opKind[read] === READ &&
-    outcome[opTransaction[read]!] === 'ok' &&
-    versions.isExternal(read) &&
-    !joint.ignored.has(read);
-  let needed = Array.from(opKind, (_, op) => op).filter(isCandidate);
-  let ignored = joint.ignored;
-  let stepsLeft = STEPS_OF_ATTEMPTS;
-  for (let size = needed.length >>> 1; size >= 1; size >>>= 1)
-    for (let start = 0; start < needed.length && stepsLeft > 0;) {
-      const fewer = new Set([...ignored, ...needed.slice(start, start + size)]);
-      const budget = { stepsLeft: Math.min(STEPS_PER_ATTEMPT, stepsLeft) };
-      const before = budget.stepsLeft;
-      const isRefuted = searchJointly({ ...joint, ignored: fewer, budget }).verdict === 'violated';
-      stepsLeft -= before - budget.stepsLeft;
-      if (isRefuted) {
-        ignored = fewer;
-        needed = [...needed.slice(0, start), ...needed.slice(start + size)];
-      } else start += size;
-    }
-  const reduced = { ...question, ignored };
-  const result = new SourceSearch(reduced).run();
-  if (result.verdict === 'violated') return explainSources(reduced, result.refutation, isRuledOut);
-  const readers = [...new Set(needed.map((read) => opTransaction[read]!))];
-  return [
-    {
-      kind: NO_SOURCE,
-      message: `no order of the ${count} transactions explains what ${readers.length} of them read`,
-      operations: readers.map((reader) => citedIndex(versions.transactions, reader)),
-      steps: needed.slice(0, SHOWN_CASES).map((read) => describeRead(versions, read)),
-    },
-  ];
-}
-
 /** Drops reads that the contradiction does not need, within the budget. */
-function withFewestCases(question: SourceQuestion, found: Refutation): Refutation {
+function withFewestCases(question: SourceQuestion, found: Refutation, budget: LevelBudget): Refutation {
   let refutation = found;
   const ignored = new Set(question.ignored);
   for (const read of readsOf(found)) {
-    const result = new SourceSearch({ ...question, ignored: new Set([...ignored, read]) }).run();
+    if (budget.steps.stepsLeft <= 0) break;
+    const result = new SourceSearch({ ...question, ignored: new Set([...ignored, read]) }, budget).run();
     if (result.verdict !== 'violated') continue;
     ignored.add(read);
     refutation = result.refutation;
@@ -135,38 +133,27 @@ function readsOf(refutation: Refutation): ReadonlySet<number> {
 
 /** The contradiction that follows from a series of assumptions. */
 interface End {
-  readonly suppositions: readonly string[];
-  readonly kind: string;
-  readonly message: string;
-  readonly operations: readonly number[];
+  readonly suppositions: readonly Sentence[];
+  readonly anomaly: Anomaly;
 }
 
 function endsOf(
-  versions: Versions,
+  question: SourceQuestion,
   refutation: Refutation,
-  isRuledOut: IsRuledOut,
-  suppositions: readonly string[],
+  explain: (decision: Violation) => Anomaly,
+  suppositions: readonly Sentence[],
 ): readonly End[] {
-  const { transactions } = versions;
-  if (refutation.why === 'level') {
-    const [{ kind, message, operations }] = refutation.decision.explain(isRuledOut);
-    return [{ suppositions, kind, message, operations }];
-  }
+  if (refutation.why === 'level') return [{ suppositions, anomaly: explain(refutation.decision) }];
   const { read } = refutation;
-  const reader = citedIndex(transactions, transactions.opTransaction[read]!);
-  if (refutation.why === 'value') {
-    const message = `${describeRead(versions, read)}, which no transaction can have left there`;
-    return [{ suppositions, kind: NO_SOURCE, message, operations: [reader] }];
-  }
+  if (refutation.why === 'value')
+    return [{ suppositions, anomaly: { ...explainValue(question, read), kind: NO_SOURCE } }];
   return refutation.cases.flatMap(({ version, refutation: next }) =>
-    endsOf(versions, next, isRuledOut, [...suppositions, suppose(versions, read, version)]),
+    endsOf(question, next, explain, [...suppositions, suppose(question.versions, read, version)]),
   );
 }
 
-function suppose({ transactions }: Versions, read: number, version: number): string {
-  const { opTransaction, opKey } = transactions;
-  const reader = nameOf(transactions, opTransaction[read]!);
-  const source =
-    version === INITIAL ? 'as it was at first' : `as ${nameOf(transactions, opTransaction[version]!)} left it`;
-  return `if ${reader} saw ${showKey(transactions, opKey[read]!)} ${source}`;
+function suppose({ transactions }: Versions, read: number, version: number): Sentence {
+  const state =
+    version === INITIAL ? sentence`in its initial state` : sentence`as ${ownerOf(transactions, version)} left it`;
+  return sentence`if ${ownerOf(transactions, read)} saw ${citeKey(transactions, transactions.opKey[read]!)} ${state}`;
 }

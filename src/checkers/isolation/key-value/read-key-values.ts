@@ -2,9 +2,9 @@ import { compareCanonically, identityOf } from '../../../history/canonical.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { History } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
-import { TransactionsBuilder } from '../read-transactions.ts';
+import { type InitialValues, TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';
-import { asksSame, keysOf, perKey, refuseStep, showsEnd, type KeyValueStep } from './steps.ts';
+import { isSameRequest, keysOf, perKey, validateStep, showsEnd, type KeyValueStep } from './steps.ts';
 
 /** Single operations with the value `[key, argument]`. Each is a transaction. */
 const SINGLE: Readonly<Record<string, string>> = { read: 'r', write: 'w', inc: 'inc', delete: 'delete' };
@@ -15,19 +15,19 @@ const SINGLE: Readonly<Record<string, string>> = { read: 'r', write: 'w', inc: '
  *
  * @throws HistoryError if a transaction has another form, or its completion differs from its invocation
  */
-export function readKeyValues({ operations, pairs, hasRealTime }: History): Transactions {
+export function readKeyValues({ operations, pairs, hasRealTime }: History, initial?: InitialValues): Transactions {
   const steps = operations.map((operation, position) => stepsOf(operation, position));
   const keys = new Map<unknown, unknown>();
   let includesEnd = false;
   steps.forEach((own = [], position) => {
-    if (operations[position]!.type === 'ok') refuseOtherSteps(steps[pairs[position]!], own, position);
+    if (operations[position]!.type === 'ok') assertSameSteps(steps[pairs[position]!], own, position);
     for (const step of own) {
       for (const key of keysOf(step)) keys.set(identityOf(key), key);
       includesEnd ||= showsEnd(step);
     }
   });
   const space = { keys: [...keys.values()].sort(compareCanonically), includesEnd };
-  const builder = new TransactionsBuilder('key-value');
+  const builder = new TransactionsBuilder('key-value', initial);
   operations.forEach((operation, position) => {
     const own = steps[position];
     builder.push(own === undefined ? operation : { ...operation, value: perKey(own, space) });
@@ -39,7 +39,7 @@ export function readKeyValues({ operations, pairs, hasRealTime }: History): Tran
 function stepsOf({ process, f, value }: Operation, operation: number): readonly KeyValueStep[] | undefined {
   if (typeof process !== 'number') return undefined;
   const steps = toSteps(f, value);
-  for (const step of steps ?? []) refuseStep(step, { operation, field: 'value' });
+  for (const step of steps ?? []) validateStep(step, { operation, field: 'value' });
   return steps;
 }
 
@@ -52,7 +52,7 @@ function toSteps(f: string, value: unknown): readonly KeyValueStep[] | undefined
   return Object.hasOwn(SINGLE, f) ? [[SINGLE[f], key, content]] : undefined;
 }
 
-function refuseOtherSteps(
+function assertSameSteps(
   requested: readonly KeyValueStep[] | undefined,
   done: readonly KeyValueStep[],
   operation: number,
@@ -61,7 +61,7 @@ function refuseOtherSteps(
   const place = { operation, field: 'value' };
   if (requested.length !== done.length)
     throw new HistoryError(`the completion has ${done.length} steps, its invocation ${requested.length}`, place);
-  const other = done.findIndex((step, i) => !asksSame(step, requested[i]!));
+  const other = done.findIndex((step, i) => !isSameRequest(step, requested[i]!));
   if (other === -1) return;
   throw new HistoryError(
     `the completion has ${show(done[other])} where its invocation has ${show(requested[other])}`,

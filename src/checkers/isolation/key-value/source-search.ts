@@ -1,14 +1,14 @@
 import type { StepBudget } from '../../graph/path.ts';
 import { noteSearchSteps } from '../../long-search.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
-import type { LevelDecision } from '../level-placement.ts';
+import type { LevelBudget, LevelDecision } from '../level-placement.ts';
 import type { RegisterReads } from '../register-versions.ts';
 import { READ } from '../transactions.ts';
 import type { Scope, Versions } from './versions.ts';
 
 /** The sources of reads, as far as they are determined. */
 export interface Sources extends RegisterReads {
-  /** For each read, the version that it saw, or UNUSABLE if this is open. */
+  /** For each read, the version that it saw, or UNUSABLE if undetermined. */
   readonly readsFrom: Int32Array;
   readonly present: Uint8Array;
   /** Reads of effective transactions with several possible versions. */
@@ -34,20 +34,21 @@ interface Case {
 export type SearchResult =
   | { readonly verdict: 'holds'; readonly decision: Extract<LevelDecision, { verdict: 'holds' }> }
   | { readonly verdict: 'violated'; readonly refutation: Refutation }
-  | { readonly verdict: 'unknown'; readonly reason?: string };
+  | Extract<LevelDecision, { verdict: 'unknown' }>;
 
 export interface SourceQuestion {
   readonly versions: Versions;
   readonly scope: Scope;
   /** Decides whether a level allows the history, given the sources that are determined. */
-  readonly judge: (sources: Sources) => LevelDecision;
-  readonly budget: StepBudget;
+  readonly decide: (sources: Sources, budget: LevelBudget) => LevelDecision;
   /** Reads that impose no constraint. */
   readonly ignored?: ReadonlySet<number>;
 }
 
-/** Cost of one judgement in budget steps, for each operation. */
-const STEPS_PER_OPERATION = 2_000;
+/** Cost of a decision apart from its searches, and of looking up the versions for a read. */
+const STEPS_PER_DECISION = 5_000;
+const STEPS_PER_OPERATION = 50;
+const STEPS_PER_READ = 20;
 
 /**
  * Searches for sources of all reads under which a level holds. Complete within the budget. Reads with a single possible
@@ -57,27 +58,28 @@ const STEPS_PER_OPERATION = 2_000;
 export class SourceSearch {
   readonly #versions: Versions;
   readonly #scope: Scope;
-  readonly #judge: (sources: Sources) => LevelDecision;
+  readonly #decide: (sources: Sources) => LevelDecision;
   readonly #budget: StepBudget;
   readonly #ignored: ReadonlySet<number>;
   /**
-   * Reads that must have seen the same version, because they are of one transaction and key: the first one maps to the
-   * others, these to an empty list.
+   * Reads that must have seen the same version, because they belong to the same transaction and key: the first one maps
+   * to the others, and the others to an empty list.
    */
   readonly #together: ReadonlyMap<number, readonly number[]>;
 
-  constructor({ versions, scope, judge, budget, ignored = new Set() }: SourceQuestion) {
+  constructor({ versions, scope, decide, ignored = new Set() }: SourceQuestion, budget: LevelBudget) {
     this.#versions = versions;
     this.#scope = scope;
-    this.#judge = judge;
-    this.#budget = budget;
+    this.#decide = (sources) => decide(sources, budget);
+    this.#budget = budget.steps;
     this.#ignored = ignored;
     this.#together = scope === 'strict' ? groupReads(versions, ignored) : new Map();
+    this.#spend(STEPS_PER_READ * versions.transactions.opKind.length);
   }
 
   run(): SearchResult {
     const likely = this.#guess();
-    const decision = likely && this.#judge(likely);
+    const decision = likely && this.#decide(likely);
     return decision?.verdict === 'holds' ? { verdict: 'holds', decision } : this.#search(this.#begin());
   }
 
@@ -86,12 +88,14 @@ export class SourceSearch {
     const { opTransaction, completedAt } = this.#versions.transactions;
     const draft = this.#begin();
     draft.open.sort((a, b) => completedAt[opTransaction[a]!]! - completedAt[opTransaction[b]!]!);
-    while (draft.open.length > 0) {
-      const read = draft.open[0]!;
-      const [version] = this.#versions.newestFirst(read, this.#candidates(read, draft));
-      if (version === undefined) return undefined;
-      this.#assign(draft, read, version);
+    // A source of unknown outcome appends its own reads.
+    for (const read of draft.open) {
+      const versions = this.#candidates(read, draft);
+      this.#spend(STEPS_PER_READ * versions.length);
+      if (versions.length === 0 || this.#budget.stepsLeft <= 0) return undefined;
+      this.#assign(draft, read, this.#versions.newestFirst(read, versions)[0]!);
     }
+    draft.open = [];
     return this.#contradicted(draft) === undefined ? draft : undefined;
   }
 
@@ -126,19 +130,18 @@ export class SourceSearch {
     const { opKind } = this.#versions.transactions;
     const impossible = this.#settle(draft);
     if (impossible !== undefined) return { verdict: 'violated', refutation: { why: 'value', read: impossible } };
-    this.#budget.stepsLeft -= STEPS_PER_OPERATION * opKind.length;
-    noteSearchSteps(STEPS_PER_OPERATION * opKind.length);
-    if (this.#budget.stepsLeft <= 0) return { verdict: 'unknown', reason: tellOpen(draft) };
-    const decision = this.#judge(draft);
+    if (this.#budget.stepsLeft <= 0) return { verdict: 'unknown' };
+    this.#spend(STEPS_PER_DECISION + STEPS_PER_OPERATION * opKind.length);
+    const decision = this.#decide(draft);
     if (decision.verdict === 'unknown') return decision;
     if (decision.verdict === 'violated') return { verdict: 'violated', refutation: { why: 'level', decision } };
     if (draft.open.length === 0) return { verdict: 'holds', decision };
-    const choices = draft.open.map((read) => ({ read, versions: this.#candidates(read, draft) }));
-    const { read, versions } = choices.reduce((best, one) => (one.versions.length < best.versions.length ? one : best));
+    const { read, versions } = this.#fewestVersions(draft);
     const cases: Case[] = [];
     let unknown: SearchResult | undefined;
     for (const version of this.#versions.newestFirst(read, versions)) {
-      const next = copy(draft);
+      if (this.#budget.stepsLeft <= 0) return { verdict: 'unknown' };
+      const next = without(read, draft);
       this.#assign(next, read, version);
       const result = this.#search(next);
       if (result.verdict === 'holds') return result;
@@ -148,19 +151,29 @@ export class SourceSearch {
     return unknown ?? { verdict: 'violated', refutation: { why: 'cases', read, cases } };
   }
 
+  #fewestVersions(draft: Draft): { readonly read: number; readonly versions: readonly number[] } {
+    let best = { read: draft.open[0]!, versions: this.#candidates(draft.open[0]!, draft) };
+    for (const read of draft.open) {
+      if (best.versions.length <= 2 || this.#budget.stepsLeft <= 0) break;
+      const versions = this.#candidates(read, draft, best.versions.length);
+      if (versions.length < best.versions.length) best = { read, versions };
+    }
+    return best;
+  }
+
   /**
    * Settles reads with a single possible version until there are none left.
    *
    * @returns a read without a possible version, if there is one
    */
   #settle(draft: Draft): number | undefined {
-    for (let progress = true; progress;) {
+    for (let progress = true; progress && this.#budget.stepsLeft > 0;) {
       progress = false;
       const open = draft.open.splice(0);
       for (const [i, read] of open.entries()) {
-        const versions = this.#candidates(read, draft);
+        const versions = this.#candidates(read, draft, 2);
         if (versions.length === 0) {
-          draft.open.push(...open.slice(i));
+          draft.open = draft.open.concat(open.slice(i));
           return read;
         }
         if (versions.length > 1) draft.open.push(read);
@@ -173,15 +186,20 @@ export class SourceSearch {
     return this.#contradicted(draft);
   }
 
-  #candidates(read: number, { readsFrom }: Draft): readonly number[] {
-    const versions = this.#versions.candidates(read, this.#scope, readsFrom);
-    const others = this.#together.get(read) ?? [];
-    return versions.filter((version) => others.every((other) => this.#versions.canShow(other, version, readsFrom)));
+  #candidates(read: number, { readsFrom }: Draft, limit = Infinity): readonly number[] {
+    const before = this.#versions.steps;
+    const versions = this.#versions.candidates(read, this.#scope, readsFrom, limit, this.#together.get(read));
+    this.#spend(STEPS_PER_READ + this.#versions.steps - before);
+    return versions;
+  }
+
+  #spend(steps: number): void {
+    this.#budget.stepsLeft -= steps;
+    noteSearchSteps(steps);
   }
 
   #assign(draft: Draft, read: number, version: number): void {
     const { opTransaction } = this.#versions.transactions;
-    draft.open = draft.open.filter((other) => other !== read);
     for (const one of [read, ...(this.#together.get(read) ?? [])]) draft.readsFrom[one] = version;
     if (version === INITIAL) return;
     const writer = opTransaction[version]!;
@@ -190,9 +208,11 @@ export class SourceSearch {
 
   /** A read whose version turned out to have a different value. */
   #contradicted({ readsFrom }: Draft): number | undefined {
+    const before = this.#versions.steps;
     const read = readsFrom.findIndex(
       (version, op) => version !== UNUSABLE && !this.#versions.canShow(op, version, readsFrom),
     );
+    this.#spend(readsFrom.length + this.#versions.steps - before);
     return read === -1 ? undefined : read;
   }
 }
@@ -204,15 +224,12 @@ interface Draft {
   open: number[];
 }
 
-function copy({ readsFrom, present, open }: Draft): Draft {
-  return { readsFrom: readsFrom.slice(), present: present.slice(), open: [...open] };
+/** A copy in which a read is no longer open. */
+function without(read: number, { readsFrom, present, open }: Draft): Draft {
+  return { readsFrom: readsFrom.slice(), present: present.slice(), open: open.filter((other) => other !== read) };
 }
 
-function tellOpen({ open }: Draft): string {
-  return `${open.length} reads may have seen one of several writes, and the budget of steps ran out before all choices were tried`;
-}
-
-/** Maps the first external read of each transaction and key to the others, and these to an empty list. */
+/** Maps the first external read of each transaction and key to the others, and the others to an empty list. */
 export function groupReads(versions: Versions, ignored: ReadonlySet<number>): ReadonlyMap<number, readonly number[]> {
   const { opStart, opKind, opKey, count } = versions.transactions;
   const groups = new Map<number, number[]>();

@@ -1,8 +1,20 @@
 import { identityOf, sameValue } from '../../../history/canonical.ts';
 import { HistoryError, type HistoryPlace, show } from '../../../history/history-error.ts';
+import { groupBy } from '../../../group-by.ts';
+import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
 import { type Integer, isInteger } from '../../integer.ts';
 import type { MicroOperation } from '../micro-operations.ts';
-import { ABSENT, ANY_INTEGER, compare, Condition, Increment, isPredicate, matches, type Predicate } from './values.ts';
+import {
+  ABSENT,
+  ANY_INTEGER,
+  compare,
+  Condition,
+  Increment,
+  InvalidRow,
+  isPredicate,
+  matches,
+  type Predicate,
+} from './values.ts';
 
 /** A step of a transaction, as the history records it: `["range", from, to, rows]`. */
 export type KeyValueStep = readonly unknown[];
@@ -20,7 +32,7 @@ interface StepKind {
   /** The format for messages. */
   readonly form: string;
   /** Number of elements in the request; the next element is the result. */
-  readonly asked: number;
+  readonly requestLength: number;
   readonly fits: (step: KeyValueStep) => boolean;
   /** @param isWritten whether the transaction has written the key before */
   readonly perKey: (step: KeyValueStep, isWritten: boolean, space: KeySpace) => readonly MicroOperation[];
@@ -29,25 +41,25 @@ interface StepKind {
 const KINDS: Readonly<Record<string, StepKind>> = {
   r: {
     form: '["r", key, value]',
-    asked: 2,
+    requestLength: 2,
     fits: ({ length }) => length === 2 || length === 3,
     perKey: ([, key, value = null]) => [['r', key, value]],
   },
   w: {
     form: '["w", key, value] with a value; "delete" removes a key',
-    asked: 3,
+    requestLength: 3,
     fits: ({ length, 2: value = null }) => length === 3 && value !== null,
     perKey: ([, key, value]) => [['w', key, value]],
   },
   delete: {
     form: '["delete", key]',
-    asked: 2,
+    requestLength: 2,
     fits: ({ length, 2: rest = null }) => length >= 2 && rest === null,
     perKey: ([, key]) => [['w', key, null]],
   },
   inc: {
     form: '["inc", key, integer]',
-    asked: 3,
+    requestLength: 3,
     fits: ({ length, 2: amount }) => length === 3 && isInteger(amount),
     perKey: ([, key, amount], isWritten) => {
       const write: MicroOperation = ['w', key, new Increment(amount as Integer)];
@@ -56,7 +68,7 @@ const KINDS: Readonly<Record<string, StepKind>> = {
   },
   cas: {
     form: '["cas", key, old, new] with a new value',
-    asked: 4,
+    requestLength: 4,
     fits: ({ length, 3: value = null }) => length === 4 && value !== null,
     perKey: ([, key, old, value]) => [
       ['needs', key, old],
@@ -64,30 +76,48 @@ const KINDS: Readonly<Record<string, StepKind>> = {
     ],
   },
   not: {
-    form: '["not", key, value], where the key held anything else',
-    asked: 3,
+    form: '["not", key, value], meaning that the key held a different value',
+    requestLength: 3,
     fits: ({ length }) => length === 3,
     perKey: ([, key, value = null]) => [
-      ['needs', key, new Condition(`not ${show(value)}`, (held) => !sameValue(held, value), 'item')],
+      [
+        'needs',
+        key,
+        new Condition(
+          (name) => sentence`found that ${name} was not ${cite.literal(value)}`,
+          (held) => !sameValue(held, value),
+          'item',
+        ),
+      ],
     ],
   },
   range: {
-    form: '["range", from, to, [[key, value], …]] with each key once, from one bound to the other; null is no bound',
-    asked: 3,
-    fits: ([, from, to, rows]) => areRows(rows, ([key]) => isWithin(key, from, to, true)),
+    form: '["range", from, to, [[key, value], …]] with keys of the same type as the bounds; null means unbounded',
+    requestLength: 3,
+    fits: ([, from, to, rows]) =>
+      areRows(rows) &&
+      (rows ?? []).every(([key]) =>
+        [from, to].every((bound) => (bound ?? null) === null || !Number.isNaN(compare(key, bound))),
+      ),
     perKey: ([, from, to, rows], _isWritten, { keys, includesEnd }) => {
-      const found = byKey(rows);
-      const within = keys.filter((key) => isWithin(key, from, to, includesEnd));
-      return within.map((key) => ['r', key, found.get(identityOf(key)) ?? ABSENT]);
+      const query = (): Sentence => sentence`a range query from ${cite.literal(from)} to ${cite.literal(to)}`;
+      const found = resultsOf(rows, query, ([key]) => isWithin(key, from, to, true));
+      const covered = keys.filter((key) => found.has(identityOf(key)) || isWithin(key, from, to, includesEnd));
+      return covered.map((key) => ['r', key, found.get(identityOf(key)) ?? ABSENT]);
     },
   },
   predicate: {
-    form: '["predicate", {"<": 10, …}, [[key, value], …]] with the rows that match, each key once; comparisons are = != < <= > >= and % of [divisor, rest]',
-    asked: 2,
-    fits: ([, predicate, rows]) => isPredicate(predicate) && areRows(rows, ([, value]) => matches(value, predicate)),
+    form: '["predicate", {"<": 10, …}, [[key, value], …]]; the comparisons are = != < <= > >= and % of [divisor, remainder]',
+    requestLength: 2,
+    fits: ([, predicate, rows]) => isPredicate(predicate) && areRows(rows),
     perKey: ([, predicate, rows], _isWritten, { keys }) => {
-      const found = byKey(rows);
-      const other = new Condition(`not ${show(predicate)}`, (value) => !matches(value, predicate as Predicate));
+      const query = (): Sentence => sentence`a query for ${cite.literal(predicate)}`;
+      const isMatch = (value: unknown): boolean => matches(value, predicate as Predicate);
+      const found = resultsOf(rows, query, ([, value]) => isMatch(value));
+      const other = new Condition(
+        (key) => sentence`did not find ${key} in ${query()}`,
+        (value) => !isMatch(value),
+      );
       return keys.map((key) => ['r', key, found.get(identityOf(key)) ?? other]);
     },
   },
@@ -95,16 +125,43 @@ const KINDS: Readonly<Record<string, StepKind>> = {
 
 type Row = readonly [key: unknown, value: unknown];
 
-/** Whether rows are pairs with distinct keys that match the request. An invocation has no rows yet. */
-function areRows(rows: unknown, fits: (row: Row) => boolean): boolean {
+/** Whether rows are pairs of key and value. An invocation has no rows yet, and null is an empty list. */
+function areRows(rows: unknown): rows is readonly Row[] | null | undefined {
   if (rows === undefined || rows === null) return true;
-  if (!Array.isArray(rows)) return false;
-  const isRow = (row: unknown): row is Row => Array.isArray(row) && row.length === 2 && (row[1] ?? null) !== null;
-  return rows.every((row) => isRow(row) && fits(row)) && byKey(rows).size === rows.length;
+  return (
+    Array.isArray(rows) && rows.every((row) => Array.isArray(row) && row.length === 2 && (row[1] ?? null) !== null)
+  );
 }
 
-function byKey(rows: unknown): ReadonlyMap<unknown, unknown> {
-  return new Map(((rows ?? []) as readonly Row[]).map(([key, value]) => [identityOf(key), value]));
+/** The result of a query for each key, by the key's identity: a value, or an `InvalidRow`. */
+function resultsOf(
+  rows: unknown,
+  query: () => Sentence,
+  isRequested: (row: Row) => boolean,
+): ReadonlyMap<unknown, unknown> {
+  const results = new Map<unknown, unknown>();
+  for (const [identity, alike] of groupBy((rows ?? []) as readonly Row[], ([key]) => identityOf(key))) {
+    const values = (): Sentence => cite.list(alike.map(([, value]) => cite.literal(value)));
+    if (alike.length > 1)
+      results.set(
+        identity,
+        new InvalidRow(
+          'duplicate-rows',
+          (key) =>
+            sentence`got ${cite.count(alike.length, 'row')} for ${key} from ${query()}, with the values ${values()}`,
+        ),
+      );
+    else if (isRequested(alike[0]!)) results.set(identity, alike[0]![1]);
+    else
+      results.set(
+        identity,
+        new InvalidRow(
+          'unexpected-row',
+          (key) => sentence`got ${key} with the value ${values()} from ${query()}, which that row does not match`,
+        ),
+      );
+  }
+  return results;
 }
 
 function isWithin(key: unknown, from: unknown, to: unknown, includesEnd: boolean): boolean {
@@ -113,7 +170,7 @@ function isWithin(key: unknown, from: unknown, to: unknown, includesEnd: boolean
   return isAfter && (order < 0 || (includesEnd && order === 0));
 }
 
-/** Whether only this workload has a micro-operation. */
+/** Whether a micro-operation is specific to this workload. */
 export function isOwnStep(name: unknown): boolean {
   return name !== 'r' && name !== 'w' && typeof name === 'string' && Object.hasOwn(KINDS, name);
 }
@@ -122,18 +179,19 @@ function kindOf([name]: KeyValueStep): StepKind {
   return KINDS[name as string]!;
 }
 
-/** @throws HistoryError if a step has an unknown name or another form */
-export function refuseStep(step: KeyValueStep, place: HistoryPlace): void {
+/** @throws HistoryError if a step has an unknown name or an invalid format */
+export function validateStep(step: KeyValueStep, place: HistoryPlace): void {
   const name = String(step[0]);
   if (!Object.hasOwn(KINDS, name))
-    throw new HistoryError(`${show(step)} is no step of key-value, which has ${Object.keys(KINDS).join(', ')}`, place);
-  if (!KINDS[name]!.fits(step)) throw new HistoryError(`${show(step)} is not ${KINDS[name]!.form}`, place);
+    throw new HistoryError(`unknown step ${show(step)}; key-value supports ${Object.keys(KINDS).join(', ')}`, place);
+  if (!KINDS[name]!.fits(step))
+    throw new HistoryError(`invalid step ${show(step)}; expected ${KINDS[name]!.form}`, place);
 }
 
 /** Whether two steps have the same request, regardless of their results. */
-export function asksSame(a: KeyValueStep, b: KeyValueStep): boolean {
-  const { asked } = kindOf(a);
-  return sameValue(a.slice(0, asked), b.slice(0, asked));
+export function isSameRequest(a: KeyValueStep, b: KeyValueStep): boolean {
+  const { requestLength } = kindOf(a);
+  return sameValue(a.slice(0, requestLength), b.slice(0, requestLength));
 }
 
 /** The keys that a step names; for steps with rows, the keys of the rows. */
@@ -149,7 +207,7 @@ export function showsEnd(step: KeyValueStep): boolean {
 
 function rowsOf(step: KeyValueStep): readonly Row[] | undefined {
   if (step[0] !== 'range' && step[0] !== 'predicate') return undefined;
-  return (step[kindOf(step).asked] ?? []) as readonly Row[];
+  return (step[kindOf(step).requestLength] ?? []) as readonly Row[];
 }
 
 /**

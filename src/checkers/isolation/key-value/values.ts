@@ -1,38 +1,59 @@
 import { sameValue } from '../../../history/canonical.ts';
+import { type Sentence, sentence } from '../../../text/sentence.ts';
 import { add, type Integer, isInteger } from '../../integer.ts';
 
 /** A read that does not reveal the value, only that it passes a test. Null stands for a missing key. */
 export class Condition {
-  readonly text: string;
+  /** The read as a verb phrase, given `key x`. */
+  readonly describe: (key: Sentence) => Sentence;
   readonly accepts: (value: unknown) => boolean;
-  /** Whether the key itself was read, or a range or a predicate did not return it. Only the latter misses phantoms. */
+  /**
+   * Whether the key itself was read, or a range or a predicate did not return it. Only the latter can miss phantoms.
+   */
   readonly of: 'item' | 'absent-row';
 
-  constructor(text: string, accepts: (value: unknown) => boolean, of: 'item' | 'absent-row' = 'absent-row') {
-    this.text = text;
+  constructor(
+    describe: (key: Sentence) => Sentence,
+    accepts: (value: unknown) => boolean,
+    of: 'item' | 'absent-row' = 'absent-row',
+  ) {
+    this.describe = describe;
     this.accepts = accepts;
     this.of = of;
   }
 }
 
+/** A row that its own query rules out, so that no version of the key explains it. */
+export class InvalidRow extends Condition {
+  readonly kind: 'duplicate-rows' | 'unexpected-row';
+
+  constructor(kind: InvalidRow['kind'], describe: (key: Sentence) => Sentence) {
+    super(describe, () => false, 'item');
+    this.kind = kind;
+  }
+}
+
 /** The condition on the value that an increment found. */
 export const ANY_INTEGER: Condition = new Condition(
-  'an integer',
+  (key) => sentence`incremented ${key}`,
   (value) => value === null || isInteger(value),
   'item',
 );
 
 /** The condition on a key that a range did not return. */
-export const ABSENT: Condition = new Condition('null', (value) => value === null);
+export const ABSENT: Condition = new Condition(
+  (key) => sentence`did not find ${key} in a range query`,
+  (value) => value === null,
+);
 
 /** Whether a read is of a key that a range or a predicate did not return. Such reads can miss phantoms. */
-export function isOfAbsentRow(told: unknown): boolean {
-  return told instanceof Condition && told.of === 'absent-row';
+export function isOfAbsentRow(result: unknown): boolean {
+  return result instanceof Condition && result.of === 'absent-row';
 }
 
 /** Whether a value matches the result of a read. */
-export function agrees(told: unknown, value: unknown): boolean {
-  return told instanceof Condition ? told.accepts(value) : sameValue(told, value);
+export function agrees(result: unknown, value: unknown): boolean {
+  return result instanceof Condition ? result.accepts(value) : sameValue(result, value);
 }
 
 /** A write that adds an amount to the previous value. A missing key counts as 0. */
@@ -81,7 +102,7 @@ export function matches(value: unknown, predicate: Predicate): boolean {
   return value !== null && Object.entries(predicate).every(([name, operand]) => COMPARISONS[name]!(value, operand));
 }
 
-/** Compares two numbers or two texts: negative, 0 or positive. NaN for values without an order. */
+/** Compares two numbers or two strings: negative, 0 or positive. NaN for values without an order. */
 export function compare(a: unknown, b: unknown): number {
   const areNumbers = isNumeric(a) && isNumeric(b);
   if (!areNumbers && (typeof a !== 'string' || typeof b !== 'string')) return Number.NaN;

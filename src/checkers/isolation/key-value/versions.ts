@@ -1,13 +1,13 @@
 import { identityOf } from '../../../history/canonical.ts';
+import { add, type Integer } from '../../integer.ts';
 import { INITIAL, UNUSABLE } from '../dependencies.ts';
-import type { InitialValues } from '../read-transactions.ts';
-import { laterWrite, READ, type Transactions, WRITE } from '../transactions.ts';
+import { laterWrites, READ, type Transactions, WRITE } from '../transactions.ts';
 import { ABSENT, agrees, Condition, Increment } from './values.ts';
 
 /** The value of a version that depends on a read with an open source. */
-export const OPEN: unique symbol = Symbol('open');
+const OPEN: unique symbol = Symbol('open');
 
-/** The value of an impossible version: an increment of a text, or increments that depend on each other. */
+/** The value of an impossible version: an increment of a string, or increments that depend on each other. */
 const IMPOSSIBLE: unique symbol = Symbol('impossible');
 
 /**
@@ -15,6 +15,8 @@ const IMPOSSIBLE: unique symbol = Symbol('impossible');
  * transaction's own last write. `loose`: committed versions of others even after an own write. `dirty`: any write.
  */
 export type Scope = 'strict' | 'loose' | 'dirty';
+
+const STEPS_PER_CANDIDATE = 5;
 
 /** The writes to one key. */
 interface KeyVersions {
@@ -32,60 +34,80 @@ interface KeyVersions {
  */
 export class Versions {
   readonly transactions: Transactions;
-  readonly #initial: InitialValues;
+  /** The work done so far, for callers with a step budget. */
+  steps = 0;
   readonly #keys: readonly KeyVersions[];
   /** For each micro-operation, its transaction's previous write to the key, or -1. */
   readonly #ownWrite: Int32Array;
 
-  constructor(transactions: Transactions, initial: InitialValues) {
+  constructor(transactions: Transactions) {
     this.transactions = transactions;
-    this.#initial = initial;
     this.#ownWrite = ownWrites(transactions);
     this.#keys = collect(transactions);
   }
 
-  /** Whether a read saw the state of others, because its transaction had not written the key. */
+  /** Whether a read saw other transactions' writes, because its transaction had not written the key. */
   isExternal(read: number): boolean {
     return this.#ownWrite[read] === -1;
+  }
+
+  isIncremented(key: number): boolean {
+    return this.#keys[key]!.all.some((write) => this.transactions.opValue[write] instanceof Increment);
+  }
+
+  /** The previous write of a read's transaction to the key, or -1. */
+  ownWrite(read: number): number {
+    return this.#ownWrite[read]!;
   }
 
   /**
    * The value of a version.
    *
-   * @param readsFrom for each read the version that it saw, or UNUSABLE if this is open
+   * @param readsFrom for each read the version that it saw, or UNUSABLE if undetermined
    */
-  valueOf(version: number, key: number, readsFrom: Int32Array, depth = 0): unknown {
-    const { opValue, keys, count } = this.transactions;
-    if (version === INITIAL) return this.#initial(keys[key]) ?? null;
-    const written = opValue[version];
-    if (!(written instanceof Increment)) return written;
-    // If an increment is the first write of its transaction, the read that it needs directly precedes it.
-    const own = this.#ownWrite[version]!;
-    const before = own === -1 ? readsFrom[version - 1]! : own;
-    if (before === UNUSABLE) return OPEN;
-    if (depth > count) return IMPOSSIBLE;
-    const value = this.valueOf(before, key, readsFrom, depth + 1);
-    return value === OPEN || value === IMPOSSIBLE ? value : (written.appliedTo(value) ?? IMPOSSIBLE);
+  valueOf(version: number, key: number, readsFrom: Int32Array): unknown {
+    const { opValue, initial } = this.transactions;
+    let sum: Integer | undefined;
+    let origin = version;
+    for (let depth = 0, written = opValue[origin]; written instanceof Increment; written = opValue[origin]) {
+      this.steps++;
+      if (depth++ > this.#keys[key]!.all.length) return IMPOSSIBLE;
+      sum = add(sum ?? 0, written.amount);
+      // If an increment is the first write of its transaction, the read that it needs directly precedes it.
+      origin = this.#ownWrite[origin] === -1 ? readsFrom[origin - 1]! : this.#ownWrite[origin]!;
+      if (origin === UNUSABLE) return OPEN;
+      if (origin === INITIAL) break;
+    }
+    const value = origin === INITIAL ? initial[key] : opValue[origin];
+    return sum === undefined ? value : (new Increment(sum).appliedTo(value) ?? IMPOSSIBLE);
   }
 
   /** Whether a read can have returned a version, as far as values are known. */
   canShow(read: number, version: number, readsFrom: Int32Array): boolean {
     const { opKey, opValue } = this.transactions;
     const value = this.valueOf(version, opKey[read]!, readsFrom);
-    const told = opValue[read] ?? null;
+    const result = opValue[read] ?? null;
     // The result of an increment is a number.
-    if (value === OPEN) return told !== null && told !== ABSENT;
-    return value !== IMPOSSIBLE && agrees(told, value);
+    if (value === OPEN) return result !== null && result !== ABSENT;
+    return value !== IMPOSSIBLE && agrees(result, value);
   }
 
-  /** The versions that a read can have seen, starting with those of its own transaction. */
-  candidates(read: number, scope: Scope, readsFrom: Int32Array): number[] {
-    const own = this.#ownWrite[read]!;
-    let versions: number[];
-    if (scope === 'dirty') versions = [...this.#keys[this.transactions.opKey[read]!]!.all, INITIAL];
-    else if (scope === 'strict' && own !== -1) versions = [own];
-    else versions = [...this.#earlierOwn(own), ...this.#committed(read)];
-    return versions.filter((version) => this.canShow(read, version, readsFrom));
+  /** The first `limit` versions that a read and the `others` can have seen, starting with those of their own transaction. */
+  candidates(
+    read: number,
+    scope: Scope,
+    readsFrom: Int32Array,
+    limit: number,
+    others: readonly number[] = [],
+  ): number[] {
+    const found: number[] = [];
+    for (const version of this.#inScope(read, scope)) {
+      this.steps += STEPS_PER_CANDIDATE;
+      if (!this.canShow(read, version, readsFrom) || !others.every((other) => this.canShow(other, version, readsFrom)))
+        continue;
+      if (found.push(version) === limit) break;
+    }
+    return found;
   }
 
   /** Sorts versions by likelihood. The most likely one was committed last before the read completed. */
@@ -101,31 +123,22 @@ export class Versions {
     return versions.toSorted((a, b) => placeOf(b) - placeOf(a));
   }
 
-  /** The reads on whose sources the value of what a read saw depends: itself, and those of increments. */
-  chainOf(read: number, readsFrom: Int32Array): readonly number[] {
-    const chain = new Set<number>([read]);
-    for (let version = readsFrom[read]!; this.transactions.opValue[version] instanceof Increment;) {
-      const own = this.#ownWrite[version]!;
-      const before = version - 1;
-      if (own === -1 && chain.has(before)) break;
-      if (own === -1) chain.add(before);
-      version = own === -1 ? readsFrom[before]! : own;
-    }
-    return [...chain];
-  }
-
-  #earlierOwn(write: number): number[] {
-    return write === -1 ? [] : [write, ...this.#earlierOwn(this.#ownWrite[write]!)];
-  }
-
-  /** The versions that others may have committed, filtered by the value that was read. */
-  #committed(read: number): number[] {
+  /** The versions that a read may see. Those that others committed are filtered by the value that was read. */
+  *#inScope(read: number, scope: Scope): Generator<number> {
     const { opKey, opValue, opTransaction } = this.transactions;
-    const { byValue, increments } = this.#keys[opKey[read]!]!;
-    const told = opValue[read] === ABSENT ? null : (opValue[read] ?? null);
-    const writes = told instanceof Condition ? [...byValue.values()].flat() : (byValue.get(identityOf(told)) ?? []);
-    const others = [...writes, ...increments].filter((write) => opTransaction[write] !== opTransaction[read]);
-    return [...others, INITIAL];
+    const { all, byValue, increments } = this.#keys[opKey[read]!]!;
+    if (scope === 'dirty') yield* all;
+    else {
+      for (let own = this.#ownWrite[read]!; own !== -1; own = this.#ownWrite[own]!) {
+        yield own;
+        if (scope === 'strict') return;
+      }
+      const result = opValue[read] === ABSENT ? null : (opValue[read] ?? null);
+      for (const writes of result instanceof Condition ? byValue.values() : [byValue.get(identityOf(result)) ?? []])
+        for (const write of writes) if (opTransaction[write] !== opTransaction[read]) yield write;
+      for (const write of increments) if (opTransaction[write] !== opTransaction[read]) yield write;
+    }
+    yield INITIAL;
   }
 }
 
@@ -144,6 +157,7 @@ function ownWrites({ opStart, opKind, opKey, count }: Transactions): Int32Array 
 
 function collect(transactions: Transactions): readonly KeyVersions[] {
   const { opKind, opKey, opValue, opTransaction, outcome, keys } = transactions;
+  const later = laterWrites(transactions);
   const versions = keys.map(() => ({
     byValue: new Map<unknown, number[]>(),
     increments: [] as number[],
@@ -153,7 +167,7 @@ function collect(transactions: Transactions): readonly KeyVersions[] {
     if (opKind[op] === READ) continue;
     const { byValue, increments, all } = versions[opKey[op]!]!;
     all.push(op);
-    if (outcome[opTransaction[op]!] === 'fail' || laterWrite(transactions, op) !== -1) continue;
+    if (outcome[opTransaction[op]!] === 'fail' || later[op] !== -1) continue;
     const value = opValue[op];
     if (value instanceof Increment) increments.push(op);
     else {

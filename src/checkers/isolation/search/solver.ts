@@ -1,320 +1,262 @@
-import type { StepBudget } from '../../graph/path.ts';
 import { noteSearchSteps } from '../../long-search.ts';
-import type { ConstraintGraph, Questions, ReasonedEdge } from './constraint-graph.ts';
+import type { LevelBudget } from '../level-placement.ts';
 
-const UNASSIGNED = -1;
-const NO_REASON = -1;
-const STEPS_PER_CLAUSE = 4;
+/** Variable v has the literals 2v and 2v + 1, which negate each other. Variable 0 is the constant. */
+export const TRUE = 0;
+export const FALSE = 1;
 
-type Mark = ConstraintGraph['mark'];
+/** At least one of the literals is true in every solution. */
+export interface Clause {
+  readonly literals: number[];
+  /** The read that the clause is about, if any. */
+  readonly read?: number;
+  /** For a learned clause, those that it follows from. */
+  readonly premises?: readonly Clause[];
+}
+
+/** The meaning of the literals. The solver knows no constraints except those that the theory reports. */
+export interface Theory {
+  /** Makes a literal true. Returns a clause of false literals instead if that is impossible. */
+  assert(literal: number): Clause | undefined;
+  /** Undoes the last successful `assert`. */
+  retract(literal: number): void;
+  /**
+   * Completes the asserted literals to a candidate solution. Returns undefined if it is valid, and otherwise a clause
+   * that it violates, with the most promising literals first and without true ones.
+   */
+  findViolation(): Clause | undefined;
+}
+
+export type SolverResult =
+  | { readonly verdict: 'holds' }
+  /** `core` has the clauses of the theory that contradict each other. */
+  | { readonly verdict: 'violated'; readonly core: readonly Clause[] }
+  | { readonly verdict: 'unknown'; readonly exhausted: 'steps' | 'memory' };
 
 /**
- * Conflict-driven clause learning (Marques-Silva and Sakallah 1999; Eén and Sörensson, SAT 2003). Searches for answers
- * to all questions under which the graph is acyclic; every cycle is learnt as a clause. Tries the answers of the
- * current topological order first, so histories without a violation rarely cause a conflict.
+ * A longer backjump undoes only one decision (Nadel and Ryvchin, Chronological Backtracking, SAT 2018). The decisions in
+ * between concern other parts of the history, and would all have to be found again.
+ */
+const MAX_JUMP = 20;
+
+/** Visiting a clause is usually a cache miss. */
+const STEPS_PER_CLAUSE = 2;
+const STEPS_PER_ASSIGNMENT = 8;
+const STEPS_PER_VARIABLE = 50;
+
+/** Resident memory, including the theory's tables and spare capacity. */
+const BYTES_PER_VARIABLE = 400;
+const BYTES_PER_CLAUSE = 300;
+const BYTES_PER_LITERAL = 16;
+
+/** The solver may use this share of the memory; the rest is for pruning. */
+const MEMORY_SHARE = 1 / 2;
+
+/**
+ * Conflict-driven clause learning (Marques-Silva and Sakallah 1999; Eén and Sörensson, SAT 2003) on a formula that is
+ * never written down. Variables and clauses exist only for constraints that a candidate solution has violated.
  */
 export class Solver {
-  readonly #questions: Questions;
-  readonly #graph: ConstraintGraph;
-  readonly #budget: StepBudget;
-  /** The literal that answers each question, or UNASSIGNED. */
-  readonly #answer: Int32Array;
-  readonly #level: Int32Array;
-  readonly #reason: Int32Array;
+  /** For each literal: 1 if it is true, -1 if it is false, otherwise 0. */
+  readonly #value = [1, -1];
+  readonly #watchers: (Clause[] | undefined)[] = [undefined, undefined];
+  /** For each variable: its decision level, the clause that implied it, its last true literal, and its last conflict. */
+  readonly #level = [0];
+  readonly #reason: (Clause | undefined)[] = [undefined];
+  readonly #phase = [TRUE];
+  readonly #conflictOf = [0];
   readonly #trail: number[] = [];
-  readonly #marks: Mark[] = [];
   readonly #levelStarts: number[] = [];
-  readonly #clauses: number[][] = [];
-  readonly #watchers: number[][];
-  readonly #heap: QuestionHeap;
-  #head = 0;
-  /** Whether a clause has only literals that are false for certain. */
-  #isRefuted = false;
+  readonly #budget: LevelBudget;
+  /** The number of literals of the trail that the theory has accepted. */
+  #asserted = 0;
+  #conflicts = 0;
+  #bytes = 0;
 
-  /** @param clauses lists of literals, of each of which one must be true */
-  constructor(
-    questions: Questions,
-    graph: ConstraintGraph,
-    budget: StepBudget,
-    clauses: readonly (readonly number[])[] = [],
-  ) {
-    this.#questions = questions;
-    this.#graph = graph;
+  constructor(budget: LevelBudget) {
     this.#budget = budget;
-    this.#answer = new Int32Array(questions.count).fill(UNASSIGNED);
-    this.#level = new Int32Array(questions.count);
-    this.#reason = new Int32Array(questions.count).fill(NO_REASON);
-    this.#watchers = Array.from({ length: 2 * questions.count }, () => []);
-    this.#heap = new QuestionHeap(questions.count);
-    for (const clause of clauses) this.require(clause);
   }
 
-  /** Makes a literal permanently true. It must be in the graph already. */
-  assume(literal: number): void {
-    this.#answer[literal >> 1] = literal;
-    this.#trail.push(literal);
-    this.#marks.push(this.#graph.mark);
-    this.#head = this.#trail.length;
+  /** @returns the positive literal of a new variable */
+  addVariable(): number {
+    this.#watchers.push(undefined, undefined);
+    this.#level.push(0);
+    this.#reason.push(undefined);
+    this.#phase.push(-1);
+    this.#conflictOf.push(0);
+    this.#bytes += BYTES_PER_VARIABLE;
+    this.#budget.steps.stepsLeft -= STEPS_PER_VARIABLE;
+    return this.#value.push(0, 0) - 2;
   }
 
-  /** Whether a literal is part of the solution. */
   isTrue(literal: number): boolean {
-    return this.#answer[literal >> 1] === literal;
+    return this.#value[literal] === 1;
   }
 
-  /** Adds a clause, and takes back all decisions. */
-  require(clause: readonly number[]): void {
-    this.#backTo(0);
-    const open = clause.filter((literal) => this.#answer[literal >> 1] !== (literal ^ 1));
-    const [first, second] = open;
-    if (first === undefined) this.#isRefuted = true;
-    else if (second === undefined) {
-      if (!this.isTrue(first)) this.#assign(first, NO_REASON);
-    } else {
-      const number = this.#clauses.push(open) - 1;
-      this.#watchers[first]!.push(number);
-      this.#watchers[second]!.push(number);
-    }
+  /** Whether the literal was true when its variable was last assigned. */
+  wasTrue(literal: number): boolean {
+    return this.#phase[literal >> 1] === literal;
   }
 
-  /** Whether a solution exists; undefined if the budget ran out. The graph then contains the answers. */
-  solve(): boolean | undefined {
-    for (let noted = this.#budget.stepsLeft; ;) {
-      noteSearchSteps(noted - this.#budget.stepsLeft);
-      noted = this.#budget.stepsLeft;
-      if (this.#isRefuted) return false;
-      if (this.#budget.stepsLeft <= 0) return undefined;
-      const conflict = this.#propagate();
-      if (conflict !== undefined) {
-        if (!this.#resolve(conflict)) return false;
-        continue;
+  solve(theory: Theory): SolverResult {
+    const { steps, memoryBytes } = this.#budget;
+    for (let noted = steps.stepsLeft; ; noted = steps.stepsLeft) {
+      if (steps.stepsLeft <= 0) return { verdict: 'unknown', exhausted: 'steps' };
+      if (this.#bytes > MEMORY_SHARE * memoryBytes) return { verdict: 'unknown', exhausted: 'memory' };
+      let conflict = this.#propagate(theory);
+      if (conflict === undefined) {
+        const violated = theory.findViolation();
+        if (violated === undefined) return { verdict: 'holds' };
+        if (!this.#satisfy(violated)) conflict = violated;
       }
-      const question = this.#nextQuestion();
-      if (question !== undefined) {
-        this.#levelStarts.push(this.#trail.length);
-        this.#assign(this.#questions.preferred(question, this.#graph.order.rank), NO_REASON);
-        continue;
-      }
-      const contradiction = this.#graph.contradiction();
-      if (contradiction === undefined) return true;
-      if (!this.#resolve(literalsOf(contradiction))) return false;
+      if (conflict !== undefined && !this.#learn(conflict, theory))
+        return { verdict: 'violated', core: this.#coreOf(conflict) };
+      noteSearchSteps(noted - steps.stepsLeft);
     }
   }
 
-  #nextQuestion(): number | undefined {
-    for (;;) {
-      const question = this.#heap.pop();
-      if (question === undefined || this.#answer[question] === UNASSIGNED) return question;
-    }
+  /** Makes the first open literal of a clause true. Returns false if there is none. */
+  #satisfy(clause: Clause): boolean {
+    const [first, second] = clause.literals.filter((literal) => this.#value[literal] === 0);
+    this.#budget.steps.stepsLeft -= STEPS_PER_ASSIGNMENT + clause.literals.length;
+    if (first === undefined) return false;
+    if (second !== undefined) this.#levelStarts.push(this.#trail.length);
+    this.#assign(first, second === undefined ? clause : undefined);
+    return true;
   }
 
-  #assign(literal: number, reason: number): void {
-    const question = literal >> 1;
-    this.#answer[question] = literal;
-    this.#level[question] = this.#levelStarts.length;
-    this.#reason[question] = reason;
+  #assign(literal: number, reason: Clause | undefined): void {
+    const variable = literal >> 1;
+    this.#value[literal] = 1;
+    this.#value[literal ^ 1] = -1;
+    this.#level[variable] = reason === undefined ? this.#levelStarts.length : this.#deepestLevel(reason, literal);
+    this.#reason[variable] = reason;
+    this.#phase[variable] = literal;
     this.#trail.push(literal);
+    this.#budget.steps.stepsLeft -= STEPS_PER_ASSIGNMENT;
   }
 
-  /** @returns true literals that contradict each other, or undefined */
-  #propagate(): number[] | undefined {
-    while (this.#head < this.#trail.length) {
-      const literal = this.#trail[this.#head]!;
-      this.#marks[this.#head] = this.#graph.mark;
-      this.#head++;
-      this.#budget.stepsLeft--;
-      const contradiction = this.#graph.answer(literal);
-      if (contradiction !== undefined) return literalsOf(contradiction);
-      const conflict = this.#propagateClauses(literal ^ 1);
+  #deepestLevel({ literals }: Clause, except: number): number {
+    let deepest = 0;
+    for (const literal of literals) if (literal !== except) deepest = Math.max(deepest, this.#level[literal >> 1]!);
+    this.#budget.steps.stepsLeft -= literals.length >> 1;
+    return deepest;
+  }
+
+  /** @returns a clause whose literals are all false, or undefined */
+  #propagate(theory: Theory): Clause | undefined {
+    while (this.#asserted < this.#trail.length) {
+      const literal = this.#trail[this.#asserted]!;
+      const rejection = theory.assert(literal);
+      if (rejection !== undefined) return rejection;
+      this.#asserted++;
+      const conflict = this.#visitWatchers(literal ^ 1);
       if (conflict !== undefined) return conflict;
     }
     return undefined;
   }
 
-  /** Propagates a false literal through the clauses. Each clause watches its first two literals. */
-  #propagateClauses(falsified: number): number[] | undefined {
-    const watchers = this.#watchers[falsified]!;
-    // A clause is read from another place in memory than the last one, which takes as long as some edges of a graph.
-    this.#budget.stepsLeft -= STEPS_PER_CLAUSE * watchers.length;
-    let kept = 0;
-    for (let i = 0; i < watchers.length; i++) {
-      const number = watchers[i]!;
-      const clause = this.#clauses[number]!;
-      if (clause[0] === falsified) [clause[0], clause[1]] = [clause[1]!, falsified];
-      const other = clause[0]!;
-      if (this.#answer[other >> 1] !== other && this.#moveWatch(clause, number)) continue;
-      watchers[kept++] = number;
-      if (this.#answer[other >> 1] === other) continue;
-      if (this.#answer[other >> 1] === UNASSIGNED) {
-        this.#assign(other, number);
+  /** Each learned clause watches its first two literals. */
+  #visitWatchers(falsified: number): Clause | undefined {
+    const value = this.#value;
+    const watchers = this.#watchers[falsified];
+    if (watchers === undefined) return undefined;
+    const { steps } = this.#budget;
+    for (let i = watchers.length - 1; i >= 0; i--) {
+      const clause = watchers[i]!;
+      const { literals } = clause;
+      const other = literals[0] === falsified ? literals[1]! : literals[0]!;
+      steps.stepsLeft -= STEPS_PER_CLAUSE;
+      if (value[other] === 1) continue;
+      let open = 2;
+      while (open < literals.length && value[literals[open]!] === -1) open++;
+      steps.stepsLeft -= open >> 2;
+      if (open === literals.length) {
+        if (value[other] === -1) return clause;
+        this.#assign(other, clause);
         continue;
       }
-      for (i++; i < watchers.length; i++) watchers[kept++] = watchers[i]!;
-      watchers.length = kept;
-      return clause.map((literal) => literal ^ 1);
+      literals[0] = other;
+      literals[1] = literals[open]!;
+      literals[open] = falsified;
+      (this.#watchers[literals[1]] ??= []).push(clause);
+      watchers[i] = watchers.at(-1)!;
+      watchers.pop();
     }
-    watchers.length = kept;
     return undefined;
   }
 
-  #moveWatch(clause: number[], number: number): boolean {
-    for (let k = 2; k < clause.length; k++) {
-      const literal = clause[k]!;
-      if (this.#answer[literal >> 1] === (literal ^ 1)) continue;
-      [clause[1], clause[k]] = [literal, clause[1]!];
-      this.#watchers[literal]!.push(number);
-      return true;
-    }
-    return false;
-  }
-
-  /**
-   * Learns a clause from a conflict (first unique implication point) and backtracks. Returns false if there is no
-   * decision left to undo.
-   */
-  #resolve(conflict: readonly number[]): boolean {
-    const deepest = conflict.reduce((level, literal) => Math.max(level, this.#level[literal >> 1]!), 0);
+  /** Learns the clause of the first unique implication point, and backjumps. Returns false if no decision is involved. */
+  #learn(conflict: Clause, theory: Theory): boolean {
+    const level = this.#level;
+    const deepest = this.#deepestLevel(conflict, FALSE);
     if (deepest === 0) return false;
-    this.#backTo(deepest);
-    const seen = new Set<number>();
-    const learnt: number[] = [];
-    let open = 0;
-    const take = (literals: readonly number[]): void => {
+    this.#backTo(deepest, theory);
+    const mark = ++this.#conflicts;
+    const premises = [conflict];
+    const earlier: number[] = [];
+    let at = this.#trail.length;
+    for (let open = 0; ; premises.push(this.#reason[this.#trail[at]! >> 1]!)) {
+      const { literals } = premises.at(-1)!;
+      this.#budget.steps.stepsLeft -= STEPS_PER_CLAUSE + literals.length;
       for (const literal of literals) {
-        const question = literal >> 1;
-        if (seen.has(question) || this.#level[question] === 0) continue;
-        seen.add(question);
-        this.#heap.bump(question);
-        if (this.#level[question] === deepest) open++;
-        else learnt.push(literal ^ 1);
+        if (this.#conflictOf[literal >> 1] === mark) continue;
+        this.#conflictOf[literal >> 1] = mark;
+        if (level[literal >> 1] === deepest) open++;
+        else if (level[literal >> 1]! > 0) earlier.push(literal);
       }
-    };
-    take(conflict);
-    let at = this.#trail.length - 1;
-    for (;;) {
-      while (!seen.has(this.#trail[at]! >> 1)) at--;
-      const literal = this.#trail[at--]!;
-      if (--open === 0) {
-        learnt.unshift(literal ^ 1);
-        break;
-      }
-      const clause = this.#clauses[this.#reason[literal >> 1]!]!;
-      take(clause.filter((other) => other !== literal).map((other) => other ^ 1));
+      do at--;
+      while (this.#conflictOf[this.#trail[at]! >> 1] !== mark || level[this.#trail[at]! >> 1] !== deepest);
+      if (--open === 0) break;
     }
-    this.#heap.decay();
-    this.#learn(learnt);
+    earlier.sort((a, b) => level[b >> 1]! - level[a >> 1]!);
+    const learned = { literals: [this.#trail[at]! ^ 1, ...earlier], premises };
+    const target = earlier.length === 0 ? 0 : level[earlier[0]! >> 1]!;
+    this.#backTo(deepest - target > MAX_JUMP ? deepest - 1 : target, theory);
+    if (earlier.length > 0)
+      for (const literal of learned.literals.slice(0, 2)) (this.#watchers[literal] ??= []).push(learned);
+    this.#assign(learned.literals[0]!, learned);
+    this.#budget.steps.stepsLeft -= 4 * (STEPS_PER_ASSIGNMENT + earlier.length);
+    this.#bytes += bytesOf(learned);
+    for (const premise of premises)
+      this.#bytes += premise.premises === undefined ? bytesOf(premise) : BYTES_PER_LITERAL;
     return true;
   }
 
-  #learn(clause: number[]): void {
-    const levels = clause.slice(1).map((literal) => this.#level[literal >> 1]!);
-    const target = Math.max(0, ...levels);
-    const second = levels.indexOf(target) + 1;
-    this.#backTo(target);
-    if (clause.length === 1) return this.#assign(clause[0]!, NO_REASON);
-    [clause[1], clause[second]] = [clause[second]!, clause[1]!];
-    const number = this.#clauses.push(clause) - 1;
-    this.#watchers[clause[0]!]!.push(number);
-    this.#watchers[clause[1]]!.push(number);
-    this.#assign(clause[0]!, number);
-  }
-
-  #backTo(level: number): void {
-    if (this.#levelStarts.length <= level) return;
-    const start = this.#levelStarts[level]!;
-    if (this.#head > start) this.#graph.backTo(this.#marks[start]!);
-    for (let i = this.#trail.length - 1; i >= start; i--) {
-      const question = this.#trail[i]! >> 1;
-      this.#answer[question] = UNASSIGNED;
-      this.#heap.push(question);
+  #backTo(level: number, theory: Theory): void {
+    const start = this.#levelStarts[level];
+    if (start === undefined) return;
+    const kept: number[] = [];
+    this.#budget.steps.stepsLeft -= STEPS_PER_CLAUSE * (this.#trail.length - start);
+    while (this.#trail.length > start) {
+      const literal = this.#trail.pop()!;
+      if (this.#trail.length < this.#asserted) theory.retract(literal);
+      // A literal can be implied long after its level. It stays true, and is asserted again.
+      if (this.#level[literal >> 1]! <= level) kept.push(literal);
+      else {
+        this.#value[literal] = this.#value[literal ^ 1] = 0;
+        this.#reason[literal >> 1] = undefined;
+      }
     }
-    this.#trail.length = start;
+    while (kept.length > 0) this.#trail.push(kept.pop()!);
     this.#levelStarts.length = level;
-    this.#head = Math.min(this.#head, start);
+    this.#asserted = Math.min(this.#asserted, start);
+  }
+
+  /** The clauses of the theory behind a conflict without decisions. */
+  #coreOf(conflict: Clause): Clause[] {
+    const used = new Set([conflict]);
+    for (const { literals, premises = [] } of used) {
+      for (const premise of premises) used.add(premise);
+      for (const literal of literals) {
+        const reason = this.#reason[literal >> 1];
+        if (reason !== undefined && this.#level[literal >> 1] === 0 && !this.isTrue(literal)) used.add(reason);
+      }
+    }
+    return [...used].filter(({ premises }) => premises === undefined);
   }
 }
 
-function literalsOf(contradiction: readonly ReasonedEdge[]): number[] {
-  return [...new Set(contradiction.map(({ literal }) => literal).filter((literal) => literal !== -1))];
-}
-
-const DECAY = 0.95;
-const RESCALE_AT = 1e100;
-
-/** A binary heap of questions, ordered by how often they took part in recent conflicts. */
-class QuestionHeap {
-  readonly #activity: Float64Array;
-  readonly #heap: number[] = [];
-  readonly #place: Int32Array;
-  #increment = 1;
-
-  constructor(count: number) {
-    this.#activity = new Float64Array(count);
-    this.#place = new Int32Array(count).fill(-1);
-    for (let question = 0; question < count; question++) this.push(question);
-  }
-
-  push(question: number): void {
-    if (this.#place[question] !== -1) return;
-    this.#place[question] = this.#heap.push(question) - 1;
-    this.#up(this.#place[question]);
-  }
-
-  pop(): number | undefined {
-    const top = this.#heap[0];
-    const last = this.#heap.pop();
-    if (top === undefined || last === undefined) return undefined;
-    this.#place[top] = -1;
-    if (top === last) return top;
-    this.#heap[0] = last;
-    this.#place[last] = 0;
-    this.#down(0);
-    return top;
-  }
-
-  bump(question: number): void {
-    this.#activity[question]! += this.#increment;
-    if (this.#activity[question]! > RESCALE_AT) {
-      for (let i = 0; i < this.#activity.length; i++) this.#activity[i]! /= RESCALE_AT;
-      this.#increment /= RESCALE_AT;
-    }
-    if (this.#place[question] !== -1) this.#up(this.#place[question]!);
-  }
-
-  /** Increases the weight of later conflicts. */
-  decay(): void {
-    this.#increment /= DECAY;
-  }
-
-  /** More active first; ties by the smaller number. */
-  #before(a: number, b: number): boolean {
-    return this.#activity[a]! > this.#activity[b]! || (this.#activity[a] === this.#activity[b] && a < b);
-  }
-
-  #up(at: number): void {
-    const question = this.#heap[at]!;
-    while (at > 0 && this.#before(question, this.#heap[(at - 1) >> 1]!)) {
-      this.#put(this.#heap[(at - 1) >> 1]!, at);
-      at = (at - 1) >> 1;
-    }
-    this.#put(question, at);
-  }
-
-  #down(at: number): void {
-    const question = this.#heap[at]!;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= this.#heap.length) break;
-      if (child + 1 < this.#heap.length && this.#before(this.#heap[child + 1]!, this.#heap[child]!)) child++;
-      if (!this.#before(this.#heap[child]!, question)) break;
-      this.#put(this.#heap[child]!, at);
-      at = child;
-    }
-    this.#put(question, at);
-  }
-
-  #put(question: number, at: number): void {
-    this.#heap[at] = question;
-    this.#place[question] = at;
-  }
+function bytesOf({ literals }: Clause): number {
+  return BYTES_PER_CLAUSE + BYTES_PER_LITERAL * literals.length;
 }

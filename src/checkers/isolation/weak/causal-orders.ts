@@ -1,35 +1,44 @@
 import type { StepBudget } from '../../graph/path.ts';
-import { visibilityOrder, writes, type EmitOrder, type Observations } from './views.ts';
+import type { Dependencies } from '../dependencies.ts';
+import { NO_KEY, visibilityOrder, writes, type EmitOrder, type Observations } from './views.ts';
 
 /**
  * Emits the orders that causal consistency with sessions forces (AWDIT, PLDI 2025). Computes vector clocks over
  * sessions, in an order that respects sessions and reads. Every read must see, for each session, the last visible
- * writer of its key or a later one. O(n k) for k sessions.
- *
- * @returns false if sessions and reads are cyclic, so that no orders exist
+ * writer of its key or a later one. O(n k) for k sessions. Stops when the budget is spent, and emits nothing if
+ * sessions and reads are cyclic.
  */
-export function emitCausalOrders(observations: Observations, keyCount: number, emit: EmitOrder): boolean {
-  const order = visibilityOrder(observations.dependencies, true);
-  if (order === undefined) return false;
+export function emitCausalOrders(observations: Observations, budget: StepBudget, emit: EmitOrder): void {
+  const order = visibilityOrder(observations);
+  if (order === undefined) return;
   const sessions = numberSessions(observations);
   const clocks = new Clocks(observations, sessions);
-  const writers = new SessionWriters(observations, sessions, keyCount);
+  const writers = new SessionWriters(observations, sessions, observations.dependencies.transactions.keys.length);
   const { readStart, readKey, readWriter } = observations;
   for (const t of order) {
+    if (budget.stepsLeft <= 0) return;
     clocks.advance(t);
+    budget.stepsLeft -= ((readStart[t + 1]! - readStart[t]! + 1) * sessions.count) >> 4;
     for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
       const from = readWriter[r]!;
       const key = readKey[r]!;
+      if (key === NO_KEY) continue;
+      budget.stepsLeft -= writers.listStart[key + 1]! - writers.listStart[key]!;
       for (let list = writers.listStart[key]!; list < writers.listStart[key + 1]!; list++) {
         const session = writers.listSession[list]!;
         const seen = writers.lastUpTo(list, clocks.at(t, session));
         if (seen === -1 || seen === from || writers.isRepeated(list, from)) continue;
         if (from >= 0 && clocks.at(from, session) >= sessions.place[seen]!) continue;
-        if (!emit(seen, from, t, key)) return true;
+        if (!emit(seen, from, t, key)) return;
       }
     }
   }
-  return true;
+}
+
+/** The memory that `emitCausalOrders` needs for its vector clocks. */
+export function clockBytes({ transactions, present }: Dependencies): number {
+  const processes = transactions.process.filter((_, t) => present[t] === 1);
+  return Int32Array.BYTES_PER_ELEMENT * processes.length * new Set(processes).size;
 }
 
 /** Neither a transaction nor the initial value. */
@@ -242,6 +251,7 @@ export function emitCausalOrdersWithoutSessions(observations: Observations, budg
       }
     }
     for (let r = readStart[t]!; r < readStart[t + 1]!; r++) {
+      if (readKey[r] === NO_KEY) continue;
       for (let i = 1; i < seen.length && budget.stepsLeft > 0; i++) {
         budget.stepsLeft--;
         const other = seen[i]!;

@@ -1,14 +1,17 @@
 import { buildGraph, EdgeList, findComponents } from '../../graph/graph.ts';
 import { PathFinder, sourceOf, type StepBudget } from '../../graph/path.ts';
-import { kindOf } from '../cycle-search.ts';
-import { addSessionEdges, type Dependencies, INITIAL, PROCESS, RW, WR } from '../dependencies.ts';
-import { citedIndex, type ExplainDependency, explainEdge, nameOf, show, showKey } from '../describe.ts';
-import type { LevelDecision } from '../level-placement.ts';
-import type { BaseLevel, RespectedOrder } from '../level.ts';
-import { listOf, READ, type Transactions } from '../transactions.ts';
-import { emitCausalOrders, emitCausalOrdersWithoutSessions } from './causal-orders.ts';
+import { kindOf, type RespectedOrder } from '../cycle-search.ts';
+import { type Dependencies, INITIAL, PROCESS, RW, WR, WW } from '../dependencies.ts';
+import { citeKey, describeStep, nameOf } from '../describe.ts';
+import { describeCycle } from '../explain-cycle.ts';
+import { headlineOf } from '../headlines.ts';
+import { type ExplainDependency, type Link, linkOf } from '../links.ts';
+import type { LevelBudget, LevelDecision } from '../level-placement.ts';
+import type { BaseLevel } from '../level.ts';
+import { lastWriteOf, READ } from '../transactions.ts';
+import { clockBytes, emitCausalOrders, emitCausalOrdersWithoutSessions } from './causal-orders.ts';
 import {
-  baseLabels,
+  addVisibilityEdges,
   emitMonotonicViewOrders,
   type EmitOrder,
   emitReadAtomicOrders,
@@ -16,10 +19,17 @@ import {
   type Observations,
   observe,
 } from './views.ts';
-import type { Anomaly, CycleEdge } from '../../verdict.ts';
+import type { Anomaly } from '../../verdict.ts';
+import { cite, sentence } from '../../../text/sentence.ts';
 
 /** Label of an order that the level forces, in addition to the data. */
 const FORCED = 64;
+
+/** Cost of the passes over the history, which do not depend on the budget. */
+const STEPS_PER_OPERATION = 12;
+
+/** Memory of a forced order in the edge list, in the graph and with its cause. */
+const BYTES_PER_ORDER = 48;
 
 type WeakLevel = 'monotonic-atomic-view' | 'read-atomic' | 'causal';
 
@@ -34,7 +44,7 @@ interface WeakStep {
 }
 
 type WeakDecision =
-  | { readonly verdict: 'holds' | 'unknown' }
+  | Exclude<LevelDecision, { verdict: 'violated' }>
   /**
    * `steps` form a cycle. If `initial` is set, they are a path from a transaction that its reader should have seen to
    * that reader, which read the initial value.
@@ -45,44 +55,51 @@ export function isWeak(base: BaseLevel): base is WeakLevel {
   return base === 'monotonic-atomic-view' || base === 'read-atomic' || base === 'causal';
 }
 
-/** Decides a level that judges each transaction by the writes that it sees. */
+/** Decides a level that checks each transaction by the writes that it sees. */
 export function decideByView(
   dependencies: Dependencies,
   level: WeakLevel,
   order: RespectedOrder,
-  budget: StepBudget,
+  budget: LevelBudget,
   explain: ExplainDependency,
 ): LevelDecision {
   const decision = decideWeak(dependencies, level, order === 'session', budget);
-  if (decision.verdict !== 'violated') return { verdict: decision.verdict };
-  return { verdict: 'violated', explain: () => [explainWeak(dependencies.transactions, level, decision, explain)] };
+  budget.steps.stepsLeft -= STEPS_PER_OPERATION * dependencies.readsFrom.length;
+  if (decision.verdict !== 'violated') return decision;
+  return { verdict: 'violated', explain: () => [explainWeak(dependencies, level, decision, explain)] };
 }
 
 /**
- * Decides levels that judge each transaction by the writes that it sees (Biswas and Enea, OOPSLA 2019): some total
+ * Decides levels that check each transaction by the writes that it sees (Biswas and Enea, OOPSLA 2019): some total
  * order of transactions must respect reads (and sessions) and every order that the level forces. Complete for unique
  * values.
  */
-function decideWeak(dependencies: Dependencies, level: WeakLevel, sessions: boolean, budget: StepBudget): WeakDecision {
+function decideWeak(
+  dependencies: Dependencies,
+  level: WeakLevel,
+  sessions: boolean,
+  budget: LevelBudget,
+): WeakDecision {
+  if (level === 'causal' && sessions && clockBytes(dependencies) > budget.memoryBytes / 2)
+    return { verdict: 'unknown', exhausted: 'memory' };
   const observations = observe(dependencies);
   const edges = new EdgeList(dependencies.edges.size * 2);
   const data = dependencies.edges;
-  const keep = baseLabels(false);
-  for (let e = 0; e < data.size; e++)
-    if ((data.label[e]! & keep) !== 0) edges.add(data.from[e]!, data.to[e]!, data.label[e]!);
-  if (sessions) addSessionEdges(dependencies, edges);
+  for (let e = 0; e < data.size; e++) if (data.label[e] === WW) edges.add(data.from[e]!, data.to[e]!, WW);
+  addVisibilityEdges(observations, sessions, edges);
   const firstForced = edges.size;
   const causes: number[] = [];
   let initial: ForcedOrder | undefined;
+  const isOutOfMemory = (): boolean => (edges.size - firstForced) * BYTES_PER_ORDER > budget.memoryBytes / 2;
   const emit: EmitOrder = (seen, before, reader, key) => {
     if (before === INITIAL) initial = { seen, before, reader, key };
     else {
       edges.add(seen, before, FORCED);
       causes.push(reader, key);
     }
-    return before !== INITIAL;
+    return before !== INITIAL && !isOutOfMemory();
   };
-  emitOrders(observations, level, sessions, budget, emit);
+  emitOrders(observations, level, sessions, budget.steps, emit);
   const graph = buildGraph(dependencies.nodeCount, edges);
   const finder = new PathFinder(graph);
   const unlimited = { stepsLeft: Infinity };
@@ -91,7 +108,8 @@ function decideWeak(dependencies: Dependencies, level: WeakLevel, sessions: bool
     return { verdict: 'violated', steps: path.map(stepOf), initial };
   }
   const { of, cyclicCount } = findComponents(graph);
-  if (cyclicCount === 0) return { verdict: budget.stepsLeft <= 0 ? 'unknown' : 'holds' };
+  if (cyclicCount === 0 && isOutOfMemory()) return { verdict: 'unknown', exhausted: 'memory' };
+  if (cyclicCount === 0) return { verdict: level === 'causal' && budget.steps.stepsLeft <= 0 ? 'unknown' : 'holds' };
   for (let edge = 0; edge < graph.targets.length; edge++) {
     const from = sourceOf(graph, edge);
     const to = graph.targets[edge]!;
@@ -125,7 +143,7 @@ function emitOrders(
   const keyCount = observations.dependencies.transactions.keys.length;
   if (level === 'monotonic-atomic-view') emitMonotonicViewOrders(observations, keyCount, emit);
   else if (level === 'read-atomic') emitReadAtomicOrders(observations, keyCount, sessions, emit);
-  else if (sessions) emitCausalOrders(observations, keyCount, emit);
+  else if (sessions) emitCausalOrders(observations, budget, emit);
   else emitCausalOrdersWithoutSessions(observations, budget, emit);
 }
 
@@ -137,58 +155,43 @@ const KINDS: Readonly<Record<WeakLevel, string>> = {
 
 /** Describes a violation of a weak level as a cycle. */
 function explainWeak(
-  transactions: Transactions,
+  dependencies: Dependencies,
   level: WeakLevel,
   { steps, initial }: Extract<WeakDecision, { verdict: 'violated' }>,
   explain: ExplainDependency,
 ): Anomaly {
-  const closed = initial === undefined ? steps : [...steps, { from: initial.reader, to: initial.seen, label: RW }];
-  const edges = closed.map((step) => explainStep(transactions, step, explain));
-  const claims = edges.map((edge, i) => {
-    const { from, to } = closed[i]!;
-    return `${nameOf(transactions, from)} must come before ${nameOf(transactions, to)}, because ${edge.because}`;
+  const { transactions } = dependencies;
+  const link = (step: WeakStep, key?: number): Link => linkOf(transactions, step, explain, key);
+  if (initial !== undefined) {
+    const miss = link({ from: initial.reader, to: initial.seen, label: RW }, initial.key);
+    return describeCycle(transactions, KINDS[level], [...steps.map((step) => link(step)), miss]);
+  }
+  // For each forced order, the cycle of its reader: it missed a write of a transaction that it saw.
+  const misses: (readonly Link[])[] = [];
+  const links = steps.map((step): Link => {
+    if (step.forced === undefined) return link(step);
+    const { seen, before, reader, key } = step.forced;
+    const sight = step.sight!.map((one) => link(one));
+    const read = readOf(dependencies, step.forced);
+    const [first, second] = [lastWriteOf(transactions, seen, key), lastWriteOf(transactions, before, key)];
+    const saw = sentence`${nameOf(transactions, reader)} saw ${nameOf(transactions, seen)} (${cite.join(
+      sight.map(({ because }) => because),
+      ', and ',
+    )})`;
+    const because = sentence`${saw}, which wrote ${citeKey(transactions, key)}, but ${describeStep(transactions, read)} (from ${nameOf(transactions, before)})`;
+    misses.push([{ from: reader, to: seen, label: RW, first: read, second: first, because }, ...sight]);
+    return { from: seen, to: before, label: FORCED, first, second, because, isForced: true };
   });
-  const last = claims.pop()!;
-  const needsLevel = initial !== undefined || closed.some(({ label }) => label === FORCED);
-  return {
-    kind: needsLevel ? KINDS[level] : kindOf(closed.map(({ label }) => label)),
-    message: `${claims.join('; ')}; but ${last}: a contradiction`,
-    operations: closed.map(({ from }) => citedIndex(transactions, from)),
-    count: 1,
-    cycle: edges,
-  };
+  const kind = misses.length > 0 ? KINDS[level] : kindOf(steps.map(({ label }) => label));
+  const anomaly = describeCycle(transactions, kind, links);
+  // With several forced orders, it is unknown which of their readers missed a write.
+  return misses.length === 1 ? { ...anomaly, headline: headlineOf(transactions, misses[0]!) } : anomaly;
 }
 
-function explainStep(
-  transactions: Transactions,
-  { from, to, label, forced, sight = [] }: WeakStep,
-  explain: ExplainDependency,
-): CycleEdge {
-  if (forced === undefined) return explainEdge(transactions, from, to, label, explain);
-  return {
-    from: citedIndex(transactions, from),
-    to: citedIndex(transactions, to),
-    type: 'order',
-    key: transactions.keys[forced.key],
-    because: becauseOf(
-      transactions,
-      forced,
-      sight.map((step) => explainStep(transactions, step, explain).because),
-    ),
-  };
-}
-
-function becauseOf(
-  transactions: Transactions,
-  { seen, before, reader, key }: ForcedOrder,
-  sight: readonly string[],
-): string {
-  const { opStart, opKind, opKey, opValue, workload } = transactions;
-  let read = opStart[reader]!;
-  while (opKind[read] !== READ || opKey[read] !== key) read++;
-  const value = workload === 'list-append' ? listOf(transactions, read) : opValue[read];
-  return (
-    `${nameOf(transactions, reader)} sees ${nameOf(transactions, seen)} (${sight.join(', and ')}), which wrote ${showKey(transactions, key)}, and yet read it ` +
-    `as ${show(value)} of ${nameOf(transactions, before)}`
-  );
+/** The last read with which the reader of a forced order returned the version of `before`. */
+function readOf({ transactions, readsFrom }: Dependencies, { before, reader, key }: ForcedOrder): number {
+  const { opStart, opKind, opKey, opTransaction } = transactions;
+  let read = opStart[reader + 1]! - 1;
+  while (opKind[read] !== READ || opKey[read] !== key || opTransaction[readsFrom[read]!] !== before) read--;
+  return read;
 }

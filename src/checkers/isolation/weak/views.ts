@@ -1,12 +1,19 @@
 import { buildGraph, EdgeList, findComponents } from '../../graph/graph.ts';
-import { addSessionEdges, type Dependencies, INITIAL, PROCESS, UNUSABLE, WR, WW } from '../dependencies.ts';
+import { addSessionEdges, type Dependencies, INITIAL, PROCESS, UNUSABLE, WR } from '../dependencies.ts';
 import { READ, WRITE } from '../transactions.ts';
 
-/** The reads and writes of each transaction, for levels that judge a transaction by the writes that it sees. */
+/**
+ * The key of the extra entry that a list read gets for each writer of an earlier element. The reader sees that writer,
+ * but did not read its version.
+ */
+export const NO_KEY = -1;
+
+/** The reads and writes of each transaction, for levels that check a transaction by the writes that it sees. */
 export interface Observations {
   readonly dependencies: Dependencies;
   /** Usable reads of transaction t, in program order: `readStart[t] .. readStart[t + 1] - 1`. */
   readonly readStart: Int32Array;
+  /** The key, or NO_KEY. */
   readonly readKey: Int32Array;
   /** The transaction that wrote the value, or INITIAL. */
   readonly readWriter: Int32Array;
@@ -29,14 +36,16 @@ export interface ForcedOrder {
 /** Receives the orders that a level forces. Returns false to stop. */
 export type EmitOrder = (seen: number, before: number, reader: number, key: number) => boolean;
 
+/** Considers only the transactions that are present. */
 export function observe(dependencies: Dependencies): Observations {
-  const { transactions, readsFrom, present } = dependencies;
+  const { transactions, readsFrom, previousAppend, present } = dependencies;
   const { opStart, opKind, opKey, opTransaction, count } = transactions;
   const readStart = new Int32Array(count + 1);
   const writeStart = new Int32Array(count + 1);
   const readKey: number[] = [];
   const readWriter: number[] = [];
   const writeKey: number[] = [];
+  const seenBy = new Int32Array(previousAppend === undefined ? 0 : count).fill(-1);
   for (let t = 0; t < count; t++) {
     const firstWrite = writeKey.length;
     for (let op = opStart[t]!; op < opStart[t + 1]! && present[t] === 1; op++) {
@@ -45,8 +54,20 @@ export function observe(dependencies: Dependencies): Observations {
         continue;
       }
       if (opKind[op] !== READ || readsFrom[op] === UNUSABLE) continue;
+      const source = readsFrom[op]!;
+      if (source !== INITIAL && present[opTransaction[source]!] === 0) continue;
       readKey.push(opKey[op]!);
-      readWriter.push(readsFrom[op] === INITIAL ? INITIAL : opTransaction[readsFrom[op]!]!);
+      readWriter.push(source === INITIAL ? INITIAL : opTransaction[source]!);
+      if (previousAppend === undefined || source === INITIAL) continue;
+      for (let append = previousAppend(source); append !== INITIAL; append = previousAppend(append)) {
+        const writer = opTransaction[append]!;
+        // A writer that was excluded is on no cycle with the reader, and neither are those before it.
+        if (present[writer] === 0) break;
+        if (writer === t || seenBy[writer] === t) continue;
+        seenBy[writer] = t;
+        readKey.push(NO_KEY);
+        readWriter.push(writer);
+      }
     }
     if (writeKey.length > firstWrite + 1) sortDistinct(writeKey, firstWrite);
     readStart[t + 1] = readKey.length;
@@ -79,24 +100,24 @@ export function writes({ writeStart, writeKey }: Observations, t: number, key: n
   return low < writeStart[t + 1]! && writeKey[low] === key;
 }
 
-/**
- * Orders transactions by the reads between them, and by sessions if `sessions` is set; undefined if they are cyclic.
- */
-export function visibilityOrder(dependencies: Dependencies, sessions: boolean): Int32Array | undefined {
-  const edges = new EdgeList(dependencies.edges.size);
-  const { edges: data, nodeCount, transactions } = dependencies;
-  for (let e = 0; e < data.size; e++) if (data.label[e] === WR) edges.add(data.from[e]!, data.to[e]!, WR);
+/** Adds an edge to each transaction from those that it read from, and from its predecessor if `sessions` is set. */
+export function addVisibilityEdges(observations: Observations, sessions: boolean, edges: EdgeList): void {
+  const { readStart, readWriter, dependencies } = observations;
+  for (let t = 0; t < dependencies.transactions.count; t++)
+    for (let r = readStart[t]!; r < readStart[t + 1]!; r++) if (readWriter[r]! >= 0) edges.add(readWriter[r]!, t, WR);
   if (sessions) addSessionEdges(dependencies, edges);
+}
+
+/** Orders transactions by their sessions and the reads between them; undefined if these are cyclic. */
+export function visibilityOrder(observations: Observations): Int32Array | undefined {
+  const { nodeCount, transactions } = observations.dependencies;
+  const edges = new EdgeList(observations.readWriter.length + transactions.count);
+  addVisibilityEdges(observations, true, edges);
   const { of, count, cyclicCount } = findComponents(buildGraph(nodeCount, edges), WR | PROCESS);
   if (cyclicCount > 0) return undefined;
   const order = new Int32Array(count).fill(-1);
   for (let t = 0; t < transactions.count; t++) order[count - 1 - of[t]!] = t;
   return order.filter((t) => t !== -1);
-}
-
-/** Labels of edges that every order must respect: reads, assumptions, and optionally sessions. */
-export function baseLabels(sessions: boolean): number {
-  return WR | WW | (sessions ? PROCESS : 0);
 }
 
 /**
@@ -129,7 +150,7 @@ export function emitMonotonicViewOrders(observations: Observations, keyCount: nu
           if (before !== undefined && !emit(seen, before, t, key)) return;
         }
       }
-      if (next.add(readKey[r]!, t, seen)) keysSeen.push(readKey[r]!);
+      if (readKey[r] !== NO_KEY && next.add(readKey[r]!, t, seen)) keysSeen.push(readKey[r]!);
     }
   }
 }
@@ -187,6 +208,7 @@ export function emitReadAtomicOrders(
     const start = readStart[t]!;
     const end = readStart[t + 1]!;
     for (let r = end - 1; r >= start; r--) {
+      if (readKey[r] === NO_KEY) continue;
       reader[readKey[r]!] = t;
       writerRead[readKey[r]!] = readWriter[r]!;
     }

@@ -1,6 +1,7 @@
 import type { Cursor } from './configuration.ts';
+import type { CrashedCounts } from './crashed-counts.ts';
 import { bytesHeld, finishHash, mixHash } from './tables.ts';
-import type { CrashedCounts } from './timeline.ts';
+import type { Limit, Timeline } from './timeline.ts';
 
 // Layout of an arena entry: these fields, the bits of linearized calls, and for some specs those of overwritten calls.
 const RANK = 0;
@@ -8,7 +9,7 @@ const STATE = 1;
 const CRASHED = 2;
 const PARENT = 3;
 const ROW = 4;
-/** The next entry in the queue of the same rank. */
+/** The next entry in the queue of the same priority. */
 const NEXT = 5;
 /** The next entry that differs only in its crashed and overwritten calls. */
 const SIBLING = 6;
@@ -19,19 +20,26 @@ const NOTHING = -1;
 const INCLUDED = -1;
 const INITIAL_ENTRIES = 16;
 const COMPACT_ENTRIES = 1 << 15;
+const CACHED_SLOTS = 1 << 17;
+const WORK_OF_CACHE_MISSES = 24;
 
 /**
- * The memory of visited configurations (Lowe 2017), each with its parent, and the queue of those that still have to be expanded.
- * A hash table with open addressing over one array of integers.
+ * The set of visited configurations (Lowe 2017), each with its parent, and the queue of those that still have to be
+ * expanded. A hash table with open addressing over one array of integers.
  */
 export class ConfigurationStore {
   /** The length of the queue. */
   waiting = 0;
+  /** Units of work so far. */
+  work = 0;
   readonly #words: number;
   readonly #stride: number;
   readonly #crashed: CrashedCounts | undefined;
   readonly #hasOverwriting: boolean;
-  /** By rank: the youngest entry in its queue. */
+  readonly #limit: Limit | undefined;
+  /** See `Limit`; 0 if the priority of an entry is its rank. */
+  readonly #penalty: number;
+  /** By priority: the newest entry in its queue. */
   readonly #heads: Int32Array;
   #lowest: number;
   #highest = 0;
@@ -41,18 +49,24 @@ export class ConfigurationStore {
   #compactAt = COMPACT_ENTRIES;
 
   /**
-   * @param words 32-bit words of a set of slots
-   * @param ranks the number of returns
    * @param crashed undefined when every call returned
    * @param hasOverwriting whether calls can be overwritten
    */
-  constructor(words: number, ranks: number, crashed: CrashedCounts | undefined, hasOverwriting: boolean) {
+  constructor(
+    { words, returns }: Timeline,
+    crashed: CrashedCounts | undefined,
+    hasOverwriting: boolean,
+    limit: Limit | undefined,
+  ) {
+    this.#penalty = limit?.kind === 'restricted' && crashed !== undefined ? limit.penalty : 0;
+    const highest = returns.length + this.#penalty * (crashed?.totalWeight ?? 0);
+    this.#limit = limit;
     this.#words = words;
     this.#hasOverwriting = hasOverwriting;
     this.#stride = FIELDS + (hasOverwriting ? 2 * words : words);
     this.#arena = new Int32Array(this.#stride * INITIAL_ENTRIES);
-    this.#heads = new Int32Array(ranks + 1).fill(NOTHING);
-    this.#lowest = ranks;
+    this.#heads = new Int32Array(highest + 1).fill(NOTHING);
+    this.#lowest = highest;
     this.#crashed = crashed;
   }
 
@@ -64,6 +78,11 @@ export class ConfigurationStore {
 
   rankOf(entry: number): number {
     return this.#arena[entry * this.#stride + RANK]!;
+  }
+
+  /** Whether an entry was dropped, because a later one includes it. */
+  isIncluded(entry: number): boolean {
+    return this.rankOf(entry) === INCLUDED;
   }
 
   stateOf(entry: number): number {
@@ -110,9 +129,12 @@ export class ConfigurationStore {
     }
   }
 
-  /** Adds a configuration to the memory and to the queue. Returns its entry, or -1 if a visited one includes it. */
+  /** Adds a configuration to the visited set and the queue. Returns its entry, or -1 if a visited one includes it. */
   add(cursor: Cursor, parent: number, row: number): number {
+    const { crashed } = cursor;
     const limit = this.#slots.length - 1;
+    // Lookups in a table that exceeds the processor's caches take several times as long.
+    this.work += this.#words + (limit > CACHED_SLOTS ? WORK_OF_CACHE_MISSES : 0);
     let hash = mixHash(cursor.rank, cursor.state);
     for (let word = 0; word < this.#words; word++) hash = mixHash(hash, cursor.linearized[word]!);
     let slot = finishHash(hash) & limit;
@@ -125,7 +147,8 @@ export class ConfigurationStore {
       }
       slot = (slot + 1) & limit;
     }
-    const entry = this.#append(cursor, parent, row);
+    // A merged configuration does not follow from its parent by one call.
+    const entry = this.#append(cursor, parent, cursor.crashed === crashed ? row : NOTHING);
     this.#arena[entry * this.#stride + SIBLING] = this.#slots[slot]!;
     this.#slots[slot] = entry;
     this.#wait(entry);
@@ -133,12 +156,12 @@ export class ConfigurationStore {
     return entry;
   }
 
-  /** Takes the youngest entry of the highest rank from the queue; -1 when the queue is empty. */
+  /** Takes the newest entry of the highest priority from the queue; -1 when the queue is empty. */
   takeLast(): number {
     while (this.waiting > 0) {
-      while (this.#heads[this.#highest] === NOTHING) this.#highest--;
+      for (; this.#heads[this.#highest] === NOTHING; this.work++) this.#highest--;
       const entry = this.#take(this.#highest);
-      if (this.rankOf(entry) !== INCLUDED) return entry;
+      if (!this.isIncluded(entry)) return entry;
     }
     return NOTHING;
   }
@@ -149,28 +172,30 @@ export class ConfigurationStore {
    */
   takeFirst(): number {
     while (this.waiting > 0) {
-      while (this.#heads[this.#lowest] === NOTHING) this.#lowest++;
+      for (; this.#heads[this.#lowest] === NOTHING; this.work++) this.#lowest++;
       if (this.#count > this.#compactAt) this.#compact();
       const entry = this.#take(this.#lowest);
-      if (this.rankOf(entry) !== INCLUDED) return entry;
+      if (!this.isIncluded(entry)) return entry;
     }
     return NOTHING;
   }
 
-  #take(rank: number): number {
-    const entry = this.#heads[rank]!;
-    this.#heads[rank] = this.#arena[entry * this.#stride + NEXT]!;
+  #take(priority: number): number {
+    const entry = this.#heads[priority]!;
+    this.#heads[priority] = this.#arena[entry * this.#stride + NEXT]!;
     this.waiting--;
     return entry;
   }
 
   #wait(entry: number): void {
-    const rank = this.rankOf(entry);
-    this.#arena[entry * this.#stride + NEXT] = this.#heads[rank]!;
-    this.#heads[rank] = entry;
+    const unspent =
+      this.#penalty === 0 ? 0 : this.#crashed!.totalWeight - this.#crashed!.weightOf(this.crashedOf(entry));
+    const priority = this.rankOf(entry) + this.#penalty * unspent;
+    this.#arena[entry * this.#stride + NEXT] = this.#heads[priority]!;
+    this.#heads[priority] = entry;
     this.waiting++;
-    if (rank > this.#highest) this.#highest = rank;
-    if (rank < this.#lowest) this.#lowest = rank;
+    if (priority > this.#highest) this.#highest = priority;
+    if (priority < this.#lowest) this.#lowest = priority;
   }
 
   #holds(entry: number, cursor: Cursor): boolean {
@@ -187,14 +212,26 @@ export class ConfigurationStore {
    * configuration; otherwise drops the entries that the new one includes.
    */
   #makeRoom(head: number, slot: number, cursor: Cursor): boolean {
+    for (let entry = head; entry !== NOTHING; entry = this.#arena[entry * this.#stride + SIBLING]!) {
+      this.work += 2;
+      if (this.#comparesOverwritten(entry, cursor, 1) && this.#usedAtMost(this.crashedOf(entry), cursor.crashed))
+        return false;
+    }
+    const rival = this.#limit === undefined ? NOTHING : this.#rivalOf(head, cursor, this.#limit);
+    if (rival !== NOTHING) {
+      const [sets, other] = [this.#crashed!, this.crashedOf(rival)];
+      if (this.#limit!.kind === 'relaxed') cursor.crashed = sets.common(cursor.crashed, other);
+      else if (sets.weightOf(cursor.crashed) >= sets.weightOf(other)) return false;
+    }
     const { crashed } = cursor;
-    for (let entry = head; entry !== NOTHING; entry = this.#arena[entry * this.#stride + SIBLING]!)
-      if (this.#usedAtMost(this.crashedOf(entry), crashed) && this.#comparesOverwritten(entry, cursor, 1)) return false;
     let kept = NOTHING;
     for (let entry = head; entry !== NOTHING;) {
       const base = entry * this.#stride;
       const sibling = this.#arena[base + SIBLING]!;
-      if (this.#usedAtMost(crashed, this.#arena[base + CRASHED]!) && this.#comparesOverwritten(entry, cursor, -1))
+      if (
+        entry === rival ||
+        (this.#usedAtMost(crashed, this.crashedOf(entry)) && this.#comparesOverwritten(entry, cursor, -1))
+      )
         this.#arena[base + RANK] = INCLUDED;
       else {
         this.#arena[base + SIBLING] = kept;
@@ -204,6 +241,24 @@ export class ConfigurationStore {
     }
     this.#slots[slot] = kept;
     return true;
+  }
+
+  /**
+   * The entry that a new configuration competes with, if it would exceed the limit: the most similar one to merge with,
+   * or the one that has spent the most to drop.
+   */
+  #rivalOf(head: number, cursor: Cursor, { width, kind }: Limit): number {
+    let [rival, best, count] = [NOTHING, -Infinity, 0];
+    for (let entry = head; entry !== NOTHING; entry = this.#arena[entry * this.#stride + SIBLING]!) {
+      if (!this.#comparesOverwritten(entry, cursor, 1) || !this.#comparesOverwritten(entry, cursor, -1)) continue;
+      const spent = this.crashedOf(entry);
+      if (this.#usedAtMost(cursor.crashed, spent)) return NOTHING;
+      const score =
+        kind === 'relaxed' ? -this.#crashed!.distance(cursor.crashed, spent) : this.#crashed!.weightOf(spent);
+      if (score > best) [rival, best] = [entry, score];
+      count++;
+    }
+    return count < width ? NOTHING : rival;
   }
 
   #usedAtMost(fewer: number, more: number): boolean {

@@ -1,7 +1,8 @@
 import { NEVER } from '../call-table.ts';
+import type { CrashedCounts } from './crashed-counts.ts';
 import type { MemoizedModel } from './memoized-model.ts';
 import { TupleTable } from './tables.ts';
-import type { CrashedCounts, PendingLists, Problem, Root, Timeline } from './timeline.ts';
+import type { PendingLists, Problem, Root, Timeline } from './timeline.ts';
 
 const NO_ROWS: readonly number[] = [];
 
@@ -13,10 +14,11 @@ const NO_ROWS: readonly number[] = [];
  *     client 1       |─ write 2 ─|
  *     client 2                        |─ read 2 ─|
  *
- * Once write 2 is linearized, write 1 may have taken effect right before it. Nobody can tell, so its return may be passed
- * without trying every place for it.
+ * Once write 2 is linearized, write 1 may have taken effect right before it. No read can observe this, so its return
+ * may be passed without trying every place for it.
  *
- * In use: `start` at a root, or `load` an entry of the `ConfigurationStore`; set `state` and `linearize` a call; `passReturns`.
+ * Usage: `start` at a root, or `load` an entry of the `ConfigurationStore`; set `state` and `linearize` a call;
+ * `passReturns`.
  */
 export class Cursor {
   /** The number of returns passed; the next one is `timeline.returns[rank]`. */
@@ -152,7 +154,7 @@ const FIELDS = 3;
 export interface Configurations {
   /** Without those that another one includes. */
   readonly roots: readonly Root[];
-  /** Pending rows that were overwritten unobserved in some of them, so they need not take effect any more. */
+  /** Pending rows that were overwritten unobserved in some of them, so they no longer need to take effect. */
   readonly skippable: ReadonlySet<number>;
 }
 
@@ -209,7 +211,7 @@ export class Frontier {
       const done = pending.filter((row) => this.#hasBit(base + FIELDS, row));
       return {
         state: this.#seen.arena[base + STATE]!,
-        done: [...done, ...this.#crashedDone(crashed, this.#seen.arena[base + CRASHED]!)].sort((a, b) => a - b),
+        done: [...done, ...this.#crashedDone(crashed, this.#seen.arena[base + CRASHED]!, rank)].sort((a, b) => a - b),
       };
     });
     const isOptional = (row: number): boolean => this.#problem.ret[row] === NEVER || skippable.has(row);
@@ -228,12 +230,14 @@ export class Frontier {
     return ((this.#seen.arena[word + (slot >>> 5)]! >>> (slot & 31)) & 1) === 1;
   }
 
-  #crashedDone(crashed: CrashedCounts | undefined, id: number): readonly number[] {
-    return crashed === undefined
-      ? []
-      : this.#timeline.crashedClasses.flatMap(({ rows }, crashedClass) =>
-          rows.slice(0, crashed.countOf(id, crashedClass)),
-        );
+  #crashedDone(crashed: CrashedCounts | undefined, id: number, rank: number): readonly number[] {
+    const { crashedClasses, enters } = this.#timeline;
+    return crashedClasses.flatMap(({ rows }, crashedClass) => {
+      const count = crashed!.countOf(id, crashedClass);
+      // A class of a relaxed problem may stand for different calls. Which of them are spent is known only if all are.
+      const isUncertain = this.#problem.limit !== undefined && count < rows.length && enters[rows[count]!]! < rank;
+      return isUncertain ? [] : rows.slice(0, count);
+    });
   }
 }
 
@@ -255,8 +259,12 @@ function withoutIncluded(roots: readonly Root[], isOptional: (row: number) => bo
   return [...byState.values()].flat();
 }
 
+/** The rows of both roots must be sorted. */
 function includes(fewer: Root, more: Root, isOptional: (row: number) => boolean): boolean {
-  const inFewer = new Set(fewer.done);
-  const inMore = new Set(more.done);
-  return fewer.done.every((row) => inMore.has(row)) && more.done.every((row) => inFewer.has(row) || isOptional(row));
+  let found = 0;
+  for (const row of more.done) {
+    if (row === fewer.done[found]) found++;
+    else if (row > (fewer.done[found] ?? Infinity) || !isOptional(row)) return false;
+  }
+  return found === fewer.done.length;
 }

@@ -6,10 +6,16 @@ import { PairMemo, TupleTable, UNTRIED } from './tables.ts';
 /** The result of `step` for a call that is impossible in the state. */
 export const IMPOSSIBLE = -1;
 
-/** Number of results in the plain table; those of later states are in a hash table. */
-const MOST_DENSE = 2 ** 20;
-const LEAST_STRIDE = 64;
+/** Number of results in the dense table; those of later states are in a hash table. */
+const MAX_DENSE = 2 ** 20;
+const MIN_STRIDE = 64;
 const BYTES_A_CHOICE = 16;
+
+// Costs in units of work (see `WORK_PER_STEP`).
+const WORK_OF_HASHING = 6;
+const WORK_OF_SPEC = 8;
+const WORK_OF_NEW_STATE = 200;
+const BYTES_A_WORK = 2;
 
 /**
  * A memoized model (as in Knossos): numbers the states of a spec and the classes of equal calls, and remembers the result of each
@@ -25,15 +31,18 @@ export class MemoizedModel {
   /** The lists of next states where there are several; `step` returns `-2 - position` for them. */
   readonly choices: (readonly number[])[] = [];
   readonly values: ValueNumbers;
+  /** Units of work so far. A step of the spec costs more the larger its state is. */
+  work = 0;
   readonly #classes: TupleTable = new TupleTable(3);
   readonly #states: StateTable;
-  /** Results for the first states, `#stride` entries for each state. */
+  /** Cached results for the first states, `#stride` entries for each state. */
   #dense = new Int32Array(0);
   /** At least the number of classes. */
-  #stride = LEAST_STRIDE;
+  #stride = MIN_STRIDE;
   /** Results for the other states. */
   readonly #steps = new PairMemo();
   readonly #leads = new PairMemo();
+  readonly #resets = new PairMemo();
   #choiceBytes = 0;
   readonly #tuple = new Int32Array(3);
   #separate: SeparateValues | null | undefined;
@@ -58,7 +67,7 @@ export class MemoizedModel {
 
   /** Memory for states and results. */
   get bytes(): number {
-    const memos = this.#dense.byteLength + this.#steps.bytes + this.#leads.bytes;
+    const memos = this.#dense.byteLength + this.#steps.bytes + this.#leads.bytes + this.#resets.bytes;
     return this.#states.bytes + memos + this.#choiceBytes;
   }
 
@@ -101,7 +110,7 @@ export class MemoizedModel {
     return this.#separate ?? undefined;
   }
 
-  /** The numbers of the values that calls of a class are about. Requires separate values. */
+  /** The numbers of the values that calls of a class involve. Requires separate values. */
   valuesOf(klass: number): readonly number[] {
     return this.separate!.of(this.calls[klass]!).map((value) => this.values.idOf(value));
   }
@@ -138,7 +147,9 @@ export class MemoizedModel {
   /** The next state, IMPOSSIBLE, or `-2 - i` for the several next states `choices[i]`. */
   step(state: number, klass: number): number {
     const at = state * this.#stride + klass;
-    const known = at < this.#dense.length ? this.#dense[at]! : this.#steps.get(state, klass);
+    const isDense = at < this.#dense.length;
+    this.work += isDense ? 1 : WORK_OF_HASHING;
+    const known = isDense ? this.#dense[at]! : this.#steps.get(state, klass);
     return known === UNTRIED ? this.#runFirst(at, state, klass) : known;
   }
 
@@ -148,10 +159,22 @@ export class MemoizedModel {
     return step >= 0 ? [step] : this.choices[-2 - step]!;
   }
 
+  /** The only state that calls of a class can lead to; `undefined` if the spec declares none. */
+  stateAfter(klass: number): number | undefined {
+    if (this.overwriting[klass] === true) {
+      const next = this.step(this.initial, klass);
+      return next < 0 ? undefined : next;
+    }
+    const state = this.spec.stateAfter?.(this.calls[klass]!);
+    return state === undefined ? undefined : this.#states.idOf(state);
+  }
+
   /** See `Monotone.leadsTo`. Requires monotone states. */
   leadsTo(state: number, read: number): boolean {
+    this.work += WORK_OF_HASHING;
     const known = this.#leads.get(state, read);
     if (known !== UNTRIED) return known === 1;
+    this.work += WORK_OF_SPEC + this.#workOn(state);
     const leads = this.spec.monotone!.leadsTo(this.states[state], this.calls[read]!);
     this.#leads.set(state, read, leads ? 1 : 0);
     return leads;
@@ -159,12 +182,21 @@ export class MemoizedModel {
 
   /** See `Monotone.resets`. Requires monotone states. */
   resets(update: number, read: number): boolean {
-    return this.spec.monotone!.resets(this.calls[update]!, this.calls[read]!);
+    this.work += 2;
+    const known = this.#resets.get(update, read);
+    if (known !== UNTRIED) return known === 1;
+    const resets = this.spec.monotone!.resets(this.calls[update]!, this.calls[read]!);
+    this.#resets.set(update, read, resets ? 1 : 0);
+    return resets;
+  }
+
+  #workOn(state: number): number {
+    return Math.ceil(this.#states.sizes[state]! / BYTES_A_WORK);
   }
 
   #runFirst(at: number, state: number, klass: number): number {
     const next = this.#run(state, klass);
-    if (at >= MOST_DENSE) this.#steps.set(state, klass, next);
+    if (at >= MAX_DENSE) this.#steps.set(state, klass, next);
     else {
       this.#makeRoom(at);
       this.#dense[at] = next;
@@ -183,6 +215,7 @@ export class MemoizedModel {
 
   #run(state: number, klass: number): number {
     const next = this.spec.step(this.states[state], this.calls[klass]!);
+    this.work += WORK_OF_SPEC + next.length * WORK_OF_NEW_STATE + Math.max(1, next.length) * this.#workOn(state);
     if (next.length === 0) return IMPOSSIBLE;
     if (next.length === 1) return this.#states.idOf(next[0]);
     const choices = [...new Set(next.map((choice) => this.#states.idOf(choice)))];
@@ -220,17 +253,20 @@ export class MemoizedModel {
   }
 }
 
-// Memory of a state, its key and their entry, measured with lists, maps, lists of lists and texts of 5 to 300 characters.
+// Memory of a state, its key and their entry, measured with lists, maps, lists of lists and strings of 5 to 300
+// characters.
 const BYTES_A_STATE = 100;
 const BYTES_A_CHARACTER = 10;
 const BYTES_A_CHARACTER_OF_TEXT = 3;
 
 /** The capacity of a JavaScript map. */
-const MOST_STATES = 2 ** 24 - 1;
+const MAX_STATES = 2 ** 24 - 1;
 
 /** Numbers states from 0 in the order of their first appearance. */
 class StateTable {
   readonly states: unknown[] = [];
+  /** By state: its estimated bytes beyond those of the smallest state. */
+  readonly sizes: number[] = [];
   readonly #spec: Spec;
   readonly #ids = new Map<string | number, number>();
   #bytes = 0;
@@ -241,7 +277,7 @@ class StateTable {
 
   /** Memory of the states, estimated by the length of their keys. */
   get bytes(): number {
-    return this.states.length < MOST_STATES ? this.#bytes : Infinity;
+    return this.states.length < MAX_STATES ? this.#bytes : Infinity;
   }
 
   /** The number of a state; equal states have equal numbers. */
@@ -252,7 +288,9 @@ class StateTable {
     const id = this.states.push(state) - 1;
     this.#ids.set(key, id);
     const each = typeof state === 'string' ? BYTES_A_CHARACTER_OF_TEXT : BYTES_A_CHARACTER;
-    this.#bytes += BYTES_A_STATE + (typeof key === 'string' ? each * key.length : 0);
+    const size = typeof key === 'string' ? each * key.length : 0;
+    this.sizes.push(size);
+    this.#bytes += BYTES_A_STATE + size;
     return id;
   }
 }

@@ -1,5 +1,4 @@
 import type { ConfigurationStore } from './configuration-store.ts';
-import type { Cursor } from './configuration.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
 import type { Problem, Timeline } from './timeline.ts';
 
@@ -80,7 +79,9 @@ export class EnablingCalls {
   }
 
   #collect(follower: number): void {
-    for (const position of (this.#enablers[follower] ??= this.#enablersOf(follower))) {
+    const enablers = (this.#enablers[follower] ??= this.#enablersOf(follower));
+    this.#model.work += 1 + (enablers.length >>> 1);
+    for (const position of enablers) {
       if (this.#stamps[position] === this.#stamp) continue;
       this.#stamps[position] = this.#stamp;
       this.#found.push(position);
@@ -106,75 +107,5 @@ export class EnablingCalls {
   #allows(next: number, instead: number | undefined, update: number): boolean {
     const outcome = this.#model.step(next, update);
     return outcome !== IMPOSSIBLE && (instead === undefined || outcome !== this.#model.step(instead, update));
-  }
-}
-
-/** The number of upcoming reads to consider. */
-const READS_AHEAD = 16;
-
-/**
- * Prunes configurations with monotone states as soon as an upcoming read contradicts them. Otherwise all orders of concurrent
- * appends would be kept until that read returns.
- */
-export class Lookahead {
-  readonly #model: MemoizedModel;
-  readonly #classes: Int32Array;
-  readonly #call: Int32Array;
-  readonly #ret: Int32Array;
-  readonly #timeline: Timeline;
-  /** The reads that must be explained, in the order of their returns. */
-  readonly #reads: number[] = [];
-  /** By return: the first of the reads that returns then or later. */
-  readonly #nextRead: Int32Array;
-  /** By return: the number of rows invoked before it. */
-  readonly #invoked: Int32Array;
-
-  /** @param ranks the number of returns to consider */
-  constructor({ model, classes, call, ret, skippable }: Problem, timeline: Timeline, ranks: number) {
-    const { returns } = timeline;
-    this.#model = model;
-    this.#classes = classes;
-    this.#call = call;
-    this.#ret = ret;
-    this.#timeline = timeline;
-    this.#nextRead = new Int32Array(returns.length + 1);
-    this.#invoked = new Int32Array(returns.length + 1);
-    let invoked = 0;
-    for (let rank = 0; rank < returns.length; rank++) {
-      const row = returns[rank]!;
-      while (invoked < call.length && call[invoked]! < ret[row]!) invoked++;
-      this.#invoked[rank] = invoked;
-      this.#nextRead[rank] = this.#reads.length;
-      if (rank < ranks && model.readOnly[classes[row]!] === true && skippable?.[row] !== 1) this.#reads.push(row);
-    }
-    this.#nextRead[returns.length] = this.#reads.length;
-  }
-
-  /** Whether the upcoming reads are still possible. */
-  isPossible(cursor: Cursor): boolean {
-    const { enters } = this.#timeline;
-    let looked = 0;
-    for (let i = this.#nextRead[cursor.rank]!; i < this.#reads.length && looked < READS_AHEAD; i++) {
-      const read = this.#reads[i]!;
-      if (enters[read]! <= cursor.rank && cursor.isLinearized(read)) continue;
-      looked++;
-      if (!this.#model.leadsTo(cursor.state, this.#classes[read]!) && !this.#isReset(cursor, read)) return false;
-    }
-    return true;
-  }
-
-  /** Whether an update that makes the read possible from any state may still take effect before it. */
-  #isReset(cursor: Cursor, read: number): boolean {
-    const { pendingUpdates, crashedClasses } = this.#timeline;
-    const klass = this.#classes[read]!;
-    const start = pendingUpdates.starts[cursor.rank]!;
-    const end = pendingUpdates.starts[cursor.rank + 1]!;
-    for (let i = start; i < end; i++) {
-      const row = pendingUpdates.rows[i]!;
-      if (!cursor.isLinearized(row) && this.#model.resets(this.#classes[row]!, klass)) return true;
-    }
-    for (let row = this.#invoked[cursor.rank]!; row < this.#call.length && this.#call[row]! < this.#ret[read]!; row++)
-      if (this.#model.resets(this.#classes[row]!, klass)) return true;
-    return crashedClasses.some((open) => this.#model.resets(open.klass, klass));
   }
 }

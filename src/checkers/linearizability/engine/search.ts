@@ -1,12 +1,14 @@
 import { noteSearchSteps } from '../../long-search.ts';
 import { ConfigurationStore } from './configuration-store.ts';
 import { type Configurations, Cursor, type Frontier } from './configuration.ts';
+import { CrashedCounts } from './crashed-counts.ts';
 import { IMPOSSIBLE, type MemoizedModel } from './memoized-model.ts';
-import { EnablingCalls, Lookahead } from './pruning.ts';
-import { CrashedCounts, type Problem, type Timeline, timelineOf } from './timeline.ts';
+import { Lookahead, UnreadStates } from './monotone.ts';
+import { EnablingCalls } from './pruning.ts';
+import { type Problem, type Timeline, timelineOf } from './timeline.ts';
 
 /** `linearizable` and `violation` are final. */
-type SearchState = 'searching' | 'linearizable' | 'violation';
+export type SearchState = 'searching' | 'linearizable' | 'violation';
 
 /** Depth first: the configuration that explains the most returns. Breadth first: the one that explains the fewest. */
 type Direction = 'deep' | 'wide';
@@ -14,6 +16,12 @@ type Direction = 'deep' | 'wide';
 const NONE = -1;
 const NO_CLASSES: readonly number[] = [];
 const FIRST_SLICE_STEPS = 4_096;
+
+/**
+ * The inner loops of the search count units of work, each about as expensive as one cached step of the model. A step of
+ * the budget is this much work, and the minimum cost of trying a call, so steps are roughly proportional to time.
+ */
+const WORK_PER_STEP = 32;
 
 /**
  * Just-in-time linearization (Lowe, "Testing for linearizability", 2017): searches for an order of the calls that the
@@ -30,17 +38,16 @@ const FIRST_SLICE_STEPS = 4_096;
  *
  * Here write 2 may take effect first, which passes the return in state 2, or write 1 (and with it read 1) and then write 2.
  *
- * Five rules keep the number of configurations small:
+ * Six rules keep the number of configurations small:
  * - a read-only call takes effect as soon as the state allows it, since it changes nothing;
  * - of identical pending calls, the one that returns first takes effect first;
  * - a configuration that used fewer crashed calls (those that never return) includes those that used more;
  * - a write that was overwritten unobserved need not be placed at all (see `Cursor`);
- * - a call that could wait is tried only if it enables another one (see `pruning.ts`).
+ * - a call that could wait is tried only if it enables another one (see `pruning.ts`);
+ * - growing states that no read can observe are pruned or merged (see `monotone.ts`).
  */
 export class Search {
   state: SearchState = 'searching';
-  /** Calls tried so far. */
-  steps = 0;
   /** The number of returns that can be explained together. */
   furthest = 0;
   readonly timeline: Timeline;
@@ -52,6 +59,7 @@ export class Search {
   readonly #cursor: Cursor;
   readonly #frontier: Frontier | undefined;
   readonly #lookahead: Lookahead | undefined;
+  readonly #unread: UnreadStates | undefined;
   readonly #enabling: EnablingCalls;
   /** Configurations at this return or a later one are not expanded. */
   readonly #end: number;
@@ -61,6 +69,8 @@ export class Search {
   #stamp = 0;
   /** The configuration that explains all returns. */
   #goal = NONE;
+  /** Units of work, without those that the store and the crashed sets count. */
+  #work = 0;
 
   /** @param frontier records the configurations after each return; the search then visits all, and ends as `violation` */
   constructor(problem: Problem, timeline: Timeline = timelineOf(problem), frontier?: Frontier) {
@@ -70,12 +80,14 @@ export class Search {
     this.#model = model;
     this.#classes = classes;
     this.#skippable = problem.skippable;
-    this.#crashed = crashedClasses.length === 0 ? undefined : new CrashedCounts(crashedClasses.length);
+    this.#crashed = crashedClasses.length === 0 ? undefined : new CrashedCounts(model, crashedClasses);
     const hasOverwriting = classes.some((klass) => model.overwriting[klass] === true);
-    this.#store = new ConfigurationStore(timeline.words, returns.length, this.#crashed, hasOverwriting);
+    this.#store = new ConfigurationStore(timeline, this.#crashed, hasOverwriting, problem.limit);
     this.#cursor = new Cursor(problem, timeline, frontier);
     this.#frontier = frontier;
     this.#lookahead = model.spec.monotone && new Lookahead(problem, timeline, frontier?.first ?? returns.length);
+    // A frontier must record the states that the object really had.
+    if (model.spec.monotone && hasOverwriting && !frontier) this.#unread = new UnreadStates(problem, timeline);
     this.#enabling = new EnablingCalls(problem, timeline, this.#store);
     this.#end = Math.min(returns.length, frontier?.last ?? Infinity);
     this.#stamps = new Int32Array(model.calls.length);
@@ -84,6 +96,11 @@ export class Search {
       this.#cursor.passReturns();
       this.#addConfiguration(NONE, NONE);
     }
+  }
+
+  /** Steps so far. */
+  get steps(): number {
+    return Math.ceil((this.#work + this.#store.work + (this.#crashed?.work ?? 0)) / WORK_PER_STEP);
   }
 
   /** Memory of the search and its model. */
@@ -97,8 +114,8 @@ export class Search {
   }
 
   /**
-   * Searches on for at most about `steps`, half of them deep and half wide. Going deep soon finds an order if there is one;
-   * going wide forgets as it goes, and is not misled by a bad choice made early.
+   * Continues for about `steps`, depth first, and half breadth first while that is stuck. Depth first finds an order
+   * quickly if one exists; breadth first frees memory as it advances, and cannot get stuck on a bad early choice.
    */
   decide(steps: number, bytes: number): SearchState {
     const end = this.steps + steps;
@@ -107,8 +124,9 @@ export class Search {
       this.state === 'searching' && this.steps < end && this.bytes <= bytes;
       slice *= 2
     ) {
+      const reached = this.furthest;
       this.run('deep', Math.min(slice, end - this.steps), bytes / 2);
-      this.run('wide', Math.min(slice, end - this.steps), bytes);
+      if (this.furthest === reached) this.run('wide', Math.min(slice, end - this.steps), bytes);
     }
     return this.state;
   }
@@ -118,14 +136,17 @@ export class Search {
    * memory.
    */
   run(direction: Direction, steps: number, bytes: number): SearchState {
-    const end = this.steps + steps;
     const store = this.#store;
-    while (this.state === 'searching' && this.steps < end && this.bytes <= bytes) {
+    for (let now = this.steps, end = now + steps; this.state === 'searching' && now < end && this.bytes <= bytes;) {
       const entry = direction === 'deep' ? store.takeLast() : store.takeFirst();
-      const before = this.steps;
+      // Other searches share the model.
+      const { work } = this.#model;
       if (entry === NONE) this.state = 'violation';
       else this.#expand(entry);
-      noteSearchSteps(this.steps - before);
+      this.#work += this.#model.work - work;
+      const before = now;
+      now = this.steps;
+      noteSearchSteps(now - before);
     }
     return this.state;
   }
@@ -141,7 +162,12 @@ export class Search {
 
   /** The configurations that the frontier recorded right after `returns` returns. */
   configurationsAfter(returns: number): Configurations {
-    return this.#frontier?.configurationsAfter(returns, this.#crashed) ?? { roots: [], skippable: new Set() };
+    if (this.#frontier === undefined) return { roots: [], skippable: new Set() };
+    const configurations = this.#frontier.configurationsAfter(returns, this.#crashed);
+    // Each record is compared with the roots that are kept.
+    const size = configurations.roots.reduce((sum, { done }) => sum + 1 + (done.length >>> 2), WORK_PER_STEP);
+    this.#work += this.#frontier.countAfter(returns) * size;
+    return configurations;
   }
 
   /** Tries each call that may take effect next. */
@@ -150,10 +176,12 @@ export class Search {
     const rank = store.rankOf(entry);
     if (rank >= this.#end) return;
     const { returns, slots } = this.timeline;
+    this.#work += this.#pendingAt(rank);
     const instead = this.#beforeCrashedCall(entry);
     this.#enabling.moveTo(entry);
-    // The store takes the configuration that was added last first, so the call that returns soonest is tried last.
+    // The store is LIFO, so the call that returns soonest is added last.
     this.#tryCrashedCalls(entry, rank, instead);
+    if (store.isIncluded(entry)) return;
     const returning = returns[rank]!;
     if (this.#skippable?.[returning] === 1 || store.isOverwritten(entry, slots[returning]!)) {
       store.load(entry, this.#cursor);
@@ -165,6 +193,12 @@ export class Search {
       const row = this.#candidates[i]!;
       this.#tryCall(entry, this.#classes[row]!, row, NONE, instead);
     }
+  }
+
+  #pendingAt(rank: number): number {
+    const reads = this.timeline.pendingReads.starts;
+    const updates = this.timeline.pendingUpdates.starts;
+    return reads[rank + 1]! - reads[rank]! + updates[rank + 1]! - updates[rank]!;
   }
 
   #tryCrashedCalls(entry: number, rank: number, instead: number): void {
@@ -199,7 +233,7 @@ export class Search {
   }
 
   /**
-   * If the last call on the way to an entry is a crashed one that no return or read needed yet: the entry before it. A call that
+   * Returns the parent of an entry whose last call is a crashed call that no return or read has needed yet. A call that
    * leads from both entries to the same state doesn't need the crashed call, and is tried from the earlier entry only.
    */
   #beforeCrashedCall(entry: number): number {
@@ -215,7 +249,7 @@ export class Search {
   #tryCall(entry: number, klass: number, row: number, crashedClass: number, instead: number): void {
     const store = this.#store;
     const next = this.#model.step(store.stateOf(entry), klass);
-    this.steps++;
+    this.#work += WORK_PER_STEP;
     if (next === IMPOSSIBLE) return;
     if (next >= 0) {
       if (instead !== NONE && this.#model.step(store.stateOf(instead), klass) === next) return;
@@ -225,9 +259,13 @@ export class Search {
     for (const choice of this.#model.nextOf(next)) this.#linearize(entry, choice, row, crashedClass);
   }
 
-  #linearize(entry: number, state: number, row: number, crashedClass: number): void {
+  #linearize(entry: number, next: number, row: number, crashedClass: number): void {
+    // Under a limit, a successor can replace its parent.
+    if (this.#store.isIncluded(entry)) return;
     const cursor = this.#cursor;
     this.#store.load(entry, cursor);
+    this.#work += this.#pendingAt(cursor.rank);
+    const state = this.#unread?.representativeOf(next, cursor.rank) ?? next;
     cursor.state = state;
     cursor.linearize(row);
     if (crashedClass !== NONE) {

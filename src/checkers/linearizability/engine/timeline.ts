@@ -1,6 +1,5 @@
 import { NEVER } from '../call-table.ts';
 import type { MemoizedModel } from './memoized-model.ts';
-import { TupleTable } from './tables.ts';
 
 /** A configuration to start from. */
 export interface Root {
@@ -9,7 +8,10 @@ export interface Root {
   readonly done: readonly number[];
 }
 
-/** The question for the search: whether the calls can be ordered such that the model allows it and each is inside its interval. */
+/**
+ * The input of the search, which decides whether the calls can be ordered such that the model allows it and each is
+ * inside its interval.
+ */
 export interface Problem {
   readonly model: MemoizedModel;
   readonly roots: readonly Root[];
@@ -20,7 +22,23 @@ export interface Problem {
   readonly ret: Int32Array;
   /** Rows that may be skipped: they take effect before they return, or never. */
   readonly skippable?: Uint8Array;
+  /** Default: none, so that the search is exact. */
+  readonly limit?: Limit;
 }
+
+/**
+ * A limit on the configurations that differ only in the crashed calls that they have spent. Their number can grow
+ * exponentially. These are the relaxed and restricted decision diagrams of Bergman, Cire, van Hoeve and Hooker,
+ * "Discrete optimization with decision diagrams" (2016).
+ */
+export type Limit =
+  /** Beyond `width`, merges two into one that has spent only what both have. Only `violation` is a verdict. */
+  | { readonly kind: 'relaxed'; readonly width: number }
+  /**
+   * Beyond `width`, drops the one that has spent the most. Only `linearizable` is a verdict. The search must be depth
+   * first, and treats each unit of weight that a configuration has spent like `penalty` returns fewer.
+   */
+  | { readonly kind: 'restricted'; readonly width: number; readonly penalty: number };
 
 /** The rows pending at each return `r`, from `rows[starts[r]]` to before `rows[starts[r + 1]]`, soonest return first. */
 export interface PendingLists {
@@ -29,7 +47,7 @@ export interface PendingLists {
 }
 
 /** Identical crashed calls. They are interchangeable, so it only matters how many of them took effect. */
-interface CrashedClass {
+export interface CrashedClass {
   readonly klass: number;
   /** In the order of their invocations. */
   readonly rows: readonly number[];
@@ -61,7 +79,7 @@ export interface Timeline {
   readonly bytes: number;
 }
 
-/** Lays out the calls of a problem. Crashed read-only calls are left out: nothing depends on them. */
+/** Lays out the calls of a problem. Crashed read-only calls are excluded: nothing depends on them. */
 export function timelineOf(problem: Problem): Timeline {
   const { classes, call, ret, model } = problem;
   const count = classes.length;
@@ -164,56 +182,5 @@ class PendingListBuilder {
 
   finish(): PendingLists {
     return { starts: this.#starts, rows: this.#rows };
-  }
-}
-
-/**
- * Numbers for the sets of crashed calls that took effect; 0 is the empty set. A set is a count for each class: identical calls
- * take effect in the order of their invocations.
- */
-export class CrashedCounts {
-  readonly #table: TupleTable;
-  readonly #width: number;
-  readonly #scratch: Int32Array;
-
-  constructor(crashedClasses: number) {
-    this.#width = crashedClasses;
-    this.#table = new TupleTable(crashedClasses);
-    this.#scratch = new Int32Array(crashedClasses);
-    this.#table.idOf(this.#scratch);
-  }
-
-  get bytes(): number {
-    return this.#table.bytes;
-  }
-
-  countOf(crashed: number, crashedClass: number): number {
-    return this.#table.arena[crashed * this.#width + crashedClass]!;
-  }
-
-  /** The number of the crashed calls among the rows `done`. */
-  numberOf(crashedClasses: readonly CrashedClass[], done: readonly number[]): number {
-    const before = new Set(done);
-    crashedClasses.forEach(({ rows }, crashedClass) => {
-      this.#scratch[crashedClass] = rows.filter((row) => before.has(row)).length;
-    });
-    return this.#table.idOf(this.#scratch);
-  }
-
-  /** The set with one more call of a class. */
-  oneMore(crashed: number, crashedClass: number): number {
-    const base = crashed * this.#width;
-    for (let i = 0; i < this.#width; i++) this.#scratch[i] = this.#table.arena[base + i]!;
-    this.#scratch[crashedClass]!++;
-    return this.#table.idOf(this.#scratch);
-  }
-
-  /** Whether one set is a subset of the other. */
-  includes(fewer: number, more: number): boolean {
-    const { arena } = this.#table;
-    const a = fewer * this.#width;
-    const b = more * this.#width;
-    for (let i = 0; i < this.#width; i++) if (arena[a + i]! > arena[b + i]!) return false;
-    return true;
   }
 }

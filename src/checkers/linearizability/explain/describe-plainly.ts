@@ -1,116 +1,108 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import type { Columns } from '../../../history/columns.ts';
-import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
-import type { MemoizedModel } from '../engine/memoized-model.ts';
-import { describeCall } from './explanation.ts';
+import { citeAt, citeState } from './cite-call.ts';
+import { rowCiter } from './explanation.ts';
 import type { Subhistory, SubhistoryCall } from './subhistory.ts';
 
-const MOST_NAMED = 5;
+const MAX_NAMED = 5;
 
 /** A counterexample with the information that describes it. */
 interface DescribedCore {
   readonly kind: string;
   readonly core: Subhistory;
-  /** Position in the core of the call that can't be explained, and of the one that made it impossible. */
+  /** Position in the core of the call that can't be explained. */
   readonly failing: number;
-  readonly refutedBy: number | undefined;
+  /** The call that made it impossible. */
+  readonly refutedBy: SubhistoryCall | undefined;
   readonly columns: Columns;
   /** All calls on the object, as recorded. */
   readonly table: CallTable;
-  /** Indices of operations outside of the core that contribute to the anomaly: a write that failed or came too late. */
+  /** Positions of operations outside of the core that contribute to the anomaly: a write that failed or came too late. */
   readonly outside: readonly number[];
-  /** Numbers of the values that the failing call has wrong. */
+  /** Numbers of the values that are wrong in the failing call's result. */
   readonly values: readonly number[];
+  /** Whether no later read shows the update that a stale read missed. */
+  readonly mayBeLost: boolean;
 }
 
-/** Describes the violation in one plain sentence; `undefined` for kinds that need a longer argument. */
-export function describePlainly(told: DescribedCore): string | undefined {
-  const { kind, core, failing, refutedBy, columns, table, outside, values } = told;
+/** Describes the violation in one sentence; `undefined` for kinds that need a longer argument. */
+export function describePlainly(violation: DescribedCore): Sentence | undefined {
+  const { kind, core, failing, refutedBy, columns, table, outside, values, mayBeLost } = violation;
   const { model, calls } = core;
   const wrong = calls[failing]!;
-  const name = (call: SubhistoryCall): string => nameRecorded(model, table, columns, call);
-  const before = calls
-    .filter((call) => call !== wrong && call.ret !== NEVER && call.ret < wrong.call)
+  const citeRow = rowCiter(columns, table, model);
+  const name = ({ row }: SubhistoryCall): Sentence => citeRow(row);
+  const fOf = ({ klass }: SubhistoryCall): string => model.calls[klass]!.f;
+  const updates = calls
+    .filter(
+      (call) => call !== wrong && call.ret !== NEVER && call.ret < wrong.call && model.readOnly[call.klass] !== true,
+    )
     .sort((a, b) => b.ret - a.ret);
-  const changes = before.filter(({ klass }) => model.readOnly[klass] !== true);
+  const [latest] = updates;
   const others = calls.filter((call) => call !== wrong);
+  const [source] = outside.map((position) => citeAt(columns, position, columns.fNames[columns.f[position]!]!));
+  const missing = cite.list(
+    values.map((id) => citeState(model.values.valueOf(id))),
+    MAX_NAMED,
+  );
   switch (kind) {
     case 'thin-air-read':
-      return `${name(wrong)} ${model.calls[wrong.klass]!.f === 'cas' ? 'replaced' : 'returned'} what nobody ever wrote`;
+      return fOf(wrong) === 'cas'
+        ? sentence`${name(wrong)} replaced a value that no operation had written`
+        : sentence`${name(wrong)} returned a value that no operation had written`;
     case 'aborted-read':
-      return `${name(wrong)} returned what operation ${outside[0]} wrote, which is recorded as failed`;
+      return source && sentence`${name(wrong)} returned the value of ${source}, which is recorded as failed`;
     case 'future-read':
-      return outside.length === 0 ? undefined : `${name(wrong)} returned what operation ${outside[0]} wrote only later`;
+      return source && sentence`${name(wrong)} returned the value of ${source}, which was invoked only later`;
     case 'lost-item':
       return (
-        changes[0] &&
-        `${name(wrong)} ${lackOf(model, values)}: ${name(changes[0])} had ended before it began, and no later read has it`
+        latest &&
+        sentence`${name(wrong)} is missing ${missing}: ${name(latest)} had completed before it began, and no later read has it`
       );
     case 'stale-read': {
       if (refutedBy === undefined) return undefined;
-      const evidence = calls[refutedBy]!;
-      const problem = values.length > 0 ? lackOf(model, values) : 'was out of date';
-      const isRead = values.length === 0 && model.readOnly[evidence.klass] === true;
-      return `${name(wrong)} ${problem}: ${name(evidence)} had ${isRead ? 'found something newer' : 'ended'} before it began`;
+      const problem = values.length > 0 ? sentence`is missing ${missing}` : sentence`is stale`;
+      const isRead = model.readOnly[refutedBy.klass] === true;
+      if (values.length === 0 && isRead)
+        return sentence`${name(wrong)} ${problem}: ${name(refutedBy)} had seen a newer value before it began`;
+      const stale = sentence`${name(wrong)} ${problem}: ${name(refutedBy)} had completed before it began`;
+      return mayBeLost ? sentence`${stale}; no later read shows that write, so it may be lost` : stale;
     }
     case 'duplicate':
     case 'duplicate-id': {
-      const recorded = model.calls[model.classAt(table, wrong.row)]!;
-      const repeated = Array.isArray(recorded.result) ? twiceIn(recorded.result) : undefined;
-      if (repeated !== undefined) return `${name(wrong)} has ${repeated} twice`;
-      const twin = others.find(({ klass }) => model.calls[klass]!.f === model.calls[wrong.klass]!.f);
-      return twin && `${name(twin)} and ${name(wrong)} returned the same, which there was only once`;
+      const { result } = model.calls[model.classAt(table, wrong.row)]!;
+      const [repeated] = Array.isArray(result) ? repeatedIn(result) : [];
+      if (repeated !== undefined) return sentence`${name(wrong)} contains ${citeState(repeated)} twice`;
+      const other = others.find((call) => fOf(call) === fOf(wrong));
+      return other && sentence`${name(other)} and ${name(wrong)} returned the same item, which existed only once`;
     }
     case 'empty-read':
-      return changes[0] && `${name(wrong)} found nothing, although ${name(changes[0])} had ended before it began`;
+      return latest && sentence`${name(wrong)} found nothing, although ${name(latest)} had completed before it began`;
     case 'lost-update': {
-      const rival = others.find(({ klass }) => model.calls[klass]!.f === 'cas');
-      return (
-        rival && `${name(rival)} and ${name(wrong)} both replaced the same value: one of them did not see the other`
-      );
+      const rival = others.find((call) => fOf(call) === 'cas');
+      return rival && sentence`${name(rival)} and ${name(wrong)} both replaced the same value, so one update was lost`;
     }
     case 'out-of-order': {
-      const above = changes.find(({ klass }) => model.calls[klass]!.f === 'push');
-      if (above !== undefined) return `${name(wrong)} came too early: ${name(above)} was still above it`;
-      const first = changes.findLast(({ klass }) => model.calls[klass]!.f === 'enqueue');
-      return first && `${name(wrong)} came too early: ${name(first)} had been put in before, and was still there`;
+      const above = updates.find((call) => fOf(call) === 'push');
+      if (above !== undefined)
+        return sentence`${name(wrong)} is out of order: the item of ${name(above)} was still above it`;
+      const first = updates.findLast((call) => fOf(call) === 'enqueue');
+      return first && sentence`${name(wrong)} is out of order: the item of ${name(first)} was still ahead of it`;
     }
     case 'release-without-hold':
-      return `${name(wrong)} was acknowledged, although its client did not hold the lock`;
-    default: {
-      const asked = (call: SubhistoryCall): string => model.calls[call.klass]!.f;
-      const isLock = asked(wrong) === 'acquire' && changes[0] !== undefined && asked(changes[0]) === 'acquire';
-      if (isLock && model.spec.name === 'semaphore')
-        return `${name(wrong)} was granted although no permit was left after ${name(changes[0]!)}`;
-      return isLock
-        ? `${name(wrong)} was granted although ${name(changes[0]!)} had been, and nobody had released it`
-        : undefined;
-    }
+      return sentence`${name(wrong)} was acknowledged, although its client did not hold the lock`;
+    default:
+      if (fOf(wrong) !== 'acquire' || latest === undefined || fOf(latest) !== 'acquire') return undefined;
+      return model.spec.name === 'semaphore'
+        ? sentence`${name(wrong)} was granted, although no permit was left after ${name(latest)}`
+        : sentence`${name(wrong)} was granted, although ${name(latest)} still held the lock`;
   }
 }
 
-/** The first item that a list has twice. */
-function twiceIn(items: readonly unknown[]): string | undefined {
+/** The items of a list that equal an earlier one. */
+function repeatedIn(items: readonly unknown[]): readonly unknown[] {
   const seen = new Set<string>();
-  for (const item of items) {
-    const text = canonicalText(item);
-    if (seen.has(text)) return text;
-    seen.add(text);
-  }
-  return undefined;
-}
-
-function lackOf({ values }: MemoizedModel, missing: readonly number[]): string {
-  const shown = missing.slice(0, MOST_NAMED).map((id) => stringifyJson(values.valueOf(id)));
-  const rest = missing.length > shown.length ? ` and ${missing.length - shown.length} more` : '';
-  return `lacks ${shown.join(', ')}${rest}`;
-}
-
-/**
- * Names a call with its recorded result, of which the core may contain only a part: `read → [1,2,4] (operation 12)`.
- */
-function nameRecorded(model: MemoizedModel, table: CallTable, columns: Columns, { row, call }: SubhistoryCall): string {
-  const recorded = model.calls[model.classAt(table, row)]!;
-  return `${describeCall(model.spec, recorded)} (operation ${columns.index[call]!})`;
+  return items.filter((item) => seen.size === seen.add(canonicalText(item)).size);
 }

@@ -1,8 +1,7 @@
+import type { StepBudget } from '../../graph/path.ts';
 import { type CallTable, NEVER } from '../call-table.ts';
 import type { MemoizedModel } from '../engine/memoized-model.ts';
-import { Search } from '../engine/search.ts';
 import type { Problem, Root } from '../engine/timeline.ts';
-import type { FastOutcome } from '../fast/fast-checker.ts';
 
 /** A call of a subhistory. */
 export interface SubhistoryCall {
@@ -16,7 +15,7 @@ export interface SubhistoryCall {
 }
 
 /**
- * Some of the calls on an object, as a counterexample in the making. Invariant: if the whole history is linearizable, so is
+ * Some of the calls on an object, as a candidate counterexample. Invariant: if the whole history is linearizable, so is
  * every subhistory. So when one is not, the history is not.
  */
 export interface Subhistory {
@@ -25,6 +24,8 @@ export interface Subhistory {
   readonly roots: readonly Root[];
   /** The return at which the subhistory begins, as a position in the history; -1 for the start of the history. */
   readonly begin: number;
+  /** The overwriting call that the subhistory was started at, if any. */
+  readonly overwrite?: SubhistoryCall;
   /** Whether values were removed. */
   readonly lacksValues: boolean;
   /** If values were removed before `begin` was chosen: the numbers of those that stayed. */
@@ -36,7 +37,7 @@ export interface Subhistory {
 /**
  * The subhistory of all calls on an object.
  *
- * @param isRemoved leaves out values, by number, as `withoutValues` does, but without an object for each call
+ * @param isRemoved excludes values, by number, as `withoutValues` does, but without allocating an object for each call
  */
 export function subhistoryOf(
   model: MemoizedModel,
@@ -58,18 +59,29 @@ export function subhistoryOf(
   return { model, roots: [{ state: model.initial, done: [] }], begin: -1, lacksValues, calls };
 }
 
-/** The question whether a subhistory is linearizable, for the search. */
+/** Converts a subhistory into a problem for the search. */
 export function problemOf({ model, roots, calls }: Subhistory): Problem {
   const positions = new Map(roots.some(({ done }) => done.length > 0) ? calls.map(({ row }, at) => [row, at]) : []);
-  return {
+  const problem = {
     model,
     roots: roots.map(({ state, done }) => ({ state, done: done.flatMap((row) => positions.get(row) ?? []) })),
-    classes: Int32Array.from(calls, ({ klass }) => klass),
-    call: Int32Array.from(calls, ({ call }) => call),
-    ret: Int32Array.from(calls, ({ ret }) => ret),
-    skippable: Uint8Array.from(calls, ({ skippable }) => (skippable ? 1 : 0)),
+    classes: new Int32Array(calls.length),
+    call: new Int32Array(calls.length),
+    ret: new Int32Array(calls.length),
+    skippable: new Uint8Array(calls.length),
   };
+  // `from` of typed arrays is several times slower.
+  calls.forEach(({ klass, call, ret, skippable }, at) => {
+    problem.classes[at] = klass;
+    problem.call[at] = call;
+    problem.ret[at] = ret;
+    problem.skippable[at] = skippable ? 1 : 0;
+  });
+  return problem;
 }
+
+/** The cost of a configuration as an object with a key, in steps of the search. */
+const STEPS_A_CONFIGURATION = 4;
 
 /** The configurations of a subhistory that is not linearizable, return by return. */
 interface Possible {
@@ -80,35 +92,38 @@ interface Possible {
 }
 
 /**
- * Follows a small subhistory by the definition: each pending call takes effect before its return, in any order. Undefined if
- * that takes more steps than allowed.
+ * Enumerates the configurations of a small subhistory directly from the definition: each pending call takes effect
+ * before its return, in any order. Undefined if there are more than `limit`, or the budget runs out.
  */
-export function possibleAfterReturns(subhistory: Subhistory, steps: number): Possible | undefined {
+export function possibleAfterReturns(subhistory: Subhistory, limit: number, budget: StepBudget): Possible | undefined {
   const { model, calls } = subhistory;
   const { roots } = problemOf(subhistory);
   const returns = [...calls.keys()].filter((position) => calls[position]!.ret !== NEVER);
   returns.sort((a, b) => calls[a]!.ret - calls[b]!.ret);
   const configurations: (readonly Root[])[] = [];
   let current = [...roots];
-  let left = steps;
+  let left = limit;
   for (const returning of returns) {
     if (current.length === 0) break;
     configurations.push(current);
     const { ret, skippable } = calls[returning]!;
     const pending = [...calls.keys()].filter((position) => calls[position]!.call < ret && calls[position]!.ret >= ret);
+    budget.stepsLeft -= calls.length;
     const reached = new Map(current.map((root) => [keyOf(root), root]));
     current = skippable ? current.filter(({ done }) => !done.includes(returning)) : [];
     for (const { state, done } of reached.values()) {
-      if (--left < 0) return undefined;
+      if (--left < 0 || budget.stepsLeft < 0) return undefined;
       // The other pending calls can wait until the next return.
       if (done.includes(returning)) {
         current.push({ state, done: done.filter((position) => position !== returning) });
         continue;
       }
+      budget.stepsLeft -= pending.length;
       for (const position of pending) {
         if (done.includes(position)) continue;
         for (const next of model.nextOf(model.step(state, calls[position]!.klass))) {
           const root = { state: next, done: [...done, position].sort((one, other) => one - other) };
+          budget.stepsLeft -= STEPS_A_CONFIGURATION + done.length;
           if (!reached.has(keyOf(root))) reached.set(keyOf(root), root);
         }
       }
@@ -131,126 +146,16 @@ export function cutAt(subhistory: Subhistory, time: number): Subhistory {
 }
 
 /**
- * The calls of a subhistory for the polynomial checkers, if it is a history by itself: from the start, without skippable calls.
- * They ignore the results of calls that haven't returned, so they may accept a subhistory that is not linearizable.
+ * The subhistory from a completed overwriting call on, which erases the effect of all earlier calls. Calls that overlap
+ * it may have taken effect before it, so they need not take effect at all (see `problemOfSpan`).
  */
-function tableOf({ model, begin, calls }: Subhistory): CallTable | undefined {
-  if (begin >= 0 || calls.some(({ skippable }) => skippable)) return undefined;
-  const columns = calls.map(({ klass }) => model.columnsOf(klass));
-  return {
-    length: calls.length,
-    f: Uint8Array.from(columns, ([f]) => f),
-    argument: Int32Array.from(columns, ([, argument]) => argument),
-    result: Int32Array.from(columns, ([, , result]) => result),
-    call: Int32Array.from(calls, ({ call }) => call),
-    ret: Int32Array.from(calls, ({ ret }) => ret),
-  };
-}
-
-/**
- * Decides whether subhistories are still not linearizable. Answers no if the budget runs out, so that the last proven
- * one is kept.
- */
-export class Oracle {
-  #steps: number;
-  readonly #bytes: number;
-
-  constructor(steps: number, bytes: number) {
-    this.#steps = steps;
-    this.#bytes = bytes;
-  }
-
-  /** @param steps budget for this subhistory alone */
-  isNotLinearizable(subhistory: Subhistory, steps: number): boolean {
-    if (this.#steps <= 0) return false;
-    this.#steps -= subhistory.calls.length;
-    const fast = decidePolynomially(subhistory);
-    if (fast === 'violation') return true;
-    if (fast === 'linearizable' && !hasPendingResult(subhistory)) return false;
-    const search = new Search(problemOf(subhistory));
-    const state = search.decide(Math.min(steps, this.#steps), this.#bytes);
-    this.#steps -= search.steps;
-    return state === 'violation';
-  }
-}
-
-function decidePolynomially(subhistory: Subhistory): FastOutcome['kind'] | undefined {
-  const { spec, values, states, initial } = subhistory.model;
-  const table = tableOf(subhistory);
-  return table === undefined ? undefined : spec.fast?.(table, values, states[initial]).kind;
-}
-
-/** Whether a call has a result that the polynomial checkers ignore, because it hasn't returned. */
-function hasPendingResult({ model, calls }: Subhistory): boolean {
-  return calls.some(({ klass, ret }) => {
-    const { f, known } = model.calls[klass]!;
-    return ret === NEVER && known && model.spec.returnsNothing?.includes(f) !== true;
-  });
-}
-
-/** A part of a subhistory that can be removed. */
-interface Piece {
-  remove(subhistory: Subhistory): Subhistory;
-}
-
-/**
- * Removes calls that the spec allows to omit, such as reads, and separate values as long as the subhistory is not linearizable.
- * The result is minimal: none of them can be removed alone.
- *
- * @param steps budget for each decision
- */
-export function reduce(subhistory: Subhistory, oracle: Oracle, steps: number): Subhistory {
-  let current = subhistory;
-  for (;;) {
-    const before = current.calls.length;
-    current = shrink(current, valuePieces(current), oracle, steps);
-    current = shrink(current, omittablePieces(current), oracle, steps);
-    if (current.calls.length === before || current.calls.length === 0) return current;
-  }
-}
-
-/** Delta debugging (Zeller and Hildebrandt, 2002): removes pieces, many at a time first. */
-function shrink(subhistory: Subhistory, pieces: readonly Piece[], oracle: Oracle, steps: number): Subhistory {
-  let current = subhistory;
-  let left = pieces;
-  for (let size = left.length; size >= 1;) {
-    let removed = false;
-    for (let start = 0; start < left.length;) {
-      const chunk = left.slice(start, start + size);
-      const smaller = chunk.reduce((reduced, piece) => piece.remove(reduced), current);
-      if (oracle.isNotLinearizable(smaller, steps)) {
-        current = smaller;
-        left = [...left.slice(0, start), ...left.slice(start + size)];
-        removed = true;
-      } else start += size;
-    }
-    if (size === 1 && !removed) return current;
-    size = size === 1 ? 1 : size >>> 1;
-  }
-  return current;
-}
-
-function omittablePieces(subhistory: Subhistory): readonly Piece[] {
-  return subhistory.calls
-    .filter(({ klass }) => subhistory.model.omittable[klass] === true)
-    .map(({ row }) => ({
-      remove: (from) => ({ ...from, calls: from.calls.filter((call) => call.row !== row) }),
-    }));
-}
-
-function valuePieces(subhistory: Subhistory): readonly Piece[] {
-  return removableValues(subhistory).map((value) => ({
-    remove: (from) => withoutValues(from, (other) => other === value),
-  }));
-}
-
-/** The numbers of the values that can be removed from a subhistory. */
-function removableValues(subhistory: Subhistory): readonly number[] {
-  const { model, roots } = subhistory;
-  const { separate } = model;
-  if (separate === undefined) return [];
-  if (!separate.fromAnyState && (roots.length !== 1 || roots[0]!.state !== model.initial)) return [];
-  return valuesIn(subhistory);
+export function startAt(subhistory: Subhistory, overwrite: SubhistoryCall): Subhistory {
+  const { readOnly } = subhistory.model;
+  const overlaps = ({ row, call }: SubhistoryCall): boolean => row !== overwrite.row && call < overwrite.ret;
+  const calls = subhistory.calls
+    .filter((call) => call.ret > overwrite.call && !(overlaps(call) && readOnly[call.klass] === true))
+    .map((call) => (overlaps(call) ? { ...call, ret: NEVER } : call));
+  return { ...subhistory, overwrite, calls };
 }
 
 /** The numbers of the values in a subhistory. Requires separate values. */
@@ -259,7 +164,7 @@ export function valuesIn({ model, calls }: Subhistory): readonly number[] {
 }
 
 /** The subhistory without some values, by number. */
-function withoutValues(subhistory: Subhistory, isRemoved: (value: number) => boolean): Subhistory {
+export function withoutValues(subhistory: Subhistory, isRemoved: (value: number) => boolean): Subhistory {
   if (subhistory.model.separate === undefined) return subhistory;
   const calls: SubhistoryCall[] = [];
   let { lacksValues } = subhistory;

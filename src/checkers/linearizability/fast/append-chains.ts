@@ -173,7 +173,7 @@ export type Assignment = ReadonlyMap<AppendChain, readonly number[]>;
 /** For each chain and level, the rows that read exactly that text. */
 type Readers = ReadonlyMap<AppendChain, readonly (readonly number[] | undefined)[]>;
 
-const MOST_ASSIGNMENTS = 64;
+const MAX_ASSIGNMENTS = 64;
 
 /**
  * All assignments of rows to appended pieces that the times of the reads allow: exactly one if no piece was appended
@@ -196,19 +196,21 @@ export function assignmentsOf(
       rowsOf.get(chain)![level - 1] = rows[0]!;
       continue;
     }
-    let ways: readonly (readonly (readonly [ChainPrefix, number])[])[] = [[]];
+    let paths: readonly (readonly (readonly [ChainPrefix, number])[])[] = [[]];
     for (const place of spots) {
       const { latestCall, earliestReturn } = windows.get(place.chain)!;
       const fits = (row: number): boolean =>
         calls.call[row]! < earliestReturn[place.level]! && calls.ret[row]! > latestCall[place.level]!;
       const fitting = rows.filter(fits);
-      ways = ways.flatMap((way) =>
-        fitting.filter((row) => way.every(([, taken]) => taken !== row)).map((row) => [...way, [place, row] as const]),
+      paths = paths.flatMap((path) =>
+        fitting
+          .filter((row) => path.every(([, taken]) => taken !== row))
+          .map((row) => [...path, [place, row] as const]),
       );
-      if (ways.length > MOST_ASSIGNMENTS) return undefined;
+      if (paths.length > MAX_ASSIGNMENTS) return undefined;
     }
-    partial = partial.flatMap((before) => ways.map((way) => [...before, ...way]));
-    if (partial.length > MOST_ASSIGNMENTS) return undefined;
+    partial = partial.flatMap((before) => paths.map((path) => [...before, ...path]));
+    if (partial.length > MAX_ASSIGNMENTS) return undefined;
   }
   return partial.map((chosen) => {
     const assignment = new Map([...rowsOf].map(([chain, rows]) => [chain, [...rows]]));

@@ -8,7 +8,7 @@ const READ = 0;
  * defines the order of its entries; every other read must be a prefix of it, and the order must respect real time.
  */
 export function checkAppendOnlyLog(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
-  if ((initial as readonly unknown[]).length > 0) return inapplicable('the log does not begin empty');
+  if ((initial as readonly unknown[]).length > 0) return inapplicable('the log is not initially empty');
   const appenders = new Map<number, number>();
   const entries = new Map<number, readonly number[]>();
   let longest: readonly number[] = [];
@@ -19,7 +19,7 @@ export function checkAppendOnlyLog(calls: CallTable, values: ValueNumbers, initi
       appenders.set(calls.argument[row]!, row);
     } else if (calls.ret[row] !== NEVER && !entries.has(calls.result[row]!)) {
       const read = values.valueOf(calls.result[row]!);
-      if (!Array.isArray(read)) return inapplicable('a read is not answered by a list');
+      if (!Array.isArray(read)) return inapplicable('a read did not return a list');
       const ids = (read as readonly unknown[]).map((entry) => values.idOf(entry));
       entries.set(calls.result[row]!, ids);
       if (longestRow !== NONE && ids.length <= longest.length) continue;

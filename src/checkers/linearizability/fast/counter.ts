@@ -2,7 +2,7 @@ import { add, type Integer, isInteger } from '../../integer.ts';
 import { canonicalText } from '../../../history/canonical.ts';
 import { type CallTable, NEVER, sweepEvents, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
-import { IntHeap } from './int-heap.ts';
+import { IntHeap } from '../../int-heap.ts';
 
 const READ = 0;
 
@@ -13,14 +13,14 @@ const READ = 0;
  */
 export function checkCounter(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const { f, argument, result, ret, length } = calls;
-  if (!isInteger(initial)) return inapplicable('a counter does not begin with an integer');
+  if (!isInteger(initial)) return inapplicable("a counter's initial value is not an integer");
   // The sum of additions so far. Floating-point numbers are exact in the range that matters.
   const numbers = new Float64Array(length);
   for (let row = 0; row < length; row++) {
     if (f[row] === READ && ret[row] === NEVER) continue;
     const value = values.valueOf(f[row] === READ ? result[row]! : argument[row]!);
     if (f[row] === READ ? !isInteger(value) : value !== 1)
-      return inapplicable(`a counter is ${f[row] === READ ? 'read as' : 'raised by'} ${canonicalText(value)}`);
+      return inapplicable(`a counter is ${f[row] === READ ? 'read as' : 'incremented by'} ${canonicalText(value)}`);
     if (f[row] === READ) numbers[row] = Number(add(value as Integer, -initial));
   }
   let count = 0;

@@ -14,8 +14,8 @@ interface FastLinearizable {
 }
 
 /**
- * The calls are not linearizable, even without all other values and all other read-only calls. One exception: if a text
- * was appended twice, the omitted reads may be needed to distinguish the two, so the calls named here may be
+ * The calls are not linearizable, even without all other values and all other read-only calls. One exception: if a
+ * string was appended twice, the omitted reads may be needed to distinguish the two, so the calls named here may be
  * linearizable.
  */
 export interface FastViolation {
@@ -33,7 +33,7 @@ export interface FastViolation {
 interface Alike {
   /** Rows of all calls with this anomaly, in the order of their returns. */
   readonly rows: readonly number[];
-  /** Numbers of all values that the first of them has wrong, such as the items that a read lacks. */
+  /** Numbers of all values that are wrong in the first of them, such as the items missing from a read. */
   readonly values?: readonly number[];
 }
 
@@ -61,7 +61,7 @@ export function inapplicable(reason: string): FastOutcome {
 export function fromEmpty(check: FastChecker): FastChecker {
   return (calls, values, initial) =>
     (initial as readonly unknown[]).length > 0
-      ? inapplicable('something is in it at first')
+      ? inapplicable('the collection is not initially empty')
       : check(calls, values, initial);
 }
 
@@ -79,9 +79,10 @@ interface Blocks {
 type BlockOrder = { readonly order: Int32Array } | { readonly conflict: readonly [number, number] };
 
 /**
- * Orders blocks. Block A comes before B exactly when `first[A] < last[B]`, so two with each before the other are impossible,
- * and without such a pair an order exists: in a shortest longer cycle each block would not come before the next but one, so
- * `first` would fall along it for ever. This generalises the zones of Gibbons and Korach, "Testing shared memories" (1997).
+ * Orders blocks. Block A comes before B exactly when `first[A] < last[B]`, so two with each before the other are
+ * impossible, and without such a pair an order exists: in a shortest cycle of three or more, no block precedes the one
+ * two steps ahead, so `first` would decrease all the way around it. This generalises the zones of Gibbons and Korach,
+ * "Testing shared memories" (1997).
  */
 export function orderBlocks(blocks: Blocks): BlockOrder {
   const { count, first, last } = blocks;

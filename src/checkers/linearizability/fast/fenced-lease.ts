@@ -12,19 +12,19 @@ const USE = 1;
  */
 export function checkFencedLease(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const start = initial as { readonly granted: readonly Integer[]; readonly seen: Integer };
-  if (start.granted.length > 0 || start.seen !== 0) return inapplicable('tokens were given out before the history');
+  if (start.granted.length > 0 || start.seen !== 0) return inapplicable('tokens were issued before the history began');
   const tokens: Integer[] = [];
   const granted = new Map<Integer, number>();
   const rows: number[] = [];
   for (let row = 0; row < calls.length; row++) {
     if (calls.ret[row] === NEVER) {
       if (calls.f[row] === ACQUIRE && calls.result[row] !== UNKNOWN)
-        return inapplicable('a token may have been given out');
+        return inapplicable('a token may have been issued');
       continue;
     }
     const id = calls.f[row] === ACQUIRE ? calls.result[row]! : calls.argument[row]!;
     const token = values.valueOf(id);
-    if (!isInteger(token)) return inapplicable('a token is no integer');
+    if (!isInteger(token)) return inapplicable('a token is not an integer');
     tokens[row] = token;
     rows.push(row);
     if (calls.f[row] !== ACQUIRE) continue;

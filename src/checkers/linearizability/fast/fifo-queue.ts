@@ -19,9 +19,9 @@ import {
 import { type FastOutcome, violation } from './fast-checker.ts';
 
 /**
- * Decides a FIFO queue in O(n log n) when no item is enqueued twice. Four things can be wrong (Henzinger, Sezgin and Vafeiadis,
- * "Aspect-oriented linearizability proofs", 2013): an item dequeued before it was there, an item dequeued twice, two items
- * out of order, and a dequeue that found nothing although some item was always there.
+ * Decides a FIFO queue in O(n log n) when no item is enqueued twice. Four things can be wrong (Henzinger, Sezgin and
+ * Vafeiadis, "Aspect-oriented linearizability proofs", 2013): an item dequeued before it was enqueued, an item dequeued
+ * twice, two items out of order, and a dequeue that found nothing although some item was always present.
  */
 export function checkFifoQueue(calls: CallTable, values: ValueNumbers): FastOutcome {
   const collected = itemIntervals(calls, values);
@@ -74,8 +74,8 @@ function findOvertaking(items: ItemIntervals): FastOutcome | undefined {
 }
 
 /**
- * Items so that one whose insertion, or whose taking, was over before that of another began comes first, segment by segment.
- * Without overtaking there is such an order; an item is next when no other one left has to come before it.
+ * Orders items, segment by segment, so that an item comes first if its insertion (or take) completed before the other's
+ * began. Without overtaking such an order exists: an item is next when no remaining item must precede it.
  */
 function itemOrder(items: ItemIntervals, segments: Int32Array): Int32Array {
   const { count } = items;
@@ -116,7 +116,7 @@ function itemOrder(items: ItemIntervals, segments: Int32Array): Int32Array {
     while (takeCall < count && !isAfter(takeCalls[takeCall]!, firstTaken, items.takeCalls, items.takeReturns))
       if (items.takeCalls[takeCalls[takeCall]!] === NEVER && done < takeCall) break;
       else isReady(takeCalls[takeCall++]!);
-    if (readyCount === 0) throw new Error('items of a queue without overtaking have no order');
+    if (readyCount === 0) throw new Error('the queue has no overtaking, but its items cannot be ordered');
     const item = ready[--readyCount]!;
     isDone[item] = 1;
     order[done++] = item;

@@ -29,8 +29,8 @@ interface Item {
 
 /**
  * Decides a set that is read as a whole and never loses items, in time linear in the sizes of the reads. A single read
- * is wrong if it lacks an item that was certainly present, or contains one that was not there yet. Reads without such
- * errors can only be ordered by size, each with all items of the previous one. The additional items were added in
+ * is wrong if it lacks an item that was certainly present, or contains one that had not been added yet. Reads without
+ * such errors can only be ordered by size, each with all items of the previous one. The additional items were added in
  * between:
  *
  *     add 1, add 2 | read [1, 2] | add 3 | read [1, 2, 3] | additions that no read contains
@@ -43,7 +43,7 @@ export function checkGrowOnlySet(calls: CallTable, values: ValueNumbers): FastOu
     if (f[row] === FULL_READ) continue;
     if (f[row] !== ADD) return inapplicable('all items are read at once, and some may be removed');
     if (ret[row] !== NEVER && typeof values.valueOf(result[row]!) === 'boolean')
-      return inapplicable('all items are read at once, and additions say what they changed');
+      return inapplicable('all items are read at once, and additions report whether they changed the set');
     const identity = identityOf(values.valueOf(argument[row]!));
     const place = places.get(identity) ?? items.length;
     places.set(identity, place);
@@ -65,11 +65,11 @@ export function checkGrowOnlySet(calls: CallTable, values: ValueNumbers): FastOu
       item.lastRead = Math.max(item.lastRead, calls.call[row]!);
     }
   }
-  return findFault(calls, items, reads) ?? orderBySize(calls, items, reads);
+  return findWrongRead(calls, items, reads) ?? orderBySize(calls, items, reads);
 }
 
 /** The first read that is wrong by itself, with all that are wrong in the same way. */
-function findFault(calls: CallTable, items: readonly Item[], reads: readonly FullRead[]): FastOutcome | undefined {
+function findWrongRead(calls: CallTable, items: readonly Item[], reads: readonly FullRead[]): FastOutcome | undefined {
   const { call, ret } = calls;
   const certain = new Float64Array(items.length);
   items.forEach((item, place) => (certain[place] = item.certain));
@@ -79,14 +79,14 @@ function findFault(calls: CallTable, items: readonly Item[], reads: readonly Ful
   let first: FastViolation | undefined;
   const rows: number[] = [];
   for (const read of reads) {
-    const found = faultOf(read);
+    const found = violationOf(read);
     if (found === undefined || (first !== undefined && found.anomaly !== first.anomaly)) continue;
     first ??= found;
     rows.push(read.row);
   }
   return first && { ...first, alike: { ...first.alike, rows } };
 
-  function faultOf({ row, items: found }: FullRead): FastViolation | undefined {
+  function violationOf({ row, items: found }: FullRead): FastViolation | undefined {
     let old = 0;
     for (const place of found) {
       const { id, adds } = items[place]!;
@@ -114,13 +114,16 @@ function countBelow(sorted: Float64Array, limit: number): number {
   return partitionPoint(0, sorted.length, (index) => sorted[index]! < limit);
 }
 
-/** The linearization of reads in the order of their sizes, or what forbids it. No read is wrong by itself. */
+/**
+ * The linearization with reads ordered by size, or the violation that prevents it. Assumes that no read is wrong by
+ * itself.
+ */
 function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly FullRead[]): FastOutcome {
   const { call, ret } = calls;
   const bySize = reads.toSorted((a, b) => a.items.length - b.items.length);
   const order = new PointOrder(calls.length);
   let seen = 0;
-  /** The latest time at which a call of the order so far was invoked, and the item that was put in last. */
+  /** The latest invocation time in the order so far, and the last item inserted. */
   let time = 0;
   let latest: Item | undefined;
   for (const [place, read] of bySize.entries()) {
@@ -136,13 +139,13 @@ function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly F
   const unseen = items.filter((item) => item.firstRead === NONE && item.certain !== NEVER);
   return put(unseen) ?? { kind: 'linearizable', order: order.finish() };
 
-  /** Puts in some items, in any order. */
+  /** Inserts items, in any order. */
   function put(added: readonly Item[]): FastOutcome | undefined {
     const from = time;
     const before = latest;
     for (const item of added) {
       const { id, adds, certain } = item;
-      // The item was in before another one was added, and there is a read that has only the other one.
+      // The item was present before another was added, but some read contains only the other.
       if (certain < from) return violation('lost-item', [before!.id, id], [bySize[before!.firstRead]!.row]);
       const [first, ...others] = adds;
       const point = Math.max(from, call[first!]!);
@@ -155,7 +158,7 @@ function orderBySize(calls: CallTable, items: readonly Item[], reads: readonly F
     return undefined;
   }
 
-  /** Two reads of which each lacks an item that the other one has. */
+  /** Two reads, each of which lacks an item that the other contains. */
   function incomparable(one: FullRead, other: FullRead): FastOutcome {
     const [here, there] = [new Set(one.items), new Set(other.items)];
     const wrong = [one.items.find((item) => !there.has(item))!, other.items.find((item) => !here.has(item))!];

@@ -22,29 +22,29 @@ const DELETE = 3;
  * tried.
  */
 export function checkKeyValue(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
-  if (initial !== null && typeof initial !== 'string') return inapplicable('the first value is no text');
+  if (initial !== null && typeof initial !== 'string') return inapplicable('the initial value is not a string');
   const puts = new Map<string, number>();
   const appends = new Map<string, number[]>();
   for (let row = 0; row < calls.length; row++) {
     if (calls.f[row] === GET) continue;
-    if (calls.f[row] === DELETE) return inapplicable('something is deleted');
+    if (calls.f[row] === DELETE) return inapplicable('a key is deleted');
     const piece = values.valueOf(calls.argument[row]!);
-    if (typeof piece !== 'string') return inapplicable('a value is no text');
+    if (typeof piece !== 'string') return inapplicable('a value is not a string');
     if (calls.f[row] === PUT) {
       if (puts.has(piece)) return inapplicable(`value ${canonicalText(piece)} is put twice`);
       puts.set(piece, row);
     } else appends.set(piece, [...(appends.get(piece) ?? []), row]);
   }
   const first = initial ?? '';
-  if (puts.has(first) || appends.has(first)) return inapplicable('the first value is written');
+  if (puts.has(first) || appends.has(first)) return inapplicable('the initial value is written');
   const written = new Set([...puts.keys(), ...appends.keys()]);
   const pieces = TextPieces.of(first === '' ? [...written] : [first, ...written]);
-  if (pieces === undefined) return inapplicable('a value is empty, or the beginning of another one');
+  if (pieces === undefined) return inapplicable('a value is empty, or a prefix of another');
   const chains = new AppendChains(pieces, first, { puts, appends });
-  return judge(calls, values, initial, chains, { puts, appends });
+  return checkChains(calls, values, initial, chains, { puts, appends });
 }
 
-function judge(
+function checkChains(
   calls: CallTable,
   values: ValueNumbers,
   initial: string | null,
@@ -75,8 +75,7 @@ function judge(
     order.addRead(row, place);
   }
   const assignments = assignmentsOf(calls, chains.chains, chains.places, writers, order.readers);
-  if (assignments === undefined)
-    return inapplicable('values are appended twice, with too many ways to tell them apart');
+  if (assignments === undefined) return inapplicable('values are appended twice, with too many possible assignments');
   const pieces: string[] = [];
   const reads: number[] = [];
   let anomaly = 'non-linearizable';

@@ -9,7 +9,7 @@ const ACQUIRE = 0;
  * release by the same owner form a block that no other may interrupt.
  */
 export function checkOwnerMutex(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
-  if (initial !== null) return inapplicable('the lock is held at first');
+  if (initial !== null) return inapplicable('the lock is initially held');
   const { f, argument, call, ret, length } = calls;
   const previous = new Int32Array(length).fill(NONE);
   const last = new Map<number, number>();
@@ -17,7 +17,7 @@ export function checkOwnerMutex(calls: CallTable, values: ValueNumbers, initial:
     const owner = argument[row]!;
     previous[row] = last.get(owner) ?? NONE;
     if (previous[row] !== NONE && ret[previous[row]!]! > call[row]!)
-      return inapplicable(`owner ${canonicalText(values.valueOf(owner))} calls while a call of its own is open`);
+      return inapplicable(`owner ${canonicalText(values.valueOf(owner))} has concurrent calls`);
     last.set(owner, row);
   }
   const releases = new Int32Array(length).fill(NONE);

@@ -16,15 +16,15 @@ import { partitionPoint } from '../../../binary-search.ts';
 
 /**
  * Decides a priority queue in O(n log n), provided that no item is inserted twice. An item must be taken at an instant
- * at which no better one was certainly present. Proof by induction over priorities, best first: at such an instant all
- * better items can be absent, so it splits their calls into two independent halves, and inserting another item disturbs
- * neither.
+ * at which no higher-priority item was certainly present. Proof by induction over priorities, highest first: at such an
+ * instant all higher-priority items can be absent, so it splits their calls into two independent halves, and inserting
+ * another item disturbs neither.
  */
 export function checkPriorityQueue(calls: CallTable, values: ValueNumbers): FastOutcome {
   const items = itemIntervals(calls, values);
   if ('kind' in items) return items;
   if (items.openTakes.length > 0 && items.takeRows.includes(NONE))
-    return inapplicable('a delete-min of unknown outcome may have taken items that are left');
+    return inapplicable('a delete-min of unknown outcome may have taken some of the remaining items');
   const given = Array.from(items.values, (value) => priorityOf(values.valueOf(value)));
   if (given.some((priority) => Number.isNaN(priority))) return inapplicable('an item has no priority');
   const best = Int32Array.from(given, (_, item) => item).sort((a, b) => compareIntegers(given[a]!, given[b]!));

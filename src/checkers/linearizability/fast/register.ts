@@ -208,7 +208,7 @@ class RegisterCheck {
   }
 
   #emit(blocks: Int32Array, chainValues: Int32Array): Int32Array {
-    // The values by row have served, and make room for the result.
+    // Reuses the per-row values array, which is no longer needed, for the result.
     const order = this.#value;
     let count = 0;
     for (let i = 0; i < blocks.length; i++)

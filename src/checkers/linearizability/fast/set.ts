@@ -2,7 +2,7 @@ import { canonicalText } from '../../../history/canonical.ts';
 import { type CallTable, LocalNumbers, NEVER, NONE, sweepEvents, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 import { checkGrowOnlySet } from './grow-only-set.ts';
-import { IntHeap } from './int-heap.ts';
+import { IntHeap } from '../../int-heap.ts';
 
 const ADD = 0;
 const REMOVE = 1;
@@ -14,7 +14,7 @@ const PUTS_IN = 1;
 const TAKES_OUT = 0;
 const SAW_IN = 3;
 const SAW_OUT = 2;
-const SAYS_NOTHING = 4;
+const NO_EFFECT = 4;
 
 /** One item of the set during the sweep. */
 class Item {
@@ -60,7 +60,7 @@ export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
     calls,
     (row) => {
       const kind = kinds[row]!;
-      if (kind === SAYS_NOTHING) return undefined;
+      if (kind === NO_EFFECT) return undefined;
       const item = itemOf(row);
       if (kind === PUTS_IN || kind === TAKES_OUT) item.changes[kind].push(row, calls.ret[row]!);
       else if ((kind === SAW_IN) === (item.isIn === 1)) done(row);
@@ -69,7 +69,7 @@ export function checkSet(calls: CallTable, values: ValueNumbers): FastOutcome {
     },
     (row) => {
       const kind = kinds[row]!;
-      if (isDone[row] === 1 || kind === SAYS_NOTHING) return undefined;
+      if (isDone[row] === 1 || kind === NO_EFFECT) return undefined;
       const item = itemOf(row);
       const isBlocked = (kind === PUTS_IN && item.isIn === 1) || (kind === TAKES_OUT && item.isIn === 0);
       if ((!isBlocked || change(item)) && change(item)) return undefined;
@@ -95,15 +95,14 @@ function kindsOf(calls: CallTable, values: ValueNumbers): Uint8Array | FastOutco
   const adders = new Int32Array(length).fill(NONE);
   for (let row = 0; row < length; row++) {
     if (ret[row] === NEVER && (f[row] === FULL_READ || f[row] === CONTAINS || result[row] === no))
-      kinds[row] = SAYS_NOTHING;
+      kinds[row] = NO_EFFECT;
     else if (f[row] === CONTAINS) {
       kinds[row] = result[row] === yes ? SAW_IN : SAW_OUT;
-      if (result[row] !== yes && result[row] !== no)
-        return inapplicable('contains is answered by neither true nor false');
+      if (result[row] !== yes && result[row] !== no) return inapplicable('contains did not return a boolean');
     } else if (result[row] === no) kinds[row] = f[row] === ADD ? SAW_IN : SAW_OUT;
     else kinds[row] = f[row] === ADD ? PUTS_IN : TAKES_OUT;
     if (f[row] === REMOVE && ret[row] !== NEVER && result[row] !== yes && result[row] !== no)
-      return inapplicable('remove does not answer whether it removed something');
+      return inapplicable('remove does not report whether it removed an item');
     if (f[row] !== ADD) continue;
     // An `add` that does not report whether it changed the set did so, if nothing else ever inserted the item.
     const item = numbers.of(argument[row]!);
@@ -112,7 +111,7 @@ function kindsOf(calls: CallTable, values: ValueNumbers): Uint8Array | FastOutco
     const isSilent = (add: number): boolean => ret[add] !== NEVER && result[add] !== yes && result[add] !== no;
     if (other !== NONE && (isSilent(row) || isSilent(other)))
       return inapplicable(
-        `${canonicalText(values.valueOf(argument[row]!))} is added twice without saying what changed`,
+        `${canonicalText(values.valueOf(argument[row]!))} is added twice, and add does not report whether it changed the set`,
       );
   }
   return kinds;

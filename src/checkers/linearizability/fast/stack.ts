@@ -27,7 +27,7 @@ export function checkStack(calls: CallTable, values: ValueNumbers): FastOutcome 
   const items = itemIntervals(calls, values);
   if ('kind' in items) return items;
   if (items.openTakes.length > 0 && items.takeRows.includes(NONE))
-    return inapplicable('a pop of unknown outcome may have taken items that are left');
+    return inapplicable('a pop of unknown outcome may have taken some of the remaining items');
   const barriers = barriersOf(items, calls);
   if ('kind' in barriers) return barriers;
   const peeler = new StackPeeler(items);
@@ -104,7 +104,7 @@ class StackPeeler {
   /** By item: its two ends. */
   readonly #startOf: Int32Array;
   readonly #endOf: Int32Array;
-  /** By item: FITS_LEFT and FITS_RIGHT. Parts only shrink, so an item that fits stays so. */
+  /** By item: FITS_LEFT and FITS_RIGHT. Parts only shrink, so an item that fits keeps fitting. */
   readonly #fits: Uint8Array;
   readonly #ready: number[] = [];
   readonly #coverage: CoverageTree;
@@ -254,16 +254,16 @@ export class MinimumTree {
 export class CoverageTree {
   readonly #size: number;
   /** By node: the smallest count below it, without `#added` of the nodes above it. */
-  readonly #least: Int32Array;
+  readonly #min: Int32Array;
   readonly #added: Int32Array;
 
   constructor(counts: Int32Array) {
     this.#size = powerOfTwoFrom(counts.length);
-    this.#least = new Int32Array(2 * this.#size).fill(NEVER >>> 1);
+    this.#min = new Int32Array(2 * this.#size).fill(NEVER >>> 1);
     this.#added = new Int32Array(2 * this.#size);
-    this.#least.set(counts, this.#size);
+    this.#min.set(counts, this.#size);
     for (let node = this.#size - 1; node > 0; node--)
-      this.#least[node] = Math.min(this.#least[2 * node]!, this.#least[2 * node + 1]!);
+      this.#min[node] = Math.min(this.#min[2 * node]!, this.#min[2 * node + 1]!);
   }
 
   /** Removes an interval, from cell `from` to before `to`. */
@@ -276,7 +276,7 @@ export class CoverageTree {
   #lower(node: number, low: number, high: number, from: number, to: number): void {
     if (to <= low || high <= from) return;
     if (from <= low && high <= to) {
-      this.#least[node]!--;
+      this.#min[node]!--;
       this.#added[node]!--;
       return;
     }
@@ -287,9 +287,9 @@ export class CoverageTree {
   }
 
   #report(node: number, low: number, high: number, added: number, onFree: (cell: number) => void): void {
-    if (this.#least[node]! + added > 0) return;
+    if (this.#min[node]! + added > 0) return;
     if (node >= this.#size) {
-      this.#least[node] = NEVER >>> 1;
+      this.#min[node] = NEVER >>> 1;
       return onFree(low);
     }
     const middle = (low + high) >>> 1;
@@ -300,6 +300,6 @@ export class CoverageTree {
   }
 
   #update(node: number): void {
-    this.#least[node] = Math.min(this.#least[2 * node]!, this.#least[2 * node + 1]!) + this.#added[node]!;
+    this.#min[node] = Math.min(this.#min[2 * node]!, this.#min[2 * node + 1]!) + this.#added[node]!;
   }
 }

@@ -1,10 +1,13 @@
-import { compareIntegers, type Integer, isInteger } from '../../integer.ts';
+import { add, compareIntegers, type Integer, isInteger } from '../../integer.ts';
 import { type CallTable, contradictionIn, NEVER, NONE, type ValueNumbers } from '../call-table.ts';
 import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 
 const READ = 0;
+const CAS = 2;
 
 interface Version {
+  readonly number: Integer;
+  /** Row of the update, or NONE for the initial version. */
   readonly writer: number;
   /** Number of the value that was written. */
   readonly value: number;
@@ -12,92 +15,109 @@ interface Version {
 }
 
 /**
- * Decides a register whose store numbers its writes, in O(n log n). The numbers define the order, so it must respect
- * real time, and each read must match the write of its number.
+ * Decides a register whose store numbers its updates, in O(n log n). The numbers define the order, so it must respect
+ * real time, each read must match the update of its number, and each `cas` the update before it.
  */
 export function checkVersionedRegister(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
   const start = initial as { readonly version: Integer; readonly value: unknown; readonly isOpen: boolean };
-  if (start.isOpen) return inapplicable('the first version is not known');
+  if (start.isOpen) return inapplicable('the initial version is unknown');
   const versions = new Map<Integer, Version>();
-  versions.set(start.version, { writer: NONE, value: values.idOf(start.value), reads: [] });
+  versions.set(start.version, { number: start.version, writer: NONE, value: values.idOf(start.value), reads: [] });
+  const prove = (anomaly: string, rows: readonly number[], others: readonly number[] = []): FastOutcome =>
+    proof(calls, values, [...versions.values()], anomaly, rows, others);
+  /** Updates of unknown outcome by value; NONE once a read has shown the version. */
   const openWrites = new Map<number, number>();
   const reads: number[] = [];
-  const valuesOf = (rows: readonly number[]): readonly number[] => [
-    ...new Set(rows.flatMap((row) => valuesOfResult(calls.result[row]!, values))),
-  ];
   for (let row = 0; row < calls.length; row++) {
+    if (calls.f[row] === READ) {
+      if (calls.ret[row] !== NEVER) reads.push(row);
+      continue;
+    }
+    const value = valueAt(calls, values, row);
     if (calls.ret[row] === NEVER) {
-      if (calls.f[row] === READ) continue;
-      const value = values.secondOf(calls.argument[row]!);
       if (openWrites.has(value)) return inapplicable('two writes of unknown outcome have the same value');
       openWrites.set(value, row);
       continue;
     }
-    const version = values.valueOf(values.firstOf(calls.result[row]!));
-    if (!isInteger(version)) return inapplicable('an answer is not [version, value]');
-    if (calls.f[row] === READ) reads.push(row);
-    else if (version <= start.version || versions.has(version))
-      return violation('duplicate-version', [values.firstOf(calls.result[row]!)], []);
-    else versions.set(version, { writer: row, value: values.secondOf(calls.result[row]!), reads: [] });
+    const number = versionAt(calls, values, row);
+    if (!isInteger(number)) return inapplicable('a result is not [version, value]');
+    if (number <= start.version || versions.has(number))
+      return prove('duplicate-version', [row, versions.get(number)?.writer ?? NONE]);
+    versions.set(number, { number, writer: row, value, reads: [] });
   }
   for (const row of reads) {
-    const id = values.firstOf(calls.result[row]!);
-    const version = values.valueOf(id) as Integer;
-    const value = values.secondOf(calls.result[row]!);
-    if (!versions.has(version)) {
+    const number = versionAt(calls, values, row);
+    if (!isInteger(number)) return inapplicable('a result is not [version, value]');
+    const value = valueAt(calls, values, row);
+    if (!versions.has(number)) {
       const writer = openWrites.get(value);
-      if (writer === undefined || version < start.version) return violation('thin-air-read', valuesOf([row]), [row]);
-      if (writer === NONE) return inapplicable('a value of unknown outcome is read at two versions');
+      if (writer === undefined || number < start.version) return prove('thin-air-read', [row]);
+      if (writer === NONE) return inapplicable('the value of a write of unknown outcome is read at two versions');
       openWrites.set(value, NONE);
-      versions.set(version, { writer, value, reads: [] });
+      versions.set(number, { number, writer, value, reads: [] });
     }
-    const known = versions.get(version)!;
-    if (known.value !== value) {
-      const both = [row, ...known.reads.slice(0, 1)];
-      return violation('wrong-value', valuesOf(both), both);
-    }
+    const known = versions.get(number)!;
+    if (known.value !== value) return prove('wrong-value', [row, known.writer]);
     known.reads.push(row);
   }
-  const sequence: number[] = [];
-  for (const [, { writer, reads: readers }] of [...versions].sort(([a], [b]) => compareIntegers(a, b))) {
-    if (writer !== NONE) sequence.push(writer);
-    for (const row of readers) sequence.push(row);
-  }
+  const ordered = [...versions.values()].sort((a, b) => compareIntegers(a.number, b.number));
+  const sequence = ordered.flatMap(({ writer, reads: readers }) => (writer === NONE ? readers : [writer, ...readers]));
   const wrong = contradictionIn(calls, sequence);
-  if (wrong === undefined) return { kind: 'linearizable', order: sequence };
-  return contradiction(calls, values, versions, wrong);
+  if (wrong !== undefined) return prove('stale-read', wrong);
+  for (let i = 1; i < ordered.length; i++) {
+    const { number, writer } = ordered[i]!;
+    if (calls.f[writer] !== CAS) continue;
+    const before = ordered[i - 1]!;
+    const old = values.firstOf(values.secondOf(calls.argument[writer]!));
+    if (old === before.value) continue;
+    if (number > add(before.number, 1) && (openWrites.get(old) ?? NONE) !== NONE)
+      return inapplicable('a cas may have replaced a value of unknown outcome that no read returned');
+    const spent = ordered.find((other) => other.value === old && calls.ret[other.writer] === NEVER);
+    return prove('non-linearizable', [writer, before.writer, spent?.writer ?? NONE], [old]);
+  }
+  return { kind: 'linearizable', order: sequence };
 }
 
-/** The values that a result refers to. */
-function valuesOfResult(answer: number, values: ValueNumbers): readonly number[] {
-  return [values.firstOf(answer), values.idOf(unseenVersionOf(values.valueOf(values.secondOf(answer))))];
+/** The version in the result of a completed call. */
+function versionAt({ result }: CallTable, values: ValueNumbers, row: number): unknown {
+  return values.valueOf(values.firstOf(result[row]!)) ?? 0;
+}
+
+/** Number of the value that a call wrote or read. */
+function valueAt({ f, argument, result, ret }: CallTable, values: ValueNumbers, row: number): number {
+  if (f[row] === CAS) return values.secondOf(values.secondOf(argument[row]!));
+  return values.secondOf(ret[row] === NEVER ? argument[row]! : result[row]!);
 }
 
 /**
- * The violation that two rows prove. A write of unknown outcome gets its version from a read, which must be kept with
- * it.
+ * The violation that some rows prove, in terms of the spec's separate values. An update of unknown outcome gets its
+ * version from a read, which must be kept with it.
+ *
+ * @param rows may contain NONE
+ * @param others numbers of further values that the proof needs
  */
-function contradiction(
+function proof(
   calls: CallTable,
   values: ValueNumbers,
-  versions: ReadonlyMap<Integer, Version>,
+  versions: readonly Version[],
+  anomaly: string,
   rows: readonly number[],
+  others: readonly number[],
 ): FastOutcome {
-  const reads = new Set<number>();
-  const ids = new Set<number>();
-  const add = (row: number): void => {
-    const answer = calls.result[row]!;
-    for (const id of valuesOfResult(answer, values)) ids.add(id);
-    reads.add(row);
-    const first = versions.get(values.valueOf(values.firstOf(answer)) as Integer)?.reads[0];
-    if (first !== undefined) reads.add(first);
-  };
-  for (const row of rows) {
-    if (calls.ret[row] !== NEVER) add(row);
-    else
-      for (const { writer, reads: readers } of versions.values()) if (writer === row) readers.slice(0, 1).forEach(add);
-  }
-  return violation('stale-read', [...ids], [...reads]);
+  const given = rows.filter((row) => row !== NONE);
+  const firstReads = versions
+    .filter(({ writer, reads }) => given.some((row) => row === writer || reads.includes(row)))
+    .flatMap(({ reads }) => reads.slice(0, 1));
+  const completed = [...new Set([...given, ...firstReads])].filter((row) => calls.ret[row] !== NEVER);
+  const hasCas = calls.f.includes(CAS);
+  const needed = completed.flatMap((row) => {
+    const value = valueAt(calls, values, row);
+    if (hasCas) return [value];
+    const version = values.firstOf(calls.result[row]!);
+    return calls.f[row] === READ ? [version, values.idOf(unseenVersionOf(values.valueOf(value)))] : [version];
+  });
+  const reads = completed.filter((row) => calls.f[row] === READ);
+  return violation(anomaly, [...needed, ...others], reads);
 }
 
 /** Represents a version that no write reported as a removable value: a read of `value` may belong to it. */

@@ -10,7 +10,7 @@ export const appendOnlyLog: Spec<Entries> = {
   operations: ['read', 'append'],
   readOnly: ['read'],
   returnsNothing: ['append'],
-  fewestToBreak: exceptFor('append'),
+  minCallsToFail: exceptFor('append'),
   initial: [],
   shapes: { read: { result: listOf('a list of entries') } },
   initialStates: listAtFirst('a list of entries'),

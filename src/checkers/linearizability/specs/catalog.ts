@@ -11,6 +11,7 @@ import { casRegister, register } from './register.ts';
 import { semaphore } from './semaphore.ts';
 import { set } from './set.ts';
 import { uniqueIds } from './unique-ids.ts';
+import { versionedKeyValue } from './versioned-key-value.ts';
 import { versionedRegister } from './versioned-register.ts';
 
 /** The name of a built-in spec. */
@@ -20,6 +21,7 @@ export type SpecName =
   | 'versioned-register'
   | 'multi-register'
   | 'key-value'
+  | 'versioned-key-value'
   | 'mutex'
   | 'owner-mutex'
   | 'semaphore'
@@ -39,6 +41,7 @@ const catalog: Readonly<Record<SpecName, Spec>> = {
   'versioned-register': versionedRegister,
   'multi-register': multiRegister,
   'key-value': keyValue,
+  'versioned-key-value': versionedKeyValue,
   mutex,
   'owner-mutex': ownerMutex,
   semaphore,

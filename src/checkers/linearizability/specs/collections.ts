@@ -21,7 +21,7 @@ const items: SeparateValues = {
   without: () => undefined,
 };
 
-const item = something('an item; null is the answer of a collection that is empty');
+const item = something('an item other than null, which means that the collection is empty');
 
 const withPriority: Shape = {
   expected: 'a number, or a list that begins with one',
@@ -40,10 +40,10 @@ export const fifoQueue: Spec<Items> = {
   operations: ['enqueue', 'dequeue'],
   repeating: { drain: 'dequeue' },
   changesNothing: foundNothing,
-  fewestToBreak: exceptFor(...INSERTIONS),
+  minCallsToFail: exceptFor(...INSERTIONS),
   initial: [],
   shapes: { enqueue: { argument: item } },
-  initialStates: listAtFirst('a list of items, the oldest first'),
+  initialStates: listAtFirst('a list of items, oldest first'),
   values: items,
   fast: fromEmpty(checkFifoQueue),
   step: (queue: Items, call: Call) => (call.f === 'enqueue' ? [[...queue, call.argument]] : take(queue, call, 0)),
@@ -54,10 +54,10 @@ export const stack: Spec<Items> = {
   name: 'stack',
   operations: ['push', 'pop'],
   changesNothing: foundNothing,
-  fewestToBreak: exceptFor(...INSERTIONS),
+  minCallsToFail: exceptFor(...INSERTIONS),
   initial: [],
   shapes: { push: { argument: item } },
-  initialStates: listAtFirst('a list of items, the youngest last'),
+  initialStates: listAtFirst('a list of items, newest last'),
   values: items,
   fast: fromEmpty(checkStack),
   step: (state: Items, call: Call) =>
@@ -72,7 +72,7 @@ export const priorityQueue: Spec<Items> = {
   name: 'priority-queue',
   operations: ['insert', 'delete-min'],
   changesNothing: foundNothing,
-  fewestToBreak: exceptFor(...INSERTIONS),
+  minCallsToFail: exceptFor(...INSERTIONS),
   initial: [],
   shapes: { insert: { argument: withPriority } },
   initialStates: { expected: 'a list of items', from: sorted },
@@ -91,7 +91,7 @@ export const bag: Spec<Items> = {
   name: 'bag',
   operations: ['add', 'take'],
   changesNothing: foundNothing,
-  fewestToBreak: exceptFor(...INSERTIONS),
+  minCallsToFail: exceptFor(...INSERTIONS),
   initial: [],
   shapes: { add: { argument: item } },
   initialStates: { expected: 'a list of items', from: sorted },

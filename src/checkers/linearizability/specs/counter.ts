@@ -7,7 +7,7 @@ export const counter: Spec<Integer> = {
   name: 'counter',
   operations: ['read', 'add'],
   readOnly: ['read'],
-  fewestToBreak: exceptFor('add'),
+  minCallsToFail: exceptFor('add'),
   initial: 0,
   initialStates: {
     expected: exactNumber.expected,

@@ -1,6 +1,6 @@
 import type { Integer } from '../../integer.ts';
 import { checkFencedLease } from '../fast/fenced-lease.ts';
-import { type Call, onlyBesideOthers, type Spec, token as tokenShape } from '../spec.ts';
+import { type Call, needsSecondCall, type Spec, token as tokenShape } from '../spec.ts';
 
 interface Tokens {
   /** All issued tokens, in order. */
@@ -10,16 +10,16 @@ interface Tokens {
 }
 
 /**
- * A lease whose holders may lose it at any time without notice, and the resource that it guards (fencing as by the sequencers
- * of Burrows, "The Chubby lock service", 2006): `acquire` returns a token, an integer higher than every one before;
- * `use token` is accepted only while the resource has seen no higher one; `release token` gives it back.
+ * A lease whose holders may lose it at any time without notice, and the resource that it guards (fencing, like the
+ * sequencers of Burrows, "The Chubby lock service", 2006): `acquire` returns a token, an integer higher than all
+ * earlier ones; `use token` is accepted only while the resource has seen no higher one; `release token` releases it.
  */
 export const fencedLease: Spec<Tokens> = {
   name: 'fenced-lease',
   operations: ['acquire', 'use', 'release'],
   readOnly: ['release'],
   omittable: ['use'],
-  fewestToBreak: onlyBesideOthers('acquire'),
+  minCallsToFail: needsSecondCall('acquire'),
   shapes: { acquire: { result: tokenShape }, use: { argument: tokenShape }, release: { argument: tokenShape } },
   initial: { granted: [], seen: 0 },
   values: {

@@ -1,7 +1,7 @@
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
 import { TextPieces } from '../fast/append-chains.ts';
 import { checkKeyValue } from '../fast/key-value.ts';
-import { type Call, exceptFor, type SeparateValues, type Spec } from '../spec.ts';
+import { absentIn, type Call, exceptFor, type SeparateValues, type Spec } from '../spec.ts';
 
 /**
  * One key of a key-value store: `get` returns its value (`null` without one), `put` replaces it, `append` adds to a string or
@@ -10,10 +10,11 @@ import { type Call, exceptFor, type SeparateValues, type Spec } from '../spec.ts
 export const keyValue: Spec = {
   name: 'key-value',
   operations: ['get', 'put', 'append', 'delete'],
+  conditions: { absent: absentIn(null) },
   readOnly: ['get'],
   overwriting: ['put', 'delete'],
   returnsNothing: ['put', 'append', 'delete'],
-  fewestToBreak: exceptFor('put', 'append', 'delete'),
+  minCallsToFail: exceptFor('put', 'append', 'delete'),
   initial: null,
   fast: checkKeyValue,
   valuesIn: separateTexts,

@@ -19,14 +19,14 @@ const registerValues: SeparateValues = {
   without(call, value) {
     const left = accessesOf(call).filter((access) => !sameValue(valueOf(access), value));
     if (left.every(([action]) => !call.known && isRead(action))) return undefined;
-    const asked = left.map((access) => (isRead(access[0]) ? [access[0], access[1], null] : access));
-    return { ...call, argument: asked, result: call.known ? left : undefined };
+    const requested = left.map((access) => (isRead(access[0]) ? [access[0], access[1], null] : access));
+    return { ...call, argument: requested, result: call.known ? left : undefined };
   },
 };
 
 /**
- * Several registers behind transactions: `txn [["r", key, value], ["w", key, value], …]`, also spelt `read` and `write`.
- * The whole list takes effect at once. A register that was never written reads `null`.
+ * Several registers behind transactions: `txn [["r", key, value], ["w", key, value], …]`, also spelled `read` and
+ * `write`. The whole list takes effect at once. A register that was never written reads `null`.
  */
 export const multiRegister: Spec<Registers> = {
   name: 'multi-register',
@@ -34,11 +34,11 @@ export const multiRegister: Spec<Registers> = {
   shapes: { txn: { argument: accesses, result: accesses } },
   initial: {},
   initialStates: {
-    expected: 'an object of registers and their values',
+    expected: 'an object that maps registers to values',
     from: (given) => (isPlainObject(given) ? given : undefined),
   },
   changesNothing: (call) => accessesOf(call).every(([action]) => isRead(action)),
-  fewestToBreak: (call) => (accessesOf(call).some(([action]) => isRead(action)) ? 1 : Infinity),
+  minCallsToFail: (call) => (accessesOf(call).some(([action]) => isRead(action)) ? 1 : Infinity),
   footprint: (call) => accessesOf(call).map(nameOf),
   values: registerValues,
   step(state: Registers, call: Call): readonly Registers[] {

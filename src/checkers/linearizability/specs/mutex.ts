@@ -1,11 +1,11 @@
-import { type Call, onlyBesideOthers, type Spec } from '../spec.ts';
+import { type Call, needsSecondCall, type Spec } from '../spec.ts';
 
 /** A lock without owners: `acquire` while it is free, `release` while it is held. */
 export const mutex: Spec<boolean> = {
   name: 'mutex',
   operations: ['acquire', 'release'],
   returnsNothing: ['acquire', 'release'],
-  fewestToBreak: onlyBesideOthers('acquire'),
+  minCallsToFail: needsSecondCall('acquire'),
   initial: false,
   initialStates: {
     expected: 'true (held) or false (free)',

@@ -1,6 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { checkOwnerMutex } from '../fast/owner-mutex.ts';
-import { type Call, onlyBesideOthers, type Spec } from '../spec.ts';
+import { type Call, needsSecondCall, type Spec } from '../spec.ts';
 
 /**
  * A non-reentrant lock with owners: `acquire owner` while it is free, `release owner` while that owner holds it. A call
@@ -10,7 +10,7 @@ export const ownerMutex: Spec = {
   name: 'owner-mutex',
   operations: ['acquire', 'release'],
   returnsNothing: ['acquire', 'release'],
-  fewestToBreak: onlyBesideOthers('acquire'),
+  minCallsToFail: needsSecondCall('acquire'),
   initial: null,
   byProcess: true,
   values: {

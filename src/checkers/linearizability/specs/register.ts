@@ -1,6 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { checkRegister } from '../fast/register.ts';
-import { type Call, exceptFor, pairOf, type SeparateValues, type Spec } from '../spec.ts';
+import { absentIn, type Call, exceptFor, pairOf, type SeparateValues, type Spec } from '../spec.ts';
 
 /**
  * Separates the values of a register. Without the value `old`, a `cas [old, new]` becomes a write; without `new`, it is
@@ -24,10 +24,11 @@ const registerValues: SeparateValues = {
 export const register: Spec = {
   name: 'register',
   operations: ['read', 'write'],
+  conditions: { absent: absentIn(null) },
   readOnly: ['read'],
   overwriting: ['write'],
   returnsNothing: ['write', 'cas'],
-  fewestToBreak: exceptFor('write'),
+  minCallsToFail: exceptFor('write'),
   initial: null,
   fast: checkRegister,
   values: registerValues,
@@ -38,19 +39,29 @@ export const register: Spec = {
 export const casRegister: Spec = {
   name: 'cas-register',
   operations: ['read', 'write', 'cas'],
+  conditions: {
+    absent: absentIn(null),
+    mismatch: {
+      meaning: 'the key did not hold the expected value',
+      operations: ['cas'],
+      // A store may refuse every comparison with an absent key, also that with null.
+      holds: (state, argument) => state === null || !sameValue(state, (argument as readonly unknown[])[0]),
+    },
+  },
   shapes: {
     cas: {
       argument: pairOf('a pair [old, new]'),
       result: {
-        expected: 'anything but false; a cas that found another value is a fail',
+        expected: 'anything but false; record a cas that found a different value as fail',
         fits: (value) => value !== false,
       },
     },
   },
   readOnly: ['read'],
   overwriting: ['write'],
+  stateAfter: ({ f, argument }) => (f === 'cas' ? (argument as readonly unknown[])[1] : undefined),
   returnsNothing: ['write', 'cas'],
-  fewestToBreak: exceptFor('write'),
+  minCallsToFail: exceptFor('write'),
   initial: null,
   fast: checkRegister,
   values: registerValues,

@@ -1,4 +1,4 @@
-import { type Call, onlyBesideOthers, type Spec } from '../spec.ts';
+import { type Call, needsSecondCall, type Spec } from '../spec.ts';
 
 /**
  * A semaphore: `acquire` takes a permit if one is available, `release` returns one. The state is the number of
@@ -8,10 +8,10 @@ export const semaphore: Spec<number> = {
   name: 'semaphore',
   operations: ['acquire', 'release'],
   returnsNothing: ['acquire', 'release'],
-  fewestToBreak: onlyBesideOthers('acquire', 'release'),
+  minCallsToFail: needsSecondCall('acquire', 'release'),
   initial: 1,
   initialStates: {
-    expected: 'how many permits there are, an integer from 0',
+    expected: 'the number of permits (a non-negative integer)',
     from: (given) => (Number.isSafeInteger(given) && Number(given) >= 0 ? Number(given) : undefined),
   },
   step: (permits: number, { f }: Call) => (f === 'release' ? [permits + 1] : permits > 0 ? [permits - 1] : []),

@@ -16,7 +16,7 @@ export const set: Spec<Items> = {
   operations: ['add', 'remove', 'contains', 'read'],
   readOnly,
   changesNothing: ({ f, result, known }) => known && result === false && (f === 'add' || f === 'remove'),
-  fewestToBreak: ({ f, result }) => (readOnly.includes(f) || typeof result === 'boolean' ? 1 : Infinity),
+  minCallsToFail: ({ f, result }) => (readOnly.includes(f) || typeof result === 'boolean' ? 1 : Infinity),
   initial: [],
   shapes: {
     contains: { result: { expected: 'true or false', fits: (value) => typeof value === 'boolean' } },

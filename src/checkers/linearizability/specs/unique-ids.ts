@@ -1,7 +1,7 @@
 import { canonicalText } from '../../../history/canonical.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkUniqueIds } from '../fast/unique-ids.ts';
-import { type Call, onlyBesideOthers, something, type Spec } from '../spec.ts';
+import { type Call, needsSecondCall, something, type Spec } from '../spec.ts';
 
 /**
  * A source of identifiers: `generate` returns one that it never returned before. The state is the sorted list of their
@@ -11,11 +11,11 @@ export const uniqueIds: Spec<readonly string[]> = {
   name: 'unique-ids',
   operations: ['generate'],
   omittable: ['generate'],
-  fewestToBreak: onlyBesideOthers('generate'),
+  minCallsToFail: needsSecondCall('generate'),
   initial: [],
-  shapes: { generate: { result: something('the identifier that was given out') } },
+  shapes: { generate: { result: something('the issued identifier') } },
   initialStates: {
-    expected: 'a list of identifiers that were given out before',
+    expected: 'a list of previously issued identifiers',
     from: (given) => (Array.isArray(given) ? given.map((id) => canonicalText(id)).sort() : undefined),
   },
   fast: fromEmpty(checkUniqueIds),

@@ -1,3 +1,4 @@
+import type { Host, Task } from 'capcheck/simulation';
 import {
   type AcceptedEntry,
   type AcceptorRecord,
@@ -9,8 +10,6 @@ import {
   type PrepareReply,
 } from './messages.ts';
 import type { IntervalClock } from '../true-time.ts';
-import type { Host } from '../../../simulation/host.ts';
-import type { Task } from '../../../simulation/task.ts';
 
 /**
  * The acceptor of Paxos, for a whole log: its promises and accepted commands are on disk before they are sent (Lamport, "Paxos
@@ -75,6 +74,7 @@ export class Acceptor {
 
   /** Replaces all entries below the snapshot's slot. Atomic: the disk always has either the entries or the snapshot. */
   truncate(snapshot: LogSnapshot): void {
+    this.#host.always(snapshot.slot >= (this.#snapshot?.slot ?? 0), 'a snapshot never replaces a later one');
     this.#snapshot = snapshot;
     for (const slot of [...this.#accepted.keys()]) if (slot < snapshot.slot) this.#accepted.delete(slot);
     const kept = [...this.#accepted.values()].map((entry): AcceptorRecord => ({ type: 'accept', ...entry }));
@@ -124,7 +124,10 @@ export class LeaseVotes {
     return this.#until;
   }
 
-  /** Takes back the votes for a candidate that end after `until`. Only the candidate can know that no lease rests on them. */
+  /**
+   * Withdraws the votes for a candidate that end after `until`. Only the candidate can know that no lease depends on
+   * them.
+   */
   withdraw(candidate: string, until: number): void {
     if (candidate === this.#leader) this.#until = Math.max(until, this.#othersUntil);
   }

@@ -1,3 +1,4 @@
+import type { Future, Task } from 'capcheck/simulation';
 import {
   type Accept,
   type AcceptedEntry,
@@ -13,19 +14,17 @@ import {
   type PreVote,
   type Reconfiguration,
 } from './messages.ts';
-import type { ReplicatedLog } from './replicated-log.ts';
 import { waitUntilAfter } from '../true-time.ts';
-import type { Future } from '../../../simulation/future.ts';
-import type { Task } from '../../../simulation/task.ts';
+import type { LogReplica } from './log-replica.ts';
 
 /** Maximum delay between two attempts at a slot, in heartbeats. */
-const BACK_OFF_AT_MOST = 4;
+const MAX_BACK_OFF = 4;
 
 /** A replica's role as leader, under one ballot: proposes commands, sends heartbeats and extends its lease. */
 export class Leadership {
   readonly ballot: Ballot;
-  readonly #log: ReplicatedLog;
-  /** The other voters. Its own replica votes without messages. */
+  readonly #log: LogReplica;
+  /** The other voters. The local replica votes without messages. */
   readonly #followers: readonly string[];
   /** Commands for the next slots that may have been chosen under an earlier leader. */
   readonly #inherited: readonly unknown[];
@@ -40,7 +39,7 @@ export class Leadership {
   /** Heartbeat interval while the owner is idle; undefined while it isn't. */
   #idleMicros: number | undefined = undefined;
 
-  constructor(log: ReplicatedLog, ballot: Ballot, leaseUntil: number, reported: readonly AcceptedEntry[]) {
+  constructor(log: LogReplica, ballot: Ballot, leaseUntil: number, reported: readonly AcceptedEntry[]) {
     this.#log = log;
     this.ballot = ballot;
     this.#followers = log.configuration.voters.filter((voter) => voter !== log.host.name);
@@ -107,6 +106,8 @@ export class Leadership {
 
   *#append(command: unknown): Task<boolean> {
     const slot = this.#nextSlot++;
+    const { host, chosenUpTo } = this.#log;
+    host.always(!this.isCurrent || slot >= chosenUpTo, 'a leader never proposes in a chosen slot');
     this.#proposed.set(slot, command);
     yield* this.#replicate(slot, command);
     const isDecided = (): boolean => this.#log.chosenUpTo > slot || !this.isCurrent;
@@ -115,14 +116,16 @@ export class Leadership {
   }
 
   /**
-   * Proposes every command again that may have been chosen under an earlier leader, then a no-op of its own. After that
-   * it may serve.
+   * Re-proposes every command that may have been chosen under an earlier leader, then a no-op. After that it may serve.
    */
   *#takeOver(): Task<void> {
     const first = this.#nextSlot;
-    const pending = this.#inherited.map((command, nth) => {
-      this.#log.host.sometimes('log: new leader finishes the work of another', command !== null && !isBarrier(command));
-      return this.#log.host.spawn(`take over slot ${first + nth}`, this.#append(command));
+    const pending = this.#inherited.map((command, i) => {
+      this.#log.host.sometimes(
+        "log: new leader completes its predecessor's proposals",
+        command !== null && !isBarrier(command),
+      );
+      return this.#log.host.spawn(`take over slot ${first + i}`, this.#append(command));
     });
     for (const result of pending) yield* this.#log.host.wait(result, Infinity, 'the log to be taken over');
     const isDone = !this.#isEnding && (yield* this.#append({ barrier: this.ballot } satisfies Barrier));
@@ -132,7 +135,7 @@ export class Leadership {
   /** Sends the command with increasing timeouts, until a majority accepted it or the leadership ends. */
   *#replicate(slot: number, command: unknown): Task<void> {
     const { host, options, majority } = this.#log;
-    let patience = options.heartbeatMicros;
+    let timeout = options.heartbeatMicros;
     let own: Future<AcceptReply> | undefined;
     while (this.isCurrent) {
       const accept: Accept = {
@@ -144,18 +147,18 @@ export class Leadership {
         chosenUpTo: this.#log.chosenUpTo,
         idleMicros: this.#idleMicros,
       };
-      const asked = this.#askFollowers(accept);
+      const pending = this.#askFollowers(accept);
       own ??= host.spawn('accept', this.#log.acceptor.accept(this.ballot, slot, command));
-      asked.push([host.name, own]);
-      const votes = yield* host.collect(asked, majority, patience, isOk, accept.kind);
+      pending.push([host.name, own]);
+      const votes = yield* host.collect(pending, majority, timeout, isOk, accept.kind);
       if (votes.isReached) return this.#learn(slot);
-      this.#heed(votes.rejected);
-      patience = Math.min(2 * patience, BACK_OFF_AT_MOST * options.heartbeatMicros);
+      this.#checkBallots(votes.rejected);
+      timeout = Math.min(2 * timeout, MAX_BACK_OFF * options.heartbeatMicros);
     }
   }
 
   #askFollowers(message: Accept | Heartbeat): (readonly [string, Future<AcceptReply>])[] {
-    return this.#followers.map((follower) => [follower, this.#log.host.ask<AcceptReply>(follower, message)]);
+    return this.#followers.map((follower) => [follower, this.#log.host.ask(follower, message)]);
   }
 
   #learn(slot: number): void {
@@ -164,7 +167,7 @@ export class Leadership {
     while (this.#chosen.has(this.#log.chosenUpTo)) this.#log.choose(this.#proposed.get(this.#log.chosenUpTo));
   }
 
-  #heed(rejected: readonly { readonly reply: AcceptReply }[]): void {
+  #checkBallots(rejected: readonly { readonly reply: AcceptReply }[]): void {
     for (const { reply } of rejected)
       if (!reply.isOk && reply.promised > this.ballot && this.isCurrent) this.#log.yieldTo(reply.promised);
   }
@@ -193,7 +196,7 @@ export class Leadership {
    */
   *#sendHeartbeat(idleMicros: number | undefined): Task<void> {
     const { host, options, clock, owner, majority } = this.#log;
-    const askedAt = clock.now();
+    const sentAt = clock.now();
     const heartbeat: Heartbeat = {
       kind: 'heartbeat',
       group: options.group,
@@ -204,21 +207,21 @@ export class Leadership {
       idleMicros,
     };
     if (!this.#log.answerHeartbeat(heartbeat, host.name).isOk) return this.#log.stepDown();
-    const asked = this.#askFollowers(heartbeat);
-    const votes = yield* host.collect(asked, majority - 1, 2 * options.heartbeatMicros, isOk, heartbeat.kind);
-    this.#heed(votes.rejected);
+    const pending = this.#askFollowers(heartbeat);
+    const votes = yield* host.collect(pending, majority - 1, 2 * options.heartbeatMicros, isOk, heartbeat.kind);
+    this.#checkBallots(votes.rejected);
     // The slowest voter may have promised a higher ballot. It then accepts nothing until there is a new election.
-    for (const [, answer] of asked) if (!answer.isDone) answer.onResolved((reply) => this.#heed([{ reply }]));
+    for (const [, answer] of pending) if (!answer.isDone) answer.onResolved((reply) => this.#checkBallots([{ reply }]));
     if (!this.isCurrent) return;
     if (!votes.isReached) return this.#resignIfUnanswered();
     this.#answeredAt = host.now();
-    if (idleMicros === undefined && !this.#isEnding) this.#extendLease(askedAt.earliest + options.leaseMicros);
+    if (idleMicros === undefined && !this.#isEnding) this.#extendLease(sentAt.earliest + options.leaseMicros);
   }
 
   #resignIfUnanswered(): void {
     const { host, options } = this.#log;
     if (options.resignMicros === undefined || host.now() - this.#answeredAt <= options.resignMicros) return;
-    host.reachable('log: a leader that nobody answers resigns');
+    host.reachable('log: a leader without responses resigns');
     this.#log.stepDown();
   }
 
@@ -246,21 +249,22 @@ function isOk(reply: AcceptReply | PrepareReply): boolean {
 }
 
 /**
- * The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. So may those after
- * the last entry that no barrier rules out: this leader may have missed a reconfiguration that a rival still gets chosen.
+ * The commands that a new leader must propose again. Slots after a reconfiguration belong to other voters. The same may
+ * hold for slots after the last entry that no barrier rules out: this leader may have missed a reconfiguration that a
+ * rival can still get chosen.
  */
 function inheritedCommands(
-  { chosenUpTo, options, barrier }: ReplicatedLog,
+  { chosenUpTo, options, barrier }: LogReplica,
   reported: readonly AcceptedEntry[],
 ): readonly unknown[] {
-  const end = reported.reduce((most, { slot }) => Math.max(most, slot + 1), chosenUpTo);
+  const end = reported.reduce((max, { slot }) => Math.max(max, slot + 1), chosenUpTo);
   const commands: unknown[] = [];
-  let least = barrier;
+  let min = barrier;
   let count = 0;
   for (let slot = chosenUpTo; slot < end && !isReconfiguration(commands.at(-1)); slot++) {
-    const entries = reported.filter((entry) => entry.slot === slot && entry.ballot >= least);
+    const entries = reported.filter((entry) => entry.slot === slot && entry.ballot >= min);
     const command = options.mechanisms.commandToPropose(entries);
-    if (isBarrier(command)) least = Math.max(least, command.barrier);
+    if (isBarrier(command)) min = Math.max(min, command.barrier);
     commands.push(command);
     if (entries.length > 0) count = commands.length;
   }
@@ -268,10 +272,10 @@ function inheritedCommands(
 }
 
 /** The pre-vote: whether a majority would follow a new leader. */
-export function* hasSupport({ host, options, configuration, majority }: ReplicatedLog): Task<boolean> {
+export function* hasSupport({ host, options, configuration, majority }: LogReplica): Task<boolean> {
   const preVote: PreVote = { kind: 'pre-vote', group: options.group };
   const others = configuration.voters.filter((voter) => voter !== host.name);
-  const support = yield* host.quorum<boolean>(others, preVote, majority - 1, options.electionMicros, (isYes) => isYes);
+  const support = yield* host.quorum(others, preVote, majority - 1, options.electionMicros, (isYes) => isYes);
   return support.isReached;
 }
 
@@ -280,17 +284,17 @@ export function* hasSupport({ host, options, configuration, majority }: Replicat
  * truncated entries that are missing here, because a leader must know every chosen entry. This replica's own promise is
  * durable before the ballot is sent to others, so that no later incarnation uses the same ballot.
  */
-export function* campaign(log: ReplicatedLog, highestSeen: Ballot): Task<Leadership | undefined> {
+export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership | undefined> {
   const { host, clock, majority, acceptor, configuration } = log;
   const { group, members, electionMicros, leaseMicros } = log.options;
   const highest = Math.max(acceptor.promised, configuration.ballot, log.barrier, highestSeen);
   const ballot = ballotAbove(highest, members.indexOf(host.name));
   const leaseUntil = clock.now().earliest + leaseMicros;
   const prepare: Prepare = { kind: 'prepare', group, ballot, fromSlot: log.chosenUpTo };
-  const own = yield* host.call<PrepareReply>(host.name, prepare, electionMicros);
+  const own = yield* host.call(host.name, prepare, electionMicros);
   if (own?.isOk !== true) return undefined;
   const others = configuration.voters.filter((voter) => voter !== host.name);
-  const votes = yield* host.quorum<PrepareReply>(others, prepare, majority - 1, electionMicros, isOk);
+  const votes = yield* host.quorum(others, prepare, majority - 1, electionMicros, isOk);
   if (!votes.isReached || acceptor.promised !== ballot || log.configuration !== configuration) return undefined;
   for (const { from, reply } of votes.accepted)
     if (reply.isOk && log.options.mechanisms.isBehind(log.chosenUpTo, reply.truncatedBelow)) {

@@ -1,7 +1,7 @@
+import type { Message } from 'capcheck/simulation';
 import type { TimeInterval } from '../true-time.ts';
-import type { Message } from '../../../simulation/request.ts';
 
-const REPLICAS_AT_MOST = 64;
+const MAX_REPLICAS = 64;
 
 /** A ballot number: ordered by round, and within a round by replica, so that no two replicas share one. */
 export type Ballot = number;
@@ -11,7 +11,7 @@ export const NO_BALLOT: Ballot = 0;
 
 /** The lowest ballot above `seen` of the replica with this number (0 … 63). */
 export function ballotAbove(seen: Ballot, replica: number): Ballot {
-  return (Math.floor(seen / REPLICAS_AT_MOST) + 1) * REPLICAS_AT_MOST + replica;
+  return (Math.floor(seen / MAX_REPLICAS) + 1) * MAX_REPLICAS + replica;
 }
 
 /** A command accepted in a slot under a ballot. Null is a no-op that fills a gap. */
@@ -21,15 +21,16 @@ export interface AcceptedEntry {
   readonly command: unknown;
 }
 
-/** Pre-vote (Ongaro's Raft thesis, section 9.6): asks for support without a new ballot, so that a rejoining replica deposes no leader. */
-export interface PreVote extends Message {
-  readonly kind: 'pre-vote';
+/**
+ * Pre-vote (Ongaro's Raft thesis, section 9.6): requests support without a new ballot, so that a rejoining replica does
+ * not depose the leader.
+ */
+export interface PreVote extends Message<'pre-vote', boolean> {
   readonly group: string;
 }
 
 /** Phase 1 for all slots from `fromSlot` on. */
-export interface Prepare extends Message {
-  readonly kind: 'prepare';
+export interface Prepare extends Message<'prepare', PrepareReply> {
   readonly group: string;
   readonly ballot: Ballot;
   readonly fromSlot: number;
@@ -46,8 +47,7 @@ export type PrepareReply =
   | { readonly isOk: false; readonly promised: Ballot };
 
 /** Phase 2 for one slot. All slots below `chosenUpTo` are chosen. */
-export interface Accept extends Message {
-  readonly kind: 'accept';
+export interface Accept extends Message<'accept', AcceptReply> {
   readonly group: string;
   readonly ballot: Ballot;
   readonly slot: number;
@@ -58,8 +58,7 @@ export interface Accept extends Message {
 }
 
 /** Leader → replicas: extends the lease, and announces which slots are chosen. */
-export interface Heartbeat extends Message {
-  readonly kind: 'heartbeat';
+export interface Heartbeat extends Message<'heartbeat', AcceptReply> {
   readonly group: string;
   readonly ballot: Ballot;
   readonly chosenUpTo: number;
@@ -72,9 +71,8 @@ export interface Heartbeat extends Message {
 
 export type AcceptReply = { readonly isOk: true } | { readonly isOk: false; readonly promised: Ballot };
 
-/** Asks for chosen entries from `fromSlot` on. */
-export interface Fetch extends Message {
-  readonly kind: 'fetch';
+/** Requests chosen entries from `fromSlot` on. */
+export interface Fetch extends Message<'fetch', FetchReply> {
   readonly group: string;
   readonly fromSlot: number;
 }
@@ -117,8 +115,9 @@ export function isReconfiguration(command: unknown): command is Reconfiguration 
 }
 
 /**
- * The no-op with which a leader begins. It found all later slots empty, so whatever was accepted there under a lower ballot
- * was never chosen. Nor must it be: the leader has answered reads and granted locks without it (Zab's primary order).
+ * The no-op with which a leader begins. It found all later slots empty, so whatever was accepted there under a lower
+ * ballot was never chosen. It must not be chosen later either, because the leader has served reads and granted locks
+ * without it (Zab's primary order).
  */
 export interface Barrier {
   readonly barrier: Ballot;
@@ -128,9 +127,8 @@ export function isBarrier(command: unknown): command is Barrier {
   return typeof command === 'object' && command !== null && 'barrier' in command;
 }
 
-/** Tells the voters of a configuration that it has begun, and that the sender has a snapshot for them. Not answered. */
-export interface Reconfigured extends Message {
-  readonly kind: 'reconfigured';
+/** Notifies the voters of a configuration that it has begun, and that the sender has a snapshot for them. */
+export interface Reconfigured extends Message<'reconfigured'> {
   readonly group: string;
   readonly fromSlot: number;
 }
@@ -146,7 +144,7 @@ export type AcceptorRecord =
   | ({ readonly type: 'snapshot'; readonly ballot: number } & LogSnapshot)
   | { readonly type: 'accept'; readonly slot: number; readonly ballot: number; readonly command: unknown };
 
-/** The steps of the protocol that variants get wrong. */
+/** The protocol steps that variants replace. */
 export interface LogMechanisms {
   /** The command that a new leader must propose in a slot, given the entries that a majority reports. */
   commandToPropose(reported: readonly AcceptedEntry[]): unknown;
@@ -164,7 +162,6 @@ export interface LogMechanisms {
   isVoteOver(voteUntil: number, now: TimeInterval): boolean;
 }
 
-/** The correct protocol. */
 export const CORRECT_LOG: LogMechanisms = {
   commandToPropose(reported) {
     let highest: AcceptedEntry = { slot: -1, ballot: NO_BALLOT, command: null };

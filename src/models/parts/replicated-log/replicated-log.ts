@@ -1,3 +1,4 @@
+import { Condition, type Host, type Request, type Responder, type Task } from 'capcheck/simulation';
 import { Acceptor, LeaseVotes } from './acceptor.ts';
 import { campaign, hasSupport, type Leadership } from './leadership.ts';
 import {
@@ -10,73 +11,23 @@ import {
   type Heartbeat,
   isBarrier,
   isReconfiguration,
-  type LogMechanisms,
   type LogMessage,
   type LogSnapshot,
   NO_BALLOT,
   type Prepare,
-  type PrepareReply,
   type PreVote,
   type Reconfiguration,
   type Reconfigured,
 } from './messages.ts';
 import { type IntervalClock, waitUntilAfter } from '../true-time.ts';
-import { Condition } from '../../../simulation/condition.ts';
-import type { Host } from '../../../simulation/host.ts';
-import type { Request } from '../../../simulation/request.ts';
-import type { Task } from '../../../simulation/task.ts';
-
-/** The state machine above the log. */
-export interface LogOwner {
-  /** Applies a chosen command: once for each slot, in order, on every replica. Null is a no-op that fills a gap. */
-  apply(slot: number, command: unknown): void;
-  /** Called when this replica leads and has applied every command that was chosen before. */
-  elected(): void;
-  /** Called when it no longer leads. */
-  deposed(): void;
-  /** The state after the last applied command, as plain data. */
-  takeSnapshot?(): unknown;
-  /** Replaces the state by a snapshot of this or another replica. */
-  installSnapshot?(state: unknown): void;
-  /** Closes a timestamp: the leader proposes nothing more at or below it. For owners whose followers serve reads. */
-  closeTimestamp?(): number;
-  /** Called when the leader has closed this timestamp and everything proposed before is applied here. */
-  timestampClosed?(timestamp: number): void;
-}
-
-/** Members and timing of a replicated log. Times in microseconds. */
-export interface LogOptions {
-  readonly group: string;
-  /** All replicas, including this one, in the same order everywhere. */
-  readonly members: readonly string[];
-  /** For a group whose replicas move: the members that vote at first. The others are sent no commands. Needs snapshots. */
-  readonly firstVoters?: readonly string[] | undefined;
-  readonly leaseMicros: number;
-  readonly heartbeatMicros: number;
-  readonly electionMicros: number;
-  readonly mechanisms: LogMechanisms;
-  /**
-   * Time without answers from a majority after which a leader resigns (check quorum: Raft, KIP-595). Otherwise, a
-   * leader that can send but not receive would prevent the election of another one.
-   */
-  readonly resignMicros?: number;
-  /** Whether a loser takes back the lease vote that it gave itself. Otherwise, a split vote blocks all for a lease. */
-  readonly isLostVoteWithdrawn?: boolean;
-  /** Number of commands after which a snapshot replaces them. Default: the log is never truncated. */
-  readonly snapshotEvery?: number;
-  /**
-   * For an owner that can tell how long it has been idle: the interval of heartbeats grows to half of that time, up to
-   * `heartbeatMicros`.
-   */
-  readonly idle?: { readonly heartbeatMicros: number; idleMicros(): number };
-}
+import type { LogOptions, LogOwner } from './options.ts';
 
 /**
  * One replica of a Multi-Paxos log with a leader that holds a timed lease: acceptor, learner and, when elected, leader.
  * Chandra, Griesemer, Redstone, "Paxos Made Live" (PODC 2007).
  */
 export class ReplicatedLog {
-  readonly host: Host;
+  readonly host: Host<LogMessage>;
   readonly options: LogOptions;
   readonly clock: IntervalClock;
   readonly owner: LogOwner;
@@ -103,7 +54,7 @@ export class ReplicatedLog {
   /** The timestamp takes effect once all slots below `slot` are applied. */
   #pendingClosed: { readonly timestamp: number; readonly slot: number } | undefined = undefined;
 
-  constructor(host: Host, clock: IntervalClock, options: LogOptions, owner: LogOwner) {
+  constructor(host: Host<LogMessage>, clock: IntervalClock, options: LogOptions, owner: LogOwner) {
     this.host = host;
     this.clock = clock;
     this.options = options;
@@ -158,11 +109,11 @@ export class ReplicatedLog {
     return this.#truncatedBelow + this.#chosen.length;
   }
 
-  receive(request: Request): void {
-    const message = request.message as LogMessage;
-    switch (message.kind) {
+  receive(request: Request<LogMessage>): void {
+    const { kind, message } = request;
+    switch (kind) {
       case 'pre-vote':
-        return this.#onPreVote(message, request);
+        return this.#onPreVote(request);
       case 'prepare':
         return this.#onPrepare(message, request);
       case 'accept':
@@ -232,6 +183,7 @@ export class ReplicatedLog {
   }
 
   #install({ slot, state, configuration, barrier = NO_BALLOT }: LogSnapshot): void {
+    this.host.always(slot >= this.chosenUpTo, 'a snapshot never undoes applied commands');
     this.barrier = barrier;
     this.#configuration = configuration ?? this.#configuration;
     this.owner.installSnapshot?.(state);
@@ -240,8 +192,8 @@ export class ReplicatedLog {
   }
 
   /**
-   * Steps down because a voter has promised a higher ballot. While the lease holds, nobody can have won with that ballot:
-   * it is left from a lost campaign, and the group would have no leader until the next election timeout.
+   * Steps down because a voter has promised a higher ballot. While the lease holds, that ballot cannot have won: it is
+   * left over from a lost campaign, and the group would have no leader until the next election timeout.
    */
   yieldTo(ballot: Ballot): void {
     const isUnrivalled = this.holdsLease;
@@ -267,19 +219,19 @@ export class ReplicatedLog {
     this.progress.notify();
   }
 
-  #onPreVote(_message: PreVote, request: Request): void {
+  #onPreVote(request: Request<PreVote>): void {
     const isQuiet = this.host.now() - this.#heardAt >= this.options.electionMicros / 2;
     request.reply(isQuiet && this.#votes.isFreeFor(request.from));
   }
 
-  #onPrepare(message: Prepare, request: Request): void {
-    if (!this.#votes.isFreeFor(request.from)) return request.reply({ isOk: false, promised: 0 } satisfies PrepareReply);
+  #onPrepare(message: Prepare, request: Request<Prepare>): void {
+    if (!this.#votes.isFreeFor(request.from)) return request.reply({ isOk: false, promised: 0 });
     if (message.ballot > this.acceptor.promised && request.from !== this.host.name) this.stepDown();
     if (message.ballot >= this.acceptor.promised) this.#votes.give(request.from);
     this.#replyWith(request, 'promise', this.acceptor.prepare(message.ballot, message.fromSlot));
   }
 
-  #onAccept(message: Accept, request: Request): void {
+  #onAccept(message: Accept, request: Request<Accept>): void {
     this.#hear(message.ballot, request.from, message.idleMicros);
     this.#replyWith(request, 'accept', this.acceptor.accept(message.ballot, message.slot, message.command));
     this.#learn(message.ballot, message.chosenUpTo, request.from);
@@ -304,7 +256,7 @@ export class ReplicatedLog {
     this.#votes.give(leader);
   }
 
-  #replyWith<R>(request: Request, name: string, task: Task<R>): void {
+  #replyWith<R>(request: Responder<R>, name: string, task: Task<R>): void {
     this.host.spawn(name, request.replyWith(task));
   }
 
@@ -325,14 +277,15 @@ export class ReplicatedLog {
   }
 
   /**
-   * Fetches chosen entries that are missing here, as commands or as a snapshot, and applies them. A leader ignores them: its
-   * followers take what it calls chosen to be what it proposed, but a successor may have chosen something else.
+   * Fetches chosen entries that are missing here, as commands or as a snapshot, and applies them. A leader ignores
+   * them: its followers assume that a slot it reports as chosen holds its own proposal, but a successor may have chosen
+   * something else.
    */
   *catchUpFrom(replica: string, ballot: Ballot): Task<void> {
     this.#isFetching = true;
     const fromSlot = this.chosenUpTo;
     const message: Fetch = { kind: 'fetch', group: this.options.group, fromSlot };
-    const reply = yield* this.host.call<FetchReply>(replica, message, 2 * this.options.heartbeatMicros);
+    const reply = yield* this.host.call(replica, message, 2 * this.options.heartbeatMicros);
     this.#isFetching = false;
     if (reply === undefined || this.#leadership !== undefined) return;
     this.host.reachable('log: replica caught up by fetching');
@@ -343,8 +296,8 @@ export class ReplicatedLog {
       this.acceptor.truncate(snapshot);
       this.#install(snapshot);
     }
-    reply.commands.forEach((command, nth) => {
-      const slot = (snapshot?.slot ?? fromSlot) + nth;
+    reply.commands.forEach((command, i) => {
+      const slot = (snapshot?.slot ?? fromSlot) + i;
       if (slot !== this.chosenUpTo) return;
       this.acceptor.store({ slot, ballot, command });
       this.choose(command);
@@ -374,9 +327,9 @@ export class ReplicatedLog {
     const rank = members.indexOf(this.host.name);
     for (;;) {
       if (this.#leadership !== undefined) yield* this.#deposed.wait(Infinity);
-      const patience = electionMicros + rank * (electionMicros >> 2) + this.host.randomBelow(electionMicros >> 1);
-      yield* this.host.sleep(Math.max(patience >> 1, this.#heardAt + patience + 1 - this.host.now()));
-      const isQuiet = this.host.now() - this.#heardAt > patience;
+      const timeout = electionMicros + rank * (electionMicros >> 2) + this.host.randomBelow(electionMicros >> 1);
+      yield* this.host.sleep(Math.max(timeout >> 1, this.#heardAt + timeout + 1 - this.host.now()));
+      const isQuiet = this.host.now() - this.#heardAt > timeout;
       if (this.#leadership !== undefined || !isQuiet) continue;
       if (!this.isVoter) this.#announceConfiguration();
       else if (this.#votes.isFreeFor(this.host.name) && (yield* hasSupport(this))) yield* this.#campaign();
@@ -391,7 +344,7 @@ export class ReplicatedLog {
     this.#isCampaigning = false;
     if (leadership === undefined && this.options.isLostVoteWithdrawn) this.#votes.withdraw(this.host.name, votedUntil);
     if (leadership === undefined) return;
-    this.host.sometimes('log: leader elected after another', this.#leaderHint !== undefined);
+    this.host.sometimes('log: leader changed', this.#leaderHint !== undefined);
     this.#leaderHint = this.host.name;
     this.#leadership = leadership;
     leadership.start();

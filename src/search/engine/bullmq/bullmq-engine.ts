@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { Job, Queue, QueueEvents } from 'bullmq';
 import { formatOutcome, isHead, outcomeOf, parseResultsLine } from '../../campaign/results-line.ts';
-import { resultVersion } from '../../code-version.ts';
+import { codeVersion } from '../../code-version.ts';
 import { type PlanRequest, requestOf } from '../../plan.ts';
 import type { RunOutcome } from '../../run-batch.ts';
 import { settingKey } from '../../setting.ts';
@@ -15,7 +15,7 @@ const BATCH_RUNS = 8;
 const WIDTH = 256;
 
 /** Time to wait for the event of a completed job before its state is checked. */
-const PATIENCE_MILLIS = 10_000;
+const WAIT_TIMEOUT_MILLIS = 10_000;
 
 /** Maximum number of events in Redis. Each has the result of a job. */
 const EVENTS_KEPT = 1000;
@@ -30,8 +30,8 @@ type BatchQueue = Queue<BatchJob, BatchResult>;
  *
  * @throws EngineError when the packages are not installed, or Redis doesn't answer
  */
-export async function bullmqEngine(url: URL, onTrouble: (text: string) => void): Promise<Engine> {
-  const { bullmq, connection } = await loadBullmq(url, onTrouble);
+export async function bullmqEngine(url: URL, onProblem: (text: string) => void): Promise<Engine> {
+  const { bullmq, connection } = await loadBullmq(url, onProblem);
   const queue: BatchQueue = new bullmq.Queue(queueName(), {
     connection,
     streams: { events: { maxLen: EVENTS_KEPT } },
@@ -43,15 +43,15 @@ export async function bullmqEngine(url: URL, onTrouble: (text: string) => void):
   // Each pending batch adds a listener.
   queue.setMaxListeners(0);
   await events.waitUntilReady();
-  const watch = new WorkerWatch(queue, onTrouble);
+  const watch = new WorkerWatch(queue, onProblem);
   return {
     width: WIDTH,
     batchRuns: BATCH_RUNS,
     perform: (batch, signal) =>
       performJob(batch, signal, queue, events).catch((error: unknown) => {
         if (!(error instanceof InvalidAnswerError) || batch.length > 1) throw explainRefusal(error, url);
-        // The run is not to blame. Written down as broken, it would never be done again.
-        onTrouble(`${error.message}; its run is left for --resume.`);
+        // The run itself did not fail. If it were recorded as broken, it would never be retried.
+        onProblem(`${error.message}; --resume will repeat its run.`);
         return [];
       }),
     close: async () => {
@@ -85,9 +85,9 @@ async function performJob(
 }
 
 /**
- * Validates a worker's answer. Anybody with access to Redis can write it, so it may be anything.
+ * Validates a worker's result, which is untrusted: anyone with access to Redis can write it.
  *
- * @throws LostBatchError for anything but one outcome for each request
+ * @throws LostBatchError unless there is exactly one outcome per request
  */
 export function takeResult(result: unknown, requests: readonly PlanRequest[]): readonly RunOutcome[] {
   const outcomes = (Array.isArray(result) ? result : [result]).map((outcome: unknown) => {
@@ -95,7 +95,7 @@ export function takeResult(result: unknown, requests: readonly PlanRequest[]): r
     const line = parseResultsLine(isObject ? formatOutcome(outcome as RunOutcome) : 'null');
     if ('problem' in line || isHead(line))
       throw new InvalidAnswerError(
-        `a worker answered with what is no result: ${'problem' in line ? line.problem : 'a head'}`,
+        `a worker returned an invalid result: ${'problem' in line ? line.problem : 'a head'}`,
       );
     return outcomeOf(line);
   });
@@ -105,7 +105,7 @@ export function takeResult(result: unknown, requests: readonly PlanRequest[]): r
       .map((one) => settingKey(requestOf(one)))
       .sort()
       .join();
-  if (keys(done) !== keys(requests)) throw new InvalidAnswerError('a worker answered with results of other runs');
+  if (keys(done) !== keys(requests)) throw new InvalidAnswerError('a worker returned results for the wrong runs');
   return outcomes;
 }
 
@@ -114,7 +114,7 @@ type JobOutcome = { readonly result: unknown } | { readonly withdrawn: true } | 
 /** Waits for a job; undefined if its end is unknown after the timeout, perhaps because its event was missed. */
 async function waitFor(job: Job<BatchJob, BatchResult>, events: QueueEvents): Promise<JobOutcome | undefined> {
   try {
-    return { result: await job.waitUntilFinished(events, PATIENCE_MILLIS) };
+    return { result: await job.waitUntilFinished(events, WAIT_TIMEOUT_MILLIS) };
   } catch (error) {
     if (!(await job.isFailed())) return undefined;
     return { lost: error instanceof Error ? error.message : String(error) };
@@ -157,20 +157,20 @@ function withResolvers<T>(): { readonly promise: Promise<T>; readonly resolve: (
 /** Warns when no worker is connected. */
 class WorkerWatch {
   readonly #timer: NodeJS.Timeout;
-  #isTold = false;
+  #hasWarned = false;
 
-  constructor(queue: BatchQueue, onTrouble: (text: string) => void) {
-    this.#timer = setInterval(() => void this.#look(queue, onTrouble), PATIENCE_MILLIS);
+  constructor(queue: BatchQueue, onProblem: (text: string) => void) {
+    this.#timer = setInterval(() => void this.#look(queue, onProblem), WAIT_TIMEOUT_MILLIS);
     this.#timer.unref();
   }
 
-  async #look(queue: BatchQueue, onTrouble: (text: string) => void): Promise<void> {
+  async #look(queue: BatchQueue, onProblem: (text: string) => void): Promise<void> {
     const workers = await queue.getWorkersCount().catch(() => undefined);
-    if (workers === 0 && !this.#isTold)
-      onTrouble(
-        `no worker is connected that has code version ${resultVersion()}; start some with: npx capcheck worker --engine redis://…`,
+    if (workers === 0 && !this.#hasWarned)
+      onProblem(
+        `no worker with code version ${codeVersion()} is connected; start one with: npx capcheck worker --engine redis://…`,
       );
-    this.#isTold = workers === 0;
+    this.#hasWarned = workers === 0;
   }
 
   stop(): void {
@@ -180,7 +180,7 @@ class WorkerWatch {
 
 /** The queue between campaigns and workers. Each code version has its own, since their results would differ. */
 export function queueName(): string {
-  return `capcheck-${resultVersion()}`;
+  return `capcheck-${codeVersion()}`;
 }
 
 /** A job for a worker. It determines the result. */
@@ -193,7 +193,7 @@ export interface BatchJob {
 export type BatchResult = readonly RunOutcome[];
 
 function jobOf(requests: readonly PlanRequest[]): BatchJob {
-  return { codeVersion: resultVersion(), requests };
+  return { codeVersion: codeVersion(), requests };
 }
 
 /** A hash of the content, so that a repeated job runs only once. */
@@ -201,11 +201,11 @@ function jobId(job: BatchJob): string {
   return createHash('sha256').update(JSON.stringify(job)).digest('hex').slice(0, 32);
 }
 
-/** Time without a sign of life from a worker after which other workers get its jobs. */
+/** Time without a heartbeat after which a worker's jobs are reassigned. */
 export const LOCK_MILLIS = 5000;
 
-/** Interval of the check for jobs of silent workers. */
+/** Interval between checks for stalled jobs. */
 export const STALLED_CHECK_MILLIS = 2500;
 
 /** Number of workers that can die during a job before it fails. */
-export const MOST_STALLS = 3;
+export const MAX_STALLS = 3;

@@ -16,17 +16,13 @@ const SCHEMES: readonly string[] = ['redis:', 'rediss:'];
 export function parseRedisUrl(given: string): URL {
   const url = URL.canParse(given) ? new URL(given) : undefined;
   if (url === undefined || !SCHEMES.includes(url.protocol) || url.hostname === '')
-    throw new EngineError(
-      'the engine is no address of a Redis; expected redis://HOST[:PORT][/DATABASE] or rediss://….',
-    );
+    throw new EngineError('invalid engine URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….');
   if (!/^\/?\d*$/.test(url.pathname))
-    throw new EngineError(
-      'the database in the address of the engine is no number; expected redis://HOST[:PORT][/DATABASE].',
-    );
+    throw new EngineError('invalid database number in the engine URL: expected redis://HOST[:PORT][/DATABASE].');
   try {
     decodeURIComponent(url.username + url.password);
   } catch {
-    throw new EngineError('the password in the address of the engine has a "%" of its own: write it as %25.');
+    throw new EngineError('the password in the engine URL contains an unescaped "%": write it as %25.');
   }
   return url;
 }
@@ -50,7 +46,7 @@ export function describeRedisUrl(url: URL): string {
  * password has.
  */
 export function redactPasswords(text: string, words: readonly string[] = []): string {
-  const redacted = words.reduce((told, word) => told.replaceAll(word, () => redactAddress(word)), text);
+  const redacted = words.reduce((reported, word) => reported.replaceAll(word, () => redactAddress(word)), text);
   return redacted.replace(/(\b[a-z][a-z0-9+.-]*:\/\/[^\s:/@'"]*:)[^\s'"]+(@)/gi, '$1***$2');
 }
 
@@ -62,7 +58,7 @@ function redactAddress(word: string): string {
 export interface LoadedBullmq {
   readonly bullmq: typeof Bullmq;
   readonly connection: Redis;
-  /** Reports an error, once for each time that the connection is lost. */
+  /** Reports an error once per lost connection. */
   readonly onError: (error: Error) => void;
 }
 
@@ -73,35 +69,35 @@ const CONNECT_MILLIS = 10_000;
  *
  * @throws EngineError when they are not installed, or Redis doesn't answer
  */
-export async function loadBullmq(url: URL, onTrouble: (text: string) => void): Promise<LoadedBullmq> {
+export async function loadBullmq(url: URL, onProblem: (text: string) => void): Promise<LoadedBullmq> {
   const [bullmq, ioredis] = await Promise.all([import('bullmq'), import('ioredis')]).catch((error: unknown) => {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== 'ERR_MODULE_NOT_FOUND') throw error;
     throw new EngineError(
-      'a campaign over Redis needs two packages that are not installed: npm install bullmq@^6.7 ioredis@^5.11',
+      'campaigns over Redis require two packages that are not installed: npm install bullmq ioredis',
     );
   });
   await probe(ioredis.Redis, url);
   const connection = new ioredis.Redis(url.href, { maxRetriesPerRequest: null });
-  // Every attempt to connect again fails in the same words.
-  const told = new Set<string>();
+  // Every reconnection attempt fails with the same message.
+  const reported = new Set<string>();
   const onError = ({ message }: Error): void => {
-    if (!told.has(message)) onTrouble(`${describeRedisUrl(url)}: ${message}; trying again.`);
-    told.add(message);
+    if (!reported.has(message)) onProblem(`${describeRedisUrl(url)}: ${message}; retrying.`);
+    reported.add(message);
   };
   connection.on('error', onError);
-  connection.on('ready', () => told.clear());
+  connection.on('ready', () => reported.clear());
   return { bullmq, connection, onError };
 }
 
-/** An `EngineError` for a command that Redis has refused; any other error unchanged. */
+/** An `EngineError` for a command that Redis rejected; any other error unchanged. */
 export function explainRefusal(error: unknown, url: URL): unknown {
   if (!(error instanceof Error) || error.name !== 'ReplyError') return error;
-  const trouble = /\bOOM\b/.test(error.message)
-    ? 'is full'
-    : `refuses jobs (${error.message.replace(/\.? script: .*/, '')})`;
+  const problem = /\bOOM\b/.test(error.message)
+    ? 'is out of memory'
+    : `rejects jobs (${error.message.replace(/\.? script: .*/, '')})`;
   return new EngineError(
-    `Redis at ${describeRedisUrl(url)} ${trouble}. The results so far are kept; go on with --resume.`,
+    `Redis at ${describeRedisUrl(url)} ${problem}. The results so far are kept; continue with --resume.`,
   );
 }
 
@@ -122,8 +118,8 @@ async function probe(Client: typeof Redis, url: URL): Promise<void> {
     // For a missing database, ioredis would only report an error event, and use database 0.
     await client.select(Number(url.pathname.slice(1)));
   } catch (error) {
-    const told = cause === '' && error instanceof Error ? error.message : cause;
-    throw new EngineError(`no Redis can be used at ${describeRedisUrl(url)}: ${told.replace(/\.+$/, '')}.`);
+    const reported = cause === '' && error instanceof Error ? error.message : cause;
+    throw new EngineError(`cannot use Redis at ${describeRedisUrl(url)}: ${reported.replace(/\.+$/, '')}.`);
   } finally {
     client.disconnect();
   }

@@ -1,12 +1,12 @@
 import type { Job, Worker } from 'bullmq';
-import { resultVersion } from '../../code-version.ts';
-import { MOST_OPERATIONS } from '../../setting.ts';
+import { codeVersion } from '../../code-version.ts';
+import { MAX_OPERATIONS } from '../../setting.ts';
 import type { Engine } from '../engine.ts';
 import {
   type BatchJob,
   type BatchResult,
   LOCK_MILLIS,
-  MOST_STALLS,
+  MAX_STALLS,
   queueName,
   STALLED_CHECK_MILLIS,
 } from './bullmq-engine.ts';
@@ -20,18 +20,18 @@ export interface ServeOptions {
   /** Ends the worker, after its running jobs. */
   readonly signal: AbortSignal;
   readonly onReady: () => void;
-  readonly onTrouble: (text: string) => void;
+  readonly onProblem: (text: string) => void;
 }
 
 /** Runs jobs of campaigns with this code version until the signal is aborted. Returns the number of runs. */
-export async function serve({ url, engine, signal, onReady, onTrouble }: ServeOptions): Promise<number> {
-  const { bullmq, connection, onError } = await loadBullmq(url, onTrouble);
+export async function serve({ url, engine, signal, onReady, onProblem }: ServeOptions): Promise<number> {
+  const { bullmq, connection, onError } = await loadBullmq(url, onProblem);
   let runs = 0;
   const perform = async (job: Job<BatchJob, BatchResult>): Promise<BatchResult> => {
-    const { codeVersion, requests } = job.data;
-    if (codeVersion !== resultVersion()) throw new Error('the job lacks the code version of its queue');
-    if (requests.some(({ operations }) => operations > MOST_OPERATIONS))
-      throw new Error(`the job has a run of more than ${MOST_OPERATIONS} operations`);
+    const { requests } = job.data;
+    if (job.data.codeVersion !== codeVersion()) throw new Error("the job's code version does not match its queue");
+    if (requests.some(({ operations }) => operations > MAX_OPERATIONS))
+      throw new Error(`the job has a run of more than ${MAX_OPERATIONS} operations`);
     const outcomes = await engine.perform(requests, signal);
     runs += outcomes.length;
     return outcomes;
@@ -41,7 +41,7 @@ export async function serve({ url, engine, signal, onReady, onTrouble }: ServeOp
     concurrency: engine.width,
     lockDuration: LOCK_MILLIS,
     stalledInterval: STALLED_CHECK_MILLIS,
-    maxStalledCount: MOST_STALLS,
+    maxStalledCount: MAX_STALLS,
   });
   worker.on('error', onError);
   await worker.waitUntilReady();

@@ -1,7 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import { checkMinorityRefuses } from '../../../../src/checkers/availability/minority-refuses.ts';
+import { minorityRefuses } from '../../../../src/checkers/availability/minority-refuses.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
+
+const CHARGE = { charge: { access: 'write', requires: 'quorum', idempotencyKey: 'key' } } as const;
+const checkMinorityRefuses = minorityRefuses({ leaseMargin: 1.5 }).check;
 
 /** s1 hears nobody and nobody hears s1. */
 const ALONE = { deaf: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
@@ -12,12 +15,12 @@ describe('minority-refuses', () => {
     const verdict = checkMinorityRefuses(history);
     expect(summaryOf(verdict)).toBe('violated answered-in-minority');
     expect(messageOf(verdict)).toBe(
-      "client 0's write of 1 to x (operation 2) succeeded although its client was cut off from every majority of the voters from beginning to end.",
+      "client 0's write of 1 to x (operation 2) succeeded, although its client could not reach a majority at any time during the request.",
     );
     expect(verdict.exercised).toEqual({ partitions: 1, operations: 1, minorityOperations: 1, refused: 0 });
   });
 
-  test('where replicas move, the voters of the time count', () => {
+  test('if replicas move, the voters at that time count', () => {
     const writeAfter = (...configurations: string[][]): string => {
       const recording = new Recording();
       configurations.forEach((voters, fromSlot) => recording.observe('s1', 'voters', { group: 'g', voters, fromSlot }));
@@ -29,7 +32,7 @@ describe('minority-refuses', () => {
     expect(writeAfter(['s1'], ['s1', 's2'])).toBe('violated answered-in-minority');
   });
 
-  test('who only hears the majority may answer reads, but not write', () => {
+  test('a server that can only receive from the majority may serve reads, but not writes', () => {
     const unheard = { deaf: { s2: ['s1'], s3: ['s1'] } };
     const read = new Recording().start('partition', 1, unheard).perform(0, 'read', ['x', null], ['x', 1]).history();
     const write = new Recording().start('partition', 1, unheard).perform(0, 'write', ['x', 1]).history();
@@ -37,22 +40,29 @@ describe('minority-refuses', () => {
     expect(summaryOf(checkMinorityRefuses(write))).toBe('violated answered-in-minority');
   });
 
-  test('who hears nobody may answer neither, though all hear it', () => {
+  test('a server that receives nothing may serve neither, even if its own messages arrive', () => {
     const deaf = { deaf: { s1: ['s2', 's3'] } };
     const read = new Recording().start('partition', 1, deaf).perform(0, 'read', ['x', null], ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(read))).toBe('violated answered-in-minority');
   });
 
-  test('who processes records there may find none, but write nothing', () => {
+  test('a processor on the minority side may find no records, but must not write', () => {
     const process = (...steps: unknown[]): string => {
       const cut = new Recording().start('partition', 1, ALONE);
-      return summaryOf(checkMinorityRefuses(cut.perform(0, 'process', [['poll']], steps).history()));
+      return summaryOf(
+        checkMinorityRefuses(
+          cut
+            .declare({ process: { access: 'write', requires: 'quorum-to-write', readSteps: ['poll'] } })
+            .perform(0, 'process', [['poll']], steps)
+            .history(),
+        ),
+      );
     };
     expect(process(['poll', { p: [] }])).toBe('vacuous');
     expect(process(['poll', { p: [[0, 1]] }], ['send', 'q', [0, 2]])).toBe('violated answered-in-minority');
   });
 
-  test('a refusal and an unknown outcome are right there', () => {
+  test('refusals and unknown outcomes are allowed on the minority side', () => {
     const history = new Recording()
       .start('partition', 1, ALONE)
       .invoke(0, 'write', ['x', 1])
@@ -65,7 +75,7 @@ describe('minority-refuses', () => {
     expect(verdict.exercised).toEqual({ partitions: 1, operations: 2, minorityOperations: 2, refused: 2 });
   });
 
-  test('the majority side may answer; without an operation on the minority side nothing is shown', () => {
+  test('the majority side may answer; without an operation on the minority side the verdict is vacuous', () => {
     const history = new Recording().start('partition', 1, ALONE).perform(1, 'write', ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(history))).toBe('vacuous');
   });
@@ -81,7 +91,7 @@ describe('minority-refuses', () => {
     expect(summaryOf(checkMinorityRefuses(after.history()))).toBe('vacuous');
   });
 
-  test('a cut that is followed by another one without a gap does not become a minority when they leave different ways open', () => {
+  test('consecutive cuts do not form a minority if they leave different paths open', () => {
     const left = { deaf: { s1: ['s2'], s2: ['s1'], s3: ['s2'] } };
     const history = new Recording()
       .start('partition', 1, ALONE)
@@ -100,13 +110,13 @@ describe('minority-refuses', () => {
     expect(summaryOf(checkMinorityRefuses(history))).toBe('vacuous');
   });
 
-  test('who hears the majority but is not heard by it can not ask it', () => {
+  test('a server that can receive from the majority but not send to it cannot reach a quorum', () => {
     const oneWay = { deaf: { s2: ['s1'], s3: ['s1'] } };
     const history = new Recording().start('partition', 1, oneWay).perform(0, 'write', ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(history))).toBe('violated answered-in-minority');
   });
 
-  test('servers that are down or paused all the time make no majority', () => {
+  test('servers that are down or paused throughout do not count towards a majority', () => {
     const down = new Recording().start('crash', 1, { targets: ['s2'] }).start('pause', 2, { targets: ['s3'] });
     expect(summaryOf(checkMinorityRefuses(down.perform(0, 'write', ['x', 1]).history()))).toBe(
       'violated answered-in-minority',
@@ -119,7 +129,7 @@ describe('minority-refuses', () => {
     expect(summaryOf(checkMinorityRefuses(restarted.history()))).toBe('vacuous');
   });
 
-  test('snapshot reads may be of the past', () => {
+  test('snapshot reads may return past state', () => {
     const history = new Recording()
       .start('partition', 1, ALONE)
       .perform(0, 'snapshot', [['r', 'x', null]])
@@ -141,14 +151,14 @@ describe('minority-refuses', () => {
     );
   });
 
-  test('a charge under a key that nobody had used changes something: no lease justifies its success', () => {
+  test('a charge under a new key changes state, so no lease justifies its success', () => {
     const lease = { group: 'g', ballot: 1, from: 1_000_000, until: 1_100_000 };
     const charge = { key: 'k', merchant: 'm', card: 'good', amount: 1 };
     const first = new Recording().observe('s1', 'lease', lease).start('partition', 1, ALONE);
-    expect(summaryOf(checkMinorityRefuses(first.perform(0, 'charge', charge).history()))).toBe(
+    expect(summaryOf(checkMinorityRefuses(first.declare(CHARGE).perform(0, 'charge', charge).history()))).toBe(
       'violated answered-in-minority',
     );
-    const again = new Recording().observe('s1', 'lease', lease).perform(0, 'charge', charge);
+    const again = new Recording().declare(CHARGE).observe('s1', 'lease', lease).perform(0, 'charge', charge);
     again.start('partition', 1, ALONE).perform(0, 'charge', charge);
     expect(summaryOf(checkMinorityRefuses(again.history()))).toBe('vacuous');
   });
@@ -156,5 +166,27 @@ describe('minority-refuses', () => {
   test('processes that took over from retired ones belong to the same client', () => {
     const history = new Recording().start('partition', 1, ALONE).perform(3, 'write', ['x', 1]).history();
     expect(summaryOf(checkMinorityRefuses(history))).toBe('violated answered-in-minority');
+  });
+});
+
+describe('the verdict depends on declarations, never on names', () => {
+  const updatedAlone = (f: string): Recording => new Recording().start('partition', 1, ALONE).perform(0, f, ['x', 1]);
+
+  test.each(['write', 'put', 'set', 'constructor'])('an update called %s is violated', (f) => {
+    const history = updatedAlone(f)
+      .declare({ [f]: { access: 'write', requires: 'quorum' } })
+      .history();
+    expect(summaryOf(checkMinorityRefuses(history))).toBe('violated answered-in-minority');
+  });
+
+  test.each(['set', 'constructor'])('an undeclared %s is an error', (f) => {
+    expect(() => checkMinorityRefuses(updatedAlone(f).history())).toThrow(`undeclared operation "${f}"`);
+  });
+
+  test('a misspelled requirement is an error', () => {
+    const history = updatedAlone('set')
+      .declare({ set: { access: 'write', requires: 'qourum' as 'quorum' } })
+      .history();
+    expect(() => checkMinorityRefuses(history)).toThrow('invalid declaration of "set"');
   });
 });

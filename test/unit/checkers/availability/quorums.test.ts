@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
-import { checkMinorityRefuses } from '../../../../src/checkers/availability/minority-refuses.ts';
+import { minorityRefuses } from '../../../../src/checkers/availability/minority-refuses.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { summaryOf } from '../../../helpers/anomalies.ts';
+import { withDeclarations } from '../../../../src/history/declarations.ts';
 
-/** Two quorums of three, and a client of each at home on a server of the first one. */
+const checkMinorityRefuses = minorityRefuses({ leaseMargin: 1.5 }).check;
+
+/** Two quorums of three, and a client for each whose local server is in the first. */
 const TOPOLOGY = {
   servers: ['a1', 'a2', 'a3', 'b1', 'b2', 'b3'].map((name) => ({ name, votes: true, quorum: name.slice(0, 1) })),
   clients: ['a', 'b'].map((quorum) => ({ name: `c-${quorum}`, home: 'a1', quorum })),
@@ -28,10 +31,12 @@ function writeOn(process: number): string {
   const operations = lines.map(([who, type, f, value], index): Operation => {
     return { index, time: index * 1_000_000, process: who, type, f, value };
   });
-  return summaryOf(checkMinorityRefuses(new History(operations)));
+  return summaryOf(
+    checkMinorityRefuses(new History(withDeclarations(operations, { write: { access: 'write', requires: 'quorum' } }))),
+  );
 }
 
-test('of several quorums the one that serves the client counts, not all voters together', () => {
+test('with several quorums, only the one that serves the client counts', () => {
   expect(writeOn(0)).toBe('vacuous');
   expect(writeOn(1)).toBe('violated answered-in-minority');
 });

@@ -1,8 +1,11 @@
 import { describe, expect, test } from 'vitest';
-import { checkRegionalAvailability } from '../../../../src/checkers/availability/regional-availability.ts';
+import { regionalAvailability } from '../../../../src/checkers/availability/regional-availability.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
+import { withDeclarations } from '../../../../src/history/declarations.ts';
+
+const checkRegionalAvailability = regionalAvailability({ settleMicros: 3_000_000 }).check;
 
 const TOPOLOGY = {
   servers: ['east-1', 'east-2', 'west-1'].map((name) => ({ name, votes: true, quorum: name.slice(0, 4) })),
@@ -20,7 +23,10 @@ type Row = readonly [
 function historyOf(...rows: readonly Row[]): History {
   const all: readonly Row[] = [[0, 'nemesis', 'info', 'topology', TOPOLOGY], ...rows];
   return new History(
-    all.map(([seconds, process, type, f, value], index) => ({ index, time: seconds * 1e9, process, type, f, value })),
+    withDeclarations(
+      all.map(([seconds, process, type, f, value], index) => ({ index, time: seconds * 1e9, process, type, f, value })),
+      { write: { access: 'write', requires: 'quorum', rejections: ['condition failed'] } },
+    ),
   );
 }
 
@@ -32,11 +38,11 @@ const refused = (seconds = 6): readonly Row[] => [
 const BETWEEN = { fault: 1, deaf: { 'east-1': ['west-1'], 'east-2': ['west-1'], 'west-1': ['east-1', 'east-2'] } };
 
 describe('regional-availability', () => {
-  test('a refusal is wrong while only other regions are in trouble', () => {
+  test('a refusal is a violation while only other regions have faults', () => {
     const cut = checkRegionalAvailability(historyOf([1, 'nemesis', 'info', 'start-partition', BETWEEN], ...refused()));
     expect(summaryOf(cut)).toBe('violated region-refused');
     expect(messageOf(cut)).toBe(
-      "client 0's write of 1 to x (operation 2) failed (operation 3), although no fault had touched east.",
+      "client 0's write of 1 to x (operation 2) failed (operation 3), although no fault had affected east.",
     );
     const dead = historyOf([1, 'nemesis', 'info', 'start-crash', { fault: 1, targets: ['west-1'] }], ...refused());
     expect(summaryOf(checkRegionalAvailability(dead))).toBe('violated region-refused');
@@ -54,7 +60,7 @@ describe('regional-availability', () => {
     expect(summaryOf(checkRegionalAvailability(historyOf(start, stop, ...refused(9))))).toBe('violated region-refused');
   });
 
-  test('a fault that only waits for its moment is no excuse', () => {
+  test('a fault that has not triggered yet does not excuse a refusal', () => {
     const waiting: Row = [1, 'nemesis', 'info', 'start-mid-write-power-loss', { fault: 1, targets: [] }];
     const dead: Row = [1, 'nemesis', 'info', 'start-crash', { fault: 2, targets: ['west-1'] }];
     expect(summaryOf(checkRegionalAvailability(historyOf(waiting, dead, ...refused())))).toBe(
@@ -62,7 +68,7 @@ describe('regional-availability', () => {
     );
   });
 
-  test('a region that has just started is owed its time, and a decision is an answer', () => {
+  test('a region gets time to settle after it starts, and a rejection counts as an answer', () => {
     const cut: Row = [1, 'nemesis', 'info', 'start-partition', BETWEEN];
     expect(summaryOf(checkRegionalAvailability(historyOf(cut, ...refused(2))))).toBe('vacuous');
     const decided = historyOf(cut, ...refused()).operations.map((operation) =>

@@ -1,29 +1,29 @@
 import { describe, expect, test } from 'vitest';
-import { AVAILABLE_READS, checkTotalAvailability } from '../../../../src/checkers/availability/total-availability.ts';
+import { AVAILABLE_READS, TOTAL_AVAILABILITY } from '../../../../src/checkers/availability/total-availability.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
 const ALONE = { deaf: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
 
 describe('total-availability', () => {
-  test('a refusal is a violation while the own server runs, however alone it is', () => {
+  test('a refusal is a violation while the local server runs, even if it is isolated', () => {
     const history = new Recording()
       .start('partition', 1, ALONE)
       .invoke(0, 'put', ['x', 1])
       .complete(0, 'fail', undefined, { error: 'no quorum' })
       .history();
-    const verdict = checkTotalAvailability(history);
+    const verdict = TOTAL_AVAILABILITY.check(history);
     expect(summaryOf(verdict)).toBe('violated refused');
     expect(messageOf(verdict)).toBe(
-      "client 0's write of 1 to x (operation 2) failed (operation 3): no quorum, although its client could reach a live server all the time.",
+      "client 0's write of 1 to x (operation 2) failed (operation 3): no quorum, although its client could reach a live server throughout.",
     );
   });
 
   test('so is an operation that ends without an answer, or never', () => {
     const unknown = new Recording().start('partition', 1, ALONE).invoke(0, 'put', ['x', 1]).complete(0, 'info');
     const open = new Recording().start('partition', 1, ALONE).invoke(0, 'put', ['x', 1]);
-    expect(summaryOf(checkTotalAvailability(unknown.history()))).toBe('violated unanswered');
-    expect(summaryOf(checkTotalAvailability(open.history()))).toBe('violated unanswered');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(unknown.history()))).toBe('violated unanswered');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(open.history()))).toBe('violated unanswered');
   });
 
   test('answers under faults hold, and are counted', () => {
@@ -35,22 +35,22 @@ describe('total-availability', () => {
       .stop('partition', 1)
       .perform(1, 'put', ['x', 3])
       .history();
-    const verdict = checkTotalAvailability(history);
+    const verdict = TOTAL_AVAILABILITY.check(history);
     expect(summaryOf(verdict)).toBe('holds');
     expect(verdict.exercised).toEqual({ operations: 3, duringPartitions: 2, whileServersDown: 2, excused: 0 });
   });
 
-  test('what a system leaves to a majority may be refused', () => {
+  test('operations that require a majority may be refused', () => {
     const history = new Recording()
       .start('partition', 1, ALONE)
-      .invoke(0, 'dispatch', { trip: 't1' })
+      .invoke(0, 'write', ['x', 1])
       .complete(0, 'fail')
-      .perform(0, 'nearby', { cell: 'airport' })
+      .perform(0, 'get', { cell: 'airport' })
       .history();
-    expect(summaryOf(checkTotalAvailability(history))).toBe('holds');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(history))).toBe('holds');
   });
 
-  test('who could reach nobody for a moment is owed no answer', () => {
+  test('a client that could briefly reach no server need not be answered', () => {
     const history = new Recording()
       .start('partition', 1, ALONE)
       .invoke(0, 'put', ['x', 1])
@@ -59,7 +59,7 @@ describe('total-availability', () => {
       .complete(0, 'fail')
       .perform(1, 'put', ['x', 2])
       .history();
-    const verdict = checkTotalAvailability(history);
+    const verdict = TOTAL_AVAILABILITY.check(history);
     expect(summaryOf(verdict)).toBe('holds');
     expect(verdict.exercised).toEqual({ operations: 1, duringPartitions: 1, whileServersDown: 0, excused: 1 });
   });
@@ -79,37 +79,37 @@ describe('total-availability', () => {
       .stop('clog', 0);
     for (const millis of row.millis) recording.start('clog', 1, clog).wait(millis).stop('clog', 1);
     recording.wait(row.millis.reduce((left, millis) => left - millis, 6000)).complete(0, 'info');
-    expect(summaryOf(checkTotalAvailability(recording.history()))).toBe(row.expected);
+    expect(summaryOf(TOTAL_AVAILABILITY.check(recording.history()))).toBe(row.expected);
   });
 
   test('an operation that never ends is excused only by a clog that never ends', () => {
     const recording = new Recording().invoke(0, 'put', ['x', 1]).start('clog', 1, { targets: ['s1', 's2', 's3'] });
-    expect(summaryOf(checkTotalAvailability(recording.wait(5000).history()))).toBe('vacuous');
-    expect(summaryOf(checkTotalAvailability(recording.stop('clog', 1).history()))).toBe('violated unanswered');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(recording.wait(5000).history()))).toBe('vacuous');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(recording.stop('clog', 1).history()))).toBe('violated unanswered');
   });
 
-  test('a client whose own server is down can reach others, if both directions are open', () => {
+  test('a client whose local server is down can reach others, if both directions are open', () => {
     const others = new Recording()
       .start('crash', 1, { targets: ['s1'] })
       .invoke(0, 'put', ['x', 1])
       .complete(0, 'fail');
-    expect(summaryOf(checkTotalAvailability(others.history()))).toBe('violated refused');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(others.history()))).toBe('violated refused');
     const oneWay = new Recording()
       .start('crash', 1, { targets: ['s1'] })
       .start('partition', 2, { deaf: { s1: ['s2', 's3'] } })
       .invoke(0, 'put', ['x', 1])
       .complete(0, 'fail');
-    expect(summaryOf(checkTotalAvailability(oneWay.history()))).toBe('vacuous');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(oneWay.history()))).toBe('vacuous');
   });
 
-  test('without a fault on the way nothing is shown, but a refusal is wrong even then', () => {
-    expect(summaryOf(checkTotalAvailability(new Recording().perform(0, 'put', ['x', 1]).history()))).toBe('vacuous');
+  test('is vacuous without an overlapping fault, but a refusal is still a violation', () => {
+    expect(summaryOf(TOTAL_AVAILABILITY.check(new Recording().perform(0, 'put', ['x', 1]).history()))).toBe('vacuous');
     const refused = new Recording().invoke(0, 'put', ['x', 1]).complete(0, 'fail');
-    expect(summaryOf(checkTotalAvailability(refused.history()))).toBe('violated refused');
+    expect(summaryOf(TOTAL_AVAILABILITY.check(refused.history()))).toBe('violated refused');
   });
 });
 
-test('available-reads asks the same for `get` alone', () => {
+test('available-reads applies the same rule to `get` only', () => {
   const refused = (f: string): string =>
     summaryOf(
       AVAILABLE_READS.check(

@@ -3,6 +3,8 @@ import { checkBank, type BankOptions } from '../../../../src/checkers/bank/check
 import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { timeline, type Step } from '../../../helpers/timeline.ts';
+import { readBank } from '../../../../src/checkers/bank/bank-history.ts';
+import { replayTransfers } from '../../../../src/checkers/bank/replay.ts';
 
 function read(balances: Readonly<Record<string, number>>, from: number, to: number): Step {
   return { client: 100 + from, from, to, f: 'read', value: balances };
@@ -60,23 +62,22 @@ describe('a bank', () => {
       exercised: { replayedBalances: 0 },
     });
     expect(check(lost)).toMatchObject({
-      levels: { asked: 'strict-serializable', refuted: ['strong-snapshot-isolation'] },
+      levels: { requested: 'strict-serializable', refuted: ['strong-snapshot-isolation'] },
     });
     expect(check([FIVE, read({ a: 45, b: 50 }, 4, 5)])).toMatchObject({
       levels: { refuted: ['parallel-snapshot-isolation', 'repeatable-read'] },
     });
-    expect(() => check([], { level: 'read-committed' })).toThrow("bank can't decide read-committed");
+    expect(() => check([], { level: 'read-committed' })).toThrow('bank cannot check read-committed');
   });
 
-  it('tells what the transfers make and what is open', () => {
+  it('reports the acknowledged balance and the uncertain transfers', () => {
     const open = transfer('b', 'a', 7, 4, 9);
     expect(messageOf(check([FIVE, open, read({ a: 50, b: 50 }, 5, 6)]))).toBe(
-      'the read of client 105 (operation 6) found 50 in account a; the transfers acknowledged before it make 45 (+5), and no choice ' +
-        'among the open ones (+7) adds up',
+      "client 105's read (operation 6) found 50 in account a, but the transfers acknowledged before it leave 45 (+5), and no subset of the concurrent or indeterminate transfers (+7) explains the difference",
     );
   });
 
-  it('takes opening balances, and lets accounts be overdrawn, when told so', () => {
+  it('accepts opening balances, and allows overdrafts if configured', () => {
     const overdrawn = [transfer('a', 'b', 60, 2, 3), read({ a: -10, b: 110 }, 4, 5)];
     expect(check(overdrawn, { negativeBalances: true }).verdict).toBe('holds');
     const opening = new Map([
@@ -86,10 +87,21 @@ describe('a bank', () => {
     expect(summaryOf(check(overdrawn, { negativeBalances: true, opening }))).toContain('unexplained-balance');
   });
 
-  it('says nothing without a transfer or a second read, and refuses other shapes', () => {
+  it('is vacuous without a transfer or a second read, and rejects invalid values', () => {
     expect(check([FIVE]).verdict).toBe('vacuous');
     expect(check([read({ a: 50, b: 50 }, 4, 5)]).verdict).toBe('vacuous');
-    expect(() => check([{ client: 1, from: 2, to: 3, f: 'transfer', value: { from: 'a' } }])).toThrow('is no transfer');
-    expect(() => check([{ client: 1, from: 2, to: 3, f: 'read', value: ['a'] }])).toThrow('are no balances');
+    expect(() => check([{ client: 1, from: 2, to: 3, f: 'transfer', value: { from: 'a' } }])).toThrow(
+      'invalid transfer',
+    );
+    expect(() => check([{ client: 1, from: 2, to: 3, f: 'read', value: ['a'] }])).toThrow('invalid balances');
   });
+});
+
+it('all balances share one budget for subset sums', () => {
+  // Ten even amounts have 1,024 sums, and none is odd.
+  const open = Array.from({ length: 10 }, (_, i) => transfer('a', 'b', 2 << i, 2 + i));
+  const bank = readBank(timeline(...open, read({ a: 49, b: 51 }, 20, 21)));
+  const opening = new Map(Object.entries({ a: 50, b: 50 }));
+  expect(replayTransfers(bank, opening)).toMatchObject({ unexplained: [{}, {}], undecided: 0 });
+  expect(replayTransfers(bank, opening, 1_100)).toMatchObject({ unexplained: [{}], undecided: 1 });
 });

@@ -36,16 +36,21 @@ describe('causal reverse', () => {
     expect(summaryOf(checkCausalReverse(timeline(...steps)))).toBe(summary);
   });
 
-  it('is told with the two writes', () => {
+  it('is reported with both writes', () => {
     const verdict = checkCausalReverse(timeline(write(1, 0, 1), write(2, 2, 3), write(3, 4, 5), read([3], 6, 7)));
     expect(messageOf(verdict)).toBe(
-      'the read of client 106 (operation 7) returned 3 but not 2, whose write was acknowledged (operation 3) before that of 3 began ' +
-        '(operation 4); 1 more such rows are missing',
+      "client 106's read (operation 7) returned 3 but not 2, whose write was acknowledged (operation 3) before that of 3 began (operation 4); it lacks 2 such rows",
     );
     expect(verdict).toMatchObject({ levels: { refuted: ['strong-snapshot-isolation'] } });
   });
 
-  it('keeps keys that were taken apart from each other', () => {
+  it('treats null as a read without rows', () => {
+    const empty = { ...read([], 0, 1), value: null };
+    const verdict = checkCausalReverse(timeline(empty, write(1, 2, 3), write(2, 4, 5)));
+    expect(verdict.verdict).toBe('holds');
+  });
+
+  it('checks independent keys separately', () => {
     const keyed = (keys: readonly string[]): History => {
       const { operations } = timeline(write(1, 0, 1), write(2, 2, 3), write(3, 4, 5), read([2, 3], 6, 7));
       return new History(operations.map((operation, i) => ({ ...operation, key: keys[i >> 1] })));
@@ -54,9 +59,9 @@ describe('causal reverse', () => {
     expect(summaryOf(checkCausalReverse(keyed(['b', 'a', 'a', 'a'])))).toBe('holds');
   });
 
-  it('refuses serializable, which allows it, and a row that is written twice', () => {
+  it('rejects serializable, which allows it, and a row that is written twice', () => {
     expect(() => checkCausalReverse(timeline(write(1, 0, 1)), 'serializable')).toThrow(
-      "causal-reverse can't decide serializable",
+      'causal-reverse cannot check serializable',
     );
     expect(() => checkCausalReverse(timeline(write(1, 0, 1), { ...write(1, 2, 3), client: 9 }))).toThrow(
       '1 is written twice',

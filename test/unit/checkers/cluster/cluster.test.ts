@@ -4,21 +4,21 @@ import { History } from '../../../../src/history/history.ts';
 import { errorOf } from '../../../helpers/error-of.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
-test('a history without a topology tells nothing of a cluster', () => {
+test('a history without a topology has no cluster', () => {
   expect(Cluster.of(new History([]))).toBeUndefined();
 });
 
-test('a topology that is none is told', () => {
+test('rejects an invalid topology', () => {
   const history = new History([{ index: 0, time: 0, process: 'nemesis', type: 'info', f: 'topology', value: ['s1'] }]);
   expect(errorOf(() => Cluster.of(history))).toBe(
-    'HistoryError: operation 0, field "value": [ \'s1\' ] is no topology; expected its servers and clients',
+    'HistoryError: operation 0, field "value": invalid topology [ \'s1\' ]; expected its servers and clients',
   );
 });
 
-test('a fault that hits no servers is told', () => {
+test('rejects a fault whose targets are not servers', () => {
   const history = new Recording().start('crash', 1, { targets: 7 }).history();
   expect(errorOf(() => Cluster.of(history))).toMatch(
-    /^HistoryError: operation 1, field "value": \{ fault: 1, targets: 7 \} is no fault; expected lists of servers/,
+    /^HistoryError: operation 1, field "value": invalid fault \{ fault: 1, targets: 7 \}; expected lists of servers/,
   );
 });
 
@@ -54,7 +54,7 @@ test('a link is open again when no partition cuts it any more', () => {
   expect(links).toEqual([open, oneWay, oneWay, oneWay, open]);
 });
 
-test('one planned fault can crash several servers, each for a time of its own', () => {
+test('one planned fault can crash several servers, each for a different duration', () => {
   const history = new Recording()
     .start('crash', 1, { targets: ['s1'] })
     .start('crash', 1, { targets: ['s2'] })
@@ -71,7 +71,7 @@ test('one planned fault can crash several servers, each for a time of its own', 
   ]);
 });
 
-test('a server that loses half of its messages is in no reach', () => {
+test('a server that loses half of its messages counts as unreachable', () => {
   const history = new Recording(['s1', 's2'])
     .start('crash', 1, { targets: ['s2'] })
     .start('loss', 2, { targets: ['s1'], perMillion: 499_999 })

@@ -33,7 +33,7 @@ describe('appends', () => {
     expect(summaryOf(checkNoLostCommit(recording.perform(1, ...read({ x: [1] })).history()))).toBe('holds');
   });
 
-  test('an append of unknown outcome may be there or not; one that began after the read too', () => {
+  test('an append of unknown outcome, or one that began after the read, may be present or absent', () => {
     const unknown = new Recording()
       .invoke(0, 'txn', append(['x', 1]))
       .complete(0, 'info')
@@ -43,22 +43,22 @@ describe('appends', () => {
     expect(summaryOf(checkNoLostCommit(later.history()))).toBe('vacuous');
   });
 
-  test('a transaction that is there on one key and gone on another is half-committed, acknowledged or not', () => {
+  test('a transaction that is visible on one key and missing on another is half-committed, acknowledged or not', () => {
     const recording = new Recording().invoke(0, 'txn', append(['x', 1], ['y', 2])).complete(0, 'info');
     const verdict = checkNoLostCommit(recording.perform(1, ...read({ x: [1], y: [] })).history());
     expect(summaryOf(verdict)).toBe('violated half-committed');
     expect(messageOf(verdict)).toBe(
-      "client 0's transaction (operation 1) is half there: client 1's transaction (operation 3) saw 1 in x, but client 1's transaction (operation 3), the last read of y, lacks 2.",
+      "client 0's transaction (operation 1) took effect only in part: client 1's transaction (operation 3) saw 1 in x, but client 1's transaction (operation 3), the last read of y, lacks 2.",
     );
   });
 
-  test('a transaction of unknown outcome that commits between two reads is whole', () => {
+  test('a transaction of unknown outcome that commits between two reads is not torn', () => {
     const recording = new Recording().invoke(0, 'txn', append(['x', 1], ['y', 2])).complete(0, 'info');
     recording.perform(1, ...read({ y: [] })).perform(1, ...read({ x: [1] }));
     expect(summaryOf(checkNoLostCommit(recording.history()))).toBe('vacuous');
   });
 
-  test('what a transaction reads of its own appends says nothing of others', () => {
+  test("a transaction's reads of its own appends prove nothing about others", () => {
     const steps = (x: unknown, y: unknown): unknown => [
       ['append', 'x', 1],
       ['r', 'x', x],
@@ -84,10 +84,10 @@ describe('registers', () => {
     const verdict = checkNoLostCommit(recording.perform(1, ...reading(1)).history());
     expect(summaryOf(verdict)).toBe('violated lost-commit');
     expect(messageOf(verdict)).toBe(
-      "client 0's write of 2 to x (operation 3) was acknowledged (operation 4), but the last read of the key, client 1's read of x (operation 5), finds what client 0's write of 1 to x (operation 1) had written before it.",
+      "client 0's write of 2 to x (operation 3) was acknowledged (operation 4), but the last read of the key, client 1's read of x (operation 5), returned the older value of client 0's write of 1 to x (operation 1).",
     );
     const empty = new Recording().perform(0, 'write', ['x', 1]).perform(1, ...reading(null));
-    expect(messageOf(checkNoLostCommit(empty.history()))).toMatch(/finds nothing\.$/);
+    expect(messageOf(checkNoLostCommit(empty.history()))).toMatch(/found nothing\.$/);
   });
 
   test('only the last read counts', () => {

@@ -1,109 +1,73 @@
-import { describe, expect, test } from 'vitest';
-import { checkConvergence } from '../../../../src/checkers/convergence/convergence.ts';
+import { expect, test } from 'vitest';
+import { checkConvergence, convergence, entry, historyFrom, unordered } from '../../../../src/index.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
-const OWNERS = ['s1', 's2'];
+const operations = {
+  reads: { fetch: entry.fields('id', 'doc') },
+  writes: { store: entry.fields('id', 'doc') },
+  ignore: ['ping'],
+};
+const settled = convergence({ operations, settleMicros: 1_000_000 });
 
-function get(...siblings: number[]): readonly [string, unknown, unknown] {
-  return ['get', ['x', null], ['x', siblings]];
+function fetched(recording: Recording, ...docs: unknown[]): Recording {
+  for (const [process, doc] of docs.entries()) recording.perform(process, 'fetch', { id: 'a' }, { id: 'a', doc });
+  return recording;
 }
 
-describe('convergence of stored states', () => {
-  test('equal sets hold, in whatever order', () => {
-    const recording = new Recording()
-      .final()
-      .state('s1', { x: [OWNERS, [1, 2]] })
-      .state('s2', { x: [OWNERS, [2, 1]] });
-    const verdict = checkConvergence(recording.history());
-    expect(summaryOf(verdict)).toBe('holds');
-    expect(verdict.exercised).toEqual({ keys: 1, replicas: 2, finalReads: 0, comparedReads: 0 });
-  });
+const stored = (): Recording => new Recording().perform(0, 'store', { id: 'a', doc: 1 }).perform(0, 'ping', null);
 
-  test('different sets are a violation', () => {
-    const recording = new Recording()
-      .final()
-      .state('s1', { x: [OWNERS, [1]] })
-      .state('s2', { x: [OWNERS, [1, 2]] });
-    const verdict = checkConvergence(recording.history());
-    expect(summaryOf(verdict)).toBe('violated diverged-replicas');
-    expect(messageOf(verdict)).toBe(
-      's1 and s2 both own key x and had not converged when the time to recover was over: s1 stores 1, s2 stores 1 and 2.',
-    );
-  });
-
-  test('an owner without the key stores nothing, which is a difference', () => {
-    const verdict = checkConvergence(
-      new Recording()
-        .final()
-        .state('s1', { x: [OWNERS, [1]] })
-        .state('s2', {})
-        .history(),
-    );
-    expect(summaryOf(verdict)).toBe('violated diverged-replicas');
-    expect(messageOf(verdict)).toMatch(/s1 stores 1, s2 nothing\.$/);
-  });
-
-  test('what a server holds for others is not compared', () => {
-    const recording = new Recording()
-      .final()
-      .state('s1', { x: [OWNERS, [1]] })
-      .state('s2', { x: [OWNERS, [1]] });
-    expect(summaryOf(checkConvergence(recording.state('s3', { x: [OWNERS, [0]] }).history()))).toBe('holds');
-  });
-
-  test('the last statement of a server counts', () => {
-    const recording = new Recording()
-      .final()
-      .state('s1', { x: [OWNERS, [0]] })
-      .state('s2', { x: [OWNERS, [1]] });
-    expect(summaryOf(checkConvergence(recording.state('s1', { x: [OWNERS, [1]] }).history()))).toBe('holds');
-  });
+test('reads must agree once the settle time has passed', () => {
+  expect(settled).toMatchObject({ evidence: 'black-box', parameters: { settleMicros: 1_000_000 } });
+  expect(summaryOf(settled.check(fetched(stored().wait(1000), 1, 1).history()))).toBe('holds');
+  const verdict = settled.check(fetched(stored().wait(1000), 1, null).history());
+  expect(verdict).toMatchObject({ anomalies: [{ kind: 'diverged-reads', operations: [5, 6, 7, 8] }] });
+  expect(messageOf(verdict)).toMatch(
+    /^Key a did not converge: client 0.* returned 1, but client 1.* returned nothing\.$/,
+  );
 });
 
-describe('convergence of final reads', () => {
-  test('equal answers of different coordinators hold', () => {
-    const history = new Recording()
-      .final()
-      .perform(0, ...get(1, 2))
-      .perform(1, ...get(2, 1))
-      .history();
-    expect(summaryOf(checkConvergence(history))).toBe('holds');
-  });
+test.each([
+  ['the reads are too early', fetched(stored().wait(900), 1, 2)],
+  ['a fault ended too recently', fetched(stored().start('partition', 1, {}).wait(1000).stop('partition', 1), 1, 2)],
+  ['a fault is still active', fetched(stored().start('partition', 1, {}).wait(1000), 1, 2)],
+  ['a key is read only once', fetched(stored().wait(1000), 1)],
+])('vacuous if %s', (_, recording) => {
+  expect(summaryOf(settled.check(recording.history()))).toBe('vacuous');
+});
 
-  test('different ones are a violation', () => {
-    const verdict = checkConvergence(
-      new Recording()
-        .final()
-        .perform(0, ...get(1))
-        .perform(1, ...get(2))
-        .history(),
+test('reads of a set that are marked as final', () => {
+  const reads = (...values: number[][]) =>
+    historyFrom(
+      values.flatMap(
+        (value, process) =>
+          [
+            { process, type: 'invoke', f: 'read', value: null, 'final?': process > 0 },
+            { process, type: 'ok', f: 'read', value },
+          ] as const,
+      ),
     );
-    expect(summaryOf(verdict)).toBe('violated diverged-reads');
-    expect(messageOf(verdict)).toBe(
-      "client 0's read of x (operation 2) returned 1 and client 1's read of x (operation 4) returned 2, although nothing was written any more.",
-    );
-  });
+  const sets = { reads: { read: entry.whole }, writes: { add: entry.whole } };
+  const history = reads([1], [1, 2], [2, 1]);
+  expect(summaryOf(checkConvergence(history, { operations: sets, normalize: unordered }))).toBe('holds');
+  expect(summaryOf(checkConvergence(history, { operations: sets }))).toBe('violated diverged-reads');
+  expect(() => checkConvergence(history, { settleMicros: 1 })).toThrow(/the history has no times/);
+});
 
-  test('carts too', () => {
-    const asked = { cart: 'c', items: null };
-    const recording = new Recording().final().perform(0, 'cart', asked, { cart: 'c', items: ['a'] });
-    expect(summaryOf(checkConvergence(recording.perform(1, 'cart', asked, { cart: 'c', items: [] }).history()))).toBe(
-      'violated diverged-reads',
-    );
-  });
+test('an operation that is not listed is an error', () => {
+  const history = stored().perform(0, 'patch', { id: 'a' }).history();
+  expect(() => settled.check(history)).toThrow(
+    /operation 5, field "f": unknown operation "patch"; expected fetch, store/,
+  );
+});
 
-  test('not while somebody still writes, nor before the final phase', () => {
-    const writing = new Recording()
-      .final()
-      .perform(0, ...get(1))
-      .perform(2, 'put', ['x', 2])
-      .perform(1, ...get(2));
-    expect(summaryOf(checkConvergence(writing.history()))).toBe('vacuous');
-    const early = new Recording()
-      .perform(0, ...get(1))
-      .perform(1, ...get(2))
-      .final();
-    expect(summaryOf(checkConvergence(early.history()))).toBe('vacuous');
-  });
+test('reported states make the check white-box, and a missing key counts', () => {
+  const entries = ({ value }: { value?: unknown }) =>
+    Object.entries(value ?? {}).map(([key, held]) => ({ key, value: held }));
+  const { evidence, check } = convergence({ replicas: { observation: 'dump', entries } });
+  const verdict = check(new Recording().observe('s1', 'dump', { x: 1 }).observe('s2', 'dump', {}).history());
+  expect(evidence).toBe('white-box');
+  expect(messageOf(verdict)).toBe(
+    'Key x did not converge: s1 (observation 1) has 1, but s2 (observation 2) does not have it.',
+  );
 });

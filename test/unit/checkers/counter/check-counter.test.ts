@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkCounterBounds, type JudgedReads } from '../../../../src/checkers/counter/check-counter.ts';
+import { counterBounds } from '../../../../src/checkers/counter/check-counter.ts';
 import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
@@ -11,7 +11,7 @@ const read = (sum: number): string[] => ['8 invoke read', `8 ok read ${sum}`];
 const kindsOf = (verdict: Verdict): unknown =>
   verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : verdict.verdict;
 
-test.each<readonly [what: string, expected: unknown, judged: JudgedReads, lines: readonly string[]]>([
+test.each<readonly [what: string, expected: unknown, reads: 'all' | 'final', lines: readonly string[]]>([
   ['the sum', 'holds', 'all', [...add(2), ...add(3), ...read(5)]],
   ['less than the sum', ['lost-addition'], 'all', [...add(2), ...add(3), ...read(4)]],
   ['more than the sum', ['excess'], 'all', [...add(2), ...read(3)]],
@@ -33,7 +33,8 @@ test.each<readonly [what: string, expected: unknown, judged: JudgedReads, lines:
   ],
   ['and when only the last ones do', 'holds', 'final', [...add(2), ...read(0), ...add(1), ...read(3)]],
   ['one that stays behind', ['lost-addition'], 'final', [...add(2), ...read(0), ...add(1), ...read(2)]],
+  ['a replica that catches up after the last addition', 'holds', 'final', [...add(2), ...read(0), ...read(2)]],
   ['no last read', 'vacuous', 'final', [...read(0), ...add(2)]],
-])('%s: %j', (_, expected, judged, lines) => {
-  expect(kindsOf(checkCounterBounds(historyOf(...lines), judged))).toEqual(expected);
+])('%s: %j', (_, expected, reads, lines) => {
+  expect(kindsOf(counterBounds({ eventual: reads === 'final' }).check(historyOf(...lines)))).toEqual(expected);
 });

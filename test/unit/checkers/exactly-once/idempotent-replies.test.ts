@@ -1,8 +1,14 @@
 import { expect, test } from 'vitest';
-import { checkIdempotentReplies } from '../../../../src/checkers/exactly-once/idempotent-replies.ts';
+import { idempotentReplies } from '../../../../src/checkers/exactly-once/idempotent-replies.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { answer, order } from '../../../helpers/charges.ts';
 import { Recording } from '../../../helpers/recording.ts';
+
+const checkIdempotentReplies = idempotentReplies({
+  f: ['charge', 'reserve'],
+  key: ({ key, request }: { key?: string; request?: string }) => key ?? request,
+  finalErrors: ['sold out'],
+}).check;
 
 function charged(): Recording {
   return new Recording().perform(0, 'charge', order('a'), answer('a'));
@@ -23,17 +29,17 @@ test('another answer under the same key', () => {
 test('another amount is answered with success', () => {
   const verdict = checkIdempotentReplies(charged().perform(1, 'charge', order('a', 7), answer('a')).history());
   expect(summaryOf(verdict)).toBe('violated mismatch-accepted answer-unlike-request');
-  expect(messageOf(verdict)).toMatch(/both succeeded, although they ask for different things under one key/);
+  expect(messageOf(verdict)).toMatch(/both succeeded, although they are different requests under one key/);
 });
 
-test('an answer that names something else than was asked for', () => {
+test('a reply that contradicts its request', () => {
   const recording = charged().perform(1, 'reserve', { request: 'r', item: 'a', units: 2 }, { request: 'r', units: 3 });
   const verdict = checkIdempotentReplies(recording.history());
   expect(summaryOf(verdict)).toBe('violated answer-unlike-request');
-  expect(messageOf(verdict)).toMatch(/was answered with units 3\.$/);
+  expect(messageOf(verdict)).toMatch(/specified units 2, but its reply has 3\.$/);
 });
 
-test('keys that are used once show nothing', () => {
+test('is vacuous if each key is used once', () => {
   const recording = charged().perform(1, 'charge', order('b'), answer('b'));
   expect(summaryOf(checkIdempotentReplies(recording.history()))).toBe('vacuous');
 });

@@ -32,14 +32,14 @@ function kinds(...steps: readonly Step[]): readonly string[] {
 }
 
 describe('checkExternalConsistency', () => {
-  it('is vacuous where no operation tells a timestamp', () => {
+  it('is vacuous if no operation reports a timestamp', () => {
     expect(kinds({ client: 0, from: 0, to: 1, f: 'txn', value: [['append', 'x', 1]] })).toEqual(['vacuous']);
   });
 
   describe('real time', () => {
     const first = commit(0, 0, 2, 1000, ['append', 'x', 1]);
 
-    it('wants a higher timestamp of what follows', () => {
+    it('requires a higher timestamp for later operations', () => {
       expect(kinds(first, commit(1, 3, 4, 1001, ['append', 'y', 1]))).toEqual(['holds']);
       expect(kinds(first, commit(1, 3, 4, 1000, ['append', 'y', 1]))).toEqual(['stale-order']);
       expect(kinds(first, commit(1, 3, 4, 999, ['append', 'y', 1]))).toEqual(['stale-order']);
@@ -65,14 +65,13 @@ describe('checkExternalConsistency', () => {
       expect(kinds(slow, seen, commit(2, 4, 5, 1001, ['append', 'y', 1]))).toEqual(['holds']);
     });
 
-    it('says who came first, with timestamps and times', () => {
+    it('reports which came first, with timestamps and times', () => {
       const verdict = checkExternalConsistency(timeline(first, commit(1, 3, 4, 900, ['append', 'y', 1])));
-      expect(verdict.verdict === 'violated' && verdict.anomalies[0]).toEqual({
+      expect(verdict.verdict === 'violated' && verdict.anomalies[0]).toMatchObject({
         kind: 'stale-order',
         message:
-          'T3 (client 1, commit timestamp 900 µs, from 3 ms to 4 ms) was invoked (operation 2) after T1 (client 0, commit timestamp ' +
-          '1000 µs, from 0 ms to 2 ms) had completed (operation 1), which committed at 1000 µs: T1 came first in real time, yet 900 ' +
-          'is below 1000',
+          'T1 (client 0, commit timestamp 1000 µs) completed 1 ms before T3 (client 1, commit timestamp 900 µs) began ' +
+          "(operations 1 and 2), but the later transaction's timestamp 900 µs is below 1000 µs",
         operations: [1, 3],
         count: 1,
       });
@@ -124,7 +123,7 @@ describe('checkExternalConsistency', () => {
       expect(kinds(one, two, snapshot(2, 0, 9, 300, ['r', 'x', [2, 1]]))).toEqual(['commit-order']);
     });
 
-    it('show nothing that was never appended, was aborted, or stands twice', () => {
+    it('show nothing that was never appended, was aborted, or appears twice', () => {
       const failed: Step = { client: 3, from: 0, to: 9, type: 'fail', f: 'txn', value: [['append', 'x', 7]] };
       expect(kinds(one, snapshot(2, 0, 9, 300, ['r', 'x', [1, 5]]))).toEqual(['thin-air']);
       expect(kinds(one, failed, snapshot(2, 0, 9, 300, ['r', 'x', [1, 7]]))).toEqual(['aborted-read']);
@@ -183,13 +182,13 @@ describe('checkExternalConsistency', () => {
       expect(kinds(one, two, lost, seen, snapshot(3, 0, 9, 250, ['r', 'x', [1, 2]]))).toEqual(['holds']);
     });
 
-    it('can not have been committed between commits of which a read saw only the second', () => {
+    it('cannot have committed between two commits if a read saw only the second', () => {
       const without = snapshot(2, 0, 9, 250, ['r', 'x', [1, 2]]);
       expect(kinds(one, two, lost, without, snapshot(3, 0, 9, 300, ['r', 'x', [1, 9, 2]]))).toEqual(['missing-commit']);
       expect(kinds(one, two, lost, without, snapshot(3, 0, 9, 300, ['r', 'x', [1, 2, 9]]))).toEqual(['holds']);
     });
 
-    it('are committed as a whole', () => {
+    it('commit atomically', () => {
       const seen = snapshot(2, 0, 9, 300, ['r', 'x', [1, 2, 9]]);
       expect(kinds(one, two, lost, seen, snapshot(3, 0, 9, 301, ['r', 'y', [9]]))).toEqual(['holds']);
       expect(kinds(one, two, lost, seen, snapshot(3, 0, 9, 301, ['r', 'y', []]))).toEqual(['missing-commit']);

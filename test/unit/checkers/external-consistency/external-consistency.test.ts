@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { EXTERNAL_CONSISTENCY } from '../../../../src/checkers/external-consistency/external-consistency.ts';
+import { externalConsistency } from '../../../../src/checkers/external-consistency/external-consistency.ts';
 import { summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
@@ -10,5 +10,5 @@ test.each([
   const recording = new Recording()
     .perform(0, 'write', ['x', 1], ['x', 1], { commitTimestamp, prepareTimestamps: [10, 20] })
     .perform(1, 'read', ['x', null], ['x', 1], { readTimestamp: 30 });
-  expect(summaryOf(EXTERNAL_CONSISTENCY.check(recording.history()))).toBe(summary);
+  expect(summaryOf(externalConsistency({ read: 'read', write: 'write' }).check(recording.history()))).toBe(summary);
 });

@@ -31,7 +31,7 @@ function distances(list: readonly Edge[], mask: number): number[][] {
 }
 
 describe('components', () => {
-  it('join exactly the nodes that reach each other, and are numbered against the edges', () => {
+  it('join exactly the nodes that reach each other, and are numbered in reverse topological order', () => {
     fc.assert(
       fc.property(edges, fc.constantFrom(1, 2, 3), (list, mask) => {
         const { of, count, cyclicCount } = findComponents(graphOf(list), mask);
@@ -57,7 +57,7 @@ describe('components', () => {
 });
 
 describe('paths', () => {
-  it('are shortest, and there when there is one', () => {
+  it('are shortest, and found whenever one exists', () => {
     fc.assert(
       fc.property(edges, fc.nat(NODES - 1), fc.nat(NODES - 1), fc.constantFrom(1, 2, 3), (list, from, to, mask) => {
         fc.pre(from !== to);
@@ -87,7 +87,7 @@ describe('paths', () => {
     expect(new PathFinder(graph).find(0, 2, 1, UNLIMITED, { order })).toHaveLength(3);
   });
 
-  it('end with the budget', () => {
+  it('stop when the budget is exhausted', () => {
     const graph = graphOf([
       [0, 1, 1],
       [1, 2, 1],
@@ -99,32 +99,32 @@ describe('paths', () => {
 });
 
 describe('incremental order', () => {
-  it('refuses exactly the edges that close a cycle, with the path that they close, and stays an order', () => {
+  it('rejects exactly the edges that close a cycle, names the edges on it, and keeps a topological order', () => {
     const step = fc.oneof(edge, fc.nat(20));
     fc.assert(
-      fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
-        const order = new IncrementalOrder(
-          Int32Array.from({ length: NODES }, (_, i) => i),
-          { stepsLeft: Infinity },
-        );
-        const kept: Edge[] = [];
+      fc.property(edges, fc.array(step, { maxLength: 40 }), (drawn, steps) => {
+        const fixed = drawn.filter(([from, to]) => from < to).slice(0, 5);
+        const graphs = { forward: graphOf(fixed), backward: graphOf(fixed.map(([from, to]) => [to, from, 1])) };
+        let firstMoved = NODES;
+        const nodes = Int32Array.from({ length: NODES }, (_, i) => i);
+        const order = new IncrementalOrder(nodes, graphs, { stepsLeft: 0 }, (position) => (firstMoved = position));
+        const added: Edge[] = [];
         for (const one of steps) {
           if (typeof one === 'number') {
-            order.truncate(Math.min(one, kept.length));
-            kept.length = order.size;
+            for (; added.length > one; added.pop()) order.removeLast();
             continue;
           }
           const [from, to] = one;
-          const back = distances(kept, 3)[to]![from]!;
-          const path = order.add(from, to, 7);
-          expect(path === undefined).toBe(back === Infinity);
-          if (path === undefined) kept.push(one);
-          else {
-            expect(path.length).toBe(back);
-            path.forEach((e, i) => expect(order.from[e]).toBe(i === 0 ? to : order.to[path[i - 1]!]));
-          }
-          for (const [a, b] of kept) expect(order.rank[a]!).toBeLessThan(order.rank[b]!);
-          expect(new Set(order.rank).size).toBe(NODES);
+          if (from === to) continue;
+          const before = nodes.slice();
+          firstMoved = NODES;
+          const tags = order.add(from, to, added.length);
+          expect(tags === undefined).toBe(distances([...fixed, ...added], 3)[to]![from] === Infinity);
+          if (tags === undefined) added.push(one);
+          else expect(distances([...fixed, ...tags.map((tag) => added[tag]!)], 3)[to]![from]).toBeLessThan(NODES);
+          for (const [a, b] of [...fixed, ...added]) expect(order.rank[a]!).toBeLessThan(order.rank[b]!);
+          expect([...order.rank].map((position) => nodes[position])).toEqual([...nodes.keys()]);
+          expect(nodes.slice(0, firstMoved)).toEqual(before.slice(0, firstMoved));
         }
       }),
     );

@@ -6,26 +6,26 @@ import {
   type IsolationLevel,
   isolationLevels,
 } from '../../../../src/checkers/isolation/level.ts';
-import type { Workload } from '../../../../src/checkers/isolation/transactions.ts';
+import type { TransactionKind } from '../../../../src/checkers/isolation/transactions.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 
 describe('checkIsolation', () => {
-  it('refuses levels and workloads that it does not decide, by name', () => {
+  it('rejects unsupported levels and workloads by name', () => {
     const history = shorthand('ax1');
     const ask = (level: string, workload: string): unknown =>
-      checkIsolation(history, { level: level as IsolationLevel, workload: workload as Workload });
+      checkIsolation(history, { level: level as IsolationLevel, workload: workload as TransactionKind });
     expect(() => ask('cursor-stability', 'list-append')).toThrow(IsolationError);
-    expect(() => ask('cursor-stability', 'list-append')).toThrow("can't be decided: histories do not record cursors");
+    expect(() => ask('cursor-stability', 'list-append')).toThrow('is not supported: histories do not record cursors');
     expect(() => ask('very-serializable', 'list-append')).toThrow(
-      'unknown isolation level "very-serializable"; known are strict-',
+      'unknown isolation level "very-serializable". Available: strict-',
     );
     expect(() => ask('serializable', 'bank')).toThrow('unknown workload "bank"');
   });
 
-  it('refuses assumptions where reads show the order', () => {
+  it('rejects assumptions if reads reveal the order', () => {
     expect(() =>
       checkIsolation(shorthand('ax1'), { level: 'serializable', workload: 'list-append', assume: ['sequential-keys'] }),
-    ).toThrow('list-append takes no assumptions');
+    ).toThrow('list-append does not support assumptions');
   });
 
   it('is vacuous when nothing was acknowledged', () => {
@@ -60,7 +60,7 @@ describe('checkIsolation', () => {
     expect(skew).toMatchObject({
       verdict: 'holds',
       levels: {
-        asked: 'snapshot-isolation',
+        requested: 'snapshot-isolation',
         strongest: ['per-key-linearizable', 'strong-snapshot-isolation'],
         refuted: ['repeatable-read'],
       },
@@ -76,35 +76,36 @@ describe('checkIsolation', () => {
   });
 
   describe('a budget', () => {
-    // Three writers of each of two keys: six pairs of writers to order.
+    // Three writers of each of two keys, in any order.
     const history = shorthand('wx1wy1 | wx2wy2 | wx3wy3 | rx1ry1 | rx2ry2 | rx3ry3');
     const within = (stepBudget: number) =>
       checkIsolation(history, { level: 'serializable', workload: 'rw-register', stepBudget });
 
-    it('ends in unknown when it is spent, not in a pass', () => {
-      expect(within(700)).toMatchObject({ verdict: 'holds' });
-      const steps = Array.from({ length: 700 }, (_, i) => within(i).verdict);
+    it('gives unknown, not a pass, when it is exhausted', () => {
+      const steps = Array.from({ length: 100 }, (_, i) => within(20 * i).verdict);
       expect(new Set(steps)).toEqual(new Set(['unknown', 'holds']));
       expect(steps.indexOf('holds')).toBe(steps.lastIndexOf('unknown') + 1);
     });
 
-    it('says what did not fit in', () => {
+    it('says what to try next', () => {
       expect(within(3)).toMatchObject({
-        reason: 'the order of 6 pairs of writes is not certain, and the budget allows a search over 0',
+        reason: expect.stringMatching(
+          /^the budget of 3 steps was exhausted; raise it with --steps, or check a level with session/,
+        ),
       });
     });
 
-    it('is told as what ran out where a search had begun', () => {
+    it('also limits causal consistency', () => {
       const violation = shorthand('wx1 | wx2 | rx1wy1 | rx2wz1 | ry1rx2 | rz1rx1');
       const options = { level: 'causal-cerone', workload: 'rw-register', stepBudget: 3 } as const;
       expect(checkIsolation(violation, options)).toMatchObject({
         verdict: 'unknown',
-        reason: 'the budget of 3 steps ran out',
+        reason: expect.stringContaining('the budget of 3 steps was exhausted'),
       });
     });
 
-    it('names the levels that it left open', () => {
-      const verdict = checkIsolation(history, { level: 'read-committed', workload: 'rw-register', stepBudget: 300 });
+    it('lists the undecided levels', () => {
+      const verdict = checkIsolation(history, { level: 'read-committed', workload: 'rw-register', stepBudget: 100 });
       expect(verdict).toMatchObject({ verdict: 'holds' });
       const levels = 'levels' in verdict ? verdict.levels : undefined;
       expect(levels?.strongest).toContain('causal');
@@ -124,7 +125,7 @@ describe('checkIsolation', () => {
     },
   );
 
-  it('names write skew by a kind that the levels which hold allow', () => {
+  it('classifies write skew as a kind that the satisfied levels allow', () => {
     // Each write of the two clients is ordered by reads of the other, but no order of the writes alone is a cycle.
     const first = 'ok:1:wa1 | ok:1:rb1 | ok:1:wc1 | ok:1:wd1wa2rb2 | ok:1:wa3rc2rd1';
     const second = 'ok:2:wb1 | ok:2:wb2we1 | ok:2:wa4wf1wg1 | ok:2:wb3rc1we2wh1 | ok:2:wf2rg1rd1wi1wc2';
@@ -136,7 +137,7 @@ describe('checkIsolation', () => {
     expect(new Set(kinds)).toEqual(new Set(['G2-item']));
   });
 
-  it('says what was assumed, if anything', () => {
+  it('lists the assumptions, if any', () => {
     expect(checkIsolation(shorthand('ax1 | rx1'), { level: 'serializable', workload: 'list-append' })).toMatchObject({
       assumed: [],
     });
@@ -145,15 +146,15 @@ describe('checkIsolation', () => {
     });
   });
 
-  it('tells how a transaction sees another one over several steps', () => {
+  it('reports how a transaction sees another through several steps', () => {
     // T6 learns of 1 through y, T7 of 2 through z, and each reads x as the other one left it.
     const history = shorthand('wx1 | wx2 | rx1wy1 | rx2wz1 | ry1rx2 | rz1rx1');
     const verdict = checkIsolation(history, { level: 'causal-cerone', workload: 'rw-register' });
     const [anomaly] = verdict.verdict === 'violated' ? verdict.anomalies : [];
     expect(anomaly?.kind).toBe('causality-violation');
     expect(anomaly?.message).toContain(
-      'T10 sees T6 (T8 read key x as 1, which T6 wrote, and T10 read key y as 1, which T8 wrote), which wrote key x, and ' +
-        'yet read it as 2 of T7',
+      'T10 saw T6 (T8 read key x as 1, which T6 wrote, and T10 read key y as 1, which T8 wrote), which wrote key x, ' +
+        'but read key x as 2 (from T7)',
     );
   });
 

@@ -3,7 +3,7 @@ import { checkIsolation } from '../../../../src/checkers/isolation/check-isolati
 import { cycleToDot } from '../../../../src/checkers/isolation/cycle-to-dot.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 
-it('draws a box a transaction with what it did, and an edge a reason', () => {
+it('draws a box per transaction and an edge per dependency', () => {
   const history = shorthand('ax1 | info:7:ax2 | rx12 | rx1', 'sequence');
   const verdict = checkIsolation(history, { level: 'strict-serializable', workload: 'list-append' });
   const cycle = verdict.verdict === 'violated' ? verdict.anomalies[0].cycle! : [];

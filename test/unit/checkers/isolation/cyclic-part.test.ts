@@ -29,29 +29,29 @@ describe('an order in time', () => {
     expect(order(together, [[2, 1], [1, 0]])).toEqual([2, 1, 0]); // prettier-ignore
   });
 
-  it('follows real time where nothing else is said, and not against it', () => {
+  it('follows real time unless dependencies decide, and never contradicts it', () => {
     expect(order(oneByOne, [])).toEqual([0, 1, 2]);
     expect(order(oneByOne, [[0, 2]])).toEqual([0, 1, 2]);
     expect(order(oneByOne, [[2, 0]])).toBeUndefined();
   });
 
-  it('there is none where edges go round, alone or through a helper', () => {
+  it('there is none if the edges form a cycle, directly or through a helper node', () => {
     expect(order(together, [[0, 1], [1, 0]])).toBeUndefined(); // prettier-ignore
     expect(order(together, [[0, 3], [3, 1], [1, 0]], 1)).toBeUndefined(); // prettier-ignore
   });
 
-  it('helpers stand in it for nobody, and bind what is on both sides', () => {
+  it('helper nodes are omitted from it, but order the transactions on both sides', () => {
     expect(order(together, [[2, 3], [3, 0], [3, 1]], 1)).toEqual([2, 0, 1]); // prettier-ignore
   });
 
-  it('an unknown outcome holds nobody up, and waits for what came before', () => {
+  it('an unknown outcome delays nothing, but follows what came before', () => {
     const lost = shorthand('info::ax1 | ax2 | ax3', 'sequence');
     expect(order(lost, [[2, 0]])).toEqual([1, 2, 0]);
     const last = shorthand('ax1 | ax2 | info::ax3', 'sequence');
     expect(order(last, [[2, 1]])).toBeUndefined();
   });
 
-  it('what took no effect is left out', () => {
+  it('omits transactions that took no effect', () => {
     expect(order(oneByOne, [], 0, 1)).toEqual([0, 2]);
   });
 });

@@ -42,14 +42,14 @@ describe('transactions of keys and values', () => {
     expect(summaryOf(check('strict-serializable', ...counts, txn(2, value, 10, 11)))).toBe(expected);
   });
 
-  it('a key that comes back to a value has versions of its own each time', () => {
+  it('a key that returns to an earlier value gets a new version each time', () => {
     const changes = [txn(0, [['w', 'x', 1]], 0, 1), txn(0, [['delete', 'x']], 2, 3), txn(0, [['w', 'x', 1]], 4, 5)];
     const reads = [txn(1, [['r', 'x', null]], 6, 7), txn(1, [['r', 'x', 1]], 8, 9)];
     expect(check('serializable', ...changes, ...reads).verdict).toBe('holds');
     expect(check('strict-serializable', ...changes, ...reads).verdict).toBe('violated');
   });
 
-  it('two comparisons can not both have found what one of them replaced', () => {
+  it('two comparisons cannot both have seen a value that one of them replaced', () => {
     const verdict = check('snapshot-isolation', txn(0, [['cas', 'x', null, 1]]), txn(1, [['cas', 'x', null, 2]]));
     expect(summaryOf(verdict)).toBe('violated G-single');
   });
@@ -76,16 +76,16 @@ describe('transactions of keys and values', () => {
   });
 
   it.each([
-    [[['append', 'x', 1]], "[ 'append', 'x', 1 ] is no step of key-value, which has r, w, delete"],
-    [[['w', 'x', null]], 'is not ["w", key, value] with a value; "delete" removes a key'],
-    [[['inc', 'x', 0.5]], 'is not ["inc", key, integer]'],
-    [[['range', 1, 5, [[7, 1]]]], 'with each key once, from one bound to the other'],
+    [[['append', 'x', 1]], "unknown step [ 'append', 'x', 1 ]; key-value supports r, w, delete"],
+    [[['w', 'x', null]], 'expected ["w", key, value] with a value; "delete" removes a key'],
+    [[['inc', 'x', 0.5]], 'expected ["inc", key, integer]'],
+    [[['range', 1, 5, [['a', 1]]]], 'with keys of the same type as the bounds'],
     [[['predicate', { '~': 1 }, []]], 'comparisons are'],
-  ])('%j is refused', (value, message) => {
+  ])('%j is rejected', (value, message) => {
     expect(() => check('serializable', txn(0, value))).toThrow(message);
   });
 
-  it('a completion that did something else than was asked is refused', () => {
+  it('rejects a completion that differs from its invocation', () => {
     const history = timeline(txn(0, [['range', 1, 5, []]]));
     const [invoke, done] = history.operations;
     const operations = [{ ...invoke!, value: [['range', 1, 6]] }, done!];

@@ -6,7 +6,7 @@ import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { shorthand } from '../../../helpers/isolation/shorthand.ts';
 
-/** Situations that the tests of Elle (Kingsbury and Alvaro, VLDB 2020) are about, with what is to be told of each. */
+/** Situations from the tests of Elle (Kingsbury and Alvaro, VLDB 2020), each with the expected anomalies. */
 const lists: readonly [
   text: string,
   timing: 'overlap' | 'sequence',
@@ -41,7 +41,7 @@ function kindsOf(history: History, level: IsolationLevel, assume?: readonly Assu
   return verdict.verdict === 'violated' ? [...new Set(verdict.anomalies.map(({ kind }) => kind))] : [];
 }
 
-describe('histories that checkers have been wrong about', () => {
+describe('histories that other checkers got wrong', () => {
   it.each(lists)('lists %s (%s) at %s: %s', (text, timing, level, kinds) => {
     expect(new Set(kindsOf(shorthand(text, timing), level))).toEqual(new Set(kinds));
   });
@@ -50,7 +50,7 @@ describe('histories that checkers have been wrong about', () => {
     expect(kindsOf(shorthand(text, 'sequence'), 'serializable', assume)).toEqual(kinds);
   });
 
-  it('transactions that do nothing are in nobody’s way', () => {
+  it('empty transactions constrain nothing', () => {
     const after = shorthand(' | ok:0:rx_ | ok:1:wx4 | ok:0: | ok:0:rx4', 'sequence');
     expect(kindsOf(after, 'strict-serializable', ['linearizable-keys'])).toEqual([]);
     const before = shorthand(' | ok:1:wx4 | ok:0: | ok:0:rx_', 'sequence');
@@ -85,8 +85,8 @@ describe('histories that checkers have been wrong about', () => {
     }
     const verdict = checkIsolation(new History(operations), { level: 'snapshot-isolation', workload: 'list-append' });
     expect(verdict.verdict === 'violated' && verdict.anomalies).toMatchObject([{ kind: 'G-single', count: 1 }]);
-    const [told] = verdict.verdict === 'violated' ? verdict.anomalies : [];
-    expect(told!.cycle!.map(({ type }) => type).filter((type) => type === 'rw')).toHaveLength(1);
-    expect(told!.operations).toHaveLength(length);
+    const [reported] = verdict.verdict === 'violated' ? verdict.anomalies : [];
+    expect(reported!.cycle!.map(({ type }) => type).filter((type) => type === 'rw')).toHaveLength(1);
+    expect(reported!.operations).toHaveLength(length);
   });
 });

@@ -122,13 +122,13 @@ describe('list-append anomalies', () => {
     else expect(kindsOf(history)).toContain(kind);
   });
 
-  it('tells the shortest cycle as a contradiction, and as data', () => {
+  it('reports the shortest cycle as a contradiction and as data', () => {
     const [anomaly] = anomalies('ax1ay1 | ax2ry | rx12');
     expect(anomaly).toMatchObject({
       kind: 'G-single',
       message:
-        'T4 must come before T3, because T4 read key y as nothing and T3 appended 1, which is not in the longest read of the key and so ' +
-        'comes later; but T3 must come before T4, because T3 appended 1 and T4 2 to key x, in this order: a contradiction',
+        "T4 must come before T3, because T4 read key y as empty and missed T3's append of 1 to key y; " +
+        'but T3 must come before T4, because T5 read key x as [1 2], in which 1 from T3 precedes 2 from T4: a contradiction',
       operations: [4, 3],
       cycle: [
         { from: 4, to: 3, type: 'rw', key: 'y', value: [], nextValue: 1 },
@@ -137,7 +137,7 @@ describe('list-append anomalies', () => {
     });
   });
 
-  it('tells the ends of a long cycle in the sentence, and all of it in the steps', () => {
+  it('reports the ends of a long cycle in the message, and all of it in the steps', () => {
     const names = Array.from({ length: 16 }, (_, i) => `k${i}`);
     const ring = names.map((key, i) => [
       ['append', key, 1],
@@ -152,22 +152,22 @@ describe('list-append anomalies', () => {
     expect(anomaly!.message).toContain('; and so on for 10 more steps, up to T');
   });
 
-  it('tells which completion came before which invocation', () => {
+  it('reports which completion preceded which invocation', () => {
     const [anomaly] = anomalies('ax1 | rx', 'sequence');
-    expect(anomaly!.steps).toEqual([
-      'T3 < T1: T3 read key x as nothing and T1 appended 1, which is not in the longest read of the key and so comes later',
-      'T1 < T3: T1 completed (operation 1, at 1 ms) before T3 was invoked (operation 2, at 2 ms)',
+    expect(anomaly!.steps).toMatchObject([
+      { message: "T3 < T1: T3 read key x as empty and missed T1's append of 1 to key x" },
+      { message: 'T1 < T3: T1 completed 1 ms before T3 began (operations 1 and 2)' },
     ]);
   });
 
-  it('orders appends that nobody read where snapshot isolation needs it', () => {
+  it('orders unread appends where snapshot isolation requires it', () => {
     // Write skew between two transactions that also append to a common key: one of them must come first, and either way the other misses it.
     const skew = 'ryaz1ax1 | rzay1ax2';
     expect(kinds(skew, 'overlap', 'snapshot-isolation')).toEqual(['G-single']);
     expect(kinds('ryaz1ax1 | rzay1at2', 'overlap', 'snapshot-isolation')).toEqual([]);
   });
 
-  it('knows that who read a whole list and appended to it came before other appends that nobody read', () => {
+  it('a transaction that read a whole list and appended to it precedes other unread appends', () => {
     expect(kinds('ay1ax1 | ryay2', 'sequence', 'per-key-linearizable')).toEqual(['G-single-realtime']);
     expect(kinds('ryay2 | ay1ax1', 'sequence', 'per-key-linearizable')).toEqual([]);
   });
@@ -177,13 +177,13 @@ describe('list-append anomalies', () => {
     expect(anomaly).toMatchObject({ kind: 'G2-item', count: 2 });
   });
 
-  it('takes a transaction of unknown outcome for committed once a part of it is read', () => {
+  it('treats a transaction of unknown outcome as committed once part of it is read', () => {
     expect(kinds('info::ax1ay1 | rx1ry')).toContain('G-single');
     expect(kinds('info::ax1ay1 | rxry')).toEqual([]);
     expect(kinds('info::ax1 | rx | rx1', 'sequence')).toEqual([]);
   });
 
-  it('tells many readers of nothing apart from their own appends without a quadratic number of edges', () => {
+  it('handles many readers of an empty list that also append, without quadratically many edges', () => {
     const readers = Array.from({ length: 20 }, () => 'rx').join(' | ');
     const writers = Array.from({ length: 9 }, (_, i) => `ax${i + 1}`).join(' | ');
     expect(kinds(`${readers} | ${writers}`)).toEqual([]);
@@ -191,8 +191,8 @@ describe('list-append anomalies', () => {
     expect(kinds(`${writers} | ${readers}`, 'sequence')).toContain('G-single-realtime');
   });
 
-  it('refuses appends of one element twice, and reads that are no lists', () => {
-    expect(() => kinds('ax1 | ax1')).toThrow('1 is appended to key x twice (before by operation 0)');
+  it('rejects duplicate appends, and reads that are not lists', () => {
+    expect(() => kinds('ax1 | ax1')).toThrow('1 is appended to key "x" twice (first by operation 0)');
     const events = [
       { process: 0, type: 'invoke', f: 'txn', value: [['r', 'x', null]] },
       { process: 0, type: 'ok', f: 'txn', value: [['r', 'x', 3]] },

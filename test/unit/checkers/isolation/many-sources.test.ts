@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
-import type { SerialOrderCertificate } from '../../../../src/checkers/isolation/check-isolation.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { replaySerialOrder } from '../../../helpers/isolation/replay-serial-order.ts';
 import { Random } from '../../../helpers/linearizability/random.ts';
+import type { SerialOrderCertificate } from '../../../../src/checkers/verdict.ts';
 
 type Step = readonly unknown[];
 
@@ -53,7 +53,7 @@ function historyOf(transactions: readonly (readonly Step[])[]): History {
 }
 
 const judge = (history: History): ReturnType<typeof checkIsolation> =>
-  checkIsolation(history, { level: 'serializable', workload: 'key-value', onlyAsked: true });
+  checkIsolation(history, { level: 'serializable', workload: 'key-value', onlyRequested: true });
 
 test.each([1, 2, 3, 4])('forty transactions whose values repeat are decided, with an order that holds (%i)', (seed) => {
   const history = historyOf(shuffled(seed, 40));
@@ -63,7 +63,7 @@ test.each([1, 2, 3, 4])('forty transactions whose values repeat are decided, wit
 });
 
 test.each([1, 2, 3, 4])(
-  'write skew among forty such transactions is found, and told without the others (%i)',
+  'write skew among forty such transactions is found, and reported without the others (%i)',
   (seed) => {
     const others = shuffled(seed, 38);
     const skew = [

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../../../../src/checkers/isolation/check-isolation.ts';
-import type { Workload } from '../../../../src/checkers/isolation/transactions.ts';
+import type { TransactionKind } from '../../../../src/checkers/isolation/transactions.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { errorOf } from '../../../helpers/error-of.ts';
@@ -13,7 +13,7 @@ interface Told {
 }
 
 /** Checks one transaction of one client. */
-function check({ asked, done, f = 'txn', type = 'ok' }: Told, workload: Workload): unknown {
+function check({ asked, done, f = 'txn', type = 'ok' }: Told, workload: TransactionKind): unknown {
   const operations = [
     { index: 0, time: 0, process: 0, type: 'invoke', f, value: asked },
     { index: 1, time: 1, process: 0, type, f, value: done },
@@ -21,7 +21,7 @@ function check({ asked, done, f = 'txn', type = 'ok' }: Told, workload: Workload
   return checkIsolation(new History(operations), { level: 'serializable', workload });
 }
 
-describe('transactions that can not be what was run', () => {
+describe('invalid transactions', () => {
   it.each([
     [
       'a value that is no list',
@@ -29,24 +29,19 @@ describe('transactions that can not be what was run', () => {
       'HistoryError: operation 1, field "value": a transaction must be a list of micro-operations [f, key, value], not { x: 1 }',
     ],
     [
-      'no value at all',
-      { asked: null, done: null },
-      'HistoryError: operation 1, field "value": a transaction must be a list of micro-operations [f, key, value], not null',
-    ],
-    [
-      'a lost one that never said what it was to do',
-      { asked: null, done: null, type: 'info' },
-      'HistoryError: operation 0, field "value": a transaction must be a list of micro-operations [f, key, value], not null',
+      'no value after an invocation with one',
+      { asked: [['append', 'x', 1]], done: null },
+      'HistoryError: operation 1, field "value": the completion has 0 micro-operations, its invocation 1',
     ],
     [
       'a micro-operation of another workload',
       { asked: [['w', 'x', 1]], done: [['w', 'x', 1]] },
-      'HistoryError: operation 1, field "value": micro-operation ["w","x",1] is unknown to list-append, which has "r" and "append"',
+      'HistoryError: operation 1, field "value": unknown micro-operation ["w","x",1]; list-append supports "r" and "append"',
     ],
     [
       'an append of nothing',
       { asked: [['append', 'x']], done: [['append', 'x']] },
-      'HistoryError: operation 1, field "value": nothing is appended to key "x"; an element must be a value',
+      'HistoryError: operation 1, field "value": null is appended to key "x"; list elements must not be null',
     ],
     [
       'another element than in the invocation',
@@ -63,14 +58,14 @@ describe('transactions that can not be what was run', () => {
       { asked: [['append', 'x', 1]], done: [['append', 'x', 1], ['append', 'x', 2]] }, // prettier-ignore
       'HistoryError: operation 1, field "value": the completion has 2 micro-operations, its invocation 1',
     ],
-  ] as const)('%s is refused', (_, told, message) => {
-    expect(errorOf(() => check(told, 'list-append'))).toBe(message);
+  ] as const)('%s is rejected', (_, reported, message) => {
+    expect(errorOf(() => check(reported, 'list-append'))).toBe(message);
   });
 
-  it('null is the initial value of a register, so nobody writes it', () => {
+  it("null is a register's initial value and cannot be written", () => {
     const write = [['w', 'x', null]];
     expect(errorOf(() => check({ asked: write, done: write }, 'rw-register'))).toBe(
-      'HistoryError: operation 1, field "value": null is written to key "x"; null is the initial value',
+      'HistoryError: operation 1, field "value": null is written to key "x"; use "delete" to remove a key',
     );
   });
 
@@ -86,7 +81,7 @@ describe('transactions that can not be what was run', () => {
     expect(check({ asked, done }, 'list-append')).toMatchObject(NOTHING_READ);
   });
 
-  it('what is no transaction is passed over', () => {
+  it('skips operations that are not transactions', () => {
     expect(check({ asked: null, done: 7, f: 'read' }, 'list-append')).toMatchObject({ verdict: 'vacuous' });
   });
 });

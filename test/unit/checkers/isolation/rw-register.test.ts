@@ -56,37 +56,40 @@ describe('rw-register anomalies', () => {
     expect(kinds(good, question)).toEqual([]);
   });
 
-  it('finds contradictions that need the order of blind writes, and tells the steps', () => {
+  it('finds contradictions that need the order of blind writes, and reports the steps', () => {
     // Whoever of the two writers comes first, a reader in between must have seen the other.
     const text = 'wx1wy1 | wx2wy2 | rx1ry2';
     const [anomaly] = anomalies(text, { level: 'serializable' });
     expect(anomaly!.kind).toBe('G-single');
-    expect(anomaly!.steps!.join(' ')).toContain('the other way round there would be a cycle');
+    expect(anomaly!.steps![0]).toHaveProperty(
+      'message',
+      expect.stringContaining('the opposite order would close a cycle'),
+    );
     expect(kinds('wx1wy1 | wx2wy2 | rx2ry2', { level: 'serializable' })).toEqual([]);
   });
 
-  it('tells several contradictions that need the order of blind writes, counted by kind', () => {
+  it('reports several contradictions that need the order of blind writes, counted by kind', () => {
     // Two pairs of keys, each with the contradiction above, and a write skew that the data shows only once blind writes are ordered.
-    const told = anomalies('wx1wy1 | wx2wy2 | rx1ry2 | wa1wb1 | wa2wb2 | ra1rb2', { level: 'serializable' });
-    expect(told.map(({ kind, count }) => [kind, count])).toEqual([
+    const reported = anomalies('wx1wy1 | wx2wy2 | rx1ry2 | wa1wb1 | wa2wb2 | ra1rb2', { level: 'serializable' });
+    expect(reported.map(({ kind, count }) => [kind, count])).toEqual([
       ['G-single', 2],
       ['G-single', 2],
     ]);
-    const keys = told.map(({ cycle }) => new Set(cycle!.map(({ key }) => key)));
+    const keys = reported.map(({ cycle }) => new Set(cycle!.map(({ key }) => key)));
     expect(keys.map((used) => used.has('x') || used.has('y'))).not.toEqual([true, true]);
   });
 
-  it('tells a G-single over real time with values and times', () => {
+  it('reports a G-single over real time with values and times', () => {
     const [anomaly] = anomalies('wx1 | wx2 | rx1', { timing: 'sequence' });
     expect(anomaly!.message).toBe(
-      'T5 must come before T3, because T5 read key x as 1, of T1, and T3 wrote 2 after that; but T3 must come before T5, because T3 ' +
-        'completed (operation 3, at 3 ms) before T5 was invoked (operation 4, at 4 ms): a contradiction',
+      "T5 must come before T3, because T5 read key x as 1 (from T1) and missed T3's write of 2 to key x; " +
+        'but T3 must come before T5, because T3 completed 1 ms before T5 began (operations 3 and 4): a contradiction',
     );
   });
 
-  it('refuses values that are not unique, and writes of the initial value', () => {
-    expect(() => check('wx1 | wx1')).toThrow('1 is written to key x twice (before by operation 0)');
-    expect(() => check('wx_')).toThrow('null is the initial value');
+  it('rejects values that are not unique, and writes of the initial value', () => {
+    expect(() => check('wx1 | wx1')).toThrow('1 is written to key "x" twice (first by operation 0)');
+    expect(() => check('wx_')).toThrow('null is written to key');
   });
 });
 
@@ -99,7 +102,7 @@ describe('assumptions about registers', () => {
     });
   });
 
-  it('linearizable-keys and sequential-keys find versions that go back', () => {
+  it('linearizable-keys and sequential-keys find versions that go backwards', () => {
     const text = 'ok:0:wx1 | ok:0:wx2 | ok:0:rx1';
     const question = { level: 'read-uncommitted', timing: 'sequence' } as const;
     expect(kinds(text, { ...question, assume: ['linearizable-keys'] })).toEqual(['cyclic-versions']);
@@ -107,7 +110,7 @@ describe('assumptions about registers', () => {
     expect(kinds(text, question)).toEqual([]);
   });
 
-  it('the order of versions decides what is open without it', () => {
+  it('an assumed version order decides what is otherwise undetermined', () => {
     const text = 'rx_wy2 | wx3wy4';
     expect(kinds(text, { level: 'serializable' })).toEqual([]);
     expect(kinds(text, { level: 'serializable', assume: [{ versions: new Map([['y', [4, 2]]]) }] })).toEqual([
@@ -116,7 +119,7 @@ describe('assumptions about registers', () => {
     expect(kinds(text, { level: 'serializable', assume: [{ versions: new Map([['y', [2, 4]]]) }] })).toEqual([]);
   });
 
-  it('the order of transactions does, too', () => {
+  it('so does an assumed transaction order', () => {
     const text = 'rx_wy2 | wx3wy4';
     const reversed = {
       transactionOrder: new Map([
@@ -134,7 +137,7 @@ describe('assumptions about registers', () => {
     expect(kinds(text, { level: 'serializable', assume: [straight] })).toEqual([]);
   });
 
-  it('an unknown one is refused', () => {
+  it('an unknown one is rejected', () => {
     expect(() => check('wx1', { assume: ['monotonic-keys' as Assumption] })).toThrow(
       'unknown assumption "monotonic-keys"',
     );

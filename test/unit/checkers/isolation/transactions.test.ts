@@ -3,7 +3,7 @@ import { checkIsolation } from '../../../../src/checkers/isolation/check-isolati
 import {
   ReadListsBuilder,
   elementOf,
-  isBeginning,
+  isPrefix,
   lastElement,
   listOf,
   shows,
@@ -25,7 +25,7 @@ function collect(...lists: readonly (readonly unknown[])[]) {
 }
 
 describe('lists in a column', () => {
-  it('come back as they were', () => {
+  it('round-trip unchanged', () => {
     const lists = collect([], ELEMENTS, ELEMENTS.toReversed());
     expect([0, 1, 2].map((read) => listOf({ lists }, read))).toEqual([[], ELEMENTS, ELEMENTS.toReversed()]);
     expect([1, 2].map((read) => lastElement(lists, read))).toEqual([{ a: 1 }, 0]);
@@ -39,9 +39,9 @@ describe('lists in a column', () => {
     expect(new Set(first).size).toBe(ELEMENTS.length);
   });
 
-  it('tell which one begins another, and what they show', () => {
+  it('detect prefixes and contained elements', () => {
     const lists = collect(['a', 2], ['a', 2, 3], ['b', 2, 3], []);
-    const beginnings = [0, 1, 2, 3].filter((read) => isBeginning(lists, read, 1));
+    const beginnings = [0, 1, 2, 3].filter((read) => isPrefix(lists, read, 1));
     expect(beginnings).toEqual([0, 1, 3]);
     expect([shows(lists, 0, 2), shows(lists, 0, 3), shows(lists, 0, 'a'), shows(lists, 3, 'a')]).toEqual([
       true,
@@ -56,7 +56,7 @@ describe('lists in a column', () => {
     const long = Array.from({ length: 5_000 }, (_, i) => (i % 3 === 0 ? `e${i}` : i));
     const lists = collect(long.slice(0, 700), long);
     expect(listOf({ lists }, 1)).toEqual(long);
-    expect(isBeginning(lists, 0, 1)).toBe(true);
+    expect(isPrefix(lists, 0, 1)).toBe(true);
   });
 });
 
@@ -66,15 +66,15 @@ it('a list-append history may have elements of every kind', () => {
     { process, type: 'invoke', f: 'txn', value: asked },
     { process, type: 'ok', f: 'txn', value: done },
   ];
-  const judge = (list: readonly unknown[]) => {
+  const check = (list: readonly unknown[]) => {
     const appends = ELEMENTS.map((element) => ['append', 'x', element]);
     const events = [...run(0, appends, appends), ...run(1, [['r', 'x', null]], micros(list))];
     const history = new History(events.map((event, index) => ({ index, time: index, ...event }) as Operation));
     const verdict = checkIsolation(history, { level: 'strict-serializable', workload: 'list-append' });
     return verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : verdict.verdict;
   };
-  expect(judge(ELEMENTS)).toBe('holds');
-  expect(judge([...ELEMENTS, 'nobody'])).toContain('thin-air');
-  expect(judge(ELEMENTS.toReversed())).toContain('internal-write-order');
-  expect(judge([...ELEMENTS, { b: 2, a: 1 }])).toContain('duplicate-elements');
+  expect(check(ELEMENTS)).toBe('holds');
+  expect(check([...ELEMENTS, 'nobody'])).toContain('thin-air');
+  expect(check(ELEMENTS.toReversed())).toContain('internal-write-order');
+  expect(check([...ELEMENTS, { b: 2, a: 1 }])).toContain('duplicate-elements');
 });

@@ -20,7 +20,7 @@ function check(...claims: readonly Claim[]): ReturnType<typeof checkLeaseDisjoin
 }
 
 describe('lease-disjointness', () => {
-  test('leases one after the other hold; where they touch nobody leads twice', () => {
+  test('consecutive leases hold, even if they touch', () => {
     const verdict = check(['s1', 1, 0, 10], ['s1', 1, 0, 20], ['s2', 2, 20, 30]);
     expect(summaryOf(verdict)).toBe('holds');
     expect(verdict.exercised).toEqual({ leases: 2, failOvers: 1, answers: 0, renewals: 1 });
@@ -30,7 +30,7 @@ describe('lease-disjointness', () => {
     const verdict = check(['s1', 1, 0, 10], ['s2', 2, 9, 20]);
     expect(summaryOf(verdict)).toBe('violated overlapping-leases');
     expect(messageOf(verdict)).toBe(
-      's1 under ballot 1 and s2 under ballot 2 both lead group g for 1 µs: the first until 10 µs, the second from 9 µs on.',
+      's1 (ballot 1) and s2 (ballot 2) both led group g for 1 µs: the first until 10 µs, the second from 9 µs.',
     );
   });
 
@@ -56,20 +56,20 @@ describe('lease-disjointness', () => {
     );
   });
 
-  test('groups have leaders of their own', () => {
+  test('each group has its own leader', () => {
     expect(summaryOf(check(['s1', 1, 0, 10], ['s2', 2, 5, 20, undefined, 'h'], ['s2', 3, 10, 20]))).toBe('holds');
   });
 
-  test('a leader that lapsed and came back holds two pieces, and somebody else the time between', () => {
+  test('a lease that lapsed and resumed is two intervals, and another holder may lead in between', () => {
     expect(summaryOf(check(['s1', 1, 0, 10], ['s2', 2, 10, 20], ['s1', 1, 20, 30]))).toBe('holds');
   });
 
-  test('without a fail-over nothing is shown', () => {
+  test('is vacuous without a fail-over', () => {
     expect(summaryOf(check(['s1', 1, 0, 10], ['s1', 1, 0, 20]))).toBe('vacuous');
     expect(summaryOf(check())).toBe('vacuous');
   });
 
-  test('an answer by the right of a lease that had ended', () => {
+  test('an answer under an expired lease', () => {
     const answeredAt = (at: number): ReturnType<typeof checkLeaseDisjointness> => {
       const underLease = [{ group: 'g', ballot: 1, at }];
       const recording = new Recording().observe('s1', 'lease', { group: 'g', ballot: 1, from: 0, until: 10 });
@@ -79,7 +79,7 @@ describe('lease-disjointness', () => {
     const late = answeredAt(11);
     expect(summaryOf(late)).toBe('violated answer-without-lease');
     expect(messageOf(late)).toBe(
-      "client 0's transaction (operation 2) was answered by the leader of g under ballot 1 at 11 µs, 1 µs after the end of its lease.",
+      "client 0's transaction (operation 2) was answered by the leader of group g (ballot 1) at 11 µs, 1 µs after its lease had ended.",
     );
   });
 });

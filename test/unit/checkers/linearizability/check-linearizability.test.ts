@@ -66,22 +66,22 @@ describe('checkLinearizability', () => {
     });
     if (verdict.verdict !== 'violated') throw new Error(verdict.verdict);
     expect(verdict.anomalies[0].message).toBe(
-      'read → 1 (operation 4) was out of date: write 2 (operation 2) had ended before it began',
+      "client 1's read → 1 (operation 4) is stale: client 0's write 2 (operation 2) had completed before it began; no later read shows that write, so it may be lost",
     );
-    expect(verdict.anomalies[0].steps).toEqual([
-      'at first the state is null',
-      'when operation 0 (write 1) has returned it is 1',
-      'when operation 2 (write 2) has returned it is 2',
-      'operation 4 (read → 1) is possible in none of these',
+    expect(verdict.anomalies[0].steps?.map((step) => step.message)).toEqual([
+      'initially the state is null',
+      "after client 0's write 1 (operation 0), the state is 1",
+      "after client 0's write 2 (operation 2), the state is 2",
+      "client 1's read → 1 (operation 4) is impossible in that state",
     ]);
   });
 
-  test('names a read of the first value after another was written: that is old, not out of thin air', () => {
+  test('a read of the initial value after a write is stale, not thin-air', () => {
     const history = historyOf('0 invoke write 1', '0 ok write 1', '1 invoke read', '1 ok read null');
     expect(checkLinearizability(history, { spec: 'register' })).toMatchObject({ anomalies: [{ kind: 'stale-read' }] });
   });
 
-  test('names a read of a value that nobody wrote, and one that a failed write wrote', () => {
+  test('names thin-air and aborted reads', () => {
     const thinAir = historyOf('0 invoke read', '0 ok read 7');
     expect(checkLinearizability(thinAir, { spec: 'register' })).toMatchObject({
       anomalies: [{ kind: 'thin-air-read' }],
@@ -108,7 +108,7 @@ describe('checkLinearizability', () => {
     const twice = historyOf(...write, '1 invoke read', '1 ok read 1', '1 invoke read', '1 ok read');
     for (const generic of [false, true]) {
       expect(checkLinearizability(late, { spec: 'register', generic }).verdict).toBe('holds');
-      expect(checkLinearizability(never, { spec: 'register', generic }).verdict).toBe('holds');
+      expect(checkLinearizability(never, { spec: 'register', generic }).verdict).toBe('vacuous');
       expect(checkLinearizability(twice, { spec: 'register', generic }).verdict).toBe('violated');
     }
   });
@@ -126,7 +126,9 @@ describe('checkLinearizability', () => {
     expect(verdict).toMatchObject({ verdict: 'violated', exercised: { keys: 2 } });
     if (verdict.verdict !== 'violated') throw new Error(verdict.verdict);
     expect(verdict.anomalies).toHaveLength(1);
-    expect(verdict.anomalies[0].message).toContain('key x: read → null (operation 4)');
+    expect(verdict.anomalies[0].message).toContain(
+      "key x: client 0's read → null (operation 4) is stale: client 0's write 1 (operation 0) had completed before it began",
+    );
     expect(verdict.certificate).toMatchObject({ cores: [{ key: 'x' }] });
   });
 
@@ -141,43 +143,43 @@ describe('checkLinearizability', () => {
     ['mutex', ['acquire null → null']],
     ['unique-ids', ['generate null → 1']],
     ['fenced-lease', ['acquire null → 1']],
-  ] as const)('a %s of which nothing could be wrong says nothing', (spec, calls) => {
+  ] as const)('a %s in which no result could be wrong is vacuous', (spec, calls) => {
     expect(checkLinearizability(historyOf(...linesOf(...calls)), { spec }).verdict).toBe('vacuous');
   });
 
-  test('takes another initial state', () => {
-    const history = historyOf('0 invoke read', '0 ok read 0');
+  test('accepts another initial state', () => {
+    const history = historyOf('0 invoke read', '0 ok read 0', '0 invoke write 1', '0 ok write 1');
     expect(checkLinearizability(history, { spec: 'register', initial: 0 }).verdict).toBe('holds');
     expect(checkLinearizability(history, { spec: 'register' }).verdict).toBe('violated');
   });
 
-  test('refuses an operation that the spec does not know, unless only others are considered', () => {
+  test('rejects an unknown operation, unless it is excluded', () => {
     const history = historyOf('0 invoke write 1', '0 ok write 1', '0 invoke burn', '0 ok burn', ...readOne);
     expect(() => checkLinearizability(history, { spec: 'register' })).toThrow(
-      'operation 2, field "f": "burn" is no operation of the spec register; expected read, write. One of those under another name? Then say so by --rename burn=… (`names`). To leave operations out, name those to consider (fs, or --only).',
+      'operation 2, field "f": unknown operation "burn" for the spec register; expected read, write. If it is an alias for one of these, use --rename burn=… (`names`). To skip operations that change nothing, list the others with --only (`fs`).',
     );
     expect(checkLinearizability(history, { spec: 'register', fs: ['read', 'write'] })).toMatchObject({
       verdict: 'holds',
       exercised: { operations: 2 },
-      assumed: ['burn, which was left out, changed nothing'],
+      assumed: ['the excluded operation burn changed nothing'],
     });
   });
 
-  test('is vacuous, when asked, without reads or without concurrency', () => {
+  test('is vacuous without reads or concurrency, if these are required', () => {
     const writes = historyOf('0 invoke write 1', '1 invoke write 2', '0 ok write 1', '1 ok write 2');
     expect(checkLinearizability(writes, { spec: 'register', requireConcurrency: true })).toMatchObject({
       verdict: 'vacuous',
-      reason: 'no read completed, so nothing was observed',
+      reason: 'no read completed, so there is nothing to check',
     });
     const alone = historyOf('0 invoke write 1', '0 ok write 1', '0 invoke read', '0 ok read 1');
     expect(checkLinearizability(alone, { spec: 'register', requireConcurrency: true })).toMatchObject({
       verdict: 'vacuous',
-      reason: 'no two operations on one object overlapped in time, so any order was forced',
+      reason: 'no two operations on one object overlapped in time, so concurrency was not tested',
     });
     expect(checkLinearizability(alone, { spec: 'register' }).verdict).toBe('holds');
   });
 
-  test('says why the polynomial checker did not decide', () => {
+  test('reports why the polynomial checker did not apply', () => {
     const twice = historyOf('0 invoke write 1', '0 ok write 1', '0 invoke write 1', '0 ok write 1', ...readOne);
     expect(checkLinearizability(twice, { spec: 'register' })).toMatchObject({
       verdict: 'holds',
@@ -186,17 +188,17 @@ describe('checkLinearizability', () => {
     });
   });
 
-  test('ends as unknown when the budget is spent, and says how far it came', () => {
+  test('is unknown when the budget is exhausted, and reports its progress', () => {
     const columns = generate({ operations: 400, clients: 20, seed: 1 }, registers(5, true));
     const verdict = checkLinearizabilityOfColumns(columns, { spec: 'cas-register', stepBudget: 50 });
     expect(verdict.verdict).toBe('unknown');
     if (verdict.verdict !== 'unknown') throw new Error(verdict.verdict);
     expect(verdict.reason).toMatch(
-      /^the budget of 50 steps ran out; (verified up to the return of operation \d+|nothing is verified), with a frontier of \d+ configurations$/,
+      /^the budget of 50 steps was exhausted; (verified up to the return of operation \d+|nothing was verified), with a frontier of \d+ configurations\. Raise --steps \(`stepBudget`\), or record a history with unique values or fewer concurrent clients per key$/,
     );
   });
 
-  test('without explanation a violation is only told', () => {
+  test('without explain, a violation has no counterexample', () => {
     const history = historyOf('0 invoke write 1', '0 ok write 1', '0 invoke read', '0 ok read 2');
     for (const generic of [false, true]) {
       const verdict = checkLinearizability(history, { spec: 'register', explain: false, generic });
@@ -205,14 +207,14 @@ describe('checkLinearizability', () => {
     }
   });
 
-  test('ends as unknown when the memory is spent', () => {
+  test('is unknown when the memory budget is exhausted', () => {
     const columns = generate({ operations: 400, clients: 20, seed: 1 }, registers(5, true));
     const verdict = checkLinearizabilityOfColumns(columns, { spec: 'cas-register', memoryBytes: 2_000 });
     expect(verdict).toMatchObject({ verdict: 'unknown' });
-    expect(verdict.verdict === 'unknown' && verdict.reason).toContain('the memory budget of 2000 bytes ran out');
+    expect(verdict.verdict === 'unknown' && verdict.reason).toContain('the memory budget of 2000 bytes was exhausted');
   });
 
-  test('takes a spec of one’s own, also one that may choose', () => {
+  test('accepts a custom spec, including a nondeterministic one', () => {
     const anyOf: Spec<readonly number[]> = {
       name: 'lottery',
       operations: ['put', 'draw'],
@@ -228,20 +230,20 @@ describe('checkLinearizability', () => {
     expect(checkLinearizability(historyOf(...put, ...draw, ...draw), { spec: anyOf }).verdict).toBe('violated');
   });
 
-  test('a history without operations says nothing, nor does one in which nothing was observed', () => {
+  test('a history without operations or without observations is vacuous', () => {
     expect(checkLinearizability(historyOf(), { spec: 'register' })).toMatchObject({
       verdict: 'vacuous',
-      reason: 'the history has no operation of a client',
+      reason: 'the history has no client operations',
     });
     const open = historyOf('0 invoke write 1', '1 invoke write 2', '1 fail write 2');
     expect(checkLinearizability(open, { spec: 'register' })).toMatchObject({
       verdict: 'vacuous',
-      reason: 'no operation completed with ok, so nothing was observed',
+      reason: 'no operation completed with ok, so there is nothing to check',
     });
     const read = historyOf('0 invoke read', '0 ok read');
     expect(checkLinearizability(read, { spec: 'register', fs: ['write'] })).toMatchObject({
       verdict: 'vacuous',
-      reason: 'the history has no write of a client',
+      reason: 'the history has no client write operations',
     });
   });
 });

@@ -18,10 +18,10 @@ const callsOf: Readonly<Record<string, fc.Arbitrary<Call>>> = {
     .map(([list, known]) => ({ f: 'txn', argument: list, result: known ? list : undefined, known })),
 };
 
-describe('what a call does not touch', () => {
+describe('state outside the footprint of a call', () => {
   const specs = specNames.map(specOf).filter((spec) => spec.footprint !== undefined);
 
-  test.each(specs)('stays as it is and does not matter: $name', (spec) => {
+  test.each(specs)('is unchanged and irrelevant: $name', (spec) => {
     fc.assert(
       fc.property(callsOf[spec.name]!, registers, registers, (call, state, elsewhere) => {
         const touched = new Set(spec.footprint!(call));
@@ -54,7 +54,7 @@ describe('calls that touch no common part', () => {
     '0 ok txn [["w","x",1]]',
   ];
 
-  test('are judged apart, and come together in one order', () => {
+  test('are checked separately and merged into one order', () => {
     expect(checkLinearizability(historyOf(...interleaved), { spec: 'multi-register' })).toMatchObject({
       verdict: 'holds',
       exercised: { keys: 1, searchedKeys: 2 },
@@ -68,7 +68,7 @@ describe('calls that touch no common part', () => {
     expect(verdict).toMatchObject({ verdict: 'holds', exercised: { searchedKeys: 1 } });
   });
 
-  test('are no part of a counterexample', () => {
+  test('are not part of a counterexample', () => {
     const stale = ['4 invoke txn [["r","y",null]]', '4 ok txn [["r","y",null]]'];
     expect(checkLinearizability(historyOf(...interleaved, ...stale), { spec: 'multi-register' })).toMatchObject({
       verdict: 'violated',

@@ -26,7 +26,7 @@ const lines = [
   '2 invoke read ["x",null]',
   '2 info read ["x",null]', // nobody saw an answer
   '0 invoke write ["x",2]',
-  '4 invoke write ["x",3]', // two updates are no pair
+  '4 invoke write ["x",3]', // two updates do not form a pair
   '0 ok write ["x",2]',
   '4 ok write ["x",3]',
 ];
@@ -40,7 +40,7 @@ test('only of the operations to consider', () => {
   expect(exerciseIn('register', lines, ['write'])).toEqual({ reads: 0, concurrentPairs: 0, unknownWrites: 1 });
 });
 
-test('any two calls that overlap are a pair where nothing only looks', () => {
+test('any two overlapping calls are a pair if the spec has no reads', () => {
   const both = ['0 invoke acquire ["x",null]', '1 invoke release ["x",null]'];
   const returned = ['0 ok acquire ["x",null]', '1 ok release ["x",null]'];
   expect(exerciseIn('mutex', [...both, ...returned])).toEqual({ reads: 0, concurrentPairs: 1, unknownWrites: 0 });

@@ -1,19 +1,21 @@
 import { expect, test } from 'vitest';
 import type { Core } from '../../../../src/checkers/linearizability/certificate.ts';
-import {
-  type LinearizabilityResult,
-  verdictOn,
-} from '../../../../src/checkers/linearizability/check-linearizability.ts';
-import { joinFindings, type Part } from '../../../../src/checkers/linearizability/parts.ts';
+import { verdictOn } from '../../../../src/checkers/linearizability/check-linearizability.ts';
+import { joinFindings } from '../../../../src/checkers/linearizability/parts.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { columnsOf } from '../../../../src/history/columns.ts';
+import type { Part } from '../../../../src/checkers/linearizability/partition.ts';
+import type { LinearizabilityResult } from '../../../../src/checkers/linearizability/result.ts';
+import { prose } from '../../../helpers/anomalies.ts';
 
 const part = (...rows: readonly number[]): Part => ({ columns: columnsOf(historyOf()), rows: Int32Array.from(rows) });
 
 const findings = (changed: Partial<LinearizabilityResult>): LinearizabilityResult => ({
   exercised: {},
+  hasEffect: true,
   canBreak: false,
   leftOut: [],
+  rejected: [],
   orders: [],
   violations: [],
   hints: [],
@@ -34,6 +36,7 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
         fallbacks: new Map([['repeated', 1]]),
       }),
       findings({
+        hasEffect: true,
         canBreak: true,
         leftOut: ['drain'],
         exercised: { ok: 3, undecidedKeys: 1 },
@@ -49,8 +52,10 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
   );
   expect(joined).toEqual({
     exercised: { ok: 5, reads: 1, undecidedKeys: 1 },
+    hasEffect: true,
     canBreak: true,
     leftOut: ['drain'],
+    rejected: [],
     orders: [
       { key: 'x', operations: [0] },
       { key: 'y', operations: [4] },
@@ -65,11 +70,11 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
   });
   expect(verdictOn(joined, { spec: 'register' })).toMatchObject({
     verdict: 'unknown',
-    reason: 'x is hard, and 1 other keys are undecided',
+    reason: '2 keys are undecided; x is hard',
   });
 });
 
-test('a core of a part tells positions in the whole history', () => {
+test('the core of a part uses positions in the whole history', () => {
   const call = { f: 'read', argument: null, result: 7, known: true } as const;
   const core: Core = {
     begin: 1,
@@ -79,7 +84,7 @@ test('a core of a part tells positions in the whole history', () => {
       { index: 15, ...call, call: 2, ret: 3 },
     ],
   };
-  const anomaly = { kind: 'thin-air-read', message: 'no', operations: [15] };
+  const anomaly = { kind: 'thin-air-read', ...prose('no', [15]) };
   const violations = [{ anomaly, core }, { anomaly, core: { ...core, begin: -1 } }, { anomaly }];
   const joined = joinFindings([part(0, 1), part(2, 5, 6, 9)], [findings({}), findings({ violations })]);
   const operations = [

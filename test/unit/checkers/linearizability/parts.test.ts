@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { generate, registers, withStaleRead } from '../../../../bench/linearizability-histories.ts';
-import { judgeColumns, verdictOn } from '../../../../src/checkers/linearizability/check-linearizability.ts';
+import { checkColumns, verdictOn } from '../../../../src/checkers/linearizability/check-linearizability.ts';
 import { joinFindings, partsOf } from '../../../../src/checkers/linearizability/parts.ts';
 import { INVOKE } from '../../../../src/history/operation.ts';
 
@@ -8,7 +8,7 @@ const options = { spec: 'register' } as const;
 const columns = withStaleRead(generate({ operations: 2_000, clients: 6, seed: 4, keys: 10, crashed: 20 }, registers()));
 
 describe('a history in parts', () => {
-  test('keeps each object whole, and all operations in their order', () => {
+  test('never splits an object, and keeps operations in order', () => {
     const parts = partsOf(columns, 4);
     expect(parts).toHaveLength(4);
     const keys = parts.map((part) => part.columns.keys);
@@ -25,13 +25,13 @@ describe('a history in parts', () => {
       });
   });
 
-  test('is judged as the whole is', () => {
+  test('gets the same verdict as the whole history', () => {
     const parts = partsOf(columns, 4);
     const joined = joinFindings(
       parts,
-      parts.map((part) => judgeColumns(part.columns, options)),
+      parts.map((part) => checkColumns(part.columns, options)),
     );
-    const whole = judgeColumns(columns, options);
+    const whole = checkColumns(columns, options);
     expect(joined.exercised).toEqual(whole.exercised);
     expect(joined.violations).toEqual(whole.violations);
     expect(verdictOn(joined, options).verdict).toBe('violated');
@@ -44,7 +44,7 @@ describe('a history in parts', () => {
     }
   });
 
-  test('gives fewer parts than asked for when there are fewer objects', () => {
+  test('gives fewer parts than requested when there are fewer objects', () => {
     const few = generate({ operations: 100, clients: 2, seed: 4, keys: 2 }, registers());
     expect(partsOf(few, 16)).toHaveLength(2);
   });

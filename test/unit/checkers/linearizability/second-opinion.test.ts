@@ -10,20 +10,21 @@ const calls = (...list: readonly string[]): string[] =>
 
 const options = { spec: 'register', independent: true } as const;
 
-test('what can’t be explained is the first to return of what the longest order leaves out', () => {
+test('cites the first operation to return among those missing from the longest order', () => {
   const history = historyOf(...calls('write x 1', 'read y null', 'read x 7', 'read x 8'));
   expect(checkWithPorcupine(history, options).verdict).toMatchObject({
     verdict: 'violated',
     anomalies: [
       {
         operations: [4],
-        message: `key x: operation 4 (read → 7) can't be explained: of 3 operations the longest order that is possible has 1, and this one has no place in it`,
+        message:
+          "key x: client 0's read → 7 (operation 4) is impossible: the longest valid order has 1 of 3 operations, and cannot include it",
       },
     ],
   });
 });
 
-test('each object has an order of its own', () => {
+test('each object has its own order', () => {
   const history = historyOf(...calls('write x 1', 'write y 2', 'read x 1', 'read y 2'));
   const orders = [
     { key: 'x', operations: [0, 4] },
@@ -32,13 +33,13 @@ test('each object has an order of its own', () => {
   expect(checkWithPorcupine(history, options).verdict).toMatchObject({ verdict: 'holds', certificate: { orders } });
 });
 
-test('an object may begin otherwise', () => {
-  const history = historyOf(...calls('read x 5'));
+test('accepts another initial state', () => {
+  const history = historyOf(...calls('read x 5', 'write x 1'));
   expect(checkWithPorcupine(history, options).verdict.verdict).toBe('violated');
   expect(checkWithPorcupine(history, { ...options, initial: 5 }).verdict.verdict).toBe('holds');
 });
 
-test('all objects share the steps; a violation is one even when others are undecided', () => {
+test('all objects share the step budget; a violation counts even if others are undecided', () => {
   const x = calls('write x 1', 'read x 1');
   const steps = checkWithPorcupine(historyOf(...x), options).verdict.exercised['searchSteps']!;
   expect(steps).toBeGreaterThan(0);
@@ -49,7 +50,8 @@ test('all objects share the steps; a violation is one even when others are undec
   });
   expect(checkWithPorcupine(both, { ...options, stepBudget: steps }).verdict).toMatchObject({
     verdict: 'unknown',
-    reason: "Porcupine's steps ran out on 1 of 2 objects",
+    reason:
+      "Porcupine's step budget was exhausted on 1 of 2 objects. Raise --steps (`stepBudget`), or use the built-in engine",
   });
   const wrong = historyOf(...calls('read x 7', 'write y 1', 'read y 1'));
   const few = checkWithPorcupine(historyOf(...calls('read x 7')), options).verdict.exercised['searchSteps']!;

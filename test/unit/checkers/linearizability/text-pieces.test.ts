@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import { TextPieces } from '../../../../src/checkers/linearizability/fast/append-chains.ts';
 
-test('texts that may be taken for each other are no pieces', () => {
+test('ambiguous strings are not usable as pieces', () => {
   expect(TextPieces.of(['b', 'a', 'ab'])).toBeUndefined();
   expect(TextPieces.of(['a', 'b', 'a'])).toBeUndefined();
   expect(TextPieces.of([''])).toBeUndefined();
 });
 
-test('a text comes apart into pieces in one way, or in none', () => {
+test('a string splits into pieces in at most one way', () => {
   const pieces = TextPieces.of(['b', 'aab', 'ac'])!;
   expect(pieces.split('')).toEqual([]);
   expect(pieces.split('aabbac')).toEqual(['aab', 'b', 'ac']);

@@ -7,7 +7,7 @@ import { Recording } from '../../../helpers/recording.ts';
 
 const CORE = ['s1', 's2'];
 
-/** A write of the client at home on s1 (operation 2 of the history) that is open at the end; s3 stays down. */
+/** A write of the client local to s1 (operation 2 of the history) that is open at the end; s3 stays down. */
 function stuckWrite(): Recording {
   return new Recording()
     .start('crash', 1, { targets: ['s3'] })
@@ -29,23 +29,23 @@ const asks = (node: string, next: readonly number[] = []): WaitingTask =>
   taskOf({ task: 0, node: 'c0', operation: 2, nodes: [node], next });
 
 describe('being stuck', () => {
-  test('is legitimate for who waits for a server outside of the core', () => {
+  test('is legitimate if the task waits for a server outside the core', () => {
     const verdict = judge([asks('s3')]);
     expect(summaryOf(verdict)).toBe('holds');
-    expect(verdict.exercised).toMatchObject({ excused: 1, stayingFaults: 1 });
+    expect(verdict.exercised).toMatchObject({ excused: 1, remainingFaults: 1 });
   });
 
-  test('is not where a server of the core was asked and nobody is at work', () => {
+  test('is not if a core server received the request and no task is working on it', () => {
     const verdict = judge([asks('s1')]);
     expect(messageOf(verdict)).toBe(
-      "client 0's write of 1 to x (operation 2) had not ended when the time to recover was over, although s1, s2 were whole and it waits for nobody else.",
+      "client 0's write of 1 to x (operation 2) had not completed by the end of the recovery time, although s1 and s2 had healed and it depends on no other server.",
     );
     expect(stepsOf(verdict)).toEqual([
-      'c0 (task 0) waits from 2.000 s on, without a time-out, for something: nobody is at work on it',
+      'c0 (task 0) has been waiting for something since 2.000 s, with no timeout; no task is working on it',
     ]);
   });
 
-  test('follows who waits for whom over servers of the core, to its legitimate end outside', () => {
+  test('follows the wait-for chain through the core to its legitimate end outside', () => {
     const quorum = { task: 1, node: 's1', nodes: ['s2', 's3'] };
     expect(summaryOf(judge([asks('s1', [1]), taskOf({ ...quorum, need: 2 })]))).toBe('holds');
     // One of the two is enough, and s2 could answer.
@@ -54,7 +54,7 @@ describe('being stuck', () => {
     expect(summaryOf(judge([asks('s1', [1]), taskOf({ ...quorum, need: 1, next: [2] }), behind]))).toBe('holds');
   });
 
-  test('in a circle is a deadlock, however many tasks it has', () => {
+  test('in a cycle is a deadlock, however many tasks it has', () => {
     const tasks = [
       asks('s1', [1]),
       taskOf({ task: 1, node: 's1', next: [2] }),
@@ -64,19 +64,19 @@ describe('being stuck', () => {
     expect(stepsOf(judge(tasks))).toHaveLength(3);
   });
 
-  test('without a record of who waits for whom is a violation', () => {
+  test('without a wait-for graph is a violation', () => {
     expect(summaryOf(judge([]))).toBe('violated stuck');
   });
 
-  test('a long chain is no trouble', () => {
-    const chain = Array.from({ length: 20_000 }, (_, nth) => taskOf({ task: nth + 1, node: 's1', next: [nth + 2] }));
+  test('handles a long chain', () => {
+    const chain = Array.from({ length: 20_000 }, (_, i) => taskOf({ task: i + 1, node: 's1', next: [i + 2] }));
     const last = taskOf({ task: 20_001, node: 's1', nodes: ['s3'] });
     expect(summaryOf(judge([asks('s1', [1]), ...chain, last]))).toBe('holds');
   });
 });
 
-describe('what is owed', () => {
-  test('nothing to clients at home outside of the core', () => {
+describe('required progress', () => {
+  test('none for clients whose local server is outside the core', () => {
     const recording = new Recording()
       .start('crash', 1, { targets: ['s3'] })
       .invoke(2, 'write', ['x', 1])
@@ -86,14 +86,14 @@ describe('what is owed', () => {
     expect(verdict.exercised).toMatchObject({ operations: 1, finalOperations: 1, excused: 0 });
   });
 
-  test('an end before the time to recover is over: afterwards is too late', () => {
+  test('completion within the recovery time', () => {
     const late = stuckWrite().final().complete(0, 'ok').perform(1, 'read', ['x', null]);
     expect(summaryOf(checkLiveness(late.history()))).toBe('violated stuck');
     const inTime = stuckWrite().complete(0, 'ok').final().perform(1, 'read', ['x', null]);
     expect(summaryOf(checkLiveness(inTime.history()))).toBe('holds');
   });
 
-  test('success from then on, unless only a server outside may hold what was promised to be kept', () => {
+  test('success afterwards, unless only a server outside the core may hold durable data', () => {
     const refused = (holder: string): Verdict => {
       const recording = new Recording().start('crash', 1, { targets: ['s3'] }).heal(CORE);
       recording
@@ -107,7 +107,7 @@ describe('what is owed', () => {
   });
 });
 
-test('where nothing stays broken, or nothing is asked in the end, nothing is shown', () => {
+test('is vacuous without a permanent fault or without final requests', () => {
   const whole = new Recording().heal(CORE).final().perform(0, 'read', ['x', null]);
   expect(summaryOf(checkLiveness(whole.history()))).toBe('vacuous');
   const silent = new Recording()
@@ -117,7 +117,7 @@ test('where nothing stays broken, or nothing is asked in the end, nothing is sho
   expect(summaryOf(checkLiveness(silent.history()))).toBe('vacuous');
 });
 
-test('what is no core and no graph is refused', () => {
+test('rejects an invalid core or graph', () => {
   const noCore = new Recording().heal(undefined).nemesis('heal', { core: 's1' });
   expect(summaryOf(checkLiveness(noCore.final().history()))).toBe('vacuous');
   expect(() => checkLiveness(new Recording().nemesis('heal', { core: 's1' }).history())).toThrow(/expected null or/);
@@ -127,9 +127,9 @@ test('what is no core and no graph is refused', () => {
         .nemesis('wait-for', { tasks: [1] })
         .history(),
     ),
-  ).toThrow(/no wait-for graph/);
+  ).toThrow(/invalid wait-for graph/);
 });
 
 function stepsOf(verdict: Verdict): readonly string[] | undefined {
-  return verdict.verdict === 'violated' ? verdict.anomalies[0].steps : undefined;
+  return verdict.verdict === 'violated' ? verdict.anomalies[0].steps?.map((step) => step.message) : undefined;
 }

@@ -1,12 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { checkGoodputRecovery } from '../../../../src/checkers/liveness/goodput-recovery.ts';
+import { goodputRecovery } from '../../../../src/checkers/liveness/goodput-recovery.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { expectAgreement } from '../../../helpers/expect-agreement.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
 const OBJECTIVE = { withinMicros: 50_000, recoveryMicros: 20_000, percent: 75 };
+const checkGoodputRecovery = goodputRecovery(OBJECTIVE).check;
 
 /** A request after the heal, and how it was served. */
 interface Served {
@@ -23,7 +24,7 @@ function historyOf(
   pauseMillis = 30,
   heal = (it: Recording): Recording => it.heal(),
 ): History {
-  const recording = new Recording().observe('s1', 'objective', OBJECTIVE).start('crash', 1, { targets: ['s1'] });
+  const recording = new Recording().start('crash', 1, { targets: ['s1'] });
   heal(recording.stop('crash', 1)).wait(pauseMillis);
   served.forEach(({ type, isDegraded, millis }, process) =>
     recording.invoke(process, 'get', ['x', null]).wait(millis).complete(process, type, ['x', []], { isDegraded }),
@@ -43,16 +44,14 @@ test.each([
   ['failed', { ...WELL, type: 'fail' }],
   ['were late', { ...WELL, millis: 60 }],
   ['were degraded', { ...WELL, isDegraded: true }],
-] as const)('too many %s, although nothing was wrong any more', (_, badly) => {
+] as const)('too many %s, although all faults had ended', (_, badly) => {
   const verdict = checkGoodputRecovery(historyOf([...times(8, WELL), ...times(3, badly)]));
   expect(summaryOf(verdict)).toBe('violated metastable-failure');
-  expect(messageOf(verdict)).toMatch(
-    /^Of 11 requests for which clients waited later than 0\.02 s after the last fault, only 8 were served well;/,
-  );
+  expect(messageOf(verdict)).toMatch(/^More than 20 ms after the last fault, 8 of 11 requests met the objective/);
 });
 
 test('a backlog that drains is a slow recovery', () => {
-  const recording = new Recording().observe('s1', 'objective', OBJECTIVE).start('crash', 1, { targets: ['s1'] });
+  const recording = new Recording().start('crash', 1, { targets: ['s1'] });
   recording.stop('crash', 1).heal().wait(30);
   for (const millis of [150, 120, 90, 80, 70, 60])
     recording.invoke(0, 'get', ['x', null]).wait(millis).complete(0, 'ok');
@@ -65,25 +64,25 @@ test('a request that waits for four response times counts four times', () => {
   expect([verdictAfter(150), verdictAfter(200)]).toEqual(['holds', 'violated']);
 });
 
-test('what happens before the time to recover is over does not count', () => {
+test('what happens before the recovery time is over does not count', () => {
   const early = times(6, { ...WELL, type: 'fail', millis: 1 });
   expect(summaryOf(checkGoodputRecovery(historyOf([...early, ...times(10, WELL)], 0)))).toBe('holds');
 });
 
 test('clients that have waited since before the recovery are not served', () => {
-  const recording = new Recording().observe('s1', 'objective', OBJECTIVE).start('crash', 1, { targets: ['s1'] });
+  const recording = new Recording().start('crash', 1, { targets: ['s1'] });
   for (let process = 0; process < 6; process++) recording.invoke(process, 'get', ['x', null]);
   const verdict = checkGoodputRecovery(recording.stop('crash', 1).heal().wait(200).final().history());
   expect(summaryOf(verdict)).toBe('violated metastable-failure');
 });
 
-test('the time to recover begins with the end of the last fault, not with the heal', () => {
+test('the recovery time begins with the end of the last fault, not with the heal', () => {
   const failing = times(9, { ...WELL, type: 'fail' });
   const longOver = historyOf(failing, 0, (it) => it.wait(30).heal());
   expect(summaryOf(checkGoodputRecovery(longOver))).toBe('violated metastable-failure');
 });
 
-test('without an objective, a fault, an end of all faults or enough requests there is nothing to say', () => {
+test('is vacuous without a fault, an end of all faults, or enough requests', () => {
   const failing = times(9, { ...WELL, type: 'fail' });
   expect(summaryOf(checkGoodputRecovery(historyOf(failing)))).toMatch(/^violated/);
   expect(summaryOf(checkGoodputRecovery(historyOf(failing.slice(4))))).toBe('vacuous');
@@ -91,14 +90,7 @@ test('without an objective, a fault, an end of all faults or enough requests the
   expect(summaryOf(checkGoodputRecovery(new Recording().heal().history()))).toBe('vacuous');
 });
 
-test('an objective that is none is refused', () => {
-  const recording = new Recording().observe('s1', 'objective', { percent: 'all' }).start('crash', 1, {}).heal();
-  expect(() => checkGoodputRecovery(recording.history())).toThrow(
-    /expected \{ withinMicros, recoveryMicros, percent \}/,
-  );
-});
-
-test('counted as by the definition', () => {
+test('counts agree with the definition', () => {
   const served = fc.record({
     type: fc.constantFrom('ok' as const, 'ok' as const, 'ok' as const, 'ok' as const, 'info' as const),
     isDegraded: fc.constantFrom(false, false, false, false, true),
@@ -128,7 +120,7 @@ function staysDown({ operations }: History): boolean {
   return asked.length >= 6 && well.length < 0.75 * asked.length;
 }
 
-test('where links had priorities, the time to recover begins with the heal', () => {
+test('where links had priorities, the recovery time begins with the heal', () => {
   const served = [...times(6, { ...WELL, type: 'fail', millis: 1 }), ...times(10, WELL)];
   const verdictAfter = (value: unknown): string =>
     checkGoodputRecovery(historyOf(served, 0, (it) => it.wait(30).nemesis('heal', value))).verdict;

@@ -4,7 +4,7 @@ import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
 describe('liveness', () => {
-  test('operations may fail under faults, but succeed once the time to recover is over', () => {
+  test('operations may fail under faults, but succeed once the recovery time is over', () => {
     const history = new Recording()
       .invoke(0, 'write', ['x', 1])
       .complete(0, 'fail')
@@ -22,7 +22,7 @@ describe('liveness', () => {
   test('an operation that never ends is stuck, whenever it began', () => {
     const verdict = checkLiveness(new Recording().invoke(0, 'write', ['x', 1]).heal().final().history());
     expect(summaryOf(verdict)).toBe('violated stuck');
-    expect(messageOf(verdict)).toBe("client 0's write of 1 to x (operation 1) had not ended when the run was over.");
+    expect(messageOf(verdict)).toBe("client 0's write of 1 to x (operation 1) had not completed when the run ended.");
   });
 
   test('a refusal in the final phase means that the system did not recover', () => {
@@ -30,16 +30,11 @@ describe('liveness', () => {
     const verdict = checkLiveness(recording.complete(0, 'fail', undefined, { error: 'no leader' }).history());
     expect(summaryOf(verdict)).toBe('violated not-recovered');
     expect(messageOf(verdict)).toBe(
-      "client 0's read of x (operation 3) failed (operation 4): no leader, although faults were over and the time to recover had passed.",
+      "client 0's read of x (operation 3) failed (operation 4): no leader, although all faults had ended and the recovery time had passed.",
     );
   });
 
-  test('where nothing marks the final phase, the servers’ statements after the heal do', () => {
-    const recording = new Recording().heal().state('s1', {}).invoke(0, 'get', ['x', null]).complete(0, 'fail');
-    expect(summaryOf(checkLiveness(recording.history()))).toBe('violated not-recovered');
-  });
-
-  test('without a final phase nothing is shown', () => {
+  test('is vacuous without a final phase', () => {
     expect(summaryOf(checkLiveness(new Recording().perform(0, 'read', ['x', null]).history()))).toBe('vacuous');
   });
 });

@@ -1,14 +1,18 @@
 import { describe, expect, test } from 'vitest';
-import { checkAtomicTransactions } from '../../../../src/checkers/log/atomic-transactions.ts';
-import { checkNoDuplicateRecord } from '../../../../src/checkers/log/no-duplicate-record.ts';
-import { checkNoLostRecord } from '../../../../src/checkers/log/no-lost-record.ts';
-import { checkNoPhantomRecord } from '../../../../src/checkers/log/no-phantom-record.ts';
-import { checkOffsetAgreement } from '../../../../src/checkers/log/offset-agreement.ts';
-import { checkRecordOrder } from '../../../../src/checkers/log/record-order.ts';
 import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { summaryOf } from '../../../helpers/anomalies.ts';
-import { assign, poll, send } from '../../../helpers/log.ts';
+import {
+  assign,
+  checkAtomicTransactions,
+  checkNoDuplicateRecord,
+  checkNoLostRecord,
+  checkNoPhantomRecord,
+  checkOffsetAgreement,
+  checkRecordOrder,
+  poll,
+  send,
+} from '../../../helpers/log.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
 /** One name of an anomaly: a history that has it, and one that differs from that in one thing and has not. */
@@ -95,7 +99,7 @@ const ROWS: readonly Row[] = [
     name: 'poll-skip',
     check: checkRecordOrder,
     has: () => poll(poll(three(), 1, [[0, 1]]), 1, [[5, 3]]),
-    // Another process need not go on where this one stood; nor need this one after it was assigned anew.
+    // Another process need not continue from this one's position, and neither does this one after a new assignment.
     nearly: () => poll(poll(assign(poll(three(), 1, [[0, 1]]), 1, false), 1, [[5, 3]]), 2, [[2, 2]]),
   },
   {
@@ -174,7 +178,7 @@ describe.each(ROWS)('$name', ({ name, check, has, nearly }) => {
     expect(summaryOf(check(has().history()))).toBe(`violated ${name}`);
   });
 
-  test('is not found where one thing is otherwise', () => {
+  test('is not reported if one detail differs', () => {
     expect(summaryOf(check(nearly().history()))).toBe('holds');
   });
 });

@@ -1,39 +1,44 @@
 import { describe, expect, test } from 'vitest';
-import { checkLogAgreement } from '../../../../src/checkers/log/log-agreement.ts';
-import { checkNoDuplicateRecord } from '../../../../src/checkers/log/no-duplicate-record.ts';
-import { checkNoLostRecord } from '../../../../src/checkers/log/no-lost-record.ts';
-import { checkNoPhantomRecord } from '../../../../src/checkers/log/no-phantom-record.ts';
-import { checkOffsetAgreement } from '../../../../src/checkers/log/offset-agreement.ts';
-import { checkRecordOrder } from '../../../../src/checkers/log/record-order.ts';
+import { checkLogAgreement } from '../../../../src/models/kafka/checks/log-agreement.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
-import { assign, begins, poll, send } from '../../../helpers/log.ts';
+import {
+  assign,
+  begins,
+  checkNoDuplicateRecord,
+  checkNoLostRecord,
+  checkNoPhantomRecord,
+  checkOffsetAgreement,
+  checkRecordOrder,
+  poll,
+  send,
+} from '../../../helpers/log.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
 describe('no-lost-record', () => {
   test('a record that was polled holds', () => {
     const verdict = checkNoLostRecord(poll(send(new Recording(), 0, [[0, 7]]), 1, [[0, 7]]).history());
-    const exercised = { acknowledged: 1, judged: 1, missing: 0, removed: 0, finalReads: 0 };
+    const exercised = { acknowledged: 1, checked: 1, missing: 0, removed: 0, neverPolled: 0 };
     expect(verdict).toEqual({ verdict: 'holds', exercised });
   });
 
-  test('a record that nobody polled, before one that somebody did, is lost', () => {
+  test('an unpolled record before a polled one is lost', () => {
     const recording = send(send(new Recording(), 0, [[0, 7]]), 0, [[1, 8]]);
     const verdict = checkNoLostRecord(poll(recording, 1, [[1, 8]]).history());
     expect(summaryOf(verdict)).toBe('violated lost-write');
     expect(verdict.exercised).toMatchObject({ acknowledged: 2, missing: 1 });
     expect(messageOf(verdict)).toBe(
-      "client 0's send of 7 to p (operation 1) was acknowledged with 7 at offset 0 of p, but no poll ever returned it, though client 1's poll (operation 5) returned what is behind it, at offset 1.",
+      "client 0's send of 7 to p (operation 1) was acknowledged with 7 at offset 0 of p, but no poll returned that record, although client 1's poll (operation 5) reached offset 1.",
     );
   });
 
-  test('a record in whose place a poll found another is lost', () => {
+  test('a record is lost if a poll found another at its offset', () => {
     const recording = send(send(new Recording(), 0, [[0, 7]]), 0, [[0, 8]]);
     expect(messageOf(checkNoLostRecord(poll(recording, 1, [[0, 8]]).history()))).toMatch(
-      /no poll ever returned it, though client 1's poll .* returned something else there\.$/,
+      /and client 1's poll .* returned a different one at that offset\.$/,
     );
   });
 
-  test('a record behind all polls is none of the readers’ business, until the end', () => {
+  test('a record after the last polled one is not required until the final phase', () => {
     const recording = poll(send(new Recording(), 0, [[0, 7]]), 1, [[0, 7]]);
     expect(summaryOf(checkNoLostRecord(send(recording, 0, [[1, 8]]).history()))).toBe('holds');
     expect(summaryOf(checkNoLostRecord(poll(recording.final(), 1, []).history()))).toBe('violated unseen');
@@ -45,12 +50,15 @@ describe('no-lost-record', () => {
     ['info', [0, 9], false, 'violated lost-write'],
     ['info', [5, 7], false, 'violated lost-write'],
     ['fail', [0, 7], false, 'violated lost-write'],
-  ] as const)('a consumer goes on after an %s that polled %j; read to the end: %s', (type, record, isRead, summary) => {
-    const recording = send(send(new Recording(), 0, [[0, 7]]), 0, [[1, 8]]);
-    recording.invoke(2, 'process', [['poll']]).complete(2, type, [['poll', { p: [record] }]]);
-    const history = poll(isRead ? recording.final() : recording, 1, [[1, 8]]).history();
-    expect(summaryOf(checkNoLostRecord(history))).toBe(summary);
-  });
+  ] as const)(
+    'a consumer continues after an %s that polled %j; read to the end: %s',
+    (type, record, isRead, summary) => {
+      const recording = send(send(new Recording(), 0, [[0, 7]]), 0, [[1, 8]]);
+      recording.invoke(2, 'process', [['poll']]).complete(2, type, [['poll', { p: [record] }]]);
+      const history = poll(isRead ? recording.final() : recording, 1, [[1, 8]]).history();
+      expect(summaryOf(checkNoLostRecord(history))).toBe(summary);
+    },
+  );
 
   test('an abort commits no position, whatever its outcome', () => {
     const recording = send(send(new Recording(), 0, [[0, 7]]), 0, [[1, 8]]);
@@ -67,9 +75,9 @@ describe('no-lost-record', () => {
 describe('no-lost-record under retention', () => {
   const two = (): Recording => send(send(new Recording(), 0, [[0, 7]]), 0, [[1, 8]]);
 
-  test('a record that may have been removed before anybody polled it is not lost, one behind is', () => {
+  test('a record that retention may have removed before any poll is not lost, but a later one is', () => {
     const removed = checkNoLostRecord(poll(begins(two(), 1), 1, [[1, 8]]).history());
-    expect(removed).toMatchObject({ verdict: 'holds', exercised: { judged: 1, removed: 1 } });
+    expect(removed).toMatchObject({ verdict: 'holds', exercised: { checked: 1, removed: 1 } });
     const lost = poll(begins(send(two(), 0, [[2, 9]]), 1), 1, [[2, 9]]);
     expect(summaryOf(checkNoLostRecord(lost.history()))).toBe('violated lost-write');
   });
@@ -84,11 +92,9 @@ describe('no-lost-record under retention', () => {
     expect(summaryOf(checkNoLostRecord(recording.history()))).toBe(summary);
   });
 
-  test('a statement of another shape is refused', () => {
+  test('rejects a report of the wrong shape', () => {
     const recording = new Recording().observe('s1', 'log-start', { partition: 'p', start: 'x' });
-    expect(() => checkNoLostRecord(recording.history())).toThrow(
-      'is no statement of where a log begins; expected { partition, start, retained }',
-    );
+    expect(() => checkNoLostRecord(recording.history())).toThrow('field "start" must be of type number');
   });
 });
 
@@ -101,18 +107,18 @@ describe('no-duplicate-record', () => {
     const verdict = checkNoDuplicateRecord(recording.history());
     expect(summaryOf(verdict)).toBe('violated duplicate');
     expect(messageOf(verdict)).toBe(
-      "7, sent once by client 0's send of 7 to p (operation 1), stands at offsets 0 and 1 of p.",
+      "Record 7 is at offsets 0 and 1 of p. It was sent by client 0's send of 7 to p (operation 1).",
     );
   });
 
-  test('one record polled by several is none', () => {
+  test('one record polled by several consumers is not', () => {
     const recording = poll(poll(send(new Recording(), 0, [[0, 7]]), 1, [[0, 7]]), 2, [[0, 7]]);
     expect(summaryOf(checkNoDuplicateRecord(recording.history()))).toBe('holds');
   });
 });
 
 describe('no-phantom-record', () => {
-  test('a record of a failed send is an aborted read, one that nobody sent a phantom', () => {
+  test('a record of a failed send is an aborted read, and one that was never sent is a phantom', () => {
     const failed = new Recording().invoke(0, 'send', [['send', 'p', 7]]).complete(0, 'fail');
     expect(summaryOf(checkNoPhantomRecord(poll(failed, 1, [[0, 7]]).history()))).toBe('violated G1a');
     expect(summaryOf(checkNoPhantomRecord(poll(new Recording(), 1, [[0, 7]]).history()))).toBe(
@@ -143,7 +149,7 @@ describe('record-order', () => {
     return send(new Recording(), 0, records, f);
   };
 
-  test('gaps between offsets are no gaps between records', () => {
+  test('gaps in offsets are not gaps in records', () => {
     const recording = poll(poll(known(), 1, [[0, 1]]), 1, [
       [2, 2],
       [5, 3],
@@ -179,7 +185,7 @@ describe('record-order', () => {
     expect(summaryOf(checkRecordOrder(poll(known(), 1, records).history()))).toBe(`violated ${kind}`);
   });
 
-  test('an assignment begins anew, at the first record where it seeks to the beginning', () => {
+  test('an assignment resets the position, to the first record if it seeks to the beginning', () => {
     const again = (isFromStart: boolean, offset: 0 | 2): string => {
       const recording = assign(poll(known(), 1, [[0, 1]]), 1, isFromStart);
       return summaryOf(checkRecordOrder(poll(recording, 1, [offset === 0 ? [0, 1] : [2, 2]]).history()));
@@ -201,11 +207,11 @@ describe('record-order', () => {
     const skipped = (start: number): string =>
       summaryOf(checkRecordOrder(poll(poll(begins(known(), start), 1, first), 1, second).history()));
 
-    test('is right where all that was skipped may have been removed', () => {
+    test('is allowed if all skipped records may have been removed', () => {
       expect(skipped(3)).toBe('holds');
     });
 
-    test('is wrong where the last of it was there still', () => {
+    test('is a violation if the last skipped record still existed', () => {
       expect(skipped(2)).toBe(`violated ${kind}`);
     });
   });
@@ -221,7 +227,7 @@ describe('record-order', () => {
     expect([first(1), first(0)]).toEqual(['holds', 'violated poll-skip']);
   });
 
-  test('a later send that stands before an earlier one', () => {
+  test('a later send with a lower offset', () => {
     const recording = send(send(new Recording(), 0, [[3, 1]]), 0, [[2, 2]]);
     expect(summaryOf(checkRecordOrder(recording.history()))).toBe('violated nonmonotonic-send');
     const inside = send(new Recording(), 0, [
@@ -248,12 +254,14 @@ describe('log-agreement', () => {
   const state = (recording: Recording, server: string, ...records: unknown[]): Recording =>
     recording.observe(server, 'replica-log', { partitions: { p: records } });
 
-  test('a log that is behind agrees, one that differs does not', () => {
+  test('a lagging log agrees, a diverging one does not', () => {
     const behind = state(state(new Recording(), 's1', 1, 2, 3), 's2', 1, 2);
     expect(summaryOf(checkLogAgreement(behind.history()))).toBe('holds');
     const verdict = checkLogAgreement(state(behind, 's3', 1, 9).history());
     expect(summaryOf(verdict)).toBe('violated diverged-logs');
-    expect(messageOf(verdict)).toBe('at offset 1 of p, below both high watermarks, s3 holds 9 and s1 2.');
+    expect(messageOf(verdict)).toBe(
+      'At offset 1 of p, below both high watermarks, s3 has 9 (observation 3), but s1 has 2 (observation 1).',
+    );
   });
 
   test('logs that begin at different offsets are compared where both have records', () => {

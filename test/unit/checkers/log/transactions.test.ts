@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { checkAtomicTransactions } from '../../../../src/checkers/log/atomic-transactions.ts';
-import { checkExactlyOnceProcessing } from '../../../../src/checkers/log/exactly-once-processing.ts';
+import { checkExactlyOnceProcessing } from '../../../../src/models/kafka/checks/exactly-once-processing.ts';
 import { messageOf, summaryOf } from '../../../helpers/anomalies.ts';
+import { checkAtomicTransactions } from '../../../helpers/log.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
 type Records = readonly (readonly [number, unknown])[];
@@ -35,7 +35,7 @@ describe('atomic-transactions', () => {
     expect([read(begun(1), []), read(begun(0), [])]).toEqual(['holds', 'violated torn-transaction']);
   });
 
-  test('a part that was seen before the other could be says nothing', () => {
+  test('a part that was seen before the other was available proves nothing', () => {
     const recording = poll(new Recording().perform(0, 'txn', ASKED, SENT), { p: [[0, 1]], q: [] });
     expect(summaryOf(checkAtomicTransactions(recording.history()))).toBe('holds');
   });
@@ -74,11 +74,11 @@ describe('exactly-once-processing', () => {
     ];
     expect(summaryOf(verdict([[0, 7]], twice))).toBe('violated processed-twice');
     expect(messageOf(verdict([[0, 7]], twice))).toBe(
-      '7 has two results: at offset 0 of bills, and at offset 1 of bills.',
+      'Record 7 has two results: at offset 0 of bills and at offset 1 of bills.',
     );
   });
 
-  test('a record that was passed over is unprocessed', () => {
+  test('a record that was skipped is unprocessed', () => {
     const orders: Records = [
       [0, 7],
       [1, 8],
@@ -86,18 +86,18 @@ describe('exactly-once-processing', () => {
     expect(summaryOf(verdict(orders, [[0, bill(8, 'a')]]))).toBe('violated unprocessed');
   });
 
-  test('a record that a transaction of unknown outcome polled needs a result once another one goes on behind it', () => {
-    const judged = (...billed: readonly number[]): string => {
+  test('a record that a transaction of unknown outcome polled needs a result once another one continues past it', () => {
+    const checked = (...billed: readonly number[]): string => {
       const recording = new Recording().perform(0, 'send', [['send', 'orders', 7]], [['send', 'orders', [0, 7]]]);
       recording.invoke(2, 'process', [['poll']]).complete(2, 'info', [['poll', { orders: [[0, 7]] }]]);
       recording.perform(3, 'process', [['poll']], [['poll', { orders: [[1, 8]] }]]);
       const bills = billed.map((order, offset) => [offset, bill(order, 'a')] as const);
       return summaryOf(checkExactlyOnceProcessing(poll(recording.final(), { bills }).history()));
     };
-    expect([judged(7, 8), judged(8)]).toEqual(['holds', 'violated unprocessed']);
+    expect([checked(7, 8), checked(8)]).toEqual(['holds', 'violated unprocessed']);
   });
 
-  test('a reading of the results says nothing of a transaction of unknown outcome that came after it', () => {
+  test('a read of the results proves nothing about a later transaction of unknown outcome', () => {
     const recording = poll(new Recording().final(), { orders: [[0, 7]], bills: [] });
     recording.invoke(2, 'process', [['poll']]).complete(2, 'info');
     recording.perform(
@@ -114,7 +114,7 @@ describe('exactly-once-processing', () => {
     expect(summaryOf(checkExactlyOnceProcessing(recording.history()))).toBe('violated unprocessed');
   });
 
-  test('a record that retention may have removed before it was passed over need not be processed', () => {
+  test('a record that retention may have removed before it was skipped need not be processed', () => {
     const passedOver = (start: number): unknown => {
       const recording = poll(new Recording(), { orders: [[0, 7]] });
       recording.observe('s1', 'log-start', { partition: 'orders', start, retained: 1 });

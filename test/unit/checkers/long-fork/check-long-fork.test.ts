@@ -20,22 +20,21 @@ describe('long fork', () => {
     expect(summaryOf(checkLongFork(shorthand(text)))).toBe(summary);
   });
 
-  it('is told by what each read saw and missed', () => {
+  it('is reported with what each read saw and missed', () => {
     const verdict = checkLongFork(shorthand(`${WRITES} | rx1ry_ | rx_ry1`), 'prefix');
     expect(messageOf(verdict)).toBe(
-      'T6 (client 102) read key x as 1 and key y as nothing, so T4 came before T5; but T7 (client 103) read key y as 1 and key x as ' +
-        'nothing, so T5 came before T4: a contradiction',
+      "T6 (client 102) saw T4's write of 1 to key x but not T5's write of 1 to key y, while T7 (client 103) saw T5's write of 1 to key y but not T4's write of 1 to key x: no order of the two writes explains both reads",
     );
     expect(verdict).toMatchObject({
-      levels: { asked: 'prefix', strongest: [], refuted: ['prefix', 'repeatable-read'] },
+      levels: { requested: 'prefix', strongest: [], refuted: ['prefix', 'repeatable-read'] },
       exercised: { writes: 2, groups: 1, groupReads: 2, partialReads: 2 },
     });
   });
 
-  it('refuses a level that allows long forks, and a key that is written twice', () => {
+  it('rejects a level that allows long forks, and a key that is written twice', () => {
     expect(() => checkLongFork(shorthand(WRITES), 'parallel-snapshot-isolation')).toThrow(
-      "long-fork can't decide parallel-snapshot-isolation",
+      'long-fork cannot check parallel-snapshot-isolation',
     );
-    expect(() => checkLongFork(shorthand('wx1 | wx2'))).toThrow('key x is written twice');
+    expect(() => checkLongFork(shorthand('wx1 | wx2'))).toThrow('key "x" is written twice');
   });
 });

@@ -18,18 +18,16 @@ describe('G2 over predicates', () => {
     expect(summaryOf(checkPredicateG2(timeline(...steps)))).toBe(summary);
   });
 
-  it('is told with both insertions', () => {
+  it('is reported with both insertions', () => {
     const verdict = checkPredicateG2(timeline(insert(0, 5, [1, null], 'ok'), insert(1, 5, [null, 2], 'ok')));
-    expect(messageOf(verdict)).toContain(
-      "client 0's insert of key 5 (operation 0) and client 1's insert of key 5 (operation 1)",
-    );
-    expect(verdict).toMatchObject({ levels: { asked: 'serializable', refuted: ['serializable'] } });
+    expect(messageOf(verdict)).toContain("client 0's insert (operation 0) and client 1's insert (operation 1)");
+    expect(verdict).toMatchObject({ levels: { requested: 'serializable', refuted: ['serializable'] } });
   });
 
-  it('refuses repeatable read, which allows phantoms, and insertions of another shape', () => {
+  it('rejects repeatable read, which allows phantoms, and insertions of another shape', () => {
     expect(() => checkPredicateG2(timeline(insert(0, 5, [1, null], 'ok')), 'repeatable-read')).toThrow(
-      "g2 can't decide repeatable-read",
+      'g2 cannot check repeatable-read',
     );
-    expect(() => checkPredicateG2(timeline(insert(0, 5, [1, 2], 'ok')))).toThrow('is no insertion');
+    expect(() => checkPredicateG2(timeline(insert(0, 5, [1, 2], 'ok')))).toThrow('invalid insertion');
   });
 });

@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest';
+import { sessionAnomalies } from '../../../../src/checkers/sessions/check-session-guarantees.ts';
 import {
   checkSessionGuarantees,
-  SESSION_ANOMALIES,
   SESSION_GUARANTEES,
 } from '../../../../src/checkers/sessions/check-session-guarantees.ts';
+import { ignoringMisses, REGISTER_OPERATIONS } from '../../../../src/checkers/accesses.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { Recording } from '../../../helpers/recording.ts';
+
+const SESSION_ANOMALIES = sessionAnomalies();
 
 const write = (process: number, value: number | string): string[] => [
   `${process} invoke write ${value}`,
@@ -63,7 +66,7 @@ test.each<readonly [what: string, broken: readonly string[], lines: readonly str
   expect(SESSION_GUARANTEES.filter((name) => verdicts[name].verdict === 'violated')).toEqual(broken);
 });
 
-test('nothing is said where nobody came back', () => {
+test('is vacuous if no client reads a register again', () => {
   const verdicts = checkSessionGuarantees(historyOf(...write(1, 1), ...read(2, '1')));
   expect(SESSION_GUARANTEES.map((name) => verdicts[name].verdict)).toEqual(Array(4).fill('vacuous'));
 });
@@ -75,7 +78,6 @@ const get = (recording: Recording, ...values: number[]): Recording =>
 test.each([
   ['an own put is absent', 1, 1, get(written())],
   ['another client may have deleted it', 0, 1, get(written().invoke(1, 'delete', ['x', null]))],
-  ['a cache may have dropped it', 0, 0, get(written().observe('s1', 'entry-life', {}))],
   ['an own delete is undone', 1, 1, get(written().perform(0, 'delete', ['x', null]), 1)],
   ['an own cas is missed', 1, 1, get(written().perform(0, 'cas', ['x', [1, 2]]), 1)],
   [
@@ -92,4 +94,9 @@ test.each([
   ['a deleted value comes back', 1, 3, get(get(get(written().perform(1, 'delete', ['x', null]), 1)), 1)],
 ])('%s: %d anomalies in %d reads', (_, observed, of, recording) => {
   expect(SESSION_ANOMALIES.measure(recording.history())).toMatchObject({ observed, of });
+});
+
+test("a cache may have dropped the client's own put", () => {
+  const { measure } = sessionAnomalies(ignoringMisses(REGISTER_OPERATIONS));
+  expect(measure(get(written()).history())).toMatchObject({ observed: 0, of: 0 });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkSetFull } from '../../../../src/checkers/set-full/check-set-full.ts';
+import { SET_FULL } from '../../../../src/checkers/set-full/check-set-full.ts';
 import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
@@ -24,7 +24,20 @@ test.each<readonly [what: string, expected: unknown, lines: readonly string[]]>(
   ['its addition failed', ['aborted-read'], [...add(1), ...add(2, 'fail'), ...read(8, '[1,2]')]],
   ['it is there twice', ['duplicate'], [...add(1), ...read(8, '[1,1]')]],
   ['nothing is read at the end', 'vacuous', [...read(8, '[]'), ...add(1)]],
+  ['null is an empty read', 'holds', [...read(8, 'null'), ...add(1), ...read(8, '[1]')]],
+  ['a final null is an empty read too', ['lost'], [...add(1), ...read(8, 'null')]],
+  [
+    'the last read counts although an addition follows',
+    ['lost'],
+    [...add(1), ...read(8, '[1]'), ...read(8, '[]'), ...add(2)],
+  ],
+  ['an addition after the last read is not due', 'holds', [...add(1), ...read(9, '[]'), ...read(8, '[1]'), ...add(2)]],
+  [
+    'a retry of unknown outcome does not undo an acknowledgement',
+    ['lost'],
+    [...add(1), ...add(1, 'info'), ...read(8, '[]')],
+  ],
   ['nothing is added', 'vacuous', read(8, '[]')],
 ])('%s: %j', (_, expected, lines) => {
-  expect(kindsOf(checkSetFull(historyOf(...lines)))).toEqual(expected);
+  expect(kindsOf(SET_FULL.check(historyOf(...lines)))).toEqual(expected);
 });

@@ -91,11 +91,13 @@ describe('snapshot isolation by timestamps', () => {
     expect(checkTimestamps(skew, { level: 'snapshot-isolation' })).toMatchObject({
       verdict: 'holds',
       assumed: ['timestamps'],
-      levels: { asked: 'snapshot-isolation', strongest: ['snapshot-isolation'] },
+      levels: { requested: 'snapshot-isolation', strongest: ['snapshot-isolation'] },
     });
     const verdict = checkTimestamps(skew, { level: 'serializable' });
     expect(summaryOf(verdict)).toBe('violated missing-commit');
-    expect(messageOf(verdict)).toContain('which misses 1 of T2 (client 3, commit timestamp 3 µs');
+    expect(messageOf(verdict)).toContain(
+      'which misses 1 from T2 (client 3, start timestamp 1 µs, commit timestamp 3 µs',
+    );
     expect(verdict).toMatchObject({ levels: { refuted: ['serializable'] } });
   });
 
@@ -114,11 +116,11 @@ describe('snapshot isolation by timestamps', () => {
     expect(summary(2, 'strict-serializable')).toBe('violated stale-order');
   });
 
-  it('refuses other levels, a start that is missing, and says nothing without timestamps', () => {
+  it('rejects other levels and a missing start, and is vacuous without timestamps', () => {
     const plain: Step = { client: 1, from: 1, to: 2, f: 'txn', value: [WRITE] };
-    expect(() => checkTimestamps(timeline(plain), { level: 'causal' })).toThrow("timestamps can't decide causal");
+    expect(() => checkTimestamps(timeline(plain), { level: 'causal' })).toThrow('timestamps cannot check causal');
     expect(() => checkTimestamps(timeline(plain), { level: 'repeatable-read' })).toThrow(
-      "can't decide repeatable-read",
+      'cannot check repeatable-read',
     );
     expect(checkTimestamps(timeline(plain), { level: 'serializable' }).verdict).toBe('vacuous');
     const noStart = timeline({ ...plain, extra: { commitTimestamp: 3 } });
@@ -128,7 +130,7 @@ describe('snapshot isolation by timestamps', () => {
 });
 
 describe('the monitor', () => {
-  it('tells an anomaly once the watermark has passed it, and only once', () => {
+  it('reports an anomaly once the watermark has passed it, and only once', () => {
     const monitor = new TimestampMonitor({ level: 'snapshot-isolation' });
     const { operations } = timeline(txn(1, 2, [WRITE]), snapshot(4, [['r', 'x', null]]));
     for (const operation of operations) monitor.push(operation);
@@ -137,17 +139,17 @@ describe('the monitor', () => {
     expect(monitor.advance(9)).toEqual([]);
   });
 
-  it('refuses a timestamp that the watermark has passed', () => {
+  it('rejects a timestamp that the watermark has passed', () => {
     const monitor = new TimestampMonitor({ level: 'serializable' });
     const [invoke, completion] = timeline(txn(1, 2, [WRITE])).operations;
     monitor.push(invoke!);
     monitor.advance(2);
-    expect(() => monitor.push(completion!)).toThrow('operation 1: 2 µs is not above the watermark of 2 µs');
+    expect(() => monitor.push(completion!)).toThrow('operation 1: timestamp 2 is not above the watermark 2');
   });
 
-  it('holds no more than is open or newest, however long it runs', () => {
+  it('stores only pending operations and the newest versions, however long it runs', () => {
     const monitor = new TimestampMonitor({ level: 'strict-serializable' });
-    let most = 0;
+    let max = 0;
     for (let i = 0; i < 3000; i++) {
       const step = txn(2 * i + 1, 2 * i + 2, [
         ['r', `k${(i + 9) % 10}`, i === 0 ? null : i],
@@ -155,8 +157,8 @@ describe('the monitor', () => {
       ]);
       for (const operation of timeline(step).operations) monitor.push(operation);
       expect(monitor.advance(2 * i - 20)).toEqual([]);
-      most = Math.max(most, monitor.size);
+      max = Math.max(max, monitor.size);
     }
-    expect(most).toBeLessThan(50);
+    expect(max).toBeLessThan(50);
   });
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkTotalQueue } from '../../../../src/checkers/total-queue/check-total-queue.ts';
+import { totalQueue } from '../../../../src/checkers/total-queue/check-total-queue.ts';
 import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 
@@ -9,6 +9,7 @@ const enqueue = (item: number, outcome = 'ok'): string[] => [
 ];
 const dequeue = (item: string): string[] => ['8 invoke dequeue', `8 ok dequeue ${item}`];
 const drain = (items: string): string[] => ['9 invoke drain', `9 ok drain ${items}`];
+const TIMEOUT = ['7 invoke dequeue', '7 info dequeue'];
 const kindsOf = (verdict: Verdict): unknown =>
   verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : verdict.verdict;
 
@@ -25,7 +26,34 @@ test.each<readonly [what: string, expected: unknown, lines: readonly string[]]>(
   ],
   ['or not', 'holds', [...enqueue(1), ...enqueue(2, 'info'), ...drain('[1]')]],
   ['what is left may still be in it', 'vacuous', [...enqueue(1), ...enqueue(2), ...dequeue('1')]],
+  ['null is an empty drain', ['lost'], [...enqueue(1), ...drain('null')]],
+  ['an item may be enqueued twice', 'holds', [...enqueue(1), ...enqueue(1), ...drain('[1,1]')]],
+  ['one of two copies is lost', ['lost'], [...enqueue(1), ...enqueue(1), ...drain('[1]')]],
+  ['two copies come out three times', ['duplicated'], [...enqueue(1), ...enqueue(1), ...drain('[1,1,1]')]],
+  [
+    'the acknowledged copy came out',
+    'holds',
+    ['2 invoke enqueue 1', '2 info enqueue 1', ...enqueue(1), ...drain('[1]')],
+  ],
+  [
+    'an empty dequeue before later traffic is not a drain',
+    'vacuous',
+    [...enqueue(1), ...dequeue('null'), ...enqueue(2), ...dequeue('2')],
+  ],
+  [
+    'a dequeue of unknown outcome may take one item',
+    'holds',
+    [...enqueue(1), ...enqueue(2), ...TIMEOUT, ...drain('[2]')],
+  ],
+  ['but not two', ['lost', 'lost'], [...enqueue(1), ...enqueue(2), ...TIMEOUT, ...drain('[]')]],
   ['nothing was put in', 'vacuous', drain('[]')],
 ])('%s: %j', (_, expected, lines) => {
-  expect(kindsOf(checkTotalQueue(historyOf(...lines)))).toEqual(expected);
+  expect(kindsOf(totalQueue().check(historyOf(...lines)))).toEqual(expected);
+});
+
+test('at least once allows a redelivery, and requires one after a dequeue of unknown outcome', () => {
+  const { check } = totalQueue({ atLeastOnce: true });
+  const redelivered = check(historyOf(...enqueue(1), ...dequeue('1'), ...drain('[1]')));
+  expect(redelivered).toMatchObject({ verdict: 'holds', exercised: { duplicates: 1 } });
+  expect(kindsOf(check(historyOf(...enqueue(1), ...enqueue(2), ...TIMEOUT, ...drain('[2]'))))).toEqual(['lost']);
 });

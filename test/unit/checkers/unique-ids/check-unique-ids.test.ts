@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkUniqueIds } from '../../../../src/checkers/unique-ids/check-unique-ids.ts';
+import { UNIQUE_IDS } from '../../../../src/checkers/unique-ids/check-unique-ids.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 
@@ -27,11 +27,11 @@ test.each<readonly [what: string, verdict: string, ids: readonly unknown[]]>([
   ['a single one', 'vacuous', [1]],
   ['none', 'vacuous', []],
 ])('%s: %s', (_, verdict, ids) => {
-  expect(checkUniqueIds(generated(...ids)).verdict).toBe(verdict);
+  expect(UNIQUE_IDS.check(generated(...ids)).verdict).toBe(verdict);
 });
 
-test('counts the ids that were repeated, and tells the first', () => {
-  const verdict = checkUniqueIds(generated(1, 2, 1, 2));
+test('counts the ids that were repeated, and reports the first', () => {
+  const verdict = UNIQUE_IDS.check(generated(1, 2, 1, 2));
   expect(verdict).toMatchObject({
     exercised: { generated: 4, ids: 2 },
     anomalies: [{ kind: 'repeated-id', operations: [1, 5], count: 2, occurrences: [5, 7] }],

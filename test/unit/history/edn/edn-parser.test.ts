@@ -123,15 +123,15 @@ describe('EdnParser reads', () => {
   });
 });
 
-describe('EdnParser refuses', () => {
+describe('EdnParser rejects', () => {
   test.each([
-    ['[1\n 2', 'HistoryError: line 2: the file ends before "]"'],
-    ['(1\n 2]', 'HistoryError: line 2: "]" where ")" is expected'],
+    ['[1\n 2', 'HistoryError: line 2: unexpected end of file; expected "]"'],
+    ['(1\n 2]', 'HistoryError: line 2: unexpected "]"; expected ")"'],
     ['{:a}', 'HistoryError: line 1: a map has a key without a value'],
-    ['{:a 1\n :a 2}', 'HistoryError: line 2: a map has a key twice'],
-    ['{[1] 1 [1] 2}', 'HistoryError: line 1: a map has a key twice'],
+    ['{:a 1\n :a 2}', 'HistoryError: line 2: a map has a duplicate key'],
+    ['{[1] 1 [1] 2}', 'HistoryError: line 1: a map has a duplicate key'],
     ['"abc', 'HistoryError: line 1: the file ends inside a string'],
-    ['"a\\qb"', 'HistoryError: line 1: "a\\\\qb" has an escape that EDN does not have'],
+    ['"a\\qb"', 'HistoryError: line 1: "a\\\\qb" has an invalid escape sequence'],
     ['\\foo', 'HistoryError: line 1: \\foo is not a character'],
     ['1x', 'HistoryError: line 1: "1x" is not a number'],
     ['-1e400', 'HistoryError: line 1: "-1e400" is too large for a number'],
@@ -142,10 +142,10 @@ describe('EdnParser refuses', () => {
     ['##Nope', 'HistoryError: line 1: ##Nope is not a number; expected ##Inf, ##-Inf or ##NaN'],
     ['#(inc 1)', 'HistoryError: line 1: #"" is not a tag'],
     ['#<Object>', 'HistoryError: line 1: #"<Object>" is not a tag'],
-    ['[#tag]', 'HistoryError: line 1: "]" in the place of the value of #tag'],
-    ['#:a [1 2]', 'HistoryError: line 1: #:a stands before no map'],
-    ['#tag', 'HistoryError: line 1: the file ends where the value of #tag is expected'],
-    ['[1 #_]', 'HistoryError: line 1: "]" in the place of a form behind #_'],
+    ['[#tag]', 'HistoryError: line 1: unexpected "]"; expected the value of #tag'],
+    ['#:a [1 2]', 'HistoryError: line 1: #:a is not followed by a map'],
+    ['#tag', 'HistoryError: line 1: unexpected end of file; expected the value of #tag'],
+    ['[1 #_]', 'HistoryError: line 1: unexpected "]"; expected a form after #_'],
     [']', 'HistoryError: line 1: a closing bracket'],
   ])('%j', (text, error) => {
     expect(errorOf(() => parseAll(text))).toBe(error);

@@ -13,7 +13,7 @@ function formatValue(value: unknown): string | undefined {
   return line?.slice('{:index 0, :time 0, :process :n1, :type :info, :f :state, :value '.length, -1);
 }
 
-test('a line an operation, keywords where Jepsen has them', () => {
+test('one line per operation, with keywords where Jepsen has them', () => {
   const value = [
     ['r', 1, null],
     ['append', 'x', 2],
@@ -31,7 +31,7 @@ test('a line an operation, keywords where Jepsen has them', () => {
   ]);
 });
 
-test('what is no list in a transaction is written as it is', () => {
+test('a transaction step that is not a list is written unchanged', () => {
   const value = [5, null, [null, 'r'], ['r', 1, null]];
   expect(format({ index: 0, time: 0, process: 0, type: 'invoke', f: 'txn', value })).toEqual([
     '{:index 0, :time 0, :process 0, :type :invoke, :f :txn, :value [5 nil [nil "r"] [:r 1 nil]]}',
@@ -74,13 +74,13 @@ test.each<[unknown, string]>([
   expect(formatValue(value)).toBe(text);
 });
 
-test('refuses what nests deeper than 500 levels', () => {
+test('rejects values nested deeper than 500 levels', () => {
   const nest = (levels: number): unknown => JSON.parse('['.repeat(levels) + ']'.repeat(levels));
   expect(() => formatValue(nest(500))).not.toThrow();
   expect(() => formatValue(nest(501))).toThrow('nests deeper than 500 levels');
 });
 
-test.each([[new Date(0)], [Symbol('x')], [[undefined]]])('refuses %o', (value) => {
+test.each([[new Date(0)], [Symbol('x')], [[undefined]]])('rejects %o', (value) => {
   expect(errorOf(() => formatValue(value))).toMatch(
     /^HistoryError: operation 0, field "value": .* can't be written; expected plain data$/,
   );

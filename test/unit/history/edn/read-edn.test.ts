@@ -38,24 +38,24 @@ describe('readEdn', () => {
   });
 
   test.each([
-    ['[{:a 1}\n{:b 2}\n', 'HistoryError: line 3: the file is cut off: "[" of line 1 is not closed'],
-    ['({:a 1}', 'HistoryError: line 1: the file is cut off: "(" of line 1 is not closed'],
-    ['[{:a 1}]\n]', 'HistoryError: line 2: something follows the collection of operations; expected the end'],
-    ['; x\n({:a 1}\n{:b ', 'HistoryError: line 3: the file ends before "}"'],
-    ['[{:a 1}]\n{:b 2}', 'HistoryError: line 2: something follows the collection of operations; expected the end'],
-    ['[{:a 1})', 'HistoryError: line 1: ")" where "]" is expected'],
-    ['{:a 1}\n}', 'HistoryError: line 2: a closing bracket that closes nothing'],
+    ['[{:a 1}\n{:b 2}\n', 'HistoryError: line 3: the file is truncated: "[" of line 1 is not closed'],
+    ['({:a 1}', 'HistoryError: line 1: the file is truncated: "(" of line 1 is not closed'],
+    ['[{:a 1}]\n]', 'HistoryError: line 2: unexpected content after the collection of operations'],
+    ['; x\n({:a 1}\n{:b ', 'HistoryError: line 3: unexpected end of file; expected "}"'],
+    ['[{:a 1}]\n{:b 2}', 'HistoryError: line 2: unexpected content after the collection of operations'],
+    ['[{:a 1})', 'HistoryError: line 1: unexpected ")"; expected "]"'],
+    ['{:a 1}\n}', 'HistoryError: line 2: unmatched closing bracket'],
     ['{:a 1}\n\n{:b 1x}', 'HistoryError: line 3: "1x" is not a number'],
-  ])('%j is refused', async (text, error) => {
+  ])('%j is rejected', async (text, error) => {
     for (const chunkBytes of [1, 1_000]) expect(await rejectionOf(read(text, chunkBytes))).toBe(error);
   });
 
   test.each([
     ['a byte that no character has', '{:a 1}\n{:b "', [0xff, 0x22, 0x7d], 2],
     ['a character that is cut off by the end of the file', '{:a 1}\n{:b 2}\n;', [0xc3], 2],
-  ])('bytes that are no UTF-8 are refused: %s', async (_, text, bytes, line) => {
+  ])('rejects invalid UTF-8: %s', async (_, text, bytes, line) => {
     const stream = streamBytes(Buffer.from([...Buffer.from(text), ...bytes]), 3);
-    const error = `HistoryError: line ${line}: is not UTF-8, on this line or one after it`;
+    const error = `HistoryError: line ${line}: is not UTF-8, on this line or a later one`;
     expect(await rejectionOf(readEdn(stream, () => undefined))).toBe(error);
   });
 });

@@ -48,8 +48,8 @@ describe('readJepsenText', () => {
       ]);
     });
 
-    test('hides no line that was meant to be an operation, and nothing behind an operation without one', async () => {
-      const refused = 'is not an operation; expected process, type, f, value and perhaps error';
+    test('hides no line that was meant as an operation, and nothing after an operation without an error', async () => {
+      const refused = 'is not an operation; expected process, type, f, value and an optional error';
       const boom = '0\t:info\t:read\tnil\tboom boom';
       expect(await rejectionOf(errorsOf(boom, '1\t:okay\t:read\tnil'))).toBe(`HistoryError: line 2: ${refused}`);
       expect(await rejectionOf(errorsOf(boom, '1\t:ok\t:read\tnil', 'hello'))).toBe(`HistoryError: line 3: ${refused}`);
@@ -62,15 +62,15 @@ describe('readJepsenText', () => {
   test.each([
     [
       '0\t:invoke\t:read\tnil\nhello\n',
-      'HistoryError: line 2: is not an operation; expected process, type, f, value and perhaps error',
+      'HistoryError: line 2: is not an operation; expected process, type, f, value and an optional error',
     ],
-    ['\n0\t:ok\t:read\t[1 2\n', 'HistoryError: line 2: the file ends before "]"'],
-    ['\n0\t:info\t:read\t]\n', 'HistoryError: line 2: a closing bracket that closes nothing'],
+    ['\n0\t:ok\t:read\t[1 2\n', 'HistoryError: line 2: unexpected end of file; expected "]"'],
+    ['\n0\t:info\t:read\t]\n', 'HistoryError: line 2: unmatched closing bracket'],
     ...['invoke', 'ok'].map((type) => [
       `0\t:${type}\t:read\t1\t2\t3\n`,
-      'HistoryError: line 1, field "error": is not one form of EDN; only the error of fail or info may be a text without quotes',
+      'HistoryError: line 1, field "error": is not a single EDN form; only the error of a fail or info may be unquoted text',
     ]),
-  ])('%j is refused', async (text, error) => {
+  ])('%j is rejected', async (text, error) => {
     expect(await rejectionOf(read(readJepsenText, text))).toBe(error);
   });
 });
@@ -99,16 +99,18 @@ describe('readJepsenLog', () => {
 
   test('an operation that is cut off is an error, not a line of the log', async () => {
     const text = 'INFO  jepsen.util - 0\t:invoke\t:read\tnil\nINFO  jepsen.util - 0\t:ok\t:read\t[1';
-    expect(await rejectionOf(read(readJepsenLog, text))).toBe('HistoryError: line 2: the file ends before "]"');
+    expect(await rejectionOf(read(readJepsenLog, text))).toBe(
+      'HistoryError: line 2: unexpected end of file; expected "]"',
+    );
   });
 
   test('an empty log is an empty history', async () => {
     expect(await read(readJepsenLog, '\n')).toEqual([]);
   });
 
-  test('a log without an operation is refused', async () => {
+  test('a log without an operation is rejected', async () => {
     expect(await rejectionOf(read(readJepsenLog, 'INFO  jepsen.core - Worker 0 starting'))).toBe(
-      'HistoryError: no line of the log is an operation; expected "jepsen.util - 0 :invoke :read nil"',
+      'HistoryError: the log contains no operations; expected lines such as "jepsen.util - 0 :invoke :read nil"',
     );
   });
 });

@@ -6,7 +6,7 @@ import { readHistory } from '../../../../src/history/read.ts';
 
 const BYTES = readFileSync(new URL('../../../fixtures/histories/stale-read.test.jepsen', import.meta.url));
 
-test('a store file with a flipped bit is refused, or has the same operations', async () => {
+test('a store file with a flipped bit is rejected, or has the same operations', async () => {
   const read = (bytes: Buffer) => readHistory(Readable.from([bytes]), { format: 'jepsen-store' });
   const whole = await read(BYTES);
   for (const at of BYTES.keys()) {

@@ -38,15 +38,15 @@ describe('parseJson', () => {
     '012345678901234567890',
     '[12345678901234567890 1]',
     '12345678901234567890.',
-  ])('%j is refused as JSON.parse does', (text) => {
+  ])('%j is rejected as JSON.parse does', (text) => {
     expect(() => parseJson(text)).toThrow(SyntaxError);
   });
 
-  test.each(['1e400', '[{"a": -1E+309}]', `${'9'.repeat(310)}.5`])('%s is refused, not read as Infinity', (text) => {
+  test.each(['1e400', '[{"a": -1E+309}]', `${'9'.repeat(310)}.5`])('%s is rejected, not read as Infinity', (text) => {
     expect(() => parseJson(text)).toThrow('is too large for a number');
   });
 
-  test('large numbers in strings are no numbers', () => {
+  test('large numbers inside strings stay strings', () => {
     expect(parseJson('["1e400", 1e308]')).toEqual(['1e400', 1e308]);
   });
 });
@@ -90,7 +90,7 @@ describe('formatOperation', () => {
     expect(formatOperation({ ...operation, value })).toContain(`"value":${text}}`);
   });
 
-  test('refuses what nests deeper than 500 levels', () => {
+  test('rejects values nested deeper than 500 levels', () => {
     const nest = (levels: number): unknown => JSON.parse('['.repeat(levels) + ']'.repeat(levels));
     expect(() => formatOperation({ ...operation, value: nest(500) })).not.toThrow();
     expect(() => formatOperation({ ...operation, value: nest(501) })).toThrow('nests deeper than 500 levels');
@@ -101,7 +101,7 @@ describe('formatOperation', () => {
     [-Infinity, 'HistoryError: field "value": -Infinity can\'t be written; expected plain data'],
     [[1, undefined], 'HistoryError: field "value": undefined can\'t be written; expected plain data'],
     [new Map([[1, 2]]), 'HistoryError: field "value": Map(1) { 1 => 2 } can\'t be written; expected plain data'],
-  ])('refuses %o', (value, error) => {
+  ])('rejects %o', (value, error) => {
     expect(errorOf(() => formatOperation({ ...operation, value }))).toBe(error);
   });
 });

@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { JsonLineScanner } from '../../../../src/history/json/line-scanner.ts';
-import { NOT_THERE } from '../../../../src/history/line-scanner.ts';
+import { NO_MATCH } from '../../../../src/history/line-scanner.ts';
 
 const usual = '{"index":3,"time":14,"process":-2,"type":"fail","f":"cas","value":[1,"x"]}';
 
 function scan(line: string, pairs = false): JsonLineScanner | undefined {
   const scanner = new JsonLineScanner(pairs);
   scanner.open(Buffer.from(`${line}\n`));
-  return scanner.scan(0) === NOT_THERE ? undefined : scanner;
+  return scanner.scan(0) === NO_MATCH ? undefined : scanner;
 }
 
 describe('JsonLineScanner', () => {
@@ -16,7 +16,7 @@ describe('JsonLineScanner', () => {
       expect(scan(`${usual.slice(0, index)}_${usual.slice(index + 1)}`)).toBeUndefined();
   });
 
-  test('tells the fields of a usual line', () => {
+  test('reads the fields of a typical line', () => {
     const scanner = scan(usual);
     expect(scanner).toMatchObject({ index: 3, time: 14, process: -2, type: 2, value: { kind: 'array' } });
     expect(usual.slice(scanner?.fStart, scanner?.fEnd)).toBe('cas');
@@ -63,11 +63,11 @@ describe('JsonLineScanner', () => {
     expect(scan(line)).toBeUndefined();
   });
 
-  test.each(['as"', 'x"'])('leaves to whoever checks UTF-8: a string with a byte beyond ASCII before %s', (end) => {
+  test.each(['as"', 'x"'])('leaves UTF-8 validation to the parser: a string with a non-ASCII byte before %s', (end) => {
     const scanner = new JsonLineScanner(false);
     const bytes = Buffer.from(usual.replace(end, `\x80${end}`), 'latin1');
     scanner.open(bytes);
-    expect(scanner.scan(0)).toBe(NOT_THERE);
+    expect(scanner.scan(0)).toBe(NO_MATCH);
   });
 
   test.each(['[1]', '[1,2,3]', '5', 'null', '[]'])('with pairs, leaves the value %s to the JSON parser', (value) => {

@@ -24,13 +24,13 @@ describe('readJson', () => {
   });
 
   test.each([
-    ['[{"a":1},\n{"b":', 'HistoryError: line 2: the file is cut off: the array is not closed'],
-    ['["a\n\n', 'HistoryError: line 3: the file is cut off: the array is not closed'],
-    ['[{"a":1}]\n]', 'HistoryError: line 2: something follows the array; expected the end'],
+    ['[{"a":1},\n{"b":', 'HistoryError: line 2: the file is truncated: the array is not closed'],
+    ['["a\n\n', 'HistoryError: line 3: the file is truncated: the array is not closed'],
+    ['[{"a":1}]\n]', 'HistoryError: line 2: unexpected content after the array'],
     ['7', 'HistoryError: line 1: is neither a JSON array nor an object; expected "[" or "{"'],
-    ['{"a":1}\n{', 'HistoryError: line 2: the file is cut off: the object of line 2 is not closed'],
-    ['[}', 'HistoryError: line 1: a closing brace that closes nothing'],
-  ])('%j is refused', async (text, error) => {
+    ['{"a":1}\n{', 'HistoryError: line 2: the file is truncated: the object of line 2 is not closed'],
+    ['[}', 'HistoryError: line 1: unmatched closing brace'],
+  ])('%j is rejected', async (text, error) => {
     expect(await rejectionOf(read(text))).toBe(error);
   });
 
@@ -38,26 +38,24 @@ describe('readJson', () => {
     ['[1,]', 1],
     ['[1,\n,2]', 2],
   ])('%j has a comma too many on line %i', async (text, line) => {
-    expect(await rejectionOf(read(text))).toBe(
-      `HistoryError: line ${line}: a comma has no operation on one of its sides`,
-    );
+    expect(await rejectionOf(read(text))).toBe(`HistoryError: line ${line}: missing operation before or after a comma`);
   });
 
   test.each([
     ['a byte that no character has', '[1,\n"', [0xff, 0x22, 0x5d], 2],
     ['a character that is cut off by the end of the file', '[1]\n\n', [0xc3], 3],
-  ])('bytes that are no UTF-8 are refused: %s', async (_, text, bytes, line) => {
+  ])('rejects invalid UTF-8: %s', async (_, text, bytes, line) => {
     const stream = streamBytes(Buffer.from([...Buffer.from(text), ...bytes]), 2);
-    const error = `HistoryError: line ${line}: is not UTF-8, on this line or one after it`;
+    const error = `HistoryError: line ${line}: is not UTF-8, on this line or a later one`;
     expect(await rejectionOf(readJson(stream, () => undefined))).toBe(error);
   });
 
-  test('an element that is no JSON is told with its line', async () => {
+  test('an element that is not JSON is reported with its line', async () => {
     expect(await rejectionOf(read('[1,\n2,\n{"a" 3}]'))).toMatch(/^HistoryError: line 3: is not JSON: /);
   });
 });
 
-test('objects one after the other, over as many lines as they like', async () => {
+test('concatenated objects, over any number of lines', async () => {
   expect(await read('{\n "a": "}"\n}\n{"b":\n[{}]}{}')).toEqual([
     [{ a: '}' }, 1],
     [{ b: [{}] }, 4],

@@ -3,13 +3,13 @@ import { HOUR_MICROS, IDLE_PING_MICROS, MINUTE_MICROS, PING_MICROS } from '../..
 import { HistoryServer } from '../../../../src/models/cadence/history-server.ts';
 import { CORRECT } from '../../../../src/models/cadence/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
-/** When an idle host asks for its only shard whose store answers after this time. */
+/** The times at which an idle host tries to acquire its only shard, if the store responds after this delay. */
 function acquisitions(outageMicros: number): readonly number[] {
   const times: number[] = [];
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name === 'n1') new HistoryServer(host, { hosts: ['n1'], stores: ['n2'], shards: 1 }, CORRECT).start();
   };
   const simulation = clusterOf({ start, receive }, { names: ['n1', 'n2'] });
@@ -31,7 +31,7 @@ test('an idle host looks for a lost shard at growing intervals, and finds it soo
   expect(short.at(-1)).toBeGreaterThan(MINUTE_MICROS);
   expect(short.at(-1)).toBeLessThan(3 * MINUTE_MICROS);
   const long = acquisitions(6 * HOUR_MICROS);
-  const gaps = long.slice(1).map((at, nth) => at - (long[nth] ?? 0));
+  const gaps = long.slice(1).map((at, i) => at - (long[i] ?? 0));
   expect(gaps[0]).toBeLessThan(2 * PING_MICROS);
   expect(gaps.at(-1)).toBeGreaterThan(IDLE_PING_MICROS * 0.99);
   expect(long.at(-1)).toBeLessThan(6 * HOUR_MICROS + 1.1 * IDLE_PING_MICROS);

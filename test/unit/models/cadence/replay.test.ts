@@ -22,14 +22,14 @@ const DONE: WorkflowEvent = { type: 'activity-completed', number: 0, result: 'y'
 const GO: WorkflowEvent = { type: 'signaled', signal: 'go', request: 's', at };
 const FIRED: WorkflowEvent = { type: 'timer-fired', number: 1, at };
 
-test('asks for what comes next, and for nothing twice', () => {
+test('issues the next command, and none twice', () => {
   expect(replay(code, [STARTED], CLOCK)).toMatchObject({ commands: [WORK] });
   const working = [STARTED, decided(1, WORK)];
   expect(replay(code, working, CLOCK)).toMatchObject({ commands: [] });
   expect(replay(code, [...working, DONE], CLOCK)).toMatchObject({ commands: [TIMER] });
 });
 
-test('goes on with whatever came first', () => {
+test('continues with whichever event came first', () => {
   const waiting = [STARTED, decided(1, WORK), DONE, decided(3, TIMER)];
   const resultOf = (...events: WorkflowEvent[]): unknown => replay(code, [...waiting, ...events], CLOCK);
   expect(resultOf(GO, FIRED)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'y' }] });
@@ -41,7 +41,7 @@ test('a signal that came before anybody waited for it is not lost', () => {
   expect(replay(code, early, CLOCK)).toMatchObject({ commands: [TIMER, { type: 'complete-workflow', result: 'y' }] });
 });
 
-test('a decision sees again what it saw then, and not what came while it was made', () => {
+test('a replayed decision sees the same events, and none that arrived while it was made', () => {
   const unseen = [STARTED, decided(1, WORK), DONE, GO, decided(3, TIMER)];
   expect(replay(code, unseen, CLOCK)).toMatchObject({ commands: [{ type: 'complete-workflow', result: 'y' }] });
 });
@@ -71,7 +71,7 @@ test('code sees that it was cancelled, and the time of the last event, the same 
   expect(replay(patient, [STARTED, decided(1), cancelled, over], CLOCK)).toMatchObject({ commands: [] });
 });
 
-test('code goes on in a new run', () => {
+test('code continues as a new run', () => {
   const endless: WorkflowCode = function* endless(context, input) {
     yield [context.signal('go')];
     return new ContinueAsNew([input]);

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { judge } from '../../../../src/claims/judge.ts';
+import { checkClaim } from '../../../../src/claims/check-claim.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { CADENCE } from '../../../../src/models/cadence/cadence.ts';
 import {
@@ -7,14 +7,14 @@ import {
   HOUR_MICROS,
   IDLE_PING_MICROS,
   MINUTE_MICROS,
-  PATIENCE_ROUNDS,
+  TIMEOUT_ROUNDS,
 } from '../../../../src/models/cadence/config.ts';
 import type { WorkflowEvent } from '../../../../src/models/cadence/messages.ts';
 import { PROVIDER } from '../../../../src/models/cadence/workload.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
-import { drawPlan } from '../../../../src/search/draw-plan.ts';
 import { type Run, simulate } from '../../../../src/search/simulate.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
+import { drawPlan } from '../../../helpers/bundled.ts';
 
 const PLAN = drawPlan({
   system: 'cadence',
@@ -27,17 +27,17 @@ const PLAN = drawPlan({
 
 type Step = readonly [thinkMicros: number, f: string, value: object];
 
-/** Does one step after the other with one workflow, while servers may crash for so many days. */
+/** Runs the steps of one workflow in sequence, while servers may crash for this many days. */
 function run(workflow: string, days: number, steps: readonly Step[], faults: readonly Fault[] = []): Run {
   const healMicros = days * DAY_MICROS;
   const phases = { healMicros, quietMicros: healMicros, finalMicros: healMicros, endMicros: healMicros + DAY_MICROS };
   const operations = steps.map(([thinkMicros, f, value], id): PlannedOperation => {
     return { id, client: 'c1', phase: 'final', thinkMicros, f, value: { workflow, ...value } };
   });
-  return simulate({ ...PLAN, operations, faults }, { system: { ...CADENCE, phases } });
+  return simulate({ ...CADENCE, phases }, { ...PLAN, operations, faults });
 }
 
-/** What the last reading found. */
+/** The events in the last read. */
 function eventsOf(history: History): readonly WorkflowEvent[] {
   const value = history.of('read-history').at(-1)?.completion?.value;
   return (value as { readonly events: readonly WorkflowEvent[] }).events;
@@ -68,13 +68,13 @@ test('a month of rides with a crash every six hours is one bill, and costs few e
   const rides = found.filter(({ type }) => type === 'signaled').length;
   expect(found.at(-1)).toMatchObject({ commands: [{ type: 'complete-workflow', result: `${rides} rides` }] });
   expect(found.filter(({ type }) => type === 'workflow-started').length).toBeGreaterThan(5);
-  const broken = judge(history, CADENCE.claim).guarantees.filter(({ verdict }) => verdict.verdict === 'violated');
+  const broken = checkClaim(history, CADENCE.claim).guarantees.filter(({ verdict }) => verdict.verdict === 'violated');
   expect(broken).toEqual([]);
   // A third of a second of CPU time.
   expect(events).toBeLessThan(200_000);
 });
 
-test('a rider who cancels before the driver is there does not pay; one who cancels his pass does', () => {
+test('a rider who cancels before the driver arrives does not pay; one who cancels a pass does', () => {
   const cancelled = (workflowType: string): readonly WorkflowEvent[] =>
     eventsOf(
       run(workflowType, 0, [
@@ -88,7 +88,7 @@ test('a rider who cancels before the driver is there does not pay; one who cance
 });
 
 test.each([1, 25, 31, 55])('idle hosts replace an owner that dies after %d minutes within 90 minutes', (minutes) => {
-  const bound = (PATIENCE_ROUNDS + 1) * IDLE_PING_MICROS;
+  const bound = (TIMEOUT_ROUNDS + 1) * IDLE_PING_MICROS;
   expect(CADENCE.claim.statement).toContain(`${bound / MINUTE_MICROS} minutes`);
   const patienceMicros = (minutes + 1) * MINUTE_MICROS;
   const steps: readonly Step[] = [

@@ -3,13 +3,14 @@ import { TASK_TIMEOUT_MICROS } from '../../../../src/models/cadence/config.ts';
 import type { TaskOffer } from '../../../../src/models/cadence/messages.ts';
 import { TaskQueue } from '../../../../src/models/cadence/task-queue.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
-/** What a second worker is offered, half a timeout after the first one has sent a heartbeat at this time. */
+/** The task offered to a second worker, half a timeout after the first one sent a heartbeat at this time. */
 function secondOffer(heartbeatMicros: number): TaskOffer | undefined {
   let offer: TaskOffer | undefined;
-  function* play(host: Host): Task<void> {
+  function* play(host: Host<Message>): Task<void> {
     const queue = new TaskQueue(host);
     queue.add('task', (attempt, details) => {
       return {

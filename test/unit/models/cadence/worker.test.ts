@@ -14,10 +14,10 @@ const CHARGE: TaskOffer = {
 test.each([
   [true, 'paid'],
   [false, 'no funds'],
-])('after an answer that it does not know, a worker asks the ledger: %s there means "%s"', (isInLedger, result) => {
+])('after an unrecognized response, a worker checks the ledger: %s there means "%s"', (isInLedger, result) => {
   const offers = [CHARGE];
   const completions: Message[] = [];
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name === 'worker') new Worker(host, ['history'], 'provider', CORRECT).start();
   };
   const receive = (request: Request): void => {

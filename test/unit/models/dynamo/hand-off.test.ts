@@ -4,12 +4,12 @@ import { HandOff } from '../../../../src/models/dynamo/hand-off.ts';
 import type { Membership } from '../../../../src/models/dynamo/membership.ts';
 import type { Handoff } from '../../../../src/models/dynamo/messages.ts';
 import { Replica } from '../../../../src/models/dynamo/replica.ts';
-import { mechanismsOf } from '../../../../src/models/dynamo/variants.ts';
-import { NO_DOTS } from '../../../../src/models/parts/dotted-versions.ts';
+import { NO_DOTS } from '../../../../src/models/dynamo/dotted-versions.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/dynamo/variants.ts';
 
 const OWNERS = ['away', 'n2', 'n3'];
 
@@ -24,8 +24,8 @@ test.each([
     isReachable: (name) => name !== 'away',
   };
   let replica: Replica | undefined;
-  function* standIn(host: Host): Task<void> {
-    replica = new Replica(host, mechanismsOf(null));
+  function* standIn(host: Host<Message>): Task<void> {
+    replica = new Replica(host, CORRECT);
     const siblings = [{ dot: { actor: 'a', count: 1 }, context: NO_DOTS, value: 7, writtenMicros: host.now() }];
     yield* replica.keep({ kind: 'store', key: 'k', siblings, hintFor });
     yield* new HandOff(host, DEFAULT_CONFIG, membership as Membership, replica).run();
@@ -55,8 +55,8 @@ test('a server keeps a key that has become its own again while it handed over an
     },
   };
   let replica: Replica | undefined;
-  function* formerOwner(host: Host): Task<void> {
-    replica = new Replica(host, mechanismsOf(null));
+  function* formerOwner(host: Host<Message>): Task<void> {
+    replica = new Replica(host, CORRECT);
     const siblings = [{ dot: { actor: 'a', count: 1 }, context: NO_DOTS, value: 7, writtenMicros: host.now() }];
     for (const key of ['first', 'second']) yield* replica.keep({ kind: 'store', key, siblings, hintFor: null });
     yield* new HandOff(host, DEFAULT_CONFIG, membership as Membership, replica).run();

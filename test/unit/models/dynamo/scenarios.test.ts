@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { checkConfiguredReplication } from '../../../../src/checkers/convergence/configured-replication.ts';
+import { checkConfiguredReplication } from '../../../../src/models/dynamo/checks/configured-replication.ts';
 import { DEFAULT_CONFIG } from '../../../../src/models/dynamo/config.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
@@ -8,7 +8,7 @@ import {
   keyOwnedBy,
   play,
   preferenceList,
-  statedBy,
+  reportedBy,
   TOPOLOGY,
 } from '../../../helpers/dynamo-scenario.ts';
 
@@ -41,7 +41,7 @@ function isolate(server: string): Fault {
   return partition(1, 0.5, 6.5, [server]);
 }
 
-describe('a coordinator that can reach nobody', () => {
+describe('a coordinator that can reach no other server', () => {
   const cart = keyOwnedBy(HOME, false);
   const operations = [chaos(SECOND, 'add', { cart, item: 'i1' }), final('cart', { cart, items: null })];
   const outage: Fault = { kind: 'power-loss', id: 2, atMicros: 4 * SECOND, durationMicros: SECOND, targets: [HOME] };
@@ -52,7 +52,7 @@ describe('a coordinator that can reach nobody', () => {
     expect(completionsOf(run, 'add')).toMatchObject([{ type: 'ok' }]);
     expect(completionsOf(run, 'add')[0]?.time).toBeLessThan(4e9);
     expect(completionsOf(run, 'cart')).toMatchObject([{ type: 'ok', value: { cart, items: ['i1'] } }]);
-    expect([...statedBy(run, cart).keys()].sort()).toEqual(preferenceList(cart).slice(0, 3).sort());
+    expect([...reportedBy(run, cart).keys()].sort()).toEqual(preferenceList(cart).slice(0, 3).sort());
     expect(run.coverage['a write was acknowledged by fewer than W servers']).toBe(1);
     expect(run.coverage['hints were delivered']).toBeGreaterThan(0);
   });
@@ -77,8 +77,8 @@ describe('a coordinator that can reach nobody', () => {
 });
 
 describe('a coordinator that still suspects everybody after a partition', () => {
-  test('asks them before it acknowledges a write, and so has W copies', () => {
-    // The partition ends at 6.5 s; gossip, every 400 ms, has not yet told the coordinator.
+  test('tries them before it acknowledges a write, and so has W copies', () => {
+    // The partition ends at 6.5 s; gossip, every 400 ms, has not yet reached the coordinator.
     const operations = [chaos(6.5 * SECOND + 1_000, 'add', { cart: keyOwnedBy(HOME, true), item: 'i1' })];
     const run = play({ operations, faults: [isolate(HOME)] });
     expect(run.coverage['a hint stayed with its coordinator']).toBeGreaterThan(0);
@@ -89,8 +89,8 @@ describe('a coordinator that still suspects everybody after a partition', () => 
 });
 
 describe('a coordinator whose own disk is late', () => {
-  test('keeps a second copy, although the only stand-in in reach could hand it back', () => {
-    const cart = Array.from({ length: 50 }, (_, nth) => `cart-${nth}`).find((key) => preferenceList(key)[0] === HOME)!;
+  test('keeps a second copy, although the only reachable stand-in could hand it back', () => {
+    const cart = Array.from({ length: 50 }, (_, i) => `cart-${i}`).find((key) => preferenceList(key)[0] === HOME)!;
     const standIn = preferenceList(cart)[DEFAULT_CONFIG.replicas]!;
     const faults: Fault[] = [
       partition(1, 0.99, 7, [HOME, standIn]),
@@ -113,15 +113,15 @@ describe('a server that lost its disk', () => {
 
   test('is filled again by the other owners', () => {
     const run = play({ operations, faults });
-    expect(statedBy(run, key).get('n3')).toMatchObject({
+    expect(reportedBy(run, key).get('n3')).toMatchObject({
       siblings: [7],
       clock: expect.stringMatching(`^${HOME}-\\w+:1$`),
     });
-    expect(run.coverage['an emptied server learned from others what it was']).toBe(1);
+    expect(run.coverage['a wiped server relearned its membership from its peers']).toBe(1);
   });
 
   test('stays empty when replicas are never compared', () => {
-    expect(statedBy(play({ variant: 'no-anti-entropy', operations, faults }), key).has('n3')).toBe(false);
+    expect(reportedBy(play({ variant: 'no-anti-entropy', operations, faults }), key).has('n3')).toBe(false);
   });
 
   test('takes up its old place although it had joined late', () => {
@@ -129,7 +129,7 @@ describe('a server that lost its disk', () => {
     const loss: Fault = { kind: 'disk-loss', id: 1, atMicros: 7 * SECOND, durationMicros: SECOND, targets: ['n6'] };
     const run = play({ operations: [chaos(SECOND, 'put', [late, 7]), order('join', 'n6')], faults: [loss] });
     expect(run.coverage['a server joined the ring']).toBe(1);
-    expect(statedBy(run, late).get('n6')).toMatchObject({ siblings: [7] });
+    expect(reportedBy(run, late).get('n6')).toMatchObject({ siblings: [7] });
   });
 });
 
@@ -192,19 +192,19 @@ describe('a changing ring', () => {
     const key = keyOwnedBy('n6', true);
     const run = play({ operations: [chaos(SECOND, 'put', [key, 7]), order('join', 'n6')] });
     const owners = preferenceList(key).slice(0, 3);
-    expect([...statedBy(run, key).keys()].sort()).toEqual([...owners].sort());
-    for (const { owners: believed, siblings } of statedBy(run, key).values())
+    expect([...reportedBy(run, key).keys()].sort()).toEqual([...owners].sort());
+    for (const { owners: believed, siblings } of reportedBy(run, key).values())
       expect({ believed, siblings }).toEqual({ believed: owners, siblings: [7] });
-    expect(run.coverage['a range went to a joining server']).toBeGreaterThan(0);
-    expect(run.coverage['a key went to its new owners']).toBeGreaterThan(0);
+    expect(run.coverage['a range moved to a joining server']).toBeGreaterThan(0);
+    expect(run.coverage['a key moved to its new owners']).toBeGreaterThan(0);
   });
 
   test('leaves three copies of the keys of a server that left', () => {
     const key = keyOwnedBy('n1', true);
     const run = play({ operations: [chaos(SECOND, 'put', [key, 7]), order('leave', 'n1')] });
-    const stated = statedBy(run, key);
-    expect(stated.size).toBe(3);
-    expect(stated.has('n1')).toBe(false);
+    const reported = reportedBy(run, key);
+    expect(reported.size).toBe(3);
+    expect(reported.has('n1')).toBe(false);
     expect(run.coverage['a server left the ring']).toBe(1);
   });
 
@@ -223,13 +223,13 @@ describe('a changing ring', () => {
   test('repairs the servers that own keys because all have left', () => {
     const operations = [
       chaos(SECOND / 2, 'put', ['x', 7]),
-      ...SERVERS.map((server, nth) => order('leave', server, nth === 0 ? SECOND : 10_000)),
+      ...SERVERS.map((server, i) => order('leave', server, i === 0 ? SECOND : 10_000)),
     ];
     const faults: Fault[] = [
       partition(1, 0.875, 3, ['n1', 'n2'], ['n3', 'n4']),
       { kind: 'disk-loss', id: 2, atMicros: 8 * SECOND, durationMicros: SECOND, targets: ['n1'] },
     ];
-    expect([...statedBy(play({ operations, faults }), 'x').keys()].sort()).toEqual(['n1', 'n2', 'n3']);
+    expect([...reportedBy(play({ operations, faults }), 'x').keys()].sort()).toEqual(['n1', 'n2', 'n3']);
   });
 
   test.each(SERVERS)('outlasts the disk of %s when all servers, or all others, leave at once', (wiped) => {
@@ -250,7 +250,7 @@ describe('a put that is sent again', () => {
 
   test('stays one version, although two coordinators wrote it', () => {
     const run = play({ operations: [chaos(SECOND, 'put', ['x', 7]), final('get', ['x', null])], faults: [stall] });
-    expect(run.coverage['a put was answered after an earlier coordinator was not heard']).toBe(1);
+    expect(run.coverage['a put succeeded after an earlier coordinator timed out']).toBe(1);
     expect(completionsOf(run, 'get')).toMatchObject([{ type: 'ok', value: ['x', [7]] }]);
   });
 });
@@ -261,8 +261,8 @@ describe('a coordinator that restarts between two writes', () => {
   test.each(['crash', 'disk-loss'] as const)('after a %s must name the second one differently', (kind) => {
     const faults: Fault[] = [{ kind, id: 1, atMicros: 2 * SECOND, durationMicros: SECOND, targets: [HOME] }];
     expect(completionsOf(play({ operations, faults }), 'get')).toMatchObject([{ value: ['x', [2]] }]);
-    const stated = statedBy(play({ variant: 'actor-reused', operations, faults }), 'x');
-    expect([...stated.values()].map(({ siblings }) => siblings)).toContainEqual([1]);
+    const reported = reportedBy(play({ variant: 'actor-reused', operations, faults }), 'x');
+    expect([...reported.values()].map(({ siblings }) => siblings)).toContainEqual([1]);
   });
 });
 
@@ -273,7 +273,7 @@ describe('a deletion that an owner misses', () => {
 
   test('reaches it later', () => {
     const run = play({ operations, faults });
-    expect([...statedBy(run, key).values()].map(({ siblings }) => siblings)).toEqual([[], [], []]);
+    expect([...reportedBy(run, key).values()].map(({ siblings }) => siblings)).toEqual([[], [], []]);
     expect(completionsOf(run, 'get')).toMatchObject([{ value: [key, []] }]);
   });
 
@@ -288,7 +288,7 @@ describe('settings', () => {
     for (const replicas of [1, 5]) {
       const settings = { replicas, readQuorum: 1, writeQuorum: 1 };
       const run = play({ settings, operations: [chaos(SECOND, 'put', ['x', 7]), final('get', ['x', null])] });
-      expect(statedBy(run, 'x').size).toBe(replicas);
+      expect(reportedBy(run, 'x').size).toBe(replicas);
       expect(completionsOf(run, 'get')).toMatchObject([{ value: ['x', [7]] }]);
     }
   });
@@ -305,7 +305,7 @@ test.each(SERVERS)(
     const crash = (id: number, targets: readonly string[], from: number, until: number): Fault => {
       return { kind: 'crash', id, atMicros: from * SECOND, durationMicros: (until - from) * SECOND, targets };
     };
-    // The client asks from second 1 to second 7.
+    // The client sends requests from second 1 to second 7.
     const faults = [
       crash(
         1,

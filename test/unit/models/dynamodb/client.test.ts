@@ -4,27 +4,29 @@ import { controlPlaneOf } from '../../../../src/models/dynamodb/control-plane.ts
 import { Endpoint } from '../../../../src/models/dynamodb/endpoint.ts';
 import type { ItemRequest } from '../../../../src/models/dynamodb/messages.ts';
 import { Sdk } from '../../../../src/models/dynamodb/sdk.ts';
-import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/dynamodb/variants.ts';
 
 const SERVERS = ['s1', 's2', 's3', 's4', 's5', 's6'];
 const CONTROL = controlPlaneOf('east');
 const DONE = { status: 'done', value: null };
 
 /** The outcome of one `get` by a client whose nearest server is the first. */
-function outcomeOfGet(serve: (request: Request, host: Host, elapsedMicros: number) => void): string | undefined {
+function outcomeOfGet(
+  serve: (request: Request, host: Host<Message>, elapsedMicros: number) => void,
+): string | undefined {
   let outcome: string | undefined;
   let begin = 0;
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     begin = host.now();
-    const client = new Application(host, new Sdk(host, 0), new Endpoint(host, 'east', 's1'), [], mechanismsOf(null));
+    const client = new Application(host, new Sdk(host, 0), new Endpoint(host, 'east', 's1'), [], CORRECT);
     const get = { id: 0, client: 'n1', phase: 'chaos', thinkMicros: 0, f: 'get', value: ['cart', null] } as const;
     outcome = (yield* client.perform(get)).type;
   }
-  const receive = (request: Request, host: Host): void =>
+  const receive = (request: Request, host: Host<Message>): void =>
     host.name === CONTROL ? request.reply(SERVERS) : serve(request, host, host.now() - begin);
   clusterWithTask(work, receive, { names: ['n1', CONTROL, ...SERVERS] }).kernel.runUntil(20_000_000);
   return outcome;
@@ -39,7 +41,7 @@ test.each(SERVERS.slice(1))('a read finds %s, although it is the only live serve
 
 test('once a read is answered, its other attempts send nothing that could overtake the next request', () => {
   const late: string[] = [];
-  function* connectSlowly(host: Host): Task<object> {
+  function* connectSlowly(host: Host<Message>): Task<object> {
     yield* host.sleep(100_000);
     return DONE;
   }

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { ControlPlane } from '../../../../src/models/dynamodb/control-plane.ts';
-import type { DeletePlans } from '../../../../src/models/dynamodb/messages.ts';
-import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
+import type { ControlMessage, DeletePlans } from '../../../../src/models/dynamodb/messages.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { DYNAMODB } from '../../../../src/models/dynamodb/dynamodb.ts';
 
 const ADDRESSES = ['router-1', 'router-2'];
 const TRY_MICROS = 100_000;
@@ -15,7 +15,7 @@ test.each([
   ['outdated-work', []],
 ])('variant %s: after a clean-up by a sender whose plan never became active, DNS answers %j', (variant, addresses) => {
   let resolved: unknown;
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     // Plan 0 is the active one.
     const cleanUp: DeletePlans = { kind: 'delete-plans', before: 1 };
     host.send('n2', cleanUp);
@@ -23,8 +23,8 @@ test.each([
     resolved = yield* host.call('n2', { kind: 'resolve' }, TRY_MICROS);
   }
   let plane: ControlPlane | undefined;
-  const receive = (request: Request, host: Host): void => {
-    plane ??= new ControlPlane(host, ADDRESSES, mechanismsOf(variant));
+  const receive = (request: Request<ControlMessage>, host: Host<Message>): void => {
+    plane ??= new ControlPlane(host, ADDRESSES, DYNAMODB.mechanismsOf(variant));
     plane.receive(request);
   };
   clusterWithTask(work, receive).kernel.runUntil(2 * TRY_MICROS);

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { MOST_ATTEMPTS } from '../../../../src/models/dynamodb/config.ts';
+import { MAX_ATTEMPTS } from '../../../../src/models/dynamodb/config.ts';
 import { GROUPS } from '../../../../src/models/dynamodb/replicator.ts';
-import { runPlan } from '../../../../src/search/run-plan.ts';
 import { planOf, type Step } from '../../../helpers/models/scripted-run.ts';
+import { runPlan } from '../../../helpers/bundled.ts';
 
 const ROOMY = { writesPerSecond: 1_000, partitionWritesPerSecond: 500, splitAfter: 5, retryQuota: 500 };
 
@@ -24,7 +24,7 @@ test.each([
   expect(run.history.observations('partition-split').length > 0).toBe(isRelieved);
   expect(isThrottled).toContain(true);
   expect(isThrottled.slice(-20).includes(true)).toBe(!isRelieved);
-  expect(result.judgement.guarantees.find(({ name }) => name === 'no-needless-throttling')?.verdict.verdict).toBe(
+  expect(result.claimResult.guarantees.find(({ name }) => name === 'no-needless-throttling')?.verdict.verdict).toBe(
     'holds',
   );
 });
@@ -43,7 +43,7 @@ test('a deleted item leaves the table and the index of both regions', () => {
   const { run, result } = runPlan(planOf('dynamodb', ROOMY, steps));
   const found = { ...group, items: [['cart', 2 * GROUPS]] };
   expect(run.history.of('query').map(({ completion }) => completion?.value)).toEqual([found, found]);
-  expect(result.judgement.verdict).not.toBe('violated');
+  expect(result.claimResult.verdict).not.toBe('violated');
 });
 
 test('the SDK stops retrying when its quota is used up', () => {
@@ -56,6 +56,6 @@ test('the SDK stops retrying when its quota is used up', () => {
   } as const;
   const steps = [2, 3].map((value): Step => ['c1', 100_000, 'cas', ['cart', [1, value]]]);
   // A retry after a timeout costs 14 tokens, so the quota lasts for one request and one further retry.
-  const { history } = runPlan(planOf('dynamodb', { ...ROOMY, retryQuota: 14 * MOST_ATTEMPTS }, steps, [crash])).run;
-  expect(history.of('cas').map(({ completion }) => completion?.['attempts'])).toEqual([MOST_ATTEMPTS, 2]);
+  const { history } = runPlan(planOf('dynamodb', { ...ROOMY, retryQuota: 14 * MAX_ATTEMPTS }, steps, [crash])).run;
+  expect(history.of('cas').map(({ completion }) => completion?.['attempts'])).toEqual([MAX_ATTEMPTS, 2]);
 });

@@ -47,7 +47,7 @@ describe('a partition’s table', () => {
     expect(table.get('x')?.value).toBe(2);
   });
 
-  test('a put is later than what it replaces, whatever the clock says; of two regions the later one wins', () => {
+  test('a put is later than the version it replaces, regardless of the clock; between regions, the later put wins', () => {
     const table = tableOf();
     table.apply(write('a', 1, merge('x', 1, 1000)));
     table.apply(write('b', 5, put('x', 2)));
@@ -65,7 +65,7 @@ describe('a partition’s table', () => {
     expect(table.stream.map(({ key }) => key)).toEqual(['x', 'y']);
   });
 
-  test('after a split the old partition refuses what the new one takes over', () => {
+  test('after a split, the old partition refuses the keys that moved', () => {
     const [donor, child] = [tableOf(), tableOf(null)];
     donor.apply(write('a', 1, put('x', 1)));
     donor.apply({ type: 'split', at: 'm' });

@@ -2,24 +2,25 @@ import { expect, test } from 'vitest';
 import { STORAGE_TRY_MICROS, TAKE_OVER_MICROS } from '../../../../src/models/dynamodb/config.ts';
 import type { StorageReply, StorageRequest } from '../../../../src/models/dynamodb/messages.ts';
 import { TransactionCoordinator } from '../../../../src/models/dynamodb/transactions.ts';
-import { mechanismsOf } from '../../../../src/models/dynamodb/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/dynamodb/variants.ts';
 
 // A cancellation counts as an answer, so it must not hide an item that stays prepared.
 test.each([
   ['running transactions', 'cancelled', 0],
-  ['a transaction that nobody can finish', 'unknown', TAKE_OVER_MICROS],
+  ['a transaction that no coordinator can finish', 'unknown', TAKE_OVER_MICROS],
 ])('a read of an item that is always prepared by %s ends as %s', (_, expected, ageMicros) => {
   let status: string | undefined;
-  function* read(host: Host): Task<void> {
+  function* read(host: Host<Message>): Task<void> {
     function* askLeader({ type, key }: StorageRequest['action']): Task<StorageReply> {
       yield* host.sleep(10_000);
       const prepared = { key, transaction: ageMicros === 0 ? `t${host.now()}` : 't', at: host.now() - ageMicros };
       return type === 'inspect' ? { status: 'done', value: { value: [], at: 0, prepared } } : { status: 'unknown' };
     }
-    const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
+    const coordinator = new TransactionCoordinator(host, askLeader, CORRECT);
     ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill'] }));
   }
   clusterWithTask(read).kernel.runUntil(5_000_000);
@@ -28,7 +29,7 @@ test.each([
 
 test('a read that spent its time on finishing a stalled transaction is not cancelled, so that the SDK repeats it', () => {
   let status: string | undefined;
-  function* read(host: Host): Task<void> {
+  function* read(host: Host<Message>): Task<void> {
     let isFinished = false;
     function* askLeader({ type, key }: StorageRequest['action']): Task<StorageReply> {
       const prepared = isFinished ? null : { key, transaction: 't', at: host.now() - TAKE_OVER_MICROS };
@@ -37,7 +38,7 @@ test('a read that spent its time on finishing a stalled transaction is not cance
       isFinished = true;
       return { status: 'unknown' };
     }
-    const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
+    const coordinator = new TransactionCoordinator(host, askLeader, CORRECT);
     ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill'] }));
   }
   clusterWithTask(read).kernel.runUntil(5_000_000);
@@ -46,7 +47,7 @@ test('a read that spent its time on finishing a stalled transaction is not cance
 
 test('a read that meets a transaction whose coordinator has just failed is not cancelled either', () => {
   let status: string | undefined;
-  function* read(host: Host): Task<void> {
+  function* read(host: Host<Message>): Task<void> {
     const at = host.now();
     function* askLeader({ key }: StorageRequest['action']): Task<StorageReply> {
       yield* host.sleep(10_000);
@@ -54,7 +55,7 @@ test('a read that meets a transaction whose coordinator has just failed is not c
       const prepared = key === 'bill' || host.now() > at + 15_000 ? { key, transaction: 't', at } : null;
       return { status: 'done', value: { value: [], at: 0, prepared } };
     }
-    const coordinator = new TransactionCoordinator(host, askLeader, mechanismsOf(null));
+    const coordinator = new TransactionCoordinator(host, askLeader, CORRECT);
     ({ status } = yield* coordinator.read({ type: 'transact-get', keys: ['bill', 'cart'] }));
   }
   clusterWithTask(read).kernel.runUntil(5_000_000);

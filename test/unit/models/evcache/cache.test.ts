@@ -1,19 +1,22 @@
 import { expect, test } from 'vitest';
 import { Cache } from '../../../../src/models/evcache/cache.ts';
 import type { Entry } from '../../../../src/models/evcache/messages.ts';
-import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/evcache/variants.ts';
 
 const LIFE_MICROS = 1_000;
 
-/** Runs a task with a cache of two entries on a node, and returns what it noted. */
-function noted(task: (cache: Cache, host: Host, note: (value: unknown) => void) => Task<void>): readonly unknown[] {
+/** Runs a task with a cache of two entries on a node, and returns its notes. */
+function noted(
+  task: (cache: Cache, host: Host<Message>, note: (value: unknown) => void) => Task<void>,
+): readonly unknown[] {
   const notes: unknown[] = [];
   const config = { lifeMicros: LIFE_MICROS, capacity: 2, missingAnswers: 0, waitsForQuorum: false };
   const simulation = clusterWithTask((host) =>
-    task(new Cache(host, config, mechanismsOf(null)), host, (value) => notes.push(value)),
+    task(new Cache(host, config, CORRECT), host, (value) => notes.push(value)),
   );
   simulation.kernel.runUntil(10 * LIFE_MICROS);
   return notes;
@@ -47,7 +50,7 @@ test('an entry is gone when its life is over, counted from when it was written',
   expect(notes).toEqual([[1, undefined], undefined]);
 });
 
-test('what was not used for longest is evicted, and nothing older takes its place', () => {
+test('the least recently used entry is evicted, and no older version takes its place', () => {
   const notes = noted(function* run(cache, host, note) {
     const now = host.now();
     cache.put(entryOf('a', 1, now + 1));
@@ -77,7 +80,7 @@ test('an entry whose value is lost removes older ones, and keeps them away', () 
   expect(notes).toEqual([undefined, undefined, 3]);
 });
 
-test('copies fill a cache with the latest entries, but not with what one of them may have replaced and lost', () => {
+test('copies fill a cache with the latest entries, except those that a source may have replaced and lost', () => {
   const notes = noted(function* run(cache, host, note) {
     const now = host.now();
     cache.warm([

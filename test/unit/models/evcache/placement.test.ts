@@ -3,13 +3,13 @@ import { placementOf, regionOf } from '../../../../src/models/evcache/placement.
 import type { PlannedServer } from '../../../../src/simulation/topology.ts';
 
 const servers = ['east-1', 'east-2', 'east-3', 'west-1'].flatMap((zone) =>
-  ['a', 'b'].map((nth): PlannedServer => {
-    return { name: `${zone}-${nth}`, rack: zone, zone, region: zone.slice(0, 4), votes: true };
+  ['a', 'b'].map((i): PlannedServer => {
+    return { name: `${zone}-${i}`, rack: zone, zone, region: zone.slice(0, 4), votes: true };
   }),
 );
 const east = regionOf(placementOf(servers), 'east');
 
-test('a key has one owner in each zone of a region, whichever zone asks, and that of the own zone comes first', () => {
+test("a key has the same owner in each zone from every zone's view, and the local one comes first", () => {
   for (const key of ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h']) {
     const owners = east.ownersOf(key);
     const zones = owners.map((name) => name.slice(0, 6));
@@ -26,7 +26,7 @@ test('a key has one owner in each zone of a region, whichever zone asks, and tha
 });
 
 test('the servers of a zone share the keys', () => {
-  const keys = Array.from({ length: 100 }, (_, nth) => `key ${nth}`);
+  const keys = Array.from({ length: 100 }, (_, i) => `key ${i}`);
   const first = keys.filter((key) => east.ownersOf(key, 'east-1')[0] === 'east-1-a').length;
   expect(first).toBeGreaterThan(20);
   expect(first).toBeLessThan(80);

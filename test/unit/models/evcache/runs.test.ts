@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { History } from '../../../../src/history/history.ts';
 import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
-import { simulate } from '../../../../src/search/simulate.ts';
 import { planOf, type Step } from '../../../helpers/models/scripted-run.ts';
+import { simulate } from '../../../helpers/bundled.ts';
 
 const SERVERS = ['s1', 's2', 's3'].map((name) => ({ name, rack: name, zone: name, region: 'east', votes: true }));
 const TOPOLOGY = { servers: SERVERS, clients: [{ name: 'c1', home: 's1', rack: 's1', zone: 's1', region: 'east' }] };

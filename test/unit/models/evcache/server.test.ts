@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { REPLAY_MICROS } from '../../../../src/models/evcache/config.ts';
-import type { Confirm, Copy, Entry, Get, Put, Replay } from '../../../../src/models/evcache/messages.ts';
+import type { CacheMessage, Confirm, Copy, Entry, Get, Put, Replay } from '../../../../src/models/evcache/messages.ts';
 import { RegionPlacement } from '../../../../src/models/evcache/placement.ts';
 import { CacheServer } from '../../../../src/models/evcache/server.ts';
-import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
 import { HINTS, HintStore } from '../../../../src/models/parts/hint-store.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterOf, clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/evcache/variants.ts';
 
 const SERVERS = ['n2', 'n3'];
 const REGION = new RegionPlacement(
@@ -19,27 +19,27 @@ const CONFIG = { lifeMicros: 600_000_000, capacity: 9, missingAnswers: 0, waitsF
 test.each([
   [1, [2]],
   [2, []],
-])('after two writes, of which the other zone is confirmed to have number %i, a server replays %j', (nth, values) => {
+])('after two writes, of which the other zone is confirmed to have number %i, a server replays %j', (i, values) => {
   const replayed: unknown[] = [];
   let server: CacheServer | undefined;
-  function* write(host: Host): Task<void> {
+  function* write(host: Host<CacheMessage>): Task<void> {
     const begun = host.now();
     const versionOf = (value: number): Confirm['version'] => ({ at: begun + value, writer: host.name });
     for (const value of [1, 2]) {
       const put: Put = { kind: 'put', entry: { key: 'k', value, version: versionOf(value) } };
       yield* host.call('n2', put, REPLAY_MICROS);
     }
-    const confirm: Confirm = { kind: 'confirm', key: 'k', version: versionOf(nth), servers: SERVERS };
+    const confirm: Confirm = { kind: 'confirm', key: 'k', version: versionOf(i), servers: SERVERS };
     host.send('n2', confirm);
   }
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name === 'n1') host.spawn('write', write(host));
     if (host.name !== 'n2') return;
-    server = new CacheServer(host, REGION, new Map(), CONFIG, mechanismsOf(null));
+    server = new CacheServer(host, REGION, new Map(), CONFIG, CORRECT);
     server.start();
   };
   const receive = (request: Request, { name }: Host): void => {
-    if (name === 'n2') return server?.receive(request);
+    if (name === 'n2') return server?.receive(request as Request<CacheMessage>);
     replayed.push((request.message as Replay).entry.value);
     request.reply(true);
   };
@@ -52,29 +52,29 @@ test.each([
 test('a server announces a change to another region until two servers there have it', () => {
   const placeOf = (name: string, region: string) => ({ name, rack: name, zone: name, region, votes: true });
   const [own, others] = [new RegionPlacement([placeOf('n1', 'us')]), new Map([['eu', REGION]])];
-  const told: string[] = [];
+  const reported: string[] = [];
   let silent = 'n3';
   let server: CacheServer | undefined;
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
     if (host.name === 'n2') host.send('n1', put);
     if (host.name !== 'n1') return;
-    server = new CacheServer(host, own, others, CONFIG, mechanismsOf(null));
+    server = new CacheServer(host, own, others, CONFIG, CORRECT);
     server.start();
   };
   const receive = (request: Request, { name }: Host): void => {
-    if (name === 'n1') return server?.receive(request);
+    if (name === 'n1') return server?.receive(request as Request<CacheMessage>);
     if (name === silent) return;
-    told.push(name);
+    reported.push(name);
     request.reply(true);
   };
   const simulation = clusterOf({ start, receive });
   simulation.start();
   simulation.kernel.runUntil(10 * REPLAY_MICROS);
-  expect(new Set(told)).toEqual(new Set(['n2']));
+  expect(new Set(reported)).toEqual(new Set(['n2']));
   silent = '';
   simulation.kernel.runUntil(30 * REPLAY_MICROS);
-  expect(told.filter((name) => name === 'n3')).toHaveLength(1);
+  expect(reported.filter((name) => name === 'n3')).toHaveLength(1);
 });
 
 test.each([
@@ -93,20 +93,20 @@ test.each([
   const survivors = ['n3', 'n4', 'far'];
   const servers = new Map<string, CacheServer>();
   const values: unknown[] = [];
-  function* write(host: Host): Task<void> {
+  function* write(host: Host<CacheMessage>): Task<void> {
     const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
     host.send('n2', put);
     yield* host.sleep(20 * REPLAY_MICROS);
     const get: Get = { kind: 'get', key: 'k' };
-    for (const name of survivors) values.push((yield* host.call<Entry | null>(name, get, REPLAY_MICROS))?.value);
+    for (const name of survivors) values.push((yield* host.call(name, get, REPLAY_MICROS))?.value);
   }
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name === 'n1') return void host.spawn('write', write(host));
     const [own, others] = host.name === 'far' ? [us, new Map([['eu', eu]])] : [eu, new Map([['us', us]])];
-    servers.set(host.name, new CacheServer(host, own, others, CONFIG, mechanismsOf(null)));
+    servers.set(host.name, new CacheServer(host, own, others, CONFIG, CORRECT));
     servers.get(host.name)?.start();
   };
-  const receive = (request: Request, { name }: Host): void => servers.get(name)?.receive(request);
+  const receive = (request: Request<CacheMessage>, { name }: Host): void => servers.get(name)?.receive(request);
   const simulation = clusterOf({ start, receive }, { names: ['n1', 'n2', ...survivors] });
   for (const name of survivors) if (name !== reached) simulation.kernel.network.beginCut('n2', name);
   simulation.start();
@@ -117,18 +117,17 @@ test.each([
 test('a restarted server is given a write only once a second journal is known to have it', () => {
   const copied: (Copy | undefined)[] = [];
   let server: CacheServer | undefined;
-  function* write(host: Host): Task<void> {
+  function* write(host: Host<CacheMessage>): Task<void> {
     const version = { at: host.now(), writer: host.name };
-    yield* host.call('n2', { kind: 'put', entry: { key: 'k', value: 1, version } } as Put, REPLAY_MICROS);
+    yield* host.call('n2', { kind: 'put', entry: { key: 'k', value: 1, version } }, REPLAY_MICROS);
     for (const servers of [['n2'], SERVERS]) {
-      host.send('n2', { kind: 'confirm', key: 'k', version, servers } as Confirm);
+      host.send('n2', { kind: 'confirm', key: 'k', version, servers });
       yield* host.sleep(REPLAY_MICROS);
-      copied.push(yield* host.call<Copy>('n2', { kind: 'copy' }, REPLAY_MICROS));
+      copied.push(yield* host.call('n2', { kind: 'copy' }, REPLAY_MICROS));
     }
   }
-  const receive = (request: Request, host: Host): void => {
-    if (host.name === 'n2')
-      (server ??= new CacheServer(host, REGION, new Map(), CONFIG, mechanismsOf(null))).receive(request);
+  const receive = (request: Request<CacheMessage>, host: Host<Message>): void => {
+    if (host.name === 'n2') (server ??= new CacheServer(host, REGION, new Map(), CONFIG, CORRECT)).receive(request);
   };
   clusterWithTask(write, receive).kernel.runUntil(5 * REPLAY_MICROS);
   expect(copied).toMatchObject([
@@ -142,15 +141,15 @@ test('two regions stop announcing a write that only one journal had', () => {
   const regionOf = (name: string) => new RegionPlacement([`${name}1`, `${name}2`].map(placeOf));
   const servers = new Map<string, CacheServer>();
   let relays = 0;
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
     if (host.name === 'n1') return host.send('eu1', put);
     const [own, other] = host.name.startsWith('eu') ? ['eu', 'us'] : ['us', 'eu'];
     const others = new Map([[other, regionOf(other)]]);
-    servers.set(host.name, new CacheServer(host, regionOf(own), others, CONFIG, mechanismsOf(null)));
+    servers.set(host.name, new CacheServer(host, regionOf(own), others, CONFIG, CORRECT));
     servers.get(host.name)?.start();
   };
-  const receive = (request: Request, { name }: Host): void => {
+  const receive = (request: Request<CacheMessage>, { name }: Host): void => {
     if (request.message.kind === 'relay') relays++;
     servers.get(name)?.receive(request);
   };
@@ -167,12 +166,12 @@ test('whenever the power is lost, the journal has a write for all other zones an
   const others = new Map([['us', new RegionPlacement([placeOf('far', 'us')])]]);
   let records: readonly unknown[] = [];
   let server: CacheServer | undefined;
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     const put: Put = { kind: 'put', entry: { key: 'k', value: 1, version: { at: host.now(), writer: host.name } } };
     if (host.name === 'n2') host.send('n1', put);
-    if (host.name === 'n1') server = new CacheServer(host, own, others, CONFIG, mechanismsOf(null));
+    if (host.name === 'n1') server = new CacheServer(host, own, others, CONFIG, CORRECT);
   };
-  const receive = (request: Request, host: Host): void => {
+  const receive = (request: Request<CacheMessage>, host: Host<Message>): void => {
     server?.receive(request);
     records = host.read(HINTS);
   };

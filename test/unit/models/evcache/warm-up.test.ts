@@ -2,29 +2,29 @@ import { expect, test } from 'vitest';
 import { Cache } from '../../../../src/models/evcache/cache.ts';
 import type { Copy, Entry } from '../../../../src/models/evcache/messages.ts';
 import { RegionPlacement } from '../../../../src/models/evcache/placement.ts';
-import { mechanismsOf } from '../../../../src/models/evcache/variants.ts';
 import { warmUp } from '../../../../src/models/evcache/warm-up.ts';
 import { HintStore } from '../../../../src/models/parts/hint-store.ts';
 import { CLOCK_START_MICROS } from '../../../../src/simulation/clock.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/evcache/variants.ts';
 
 const SERVERS = ['n1', 'n2', 'n3'].map((name) => ({ name, rack: name, zone: name, region: 'eu', votes: true }));
 const CONFIG = { lifeMicros: 60_000_000, capacity: 2, missingAnswers: 0, waitsForQuorum: false };
 
 /** The value of key x in n1 when its warm-up ends; undefined if it has none, or if the warm-up does not end. */
 function valueAfterWarmUp(
-  answer: (request: Request, host: Host) => void,
+  answer: (request: Request, host: Host<Message>) => void,
   onRestart?: (journal: HintStore<Entry>) => void,
 ): unknown {
   let value: unknown;
-  function* restart(host: Host): Task<void> {
-    const cache = new Cache(host, CONFIG, mechanismsOf(null));
+  function* restart(host: Host<Message>): Task<void> {
+    const cache = new Cache(host, CONFIG, CORRECT);
     const journal = new HintStore<Entry>(host, (held) => held);
     onRestart?.(journal);
-    yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, mechanismsOf(null));
+    yield* warmUp(host, new RegionPlacement(SERVERS), cache, journal, CORRECT);
     value = cache.get('x')?.value;
   }
   clusterWithTask(restart, answer).kernel.runUntil(5_000_000);
@@ -42,7 +42,7 @@ test('a warm-up waits for a silent zone, which alone has the latest write', () =
   expect(value).toBe(2);
 });
 
-test('a warm-up goes on until no zone leaves out a write, which the server may have confirmed before its restart', () => {
+test('a warm-up continues until no zone omits a write that the server may have confirmed before its restart', () => {
   let rounds = 0;
   const value = valueAfterWarmUp((request, host) => {
     const isPartial = host.name === 'n3' && ++rounds < 3;

@@ -43,9 +43,9 @@ test('a latitude that is none is refused, although H3 has a cell for it', () => 
 
 test('drivers are found while a hot district is split, and after it was merged', () => {
   const drivers = ['d1', 'd2', 'd3', 'd4', 'd5', 'd6'];
-  const arrive = drivers.map((driver, nth) => locate(driver, 1 + nth, 37.78));
+  const arrive = drivers.map((driver, i) => locate(driver, 1 + i, 37.78));
   const looks = Array.from({ length: 12 }, (): Step => ['c1', 15_000, 'nearby', HERE]);
-  const leave = drivers.slice(2).map((driver, nth) => locate(driver, 10 + nth, 37.6));
+  const leave = drivers.slice(2).map((driver, i) => locate(driver, 10 + i, 37.6));
   const simulation = start(...arrive, ...looks, ...leave, ['c1', SECOND, 'nearby', HERE]);
   simulation.kernel.runUntil(5 * SECOND);
   const found = completions(simulation).filter(({ f }) => f === 'nearby');
@@ -78,7 +78,7 @@ test('a region that is cut off books trips inside it, and refuses others until t
   ]);
 });
 
-test('a server books a trip that ends in its own region without asking another', () => {
+test('a server books a trip within its region without contacting another', () => {
   const simulation = start(['c1', 5 * SECOND, 'travel', { trip: 't1', from: 'east', to: 'west' }]);
   const servers = [...WEST, ...EAST];
   for (const from of servers) for (const to of servers) if (from !== to) simulation.kernel.network.beginCut(from, to);
@@ -93,7 +93,7 @@ test('a booking that no server answers has an unknown outcome', () => {
   expect(completions(simulation)).toMatchObject([{ type: 'info' }]);
 });
 
-test('an app goes on with its old map when the newest one is malformed, and takes the next', () => {
+test('an app keeps its old map when the newest is malformed, and adopts the next', () => {
   const ride = (trip: string): Step => ['c1', 20_000, 'ride', { trip, from: 'west', to: 'west' }];
   const publish = (version: number, streets: unknown): Step => ['c1', 20_000, 'publish-map', { version, streets }];
   const look: Step = ['c1', 20_000, 'nearby', HERE];
@@ -111,14 +111,14 @@ test('an app goes on with its old map when the newest one is malformed, and take
   ]);
 });
 
-test('a driver who went home is not found, although an older report of him comes later', () => {
+test('a driver who signed off is not found, although an older report arrives later', () => {
   const home = ['c1', 20_000, 'locate', { driver: 'd1', version: 2, at: null, cell: null }] as const;
   const simulation = start(home, locate('d1', 1, 37.78), ['c1', SECOND, 'nearby', HERE]);
   simulation.kernel.runUntil(3 * SECOND);
   expect(completions(simulation).at(-1)).toMatchObject({ f: 'nearby', type: 'ok', value: { drivers: [] } });
 });
 
-test('after two malformed maps an app asks for none until its breaker has slept for two seconds', () => {
+test('after two malformed maps, an app requests none until its breaker has slept for two seconds', () => {
   const round = (version: number, streets: unknown, pause = 20_000): readonly Step[] => [
     ['c1', pause, 'publish-map', { version, streets }],
     ['c1', 20_000, 'nearby', HERE],
@@ -139,7 +139,7 @@ test('after two malformed maps an app asks for none until its breaker has slept 
   ).toEqual([0, 0, 0, 4, 5]);
 });
 
-test('a crowd is told an earlier answer only while that is recent, and otherwise shares one search', () => {
+test('a crowd gets a cached response only while it is recent, and otherwise shares one search', () => {
   const behindCrowd = (pauseMicros: number): unknown => {
     const simulation = start(['c1', 20_000, 'nearby', HERE], locate('d1', 1, 37.78), [
       'c1',

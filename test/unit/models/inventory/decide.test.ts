@@ -29,8 +29,8 @@ const ending = (kind: 'confirm' | 'cancel', request = 'q1'): EndReservation => {
   return { kind, request, reservation: 'r1', item: ITEM };
 };
 
-/** What is written, as free units and status of reservations; or what is said without writing. */
-function told(decision: Decision): unknown {
+/** The write, as free units and reservation statuses, or the answer if nothing is written. */
+function describeAnswer(decision: Decision): unknown {
   if (decision.do === 'gather') return 'gather';
   const { answer } = decision;
   const said = 'why' in answer ? answer.why : 'ok';
@@ -41,12 +41,16 @@ function told(decision: Decision): unknown {
 
 describe('a reservation', () => {
   test('takes units that are free', () => {
-    expect(told(decide(stripe(3), reserve, rules, 'unknown'))).toEqual(['ok', [1], [['held', null]]]);
+    expect(describeAnswer(decide(stripe(3), reserve, rules, 'unknown'))).toEqual(['ok', [1], [['held', null]]]);
   });
 
-  test('that finds too few looks at other counters first, then is refused for good', () => {
-    expect(told(decide(stripe(1), reserve, rules, 'unknown'))).toBe('gather');
-    expect(told(decide(stripe(1), reserve, rules, 'sold-out'))).toEqual(['sold out', [], [['refused', null]]]);
+  test('that finds too few looks at other counters first, then is refused permanently', () => {
+    expect(describeAnswer(decide(stripe(1), reserve, rules, 'unknown'))).toBe('gather');
+    expect(describeAnswer(decide(stripe(1), reserve, rules, 'sold-out'))).toEqual([
+      'sold out',
+      [],
+      [['refused', null]],
+    ]);
   });
 
   test.each<[ReservationStatus, string]>([
@@ -55,21 +59,23 @@ describe('a reservation', () => {
     ['expired', 'ok'],
     ['refused', 'sold out'],
   ])('that was made before and is %s now is answered as then', (status, answer) => {
-    expect(told(decide(stripe(9, row(status)), reserve, rules, 'unknown'))).toBe(answer);
+    expect(describeAnswer(decide(stripe(9, row(status)), reserve, rules, 'unknown'))).toBe(answer);
   });
 
   test('for other units under the same name is refused', () => {
-    expect(told(decide(stripe(9, row('held')), { ...reserve, units: 3 }, rules, 'unknown'))).toMatch(/parameters/);
+    expect(describeAnswer(decide(stripe(9, row('held')), { ...reserve, units: 3 }, rules, 'unknown'))).toMatch(
+      /parameters/,
+    );
   });
 });
 
 describe('an end', () => {
   test('sells or returns the units of one that is held', () => {
     const confirmed = decide(stripe(1, row('held')), ending('confirm'), rules, 'unknown');
-    expect(told(confirmed)).toEqual(['ok', [], [['sold', 'q1']]]);
+    expect(describeAnswer(confirmed)).toEqual(['ok', [], [['sold', 'q1']]]);
     expect(confirmed).toMatchObject({ window: { before: 1_000, after: null } });
     const cancelled = decide(stripe(1, row('held')), ending('cancel'), rules, 'unknown');
-    expect(told(cancelled)).toEqual(['ok', [3], [['cancelled', 'q1']]]);
+    expect(describeAnswer(cancelled)).toEqual(['ok', [3], [['cancelled', 'q1']]]);
   });
 
   test.each<['confirm' | 'cancel', ReservationStatus]>([
@@ -77,34 +83,36 @@ describe('an end', () => {
     ['cancel', 'cancelled'],
   ])('%s is answered again to its own request, and refused to another', (kind, status) => {
     const held = stripe(1, row(status, 'q1'));
-    expect(told(decide(held, ending(kind), rules, 'unknown'))).toBe('ok');
-    expect(told(decide(held, ending(kind, 'q2'), rules, 'unknown'))).toBe(`reservation is ${status}`);
+    expect(describeAnswer(decide(held, ending(kind), rules, 'unknown'))).toBe('ok');
+    expect(describeAnswer(decide(held, ending(kind, 'q2'), rules, 'unknown'))).toBe(`reservation is ${status}`);
   });
 
   test('that may come too late is refused, while the units still may be given back', () => {
-    expect(told(decide(stripe(1, row('closing')), ending('confirm'), rules, 'unknown'))).toBe('reservation is closing');
-    expect(told(decide(stripe(1, row('closing')), ending('cancel'), rules, 'unknown'))).toEqual([
+    expect(describeAnswer(decide(stripe(1, row('closing')), ending('confirm'), rules, 'unknown'))).toBe(
+      'reservation is closing',
+    );
+    expect(describeAnswer(decide(stripe(1, row('closing')), ending('cancel'), rules, 'unknown'))).toEqual([
       'ok',
       [3],
       [['cancelled', 'q1']],
     ]);
   });
 
-  test('of what is not there keeps it from ever coming', () => {
+  test('of an unknown reservation prevents it from ever being made', () => {
     const refused = ['no such reservation', [], [['refused', null]]];
-    expect(told(decide(stripe(1), ending('cancel'), rules, 'unknown'))).toEqual(refused);
+    expect(describeAnswer(decide(stripe(1), ending('cancel'), rules, 'unknown'))).toEqual(refused);
     const withdrawn = { ...row('refused'), units: 0 };
-    expect(told(decide(stripe(9, withdrawn), reserve, rules, 'unknown'))).toBe('withdrawn before it came');
+    expect(describeAnswer(decide(stripe(9, withdrawn), reserve, rules, 'unknown'))).toBe('withdrawn before it came');
   });
 
-  test('by time returns units once it is surely over, and only of what is still held', () => {
+  test('by time returns units once the reservation has certainly expired, and only if it is still held', () => {
     const expire = { kind: 'expire', reservation: row('held') } as const;
     const decision = decide(stripe(1, row('held')), expire, rules, 'unknown');
-    expect(told(decision)).toEqual(['ok', [3], [['expired', null]]]);
+    expect(describeAnswer(decision)).toEqual(['ok', [3], [['expired', null]]]);
     expect(decision).toMatchObject({ window: { before: null, after: 1_000 } });
-    expect(told(decide(stripe(1, row('sold', 'q1')), expire, rules, 'unknown'))).toBe('ok');
+    expect(describeAnswer(decide(stripe(1, row('sold', 'q1')), expire, rules, 'unknown'))).toBe('ok');
     const careless = { ...rules, mechanisms: { ...CORRECT, isExpiryRechecked: false } };
-    expect(told(decide(stripe(1, row('sold', 'q1')), expire, careless, 'unknown'))).toEqual([
+    expect(describeAnswer(decide(stripe(1, row('sold', 'q1')), expire, careless, 'unknown'))).toEqual([
       'ok',
       [3],
       [['expired', null]],

@@ -1,14 +1,15 @@
 import { expect, test } from 'vitest';
 import { LockReplica } from '../../../../src/models/inventory/lock-replica.ts';
 import { LOCK_LEASE_MICROS } from '../../../../src/models/inventory/config.ts';
+import type { LockMessage } from '../../../../src/models/inventory/messages.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf, clusterWithTask } from '../../../helpers/cluster.ts';
 
-// Without its lock a shop would soon be told so, and the store takes nothing under an old token: a run shows no harm.
+// A shop soon learns that it has lost its lock, and the store rejects stale tokens, so a full run shows no anomaly.
 test('a late release of an earlier holder leaves the lock to the present one', () => {
   let replies: unknown[] = [];
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name !== 'n1') return;
     const replica = new LockReplica(host, ['n1', 'n2', 'n3'], { idleMicros: () => 0 });
     replica.apply(5, { type: 'grant', stripe: 0, holder: 'shop-1' });
@@ -18,10 +19,11 @@ test('a late release of an earlier holder leaves the lock to the present one', (
       replies = [];
       const message = { kind: 'renew-locks', locks: [[0, 9]] };
       replica.receive({
+        kind: message.kind,
         message,
         from: 'shop-2',
         reply: (reply: unknown) => replies.push(reply),
-      } as unknown as Request);
+      } as unknown as Request<LockMessage>);
       return replies[0];
     };
     replica.apply(10, { type: 'release', stripe: 0, token: 5 });
@@ -44,7 +46,7 @@ test('a new leader gives every holder one more lease before another shop may hav
     yield* host.sleep(LOCK_LEASE_MICROS - 1);
     const message = { kind: 'acquire-lock', stripe: 0 };
     const reply = (answer: unknown): unknown => replies.push(answer);
-    replica.receive({ message, from: 'shop-2', reply } as unknown as Request);
+    replica.receive({ kind: message.kind, message, from: 'shop-2', reply } as unknown as Request<LockMessage>);
   });
   simulation.kernel.runUntil(4 * LOCK_LEASE_MICROS);
   expect(replies).toEqual([{ status: 'held', holder: 'shop-1' }]);

@@ -42,9 +42,9 @@ function openShops() {
 }
 
 /** The nth name of a request that draws on this counter of the item. */
-function requestFor(shard: number, nth: number): string {
+function requestFor(shard: number, i: number): string {
   const names = Array.from({ length: 100 }, (_, number) => `r${number}`);
-  return names.filter((name) => catalog.shardOf(item, name) === shard)[nth]!;
+  return names.filter((name) => catalog.shardOf(item, name) === shard)[i]!;
 }
 
 test('a shop that has lost the lock of another counter does not call an item sold out from memory', () => {

@@ -3,6 +3,7 @@ import type { ShopReply } from '../../../../src/models/inventory/messages.ts';
 import { type Answer, ShopSession } from '../../../../src/models/inventory/client.ts';
 import type { Reconnect } from '../../../../src/models/parts/connections.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 
@@ -12,18 +13,25 @@ const UNAVAILABLE: ShopReply = { status: 'unavailable', why: 'cut off' };
 const UNSURE: ShopReply = { status: 'retry', why: 'who knows' };
 const DONE: ShopReply = { status: 'done', value: 'yes' };
 
-/** What a customer is told in the end, of whom he asked, and how long it took. Shops answer in turn; undefined is silence. */
-function asks(replies: readonly (ShopReply | Reconnect | undefined)[], isPatient = false) {
+/**
+ * A customer's final answer, the shops that it tried, and the elapsed time. Shops reply in turn; undefined is a
+ * timeout.
+ */
+function asks(replies: readonly (ShopReply | Reconnect | undefined)[], retriesUnavailable = false) {
   const asked: string[] = [];
   let answer: Answer | undefined;
   let tookMicros = 0;
-  function* work(host: Host): Task<void> {
-    const askedAt = host.now();
+  function* work(host: Host<Message>): Task<void> {
+    const sentAt = host.now();
     const session = new ShopSession(host, SHOPS);
-    answer = yield* session.ask({ kind: 'reserve', request: 'r', item: 'hot-0', units: 1 }, 2 * SECOND, isPatient);
-    tookMicros = host.now() - askedAt;
+    answer = yield* session.ask(
+      { kind: 'reserve', request: 'r', item: 'hot-0', units: 1 },
+      2 * SECOND,
+      retriesUnavailable,
+    );
+    tookMicros = host.now() - sentAt;
   }
-  const receive = (request: { reply(value: unknown): void }, host: Host): void => {
+  const receive = (request: { reply(value: unknown): void }, host: Host<Message>): void => {
     const reply = replies[Math.min(asked.length, replies.length - 1)];
     asked.push(host.name);
     if (reply !== undefined) request.reply(reply);
@@ -36,7 +44,7 @@ test('who is impatient takes the first word that there is nothing to be had, for
   expect(asks([UNAVAILABLE])).toEqual({ status: 'unavailable', asked: ['n2'], isAtOnce: true });
 });
 
-test('who is patient goes on at the next shop, until the time is over', () => {
+test('a client that retries moves on to the next shop until it times out', () => {
   expect(asks([UNAVAILABLE, DONE], true)).toMatchObject({ status: 'done', asked: ['n2', 'n3'] });
   expect(asks([UNAVAILABLE], true)).toMatchObject({ status: 'unavailable', isAtOnce: false });
 });

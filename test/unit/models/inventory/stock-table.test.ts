@@ -44,7 +44,7 @@ test('a stripe takes changes under the newest token it was opened with, one afte
   expect(table.contentsOf(first).free).toContainEqual([here, 9]);
 });
 
-test('without fencing an old holder overwrites what the new one wrote', () => {
+test("without fencing, an old holder overwrites the new holder's write", () => {
   const table = new StockTable(catalog, false);
   open(table, first, 7);
   open(table, first, 8);

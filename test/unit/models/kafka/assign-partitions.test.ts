@@ -3,7 +3,7 @@ import { assignPartitions, withoutOwnedByOthers } from '../../../../src/models/k
 
 const PARTITIONS = ['p', 'q', 'r'];
 
-test('evenly, and what members have they keep as far as that is even', () => {
+test('evenly, and members keep their partitions where the balance allows', () => {
   expect(assignPartitions(PARTITIONS, new Map([['a', []]]))).toEqual(new Map([['a', PARTITIONS]]));
   const grown = new Map([
     ['a', PARTITIONS],
@@ -28,7 +28,7 @@ test('two that claim the same partition do not both keep it', () => {
   expect([...assignPartitions(PARTITIONS, both).values()].flat().sort()).toEqual(PARTITIONS);
 });
 
-test('what another has still is given to nobody else', () => {
+test('a partition that another member still owns is not reassigned', () => {
   const owned = new Map([
     ['a', PARTITIONS],
     ['b', []],

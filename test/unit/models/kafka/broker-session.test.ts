@@ -1,10 +1,9 @@
 import { expect, test } from 'vitest';
-import { drawPlan } from '../../../../src/search/draw-plan.ts';
-import { simulate } from '../../../../src/search/simulate.ts';
+import { drawPlan, simulate } from '../../../helpers/bundled.ts';
 
 const DEAF_FROM_MICROS = 2_000_000;
 
-/** Who leads orders-0 at the end, of which n1 is the preferred leader, when from some time on a server hears nobody. */
+/** The final leader of orders-0, whose preferred leader is n1, if a server stops receiving messages at some point. */
 function leaderWhenDeaf(server: string): unknown {
   const request = {
     system: 'kafka',

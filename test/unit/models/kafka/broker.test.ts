@@ -7,7 +7,7 @@ import { Random } from '../../../../src/workloads/random.ts';
 
 const RECORDS = 100;
 
-/** How many unsynced records outlast a crash of the broker and a power loss, so many write-back intervals later. */
+/** The number of unsynced records that survive a broker crash and a power loss this many write-back intervals later. */
 function keptAfter(intervals: number): number {
   const random = new Random('broker');
   const settings = drawConfig(random);
@@ -16,7 +16,7 @@ function keptAfter(intervals: number): number {
   simulation.start();
   const broker = simulation.nodeNamed('n1');
   simulation.crash(broker);
-  for (let nth = 0; nth < RECORDS; nth++) broker.disk.append('segment', nth);
+  for (let i = 0; i < RECORDS; i++) broker.disk.append('segment', i);
   simulation.kernel.runUntil(intervals * readConfig(settings).writeBackMicros);
   simulation.losePower(broker);
   return broker.disk.read('segment').length;

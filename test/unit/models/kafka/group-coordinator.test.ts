@@ -4,7 +4,7 @@ import { GroupCoordinator } from '../../../../src/models/kafka/group-coordinator
 import type { GroupHeartbeat, JoinGroup } from '../../../../src/models/kafka/messages.ts';
 import { KafkaBroker } from '../../../helpers/models/kafka-broker.ts';
 
-test('while a partition is withheld, the coordinator asks for joins until it is assigned', () => {
+test('while a partition is withheld, the coordinator requests joins until it is assigned', () => {
   const broker = new KafkaBroker('n1', { isCooperative: true });
   const group = new GroupCoordinator(broker.context, broker.replica);
   let generation = -1;

@@ -4,7 +4,7 @@ import { Session } from '../../../../src/models/kafka/session.ts';
 import { drawConfig, readConfig } from '../../../../src/models/kafka/config.ts';
 import type { KafkaMessage } from '../../../../src/models/kafka/messages.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
@@ -12,7 +12,7 @@ import { clusterWithTask } from '../../../helpers/cluster.ts';
 const BROKER = 'n2';
 const PARTITION = 'orders-0';
 
-/** What a member of a cooperative group gave up that joins twice, and is given the same partition both times. */
+/** The partitions revoked by a cooperative member that joins twice and is assigned the same partition both times. */
 function givenUp(wasLeftBehind: boolean): readonly string[] {
   const revoked: string[] = [];
   let joins = 0;
@@ -27,7 +27,7 @@ function givenUp(wasLeftBehind: boolean): readonly string[] {
       wasLeftBehind: joins > 1 && wasLeftBehind,
     });
   };
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const config = readConfig({ ...drawConfig(new Random('member')), isCooperative: true });
     const session = new Session(host, config, [BROKER], BROKER);
     yield* new GroupMember(host, config, session, (partition) => revoked.push(partition)).awaitPartitions(Infinity);
@@ -37,11 +37,11 @@ function givenUp(wasLeftBehind: boolean): readonly string[] {
   return revoked;
 }
 
-test('a member keeps what it has through a rebalance in which it took part', () => {
+test('a member keeps its partitions through a rebalance in which it took part', () => {
   expect(givenUp(false)).toEqual([]);
 });
 
-test('a member whose generation ended without it gives up even what it is given again', () => {
+test('a member that missed a generation revokes even the partitions that it is assigned again', () => {
   expect(givenUp(true)[0]).toBe(PARTITION);
 });
 
@@ -59,7 +59,7 @@ test.each([
       const partitions = generation === 1 ? [PARTITION] : [];
       if (generation !== lostJoin) request.reply({ status: 'ok', generation, partitions, wasLeftBehind: false });
     };
-    function* work(host: Host): Task<void> {
+    function* work(host: Host<Message>): Task<void> {
       const drawn = readConfig({ ...drawConfig(new Random('member')), isCooperative });
       // A join has one try.
       const config = { ...drawn, tryTimeoutMicros: drawn.memberSessionMicros };

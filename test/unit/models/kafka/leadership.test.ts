@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { produce, replicate } from '../../../../src/models/kafka/leadership.ts';
 import type { Produce } from '../../../../src/models/kafka/messages.ts';
 import { KafkaBroker, PARTITION } from '../../../helpers/models/kafka-broker.ts';
+import { produce, replicate } from '../../../../src/models/kafka/leader-requests.ts';
 
 const LAG_MICROS = 600_000;
 
-/** A leader with three records; n3 left the in-sync replicas, came back, and is asked to be let in again. */
+/** A leader with three records; n3 left the in-sync replicas, came back, and is proposed for admission. */
 function admitting(): KafkaBroker {
   const broker = new KafkaBroker('n1');
   broker.fence('n3');
@@ -21,20 +21,20 @@ function askedFor(broker: KafkaBroker): readonly string[] | undefined {
   return command?.type === 'alter-isr' ? command.isr.map((member) => member.broker) : undefined;
 }
 
-test('a follower that fetches and has all that is committed is asked to be let in', () => {
+test('the leader proposes to admit a follower that fetches and has all committed records', () => {
   const broker = admitting();
   expect(broker.isr).toEqual(['n1', 'n2']);
   expect(askedFor(broker)).toEqual(['n1', 'n2', 'n3']);
 });
 
-test('one that was asked for counts until the controller has decided otherwise', () => {
+test('a proposed replica counts until the controller has decided otherwise', () => {
   const broker = admitting();
   broker.append(1);
   broker.fetched('n2');
   expect(broker.replica.highWatermark).toBe(3);
 });
 
-test('where the controller refused, the leader asks for the present ones anew, and goes on without it', () => {
+test('if the controller refuses, the leader proposes the current set again and continues without the replica', () => {
   const broker = admitting();
   broker.append(1);
   broker.wait(LAG_MICROS + 1);
@@ -50,7 +50,7 @@ test('where the controller refused, the leader asks for the present ones anew, a
   broker.decide(again);
   expect(broker.replica.highWatermark).toBe(4);
   expect(broker.simulation.kernel.coverage.counts()).toMatchObject({
-    'kafka: an admission to the in-sync replicas is taken back': 1,
+    'kafka: an addition to the in-sync replicas is reverted': 1,
   });
 });
 

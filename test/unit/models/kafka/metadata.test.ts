@@ -71,7 +71,7 @@ describe('a fenced leader', () => {
     expect(state).toMatchObject({ leader: null, isr: [], eligible: ['b', 'a'] });
   });
 
-  test('leads again when it comes back and nobody else may', () => {
+  test('leads again when it comes back and no other replica is eligible', () => {
     const { state } = new Cluster().alterIsr('a', 'b').fence('b').fence('a').unfence('a');
     expect(state).toMatchObject({ leader: 'a', leaderEpoch: 3, isr: ['a'], eligible: ['b'] });
   });
@@ -93,7 +93,7 @@ describe('replicas that left when nothing could be committed any more', () => {
     expect(state).toMatchObject({ isr: ['a', 'c'], eligible: [], uncertain: [] });
   });
 
-  test('may lead after a restart only when nobody else is left and the controller says so', () => {
+  test('may lead after a restart only if no other replica is left and the controller elects it', () => {
     const cluster = new Cluster().alterIsr('a', 'b').restart('a').restart('b');
     expect(cluster.state).toMatchObject({ leader: null, isr: [], eligible: [], uncertain: ['a', 'b'] });
     const { version } = cluster.state;
@@ -119,7 +119,7 @@ describe('an alteration of the in-sync replicas', () => {
   ];
   const alteration = { type: 'alter-isr', partition: 'p', leaderEpoch, version, isr: members } as const;
 
-  test('is taken when it rests on the present state', () => {
+  test('is applied if it is based on the current state', () => {
     expect(new Cluster().apply(alteration).state.isr).toEqual(['a', 'b']);
   });
 

@@ -4,7 +4,7 @@ import type { KafkaMessage } from '../../../../src/models/kafka/messages.ts';
 import { TransactionalProducer } from '../../../../src/models/kafka/producer.ts';
 import { Session } from '../../../../src/models/kafka/session.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
@@ -13,7 +13,7 @@ const SECOND = 1_000_000;
 
 test('a producer keeps its claim between transactions, so that a later claim of the same id fences it', () => {
   const ends: string[] = [];
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const config = readConfig(drawConfig(new Random('producer')));
     const producerOf = (): TransactionalProducer =>
       new TransactionalProducer(new Session(host, config, ['n2'], 'n2'), 'billing');

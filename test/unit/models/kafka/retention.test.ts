@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { read, replicate, retain } from '../../../../src/models/kafka/leadership.ts';
 import type { ReplicaFetchReply } from '../../../../src/models/kafka/messages.ts';
 import { KafkaBroker, PARTITION, record } from '../../../helpers/models/kafka-broker.ts';
+import { read, replicate, retain } from '../../../../src/models/kafka/leader-requests.ts';
 
 /** A leader with twelve records, all committed, of which it keeps five at least. */
 function retaining(committed = 12): KafkaBroker {
@@ -12,11 +12,11 @@ function retaining(committed = 12): KafkaBroker {
   return broker;
 }
 
-function statedStarts({ simulation }: KafkaBroker): readonly unknown[] {
+function reportedStarts({ simulation }: KafkaBroker): readonly unknown[] {
   return simulation.recorder.operations.filter(({ f }) => f === 'log-start').map(({ value }) => value);
 }
 
-/** What the leader answers a follower that asks for records from an offset on. */
+/** The leader's reply to a follower that fetches from an offset. */
 function answerTo(broker: KafkaBroker, offset: number): ReplicaFetchReply | undefined {
   let answer: ReplicaFetchReply | undefined;
   const brokerEpoch = broker.epochOf('n2');
@@ -27,14 +27,14 @@ function answerTo(broker: KafkaBroker, offset: number): ReplicaFetchReply | unde
   return answer;
 }
 
-test('whole segments go, as many as leave enough, and that is stated first', () => {
+test('removes whole segments while enough records remain, and reports that first', () => {
   const broker = retaining();
   const { log } = broker.replica;
   expect([log.start.offset, log.end]).toEqual([4, 12]);
   expect(log.slice(0).map(({ value }) => value)[0]).toBe('order 4');
-  expect(statedStarts(broker)).toEqual([{ partition: PARTITION, start: 4, retained: 5 }]);
+  expect(reportedStarts(broker)).toEqual([{ partition: PARTITION, start: 4, retained: 5 }]);
   retain(broker.context, broker.replica);
-  expect(statedStarts(broker)).toHaveLength(1);
+  expect(reportedStarts(broker)).toHaveLength(1);
 });
 
 test('nothing that is not committed counts, and nothing behind an open transaction goes', () => {
@@ -48,7 +48,7 @@ test('nothing that is not committed counts, and nothing behind an open transacti
   expect(broker.replica.log.start.offset).toBe(0);
 });
 
-test('a log that is truncated before its start is empty, and goes on there', () => {
+test('a log truncated before its start is empty, and continues from there', () => {
   for (const end of [0, 2]) {
     const { replica } = retaining();
     replica.truncate(end);
@@ -57,7 +57,7 @@ test('a log that is truncated before its start is empty, and goes on there', () 
   }
 });
 
-test('a consumer that asks for what is gone goes on where the log begins', () => {
+test('a consumer that fetches removed records continues at the start of the log', () => {
   const { context, replica } = retaining();
   const answer = read(context, replica, { kind: 'read-records', partition: PARTITION, offset: 1 });
   if (answer.status !== 'ok') expect.fail(answer.status);
@@ -65,17 +65,17 @@ test('a consumer that asks for what is gone goes on where the log begins', () =>
   expect([answer.next, answer.isAtEnd]).toEqual([12, true]);
 });
 
-test('a follower that asks for what is gone is told where to begin anew; another gets records', () => {
+test('a follower that fetches removed records gets the new start offset; another gets records', () => {
   const broker = retaining();
   expect(answerTo(broker, 3)).toMatchObject({ status: 'out-of-range', start: { offset: 4, lastEpoch: 1 } });
   expect(answerTo(broker, 4)).toMatchObject({ status: 'ok', start: 4, highWatermark: 12 });
 });
 
-test('what producers have sent is known still, after the records are gone and the log was read anew', () => {
+test('producer state survives the removal of its records and a reload of the log', () => {
   const { replica } = retaining();
   replica.producers.rebuild(replica.log.start, replica.log.slice(0));
-  const judge = (sequence: number): unknown => replica.producers.judge({ id: 7, epoch: 0, sequence });
-  expect([judge(2), judge(11), judge(12), judge(14)]).toEqual([
+  const check = (sequence: number): unknown => replica.producers.evaluate({ id: 7, epoch: 0, sequence });
+  expect([check(2), check(11), check(12), check(14)]).toEqual([
     { is: 'repeated', offset: 2 },
     { is: 'repeated', offset: 11 },
     { is: 'next' },
@@ -83,7 +83,7 @@ test('what producers have sent is known still, after the records are gone and th
   ]);
 });
 
-test('a log knows the epochs of its end, and of what was before its beginning', () => {
+test('a log knows the epoch of its last record and of the record before its start', () => {
   const { log } = retaining().replica;
   expect([log.epochBefore(4), log.epochBefore(12), log.endOf(1), log.endOf(0)]).toEqual([
     1,
@@ -93,19 +93,19 @@ test('a log knows the epochs of its end, and of what was before its beginning', 
   ]);
 });
 
-test('a log that is cut before its beginning is empty and goes on there', () => {
+test('a log cut before its start is empty and continues from there', () => {
   const { replica } = retaining();
   replica.truncate(2);
   expect([replica.log.start.offset, replica.log.end, replica.highWatermark]).toEqual([2, 2, 2]);
   expect(replica.append(record(2))).toBe(2);
 });
 
-test('a follower that begins anew has nothing, from there on', () => {
+test('a follower that begins again has nothing, from there on', () => {
   const source = retaining();
   const { replica } = new KafkaBroker('n2');
   replica.append(record(0));
-  replica.beginAnew(source.replica.log.start);
+  replica.beginAgain(source.replica.log.start);
   expect([replica.log.start.offset, replica.log.end, replica.highWatermark]).toEqual([4, 4, 4]);
   for (const copied of source.replica.log.slice(4)) replica.append(copied);
-  expect(replica.producers.judge({ id: 7, epoch: 0, sequence: 12 })).toEqual({ is: 'next' });
+  expect(replica.producers.evaluate({ id: 7, epoch: 0, sequence: 12 })).toEqual({ is: 'next' });
 });

@@ -5,7 +5,7 @@ import { drawConfig, readConfig } from '../../../../src/models/kafka/config.ts';
 import { CORRECT } from '../../../../src/models/kafka/variants.ts';
 import type { Fetch, KafkaMessage } from '../../../../src/models/kafka/messages.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import type { Completion, PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { Random } from '../../../../src/workloads/random.ts';
@@ -17,9 +17,9 @@ const PARTITION = 'orders-0';
 const THINK_MICROS = 100_000;
 
 /**
- * A broker for one worker. Its partition is taken away while its first commit is on the way, and comes back before that
- * commit is answered; in between another worker went on to offset 5. The first question after that for the committed
- * offset is refused.
+ * A broker for one worker. Its partition is revoked while its first commit is in flight, and reassigned before that
+ * commit is answered; in between, another worker advanced to offset 5. The next request for the committed offset is
+ * refused.
  */
 class ScriptedBroker {
   /** From where the worker read orders. */
@@ -43,7 +43,7 @@ class ScriptedBroker {
       case 'read-records':
         return this.#read(request, message);
       case 'produce':
-        return request.reply({ status: 'ok', offsets: message.records.map((_, nth) => nth), leader: BROKER });
+        return request.reply({ status: 'ok', offsets: message.records.map((_, i) => i), leader: BROKER });
       case 'end-transaction':
         if (this.#commit === undefined) this.#commit = request;
         else request.reply({ status: 'ok' });
@@ -66,9 +66,9 @@ class ScriptedBroker {
   }
 
   #answerOffset(request: Request): void {
-    const nth = ++this.#offsetsAsked;
-    if (nth === 2) request.reply({ status: 'refused', why: 'a transaction is still open', mayRetry: false });
-    else request.reply({ status: 'ok', offset: nth === 1 ? 0 : 5 });
+    const i = ++this.#offsetsAsked;
+    if (i === 2) request.reply({ status: 'refused', why: 'a transaction is still open', mayRetry: false });
+    else request.reply({ status: 'ok', offset: i === 1 ? 0 : 5 });
   }
 
   #read(request: Request, { offset }: Fetch): void {
@@ -80,7 +80,7 @@ class ScriptedBroker {
 test('a commit that is answered after its partition was taken away leaves no position behind', () => {
   const broker = new ScriptedBroker();
   const completions: Completion[] = [];
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const config = readConfig({ ...drawConfig(new Random('worker')), isCooperative: true });
     const sessionOf = (): Session => new Session(host, config, [BROKER], BROKER);
     const worker = new Worker(host, config, CORRECT, sessionOf(), sessionOf());
@@ -96,14 +96,14 @@ test('a commit that is answered after its partition was taken away leaves no pos
   expect(broker.readFrom).toEqual([0, 5]);
 });
 
-/** Of somebody who is patient: the id is a multiple of four. */
+/** An operation with the long timeout: its id is a multiple of four. */
 function operation(id: number): PlannedOperation {
   return { id, client: 'n1', phase: 'chaos', thinkMicros: THINK_MICROS, f: 'process', value: [['poll']] };
 }
 
 /**
- * A broker for one worker, whose transactional id another one had claimed in passing: the first transaction is refused for
- * good, although the partition is the worker's own.
+ * A broker for one worker whose transactional id another worker briefly claimed: the first transaction is permanently
+ * refused, although the worker owns the partition.
  */
 function fencingBroker(readFrom: number[]): (request: Request) => void {
   let claims = 0;
@@ -131,17 +131,17 @@ function fencingBroker(readFrom: number[]): (request: Request) => void {
           isAtEnd: true,
         });
       case 'produce':
-        return request.reply({ status: 'ok', offsets: message.records.map((_, nth) => nth), leader: BROKER });
+        return request.reply({ status: 'ok', offsets: message.records.map((_, i) => i), leader: BROKER });
       default:
         request.reply({ status: 'ok' });
     }
   };
 }
 
-test('a worker that is fenced while the partition is its own takes it back, and goes on where the other one came', () => {
+test("a worker that is fenced while it owns the partition reclaims it, and resumes at the other worker's offset", () => {
   const readFrom: number[] = [];
   const completions: Completion[] = [];
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const config = readConfig(drawConfig(new Random('worker')));
     const sessionOf = (): Session => new Session(host, config, [BROKER], BROKER);
     const worker = new Worker(host, config, CORRECT, sessionOf(), sessionOf());
@@ -157,7 +157,7 @@ test('a worker that is fenced while the partition is its own takes it back, and 
   expect(readFrom).toEqual([0, 5]);
 });
 
-test('a worker that was fenced does not go on from its old position while it can’t load the committed one', () => {
+test('a fenced worker does not resume from its old position while it cannot load the committed one', () => {
   const readFrom: number[] = [];
   const broker = fencingBroker(readFrom);
   let offsetsAsked = 0;
@@ -166,7 +166,7 @@ test('a worker that was fenced does not go on from its old position while it can
       request.reply({ status: 'refused', why: 'a transaction is still open', mayRetry: false });
     else broker(request);
   };
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const config = readConfig(drawConfig(new Random('worker')));
     const sessionOf = (): Session => new Session(host, config, [BROKER], BROKER);
     const worker = new Worker(host, config, CORRECT, sessionOf(), sessionOf());
@@ -178,7 +178,7 @@ test('a worker that was fenced does not go on from its old position while it can
   expect(readFrom).toEqual([0, 5]);
 });
 
-test('a worker that is no longer answered stops claiming its transactional id, which would fence its successor', () => {
+test('a worker that gets no responses stops claiming its transactional id, which would fence its successor', () => {
   const config = readConfig(drawConfig(new Random('worker')));
   const broker = fencingBroker([]);
   let hasJoined = false;
@@ -189,7 +189,7 @@ test('a worker that is no longer answered stops claiming its transactional id, w
     hasJoined ||= request.message.kind === 'join-group';
   };
   const claimsAfter: number[] = [];
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const sessionOf = (): Session => new Session(host, config, [BROKER], BROKER);
     const worker = new Worker(host, config, CORRECT, sessionOf(), sessionOf());
     for (const id of [4, 8]) {

@@ -4,16 +4,16 @@ import type { Host } from '../../../../src/simulation/host.ts';
 import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
-interface Batch extends Message {
+interface Batch extends Message<'views', true> {
   readonly events: readonly number[];
 }
 
-// In runs, consumers drop what comes twice.
-test('after a crash that spares its files, the bus goes on behind what a consumer has acknowledged', () => {
+// In full runs, consumers drop duplicates.
+test('after a crash that spares its files, the bus resumes after the last acknowledged event', () => {
   const delivered: number[] = [];
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name !== 'n1') return;
-    const bus = new Bus<number>(host, 'views', ['n2'], (events): Batch => ({ kind: 'views', events }));
+    const bus = new Bus<number>(host, 'views', ['n2'], deliverWith(host));
     host.spawn('publish', bus.publish(host.restarts));
   };
   const receive = (request: Request): void => {
@@ -31,8 +31,8 @@ test('after a crash that spares its files, the bus goes on behind what a consume
 
 test('publishing ends only when the event is on disk', () => {
   let published: { readonly isDone: boolean } | undefined;
-  const start = (host: Host): void => {
-    const bus = new Bus<number>(host, 'views', [], (events): Batch => ({ kind: 'views', events }));
+  const start = (host: Host<Message>): void => {
+    const bus = new Bus<number>(host, 'views', [], deliverWith(host));
     published = host.spawn('publish', bus.publish(1));
   };
   const simulation = clusterOf({ start }, { names: ['n1'] });
@@ -45,3 +45,7 @@ test('publishing ends only when the event is on disk', () => {
   simulation.kernel.runUntil(2_000_000);
   expect(published?.isDone).toBe(true);
 });
+
+function deliverWith(host: Host<Batch>) {
+  return (to: string, events: readonly number[], micros: number) => host.call(to, { kind: 'views', events }, micros);
+}

@@ -3,11 +3,12 @@ import { LEASE_MICROS, readConfig } from '../../../../src/models/netflix/config.
 import { Dependency } from '../../../../src/models/netflix/dependency.ts';
 import { NETFLIX } from '../../../../src/models/netflix/netflix.ts';
 import { Registry } from '../../../../src/models/netflix/registry.ts';
-import { mechanismsOf } from '../../../../src/models/netflix/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/netflix/variants.ts';
 
 const SLEEP_MICROS = 500_000;
 
@@ -15,18 +16,18 @@ const SLEEP_MICROS = 500_000;
 function countArrivals(settings: { leastCalls: number; callsAtOnce: number }, times: readonly number[]): number {
   const config = readConfig({ workMicros: 1, sleepMicros: SLEEP_MICROS, mostAttempts: 1, ...settings });
   let arrivals = 0;
-  function* work(host: Host): Task<void> {
-    const dependency = new Dependency(host, 'profiles', new Registry(host, ['n2']), config, mechanismsOf(null));
-    for (const [nth, micros] of times.entries()) {
-      yield* host.sleep(micros - (times[nth - 1] ?? 0));
-      host.spawn('call', dependency.call({ kind: 'recommend' }));
+  function* work(host: Host<Message>): Task<void> {
+    const dependency = new Dependency(host, 'profiles', new Registry(host, ['n2']), config, CORRECT);
+    for (const [i, micros] of times.entries()) {
+      yield* host.sleep(micros - (times[i - 1] ?? 0));
+      host.spawn('call', dependency.call({ kind: 'look', profile: 'p' }));
     }
   }
   clusterWithTask(work, () => void arrivals++, { names: ['n1', 'n2'] }).kernel.runUntil(4 * SLEEP_MICROS);
   return arrivals;
 }
 
-test('a bulkhead lets only so many calls run at once, and has room again after their timeout', () => {
+test('a bulkhead limits concurrent calls, and has room again after they time out', () => {
   const settings = { leastCalls: 99, callsAtOnce: 2 };
   expect(countArrivals(settings, [0, 0, 0, 0])).toBe(2);
   expect(countArrivals(settings, [0, 0, 0, 0, 200_000, 200_000, 200_000])).toBe(4);
@@ -49,7 +50,7 @@ test.each([
   ['keeps all if most are silent', ['a'], ['a', 'b', 'c', 'd']],
 ])('a registry %s', (_, renewing, expected) => {
   let instances: readonly string[] = [];
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const registry = new Registry(host, ['a', 'b', 'c', 'd']);
     yield* host.sleep(LEASE_MICROS + 1_000);
     for (const name of renewing) registry.renew(name);

@@ -3,19 +3,19 @@ import { FRESH_MICROS, readConfig } from '../../../../src/models/netflix/config.
 import { Dependency } from '../../../../src/models/netflix/dependency.ts';
 import { EdgeCache } from '../../../../src/models/netflix/edge-cache.ts';
 import { Registry } from '../../../../src/models/netflix/registry.ts';
-import { mechanismsOf } from '../../../../src/models/netflix/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/netflix/variants.ts';
 
 const CONFIG = readConfig({ workMicros: 1, leastCalls: 9, sleepMicros: 1, callsAtOnce: 9, mostAttempts: 1 });
 
 test('one request fills a record, which is served while it is fresh, and while its renewal fails', () => {
   const answers = ['old', undefined, 'new'];
   const served: unknown[] = [];
-  function* work(host: Host): Task<void> {
-    const origin = new Dependency(host, 'catalog', new Registry(host, ['n2']), CONFIG, mechanismsOf(null));
+  function* work(host: Host<Message>): Task<void> {
+    const origin = new Dependency(host, 'catalog', new Registry(host, ['n2']), CONFIG, CORRECT);
     const cache = new EdgeCache(host, origin, 'get-encoding');
     for (const micros of [0, 0, 100_000, FRESH_MICROS, 100_000, 100_000]) {
       yield* host.sleep(micros);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Failover, serversToTry } from '../../../../src/models/parts/failover.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 
@@ -16,17 +16,20 @@ test('the first tries go back to the preferred server, later ones to all in turn
   );
 });
 
-test('a client of one server asks that one', () => {
+test('a client with one server uses that server', () => {
   expect(order(6, [])).toEqual(Array.from({ length: 6 }, () => 'home'));
 });
 
-/** What a client hears of servers that answer with their names, except those that are silent; and whom it prefers then. */
+/**
+ * The reply that a client gets from servers that answer with their names unless silent, and the server that it then
+ * prefers.
+ */
 function ask(silent: readonly string[], refusing: readonly string[] = []): readonly (string | undefined)[] {
   const heard: (string | undefined)[] = [];
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message<'ask', string>>): Task<void> {
     const servers = new Failover(host, ['n2', 'n3', 'n4']);
     const isAnswer = (name: string): boolean => !refusing.includes(name);
-    heard.push(yield* servers.ask({ kind: 'ask' }, { tryMicros: 9_000, mayTry: (nth) => nth < 6, isAnswer }));
+    heard.push(yield* servers.ask({ kind: 'ask' }, { tryMicros: 9_000, mayTry: (i) => i < 6, isAnswer }));
     heard.push(servers.preferred);
   }
   const receive = (request: Request, { name }: Host): void => {

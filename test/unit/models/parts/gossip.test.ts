@@ -42,7 +42,7 @@ describe('MemberTable', () => {
 });
 
 describe('FailureDetector', () => {
-  test('suspects who is not heard of for longer than its patience', () => {
+  test('suspects who is not heard of for longer than its timeout', () => {
     const detector = new FailureDetector(2);
     for (let round = 0; round < 2; round++) detector.tick();
     expect(detector.isSuspected('a')).toBe(false);

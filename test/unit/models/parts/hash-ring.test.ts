@@ -3,7 +3,7 @@ import { HashRing, type RingMember } from '../../../../src/models/parts/hash-rin
 import { hashText } from '../../../../src/simulation/hash.ts';
 
 const VIRTUAL_NODES = 160;
-const KEYS = Array.from({ length: 6000 }, (_, nth) => `key-${nth}`);
+const KEYS = Array.from({ length: 6000 }, (_, i) => `key-${i}`);
 
 function members(...names: readonly string[]): RingMember[] {
   return names.map((name) => ({ name, place: name }));
@@ -30,14 +30,14 @@ describe('HashRing', () => {
   test('a member that leaves moves its own keys only', () => {
     const before = firstOwners(ringOf(members('a', 'b', 'c', 'd')));
     const after = firstOwners(ringOf(members('a', 'b', 'd')));
-    const moved = KEYS.filter((_, nth) => before[nth] !== after[nth]);
-    expect(moved).toEqual(KEYS.filter((_, nth) => before[nth] === 'c'));
+    const moved = KEYS.filter((_, i) => before[i] !== after[i]);
+    expect(moved).toEqual(KEYS.filter((_, i) => before[i] === 'c'));
   });
 
   test('a member that joins takes keys for itself only', () => {
     const before = firstOwners(ringOf(members('a', 'b', 'c')));
     const after = firstOwners(ringOf(members('a', 'b', 'c', 'd')));
-    const newOwners = new Set(after.filter((owner, nth) => owner !== before[nth]));
+    const newOwners = new Set(after.filter((owner, i) => owner !== before[i]));
     expect([...newOwners]).toEqual(['d']);
   });
 
@@ -47,7 +47,7 @@ describe('HashRing', () => {
       expect([...ring.preferenceList(key, 3)].sort()).toEqual(['a', 'b', 'c', 'd', 'e']);
   });
 
-  test('puts replicas in different places as far as there are so many', () => {
+  test('puts replicas in different places if there are enough', () => {
     const places = new Map([
       ['a1', 'a'],
       ['a2', 'a'],

@@ -25,7 +25,7 @@ describe('HintStore', () => {
     expect(hints.heldUnder('x')).toEqual([1, 2]);
   });
 
-  test('survives a restart, with what was merged and without what was delivered', () => {
+  test('survives a restart with merged hints and without delivered ones', () => {
     const journal = memoryJournal();
     const before = open(journal);
     before.hold('n1', 'x', 1);
@@ -37,7 +37,7 @@ describe('HintStore', () => {
     expect(after.heldUnder('y')).toEqual([]);
   });
 
-  test('keeps what came while a delivery was under way', () => {
+  test('keeps hints that arrive during a delivery', () => {
     const hints = open(memoryJournal());
     hints.hold('n1', 'x', 1);
     hints.hold('n1', 'x', 2);

@@ -1,15 +1,16 @@
 import { expect, test } from 'vitest';
-import { FencedLease } from '../../../../src/models/parts/fenced-lease.ts';
+import { FencedLease, type LeaseMessage } from '../../../../src/models/parts/fenced-lease.ts';
+import type { Request } from '../../../../src/simulation/request.ts';
 import type { Simulation } from '../../../../src/simulation/simulation.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 import { LogCluster } from '../../../helpers/models/log-cluster.ts';
 
-// A lease counts from the moment at which it was asked for: voters bind themselves when the request comes, however late the holder
-// hears of it. Runs hardly ever show the difference, since the next holder is seldom elected at once.
+// A lease counts from the time it was requested: voters are bound when the request arrives, however late the holder
+// learns of it. Full runs rarely show the difference, since the next holder is seldom elected immediately.
 
 const LENGTH_MICROS = 600_000;
 /** The moments of the cut, which fall between any two renewals. */
-const CUTS_MICROS = Array.from({ length: 15 }, (_, nth) => 2_000_000 + nth * 40_000);
+const CUTS_MICROS = Array.from({ length: 15 }, (_, i) => 2_000_000 + i * 40_000);
 
 /** From now on, answers to the holder come late. Returns a function that cuts its own requests off. */
 function delayAnswers({ kernel: { network } }: Simulation, holder: string, others: readonly string[]): () => void {
@@ -51,7 +52,7 @@ test('a fenced lease is over its length after the last request for it', () => {
           leases.set(host.name, lease);
           lease.start();
         },
-        receive: (request, host) => leases.get(host.name)?.receive(request),
+        receive: (request: Request<LeaseMessage>, host) => leases.get(host.name)?.receive(request),
       },
       { names },
     );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { FencedLease } from '../../../../src/models/parts/fenced-lease.ts';
+import { FencedLease, type LeaseMessage } from '../../../../src/models/parts/fenced-lease.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
 const SECOND = 1_000_000;
@@ -18,13 +18,14 @@ test('a holder that steps down from a lease of hours does not leave its group wi
     idleLengthMicros: 2 * HOUR,
     marginMicros: 10_000,
   };
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     const elected = (token: number): void => void holders.push([host.name, token]);
     const lease = new FencedLease(host, options, { elected, deposed: () => undefined, idleMicros: () => HOUR });
     leases.set(host.name, lease);
     lease.start();
   };
-  const receive = (request: Request, host: Host): void => leases.get(host.name)!.receive(request);
+  const receive = (request: Request<LeaseMessage>, host: Host<Message>): void =>
+    leases.get(host.name)!.receive(request);
   const simulation = clusterOf({ start, receive }, { names: NAMES });
   const { kernel } = simulation;
   simulation.start();
@@ -39,11 +40,11 @@ test('a holder that steps down from a lease of hours does not leave its group wi
   expect(holders.filter(([name, its]) => leases.get(name)!.isHeld(its))).toHaveLength(1);
 });
 
-test('an idle server that is cut off asks for votes ever more rarely, but goes on asking', () => {
+test('an idle server that is cut off keeps requesting votes, with backoff', () => {
   const options = { group: 'g', members: NAMES, lengthMicros: SECOND, idleLengthMicros: HOUR, marginMicros: 10_000 };
   let lease: FencedLease | undefined;
   let inquiries = 0;
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name !== 'n1') return;
     lease = new FencedLease(host, options, {
       elected: () => undefined,
@@ -52,7 +53,7 @@ test('an idle server that is cut off asks for votes ever more rarely, but goes o
     });
     lease.start();
   };
-  const receive = (request: Request, { name }: Host): void => {
+  const receive = (request: Request<LeaseMessage>, { name }: Host): void => {
     if (name === 'n1') lease?.receive(request);
     if (name === 'n2') inquiries++;
   };
@@ -71,13 +72,13 @@ test('after a long partition, the first request makes a group of idle servers el
   const leases = new Map<string, FencedLease>();
   const holders: string[] = [];
   let asked: string | undefined = undefined;
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     const elected = (): void => void holders.push(host.name);
     const idleMicros = (): number => (host.name === asked ? 0 : HOUR);
     leases.set(host.name, new FencedLease(host, options, { elected, deposed: () => undefined, idleMicros }));
     leases.get(host.name)!.start();
   };
-  const receive = (request: Request, { name }: Host): void => leases.get(name)!.receive(request);
+  const receive = (request: Request<LeaseMessage>, { name }: Host): void => leases.get(name)!.receive(request);
   const simulation = clusterOf({ start, receive }, { names: NAMES });
   const { kernel } = simulation;
   const links = NAMES.flatMap((from) => NAMES.map((to) => [from, to] as const)).filter(([from, to]) => from !== to);
@@ -102,7 +103,7 @@ test('a request wakes a server that stepped down long ago, to which all votes ar
   const leases = new Map<string, FencedLease>();
   const holders: string[] = [];
   let idleMicros = HOUR;
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     const elected = (): void => void holders.push(host.name);
     leases.set(
       host.name,
@@ -110,7 +111,7 @@ test('a request wakes a server that stepped down long ago, to which all votes ar
     );
     leases.get(host.name)!.start();
   };
-  const receive = (request: Request, { name }: Host): void => leases.get(name)!.receive(request);
+  const receive = (request: Request<LeaseMessage>, { name }: Host): void => leases.get(name)!.receive(request);
   const simulation = clusterOf({ start, receive }, { names: NAMES });
   const { kernel } = simulation;
   simulation.start();

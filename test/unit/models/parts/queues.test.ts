@@ -1,17 +1,18 @@
 import { expect, test } from 'vitest';
-import { DurableQueue } from '../../../../src/models/parts/durable-queue.ts';
+import { DurableQueue } from '../../../../src/models/stripe/durable-queue.ts';
 import { AuditLog } from '../../../../src/models/parts/audit-log.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Node, Program } from '../../../../src/simulation/node.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 
 const PLACE = { rack: 'r', zone: 'z', region: 'g' };
 
-/** One node that runs what `start` says, anew after each crash. */
-function oneNode(start: (host: Host) => void): { readonly simulation: Simulation; readonly node: Node } {
+/** One node that runs `start`, and runs it again after each crash. */
+function oneNode(start: (host: Host<Message>) => void): { readonly simulation: Simulation; readonly node: Node } {
   const simulation = new Simulation(1);
-  const programOn = (host: Host): Program => ({ start: () => start(host), receive: () => undefined });
+  const programOn = (host: Host<Message>): Program => ({ start: () => start(host), receive: () => undefined });
   const node = simulation.addNode('n', PLACE, 'server', programOn);
   simulation.start();
   return { simulation, node };
@@ -35,7 +36,7 @@ test('a queue hands items on in order, again until they are taken', () => {
   expect(taken).toEqual([1, 2, 3]);
 });
 
-test('after a power loss a queue goes on with what was durable, and may hand on again', () => {
+test('after a power loss, a queue resumes from its durable state and may redeliver', () => {
   const taken: number[] = [];
   let isReady = false;
   const { simulation, node } = oneNode((host) => {
@@ -77,7 +78,7 @@ test('a journal states each entry when it is durable, under its number', () => {
   expect(simulation.recorder.operations).toHaveLength(3);
 });
 
-test('what a crash kept a journal from stating is stated after the restart', () => {
+test('entries that a crash kept a journal from reporting are reported after the restart', () => {
   const { simulation, node } = oneNode((host) => {
     const journal = new AuditLog<{ readonly what: string }>(host, 'entry');
     journal.start();

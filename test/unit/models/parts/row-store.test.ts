@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { RowStore } from '../../../../src/models/parts/row-store.ts';
 
-test('what was written is read, and comes out as redo lines once', () => {
+test('writes are readable, and are returned once as redo records', () => {
   const store = new RowStore();
   store.put('keys', 'a', 1);
   store.put('keys', 'b', 2);

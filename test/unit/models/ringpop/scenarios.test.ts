@@ -1,14 +1,13 @@
 import { expect, test } from 'vitest';
-import { checkRingAgreement } from '../../../../src/checkers/membership/ring-agreement.ts';
+import { checkRingAgreement } from '../../../../src/models/ringpop/checks/ring-agreement.ts';
 import { History } from '../../../../src/history/history.ts';
 import { DEFAULT_CONFIG } from '../../../../src/models/ringpop/config.ts';
 import { RINGPOP } from '../../../../src/models/ringpop/ringpop.ts';
 import { drawTopology } from '../../../../src/models/ringpop/workload.ts';
-import { drawPlan } from '../../../../src/search/draw-plan.ts';
-import { simulate } from '../../../../src/search/simulate.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { Random } from '../../../../src/workloads/random.ts';
+import { drawPlan, simulate } from '../../../helpers/bundled.ts';
 
 const SECOND = 1_000_000;
 
@@ -28,12 +27,12 @@ interface Ring {
   readonly owners: Readonly<Record<string, string>>;
 }
 
-/** What each node says of its ring now. */
+/** Each node's current report of its ring. */
 function ringsOf(simulation: Simulation): ReadonlyMap<string, Ring> {
   const from = simulation.recorder.operations.length;
   simulation.report();
-  const stated = simulation.recorder.operations.slice(from).filter(({ f }) => f === 'ring');
-  return new Map(stated.map(({ process, value }) => [String(process), value as Ring]));
+  const reported = simulation.recorder.operations.slice(from).filter(({ f }) => f === 'ring');
+  return new Map(reported.map(({ process, value }) => [String(process), value as Ring]));
 }
 
 function cut(simulation: Simulation, groups: readonly (readonly string[])[]): () => void {
@@ -93,7 +92,7 @@ test('a node that restarts with an earlier incarnation takes over the one that t
   expect(new Set([...ringsOf(simulation).values()].map(({ checksum }) => checksum)).size).toBe(1);
 });
 
-test('the step past the contract breaks the ring by its clock, and not by its pause', () => {
+test('the fault outside the fault model breaks the ring by its clock jump, not by its pause', () => {
   const plan = drawPlan({
     system: 'ringpop',
     variant: null,
@@ -121,7 +120,7 @@ test('the trip store serves soon after its idle leader has lost power', () => {
   expect(answer).toMatchObject({ type: 'ok', value: { trip: 't1', status: 'unknown' } });
 });
 
-test('a node that leaves gives up its cells, and takes requests on', () => {
+test('a node that leaves gives up its cells, and still accepts requests', () => {
   const simulation = start();
   expect(simulation.nodeNamed('n5').program?.orderMembership?.(false)).toBe(false);
   simulation.kernel.runUntil(10 * SECOND);
@@ -146,7 +145,7 @@ test('a node that has left, and to which all others are dead, serves alone', () 
   expect(new Set(Object.values(owners ?? {}))).toEqual(new Set(['n5']));
 });
 
-test('a driver who reports to one node is seen through every node, since all forward to the owner of his cell', () => {
+test("a driver who reports to one node is visible through every node, since all forward to the cell's owner", () => {
   const { clients } = drawTopology(new Random('ringpop scenarios'));
   expect(new Set(clients.map(({ home }) => home)).size).toBeGreaterThan(1);
   const place = { phase: 'chaos', value: { driver: 'd1', cell: 'harbour' } } as const;

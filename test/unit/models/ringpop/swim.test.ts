@@ -3,24 +3,24 @@ import { DEFAULT_CONFIG } from '../../../../src/models/ringpop/config.ts';
 import { MemberList } from '../../../../src/models/ringpop/member-list.ts';
 import type { Member, Ping } from '../../../../src/models/ringpop/messages.ts';
 import { Swim } from '../../../../src/models/ringpop/swim.ts';
-import { mechanismsOf } from '../../../../src/models/ringpop/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/ringpop/variants.ts';
 
 const OTHER: Member = { name: 'n3', incarnation: 1, status: 'alive' };
 
-function swimOn(host: Host): Swim {
-  const mechanisms = mechanismsOf(null);
+function swimOn(host: Host<Message>): Swim {
+  const mechanisms = CORRECT;
   const members = new MemberList(host, DEFAULT_CONFIG, mechanisms);
   return new Swim(host, DEFAULT_CONFIG, mechanisms, members, ['n1', 'n2', 'n3']);
 }
 
 // In runs, the exchange of whole lists brings the same news, only later.
-test('a node piggybacks on its next ping what it has heard from another', () => {
+test('a node piggybacks changes from other nodes on its next ping', () => {
   const carried: Member[] = [];
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const swim = swimOn(host);
     swim.hear([OTHER]);
     yield* swim.ping('n2');
@@ -31,7 +31,7 @@ test('a node piggybacks on its next ping what it has heard from another', () => 
 
 test.each([true, false])('a node sends probes only while it is in the ring: %s', (isMember) => {
   let hasProbed = false;
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     const swim = swimOn(host);
     swim.hear([OTHER]);
     swim.become(isMember);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { TripService } from '../../../../src/models/schemaless/client.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import type { Completion } from '../../../../src/workloads/planned-operation.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
@@ -11,7 +11,7 @@ const WORKERS = ['silent', 'unavailable', 'stored'];
 test('a client repeats a write at the next worker until one gives a definite answer', () => {
   const asked: string[] = [];
   let completion: Completion | undefined;
-  function* write(host: Host): Task<void> {
+  function* write(host: Host<Message>): Task<void> {
     const value = { row: 'trip', column: 'base', ref: 1, body: null };
     const operation = { id: 0, client: 'n1', phase: 'final', thinkMicros: 0, f: 'write-cell', value } as const;
     completion = yield* new TripService(host, WORKERS).perform(operation);

@@ -6,24 +6,24 @@ import { Layout, ShardMap } from '../../../../src/models/schemaless/layout.ts';
 import type { PutCell } from '../../../../src/models/schemaless/messages.ts';
 import { Replication } from '../../../../src/models/schemaless/replication.ts';
 import { Router } from '../../../../src/models/schemaless/router.ts';
-import { mechanismsOf } from '../../../../src/models/schemaless/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/schemaless/variants.ts';
 
 const LAYOUT = new Layout([['n2']], 1);
 const CELL = { row: 'trip', column: 'base', ref: 1, body: ['ann'], request: 'c1/0' };
 
 test('a cell is indexed only once it is durable, so that no entry points to a cell that a power loss took', () => {
   const indexed: string[] = [];
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name !== 'n1') return;
     const log = new ClusterLog(host, LAYOUT, 'n1');
     log.replication = new Replication(host, log, []);
     log.append({ type: 'cell', shard: 0, cell: CELL });
     host.spawn('sync', log.settle());
     const router = new Router(host, new ShardMap(host, LAYOUT));
-    host.spawn('relay', new IndexRelay(host, router, log, mechanismsOf(null)).run());
+    host.spawn('relay', new IndexRelay(host, router, log, CORRECT).run());
   };
   const receive = (request: Request): void => {
     indexed.push((request.message as PutCell).cell.row);

@@ -1,11 +1,13 @@
 import { expect, test } from 'vitest';
-import { checkConvergence } from '../../../../src/checkers/convergence/convergence.ts';
+import { replicaConvergence } from '../../../../src/models/parts/checks/replica-states.ts';
 import { SCHEMALESS } from '../../../../src/models/schemaless/schemaless.ts';
 import { drawTopology } from '../../../../src/models/schemaless/workload.ts';
-import { simulate } from '../../../../src/search/simulate.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { Random } from '../../../../src/workloads/random.ts';
+import { simulate } from '../../../helpers/bundled.ts';
+
+const checkConvergence = replicaConvergence('replica-state', false).check;
 
 const SECOND = 1_000_000;
 const CLUSTERS = ['cells-1', 'cells-2', 'cells-3'];
@@ -29,7 +31,7 @@ test('a follower takes the place of a leader that lost its disk, and has every c
   const writes = ROWS.map((row, id) =>
     planned(id, 1_000, 'write-cell', { row, column: 'base', ref: 1, body: [null, row] }),
   );
-  const reads = ROWS.map((row, nth) => planned(10 + nth, nth === 0 ? 6 * SECOND : 1_000, 'read-row', { row }));
+  const reads = ROWS.map((row, i) => planned(10 + i, i === 0 ? 6 * SECOND : 1_000, 'read-row', { row }));
   const simulation = start([...writes, ...reads]);
   simulation.kernel.runUntil(SECOND);
   const first = CLUSTERS.map((cluster) => `${cluster}a`);
@@ -50,7 +52,7 @@ test('a follower takes the place of a leader that lost its disk, and has every c
   );
 });
 
-test('a cluster whose disks are all lost begins anew', () => {
+test('a cluster whose disks are all lost begins again', () => {
   const cell = { row: 'a', column: 'base', ref: 1, body: [null, 'a'] };
   const write: PlannedOperation = {
     id: 1,
@@ -71,8 +73,8 @@ test('a cluster whose disks are all lost begins anew', () => {
 });
 
 test('a shard is given away only once its freeze survives a power loss', () => {
-  const placeOf = (nth: number) => ({ rack: `rack-${nth}`, zone: `zone-${nth}`, region: `region-${nth}` });
-  const leaders = CLUSTERS.map((cluster, nth) => ({ name: `${cluster}a`, votes: true, ...placeOf(nth) }));
+  const placeOf = (i: number) => ({ rack: `rack-${i}`, zone: `zone-${i}`, region: `region-${i}` });
+  const leaders = CLUSTERS.map((cluster, i) => ({ name: `${cluster}a`, votes: true, ...placeOf(i) }));
   const client = { client: 'c1', phase: 'chaos' } as const;
   const cell = { row: 'trip-2b', column: 'base', ref: 1, body: ['cy', 84] };
   const targets = ['cells-3a'];
@@ -97,5 +99,5 @@ test('a shard is given away only once its freeze survives a power loss', () => {
     steadyLatency: true,
   });
   // Each shard has one owner.
-  expect(checkConvergence(history).exercised).toMatchObject({ keys: 4, replicas: 4 });
+  expect(checkConvergence(history).exercised).toMatchObject({ keys: 4, comparedReplicas: 0 });
 });

@@ -2,9 +2,10 @@ import { expect, test } from 'vitest';
 import { TimeMaster } from '../../../../src/models/parts/true-time.ts';
 import { SpannerClient } from '../../../../src/models/spanner/client.ts';
 import { Spanserver } from '../../../../src/models/spanner/spanserver.ts';
-import { mechanismsOf } from '../../../../src/models/spanner/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
+import { CORRECT } from '../../../../src/models/spanner/variants.ts';
 
 const SECOND = 1_000_000;
 const PLACE = { rack: 'r', zone: 'z', region: 'r' };
@@ -22,11 +23,11 @@ test.each([0, 50, 100, 150, 200, 250])(
       members,
       masters,
       groups: [{ group: 'g1', origin, voters: undefined }],
-      mechanisms: mechanismsOf(null),
+      mechanisms: CORRECT,
     };
     for (const name of members) simulation.addNode(name, PLACE, 'server', (host) => new Spanserver(host, options));
     for (const name of masters) simulation.addNode(name, PLACE, 'server', (host) => new TimeMaster(host));
-    let admin: Host | undefined;
+    let admin: Host<Message> | undefined;
     simulation.addNode('admin', PLACE, 'client', (host) => {
       admin = host;
       return { receive: () => undefined };

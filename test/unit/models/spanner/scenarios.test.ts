@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { simulate } from '../../../../src/search/simulate.ts';
+import { simulate } from '../../../helpers/bundled.ts';
 
-const placeOf = (nth: number) => ({ rack: `zone-${nth}-rack`, zone: `zone-${nth}`, region: 'region-1' });
+const placeOf = (i: number) => ({ rack: `zone-${i}-rack`, zone: `zone-${i}`, region: 'region-1' });
 
 test('a transaction that meets a split and a crash takes effect as a whole or not at all', () => {
-  const servers = [0, 1, 2].map((nth) => ({ name: `n${nth + 1}`, votes: true, ...placeOf(nth) }));
+  const servers = [0, 1, 2].map((i) => ({ name: `n${i + 1}`, votes: true, ...placeOf(i) }));
   const clients = ['c1', 'admin'].map((name) => ({ name, home: 'n1', ...placeOf(0) }));
   const { history } = simulate({
     format: 'capcheck-plan/1',

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Session } from '../../../../src/models/spanner/transaction.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
@@ -10,15 +10,15 @@ test('a client waits once for a leader that has fallen silent, not once for each
   const unanswered: string[] = [];
   const served: unknown[] = [];
   let leader = 'n3';
-  function* readTwice(host: Host): Task<void> {
+  function* readTwice(host: Host<Message>): Task<void> {
     const session = new Session(host, ['n2', 'n3'], 'n2');
     for (leader of ['n3', 'n2'])
-      for (const key of keys) served.push((yield* session.ask(key, { kind: key }, Infinity))?.status);
+      for (const key of keys) served.push((yield* session.ask(key, { kind: 'locate', key }, Infinity))?.status);
   }
-  const receive = (request: Request, { name }: Host): void => {
+  const receive = (request: Request<Message & { key: string }>, { name }: Host): void => {
     if (name === leader) request.reply({ status: name });
     else if (name === 'n2') request.reply({ status: 'not-leading', leader });
-    else unanswered.push(request.message.kind);
+    else unanswered.push(request.message.key);
   };
   const simulation = clusterOf({
     start: (host) => void (host.name === 'n1' && host.spawn('read', readTwice(host))),

@@ -1,9 +1,12 @@
 import { expect, test } from 'vitest';
 import { boundedClock } from '../../../../src/models/parts/true-time.ts';
+import type { Placement } from '../../../../src/models/spanner/messages.ts';
 import { TabletReplica } from '../../../../src/models/spanner/tablet-replica.ts';
 import type { Handover } from '../../../../src/models/spanner/tablet.ts';
-import { type Mechanisms, mechanismsOf } from '../../../../src/models/spanner/variants.ts';
+import { CORRECT, type Mechanisms } from '../../../../src/models/spanner/variants.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
+import type { Request } from '../../../../src/simulation/request.ts';
+import type { LogMessage } from '../../../../src/models/parts/replicated-log/messages.ts';
 
 const SECOND = 1_000_000;
 const ORIGIN: Handover = { range: { low: '', high: '' }, versions: [], floor: 0, changes: [], outcomes: [] };
@@ -26,8 +29,8 @@ function elect(mechanisms: Mechanisms) {
       replicas.set(host.name, replica);
       replica.log.start();
     },
-    receive(request, host) {
-      if (request.message.kind !== 'placement') replicas.get(host.name)?.log.receive(request);
+    receive(request: Request<LogMessage | Placement>, host) {
+      if (request.kind !== 'placement') replicas.get(host.name)?.log.receive(request);
     },
   });
   const { kernel } = simulation;
@@ -40,7 +43,7 @@ function elect(mechanisms: Mechanisms) {
 // In runs, an election outlasts the error of all clocks, which hides whether the new leader waits. Here a timestamp is
 // further ahead than any election takes.
 test('a new leader serves only after the timestamps in its log have passed', () => {
-  const { simulation, kernel, replicas, first } = elect(mechanismsOf(null));
+  const { simulation, kernel, replicas, first } = elect(CORRECT);
   const { host } = first.environment;
   const ahead = host.now() + 7 * SECOND;
   host.spawn('commit', first.propose({ type: 'commit', id: 't', timestamp: ahead, writes: [] }));
@@ -60,7 +63,7 @@ test('a new leader serves only after the timestamps in its log have passed', () 
 test('a transaction holds its locks until its commit wait is over', () => {
   const waitMicros = 100_000;
   const { kernel, first } = elect({
-    ...mechanismsOf(null),
+    ...CORRECT,
     *commitWait(host) {
       yield* host.sleep(waitMicros);
     },

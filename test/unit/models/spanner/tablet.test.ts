@@ -56,7 +56,7 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 );
 
 describe('a tablet', () => {
-  test('is what its commands make of it, on every replica', () => {
+  test('has the same state on every replica after the same commands', () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 20 }), (commands) => {
         expect(contentOf(tabletAfter(...commands))).toEqual(contentOf(tabletAfter(...commands)));
@@ -64,7 +64,7 @@ describe('a tablet', () => {
     );
   });
 
-  test('goes on from a snapshot as from the commands that it replaces', () => {
+  test('continues from a snapshot as it would from the commands that it replaces', () => {
     fc.assert(
       fc.property(fc.array(command, { maxLength: 12 }), fc.array(command, { maxLength: 12 }), (before, after) => {
         const restored = new Tablet(WHOLE, MECHANISMS);
@@ -95,7 +95,7 @@ describe('a tablet', () => {
     expect(twice.outcomes.get('t1')).toBe(10);
   });
 
-  test('writes what was prepared once it is decided, and only once', () => {
+  test('applies prepared writes exactly once, after the decision', () => {
     const decide = { type: 'decide', id: 't1', timestamp: 15 } as const;
     const tablet = tabletAfter(prepare('t1', 10, [append('a', 1)]));
     expect(tablet.latest('a')).toBeNull();

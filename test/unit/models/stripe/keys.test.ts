@@ -18,12 +18,12 @@ import {
   sweepKeys,
 } from '../../../../src/models/stripe/keys.ts';
 import type { PaymentOrder } from '../../../../src/models/stripe/messages.ts';
-import { mechanismsOf } from '../../../../src/models/stripe/variants.ts';
 import { Database } from '../../../helpers/models/database.ts';
+import { CORRECT } from '../../../../src/models/stripe/variants.ts';
 
-// The card network knows each token for ever, so a run shows no harm when two attempts work on one key.
+// The card network knows each token forever, so a run shows no harm when two attempts work on one key.
 
-const MECHANISMS = mechanismsOf(null);
+const MECHANISMS = CORRECT;
 const ORDER = { type: 'charge', key: 'order-1', merchant: 'm', card: 'c', amount: 100 } as const;
 
 function claim(database: Database, attempt: string, now: number, order: PaymentOrder = ORDER): Claim {

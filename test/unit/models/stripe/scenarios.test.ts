@@ -1,12 +1,13 @@
 import { describe, expect, test } from 'vitest';
-import { judge } from '../../../../src/claims/judge.ts';
+import { checkClaim } from '../../../../src/claims/check-claim.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { CardNetwork } from '../../../../src/models/stripe/card-network.ts';
 import { STRIPE } from '../../../../src/models/stripe/stripe.ts';
 import { makeTopology } from '../../../../src/models/stripe/workload.ts';
-import type { SystemPlan } from '../../../../src/models/system.ts';
+import type { SystemPlan } from '../../../../src/system/system.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
@@ -42,7 +43,7 @@ function linesOf(simulation: Simulation, f: string): readonly Operation[] {
 }
 
 function broken(simulation: Simulation): readonly string[] {
-  return judge(new History(simulation.recorder.operations), STRIPE.claim)
+  return checkClaim(new History(simulation.recorder.operations), STRIPE.claim)
     .guarantees.filter(({ verdict }) => verdict.verdict === 'violated')
     .map(({ name }) => name);
 }
@@ -120,7 +121,7 @@ test('the card network refuses an authorization that comes after its reversal, a
   const [place] = makeTopology(true).servers;
   const about = { token: 'ch_1', order: { type: 'authorize', ...ORDER } };
   const replies: unknown[] = [];
-  function* ask(host: Host): Task<void> {
+  function* ask(host: Host<Message>): Task<void> {
     for (const kind of ['reverse', 'move-money', 'move-money']) {
       const message = { kind, ...about, issuedAt: host.now() };
       replies.push(yield* host.call('network', message, SECOND));
@@ -163,7 +164,7 @@ describe('a charge whose client gave up, and whose token expired before anybody 
     expect(broken(abandon('no-reconciliation'))).toContain('ledger-agreement');
   });
 
-  test('is charged again if nobody looks at the statement', () => {
+  test('is charged again if the statement is never checked', () => {
     const simulation = abandon('token-renewed-unseen');
     expect(linesOf(simulation, 'network-entry')).toHaveLength(2);
     expect(broken(simulation)).toContain('exactly-once-charge');

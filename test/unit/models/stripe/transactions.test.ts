@@ -126,15 +126,15 @@ const CLIENTS = 5;
 const TRANSACTIONS_EACH = 12;
 const LISTS = 3;
 
-/** The history of clients that read and append to lists; each tries again what the database aborts. */
+/** The history of clients that read and append to lists; each retries aborted transactions. */
 function record(level: IsolationLevel, seed: number): History {
   const database = new Database(seed);
   const recording = new Recording();
   const run = function* (host: Host, client: number): Task<void> {
-    for (let nth = 0; nth < TRANSACTIONS_EACH; nth++) {
+    for (let i = 0; i < TRANSACTIONS_EACH; i++) {
       const steps = Array.from({ length: 1 + host.randomBelow(3) }, (_, step) => {
         const list = `l${host.randomBelow(LISTS)}`;
-        return host.randomBelow(2) === 0 ? ['r', list, null] : ['append', list, 1_000 * client + 10 * nth + step];
+        return host.randomBelow(2) === 0 ? ['r', list, null] : ['append', list, 1_000 * client + 10 * i + step];
       });
       recording.invoke(client, 'txn', steps);
       const running = database.begin(level, function* (tx) {
@@ -164,7 +164,7 @@ function record(level: IsolationLevel, seed: number): History {
 const SEEDS = 40;
 
 function countRefuted(level: IsolationLevel, checked: CheckedLevel): number {
-  const seeds = Array.from({ length: SEEDS }, (_, nth) => nth + 1);
+  const seeds = Array.from({ length: SEEDS }, (_, i) => i + 1);
   return seeds.filter((seed) => {
     const { verdict } = checkIsolation(record(level, seed), { level: checked, workload: 'list-append' });
     return verdict === 'violated';

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import { Device } from '../../../../src/models/twitter/device.ts';
-import { mechanismsOf } from '../../../../src/models/twitter/variants.ts';
+import { CORRECT } from '../../../../src/models/twitter/variants.ts';
 
 const tweet = (id: number, author = 'c2') => ({ author, text: `t${id}`, id: String(id) });
 const textsOf = (tweets: readonly { readonly text: string }[]): readonly string[] => tweets.map(({ text }) => text);
 
 function phone(length = 800): Device {
-  const device = new Device(length, mechanismsOf(null));
+  const device = new Device(length, CORRECT);
   device.refresh({ tweets: [tweet(3), tweet(1, 'c3')], gone: [] });
   return device;
 }
@@ -17,13 +17,13 @@ test('a server that knows less takes nothing away', () => {
   expect(textsOf(device.refresh({ tweets: [], gone: [] }))).toEqual(['t3', 't2', 't1']);
 });
 
-test('what was deleted stays away, also when a server still has it', () => {
+test('a deleted tweet stays deleted, even when a server still has it', () => {
   const device = phone();
   expect(textsOf(device.refresh({ tweets: [], gone: ['t3'] }))).toEqual(['t1']);
   expect(textsOf(device.refresh({ tweets: [tweet(3)], gone: [] }))).toEqual(['t1']);
 });
 
-test('nobody sees whom he has unfollowed until he follows him again, and whom he has blocked never', () => {
+test('an unfollowed author is hidden until followed again, and a blocked one permanently', () => {
   const device = phone();
   const all = { tweets: [tweet(3), tweet(1, 'c3')], gone: [] };
   device.unfollowed('c2');

@@ -1,22 +1,23 @@
 import { expect, test } from 'vitest';
 import { IdWorker, TICK_MICROS } from '../../../../src/models/twitter/id-worker.ts';
-import { mechanismsOf } from '../../../../src/models/twitter/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
+import { CORRECT } from '../../../../src/models/twitter/variants.ts';
 
 const PLACE = { rack: 'r1', zone: 'z1', region: 'main' };
 
 /** An id worker with number 3 on a machine whose clock can be moved. */
 function start(lastId?: string) {
   const simulation = new Simulation(1);
-  let host: Host | undefined;
+  let host: Host<Message> | undefined;
   const { clock } = simulation.addNode('s1', PLACE, 'server', (it) => {
     host = it;
     return { receive: () => undefined };
   });
   simulation.start();
   if (host === undefined) throw new Error('the node did not start');
-  return { clock, ids: new IdWorker(host, { number: 3 }, lastId, mechanismsOf(null)) };
+  return { clock, ids: new IdWorker(host, { number: 3 }, lastId, CORRECT) };
 }
 
 test('ids of one tick are neighbours, which the numbers of JavaScript make equal', () => {

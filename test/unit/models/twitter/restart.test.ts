@@ -1,9 +1,8 @@
 import { expect, test } from 'vitest';
-import { judge } from '../../../../src/claims/judge.ts';
+import { checkClaim } from '../../../../src/claims/check-claim.ts';
 import { TWITTER } from '../../../../src/models/twitter/twitter.ts';
-import { drawPlan } from '../../../../src/search/draw-plan.ts';
-import { simulate } from '../../../../src/search/simulate.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
+import { drawPlan, simulate } from '../../../helpers/bundled.ts';
 
 const REQUEST = {
   system: 'twitter',
@@ -14,7 +13,7 @@ const REQUEST = {
   operations: 0,
 } as const;
 
-test('a timeline is whole after a restart, also where its user followed somebody before he tweeted', () => {
+test('a timeline is complete after a restart, even if its user followed an author before the author tweeted', () => {
   const steps: readonly (readonly [phase: PlannedOperation['phase'], f: string, value: object])[] = [
     ['chaos', 'follow', { device: 1, author: 'c3' }],
     ['chaos', 'tweet', { device: 1, text: 'hello' }],
@@ -27,7 +26,7 @@ test('a timeline is whole after a restart, also where its user followed somebody
   const { history } = simulate({ ...drawPlan(REQUEST), operations, faults: [crash] });
   const [timeline] = history.of('timeline');
   expect(timeline?.completion?.value).toMatchObject({ tweets: [['hello', expect.any(String)]] });
-  const { guarantees } = judge(history, TWITTER.claim);
+  const { guarantees } = checkClaim(history, TWITTER.claim);
   expect(guarantees.find(({ name }) => name === 'complete-timelines')?.verdict.verdict).toBe('holds');
 });
 

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { type Inbox, SessionRegistry } from '../../../../src/models/whatsapp/delivery.ts';
 import type { ChatMessage, Deliver } from '../../../../src/models/whatsapp/messages.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 
@@ -14,13 +14,13 @@ const MESSAGE: ChatMessage = {
 };
 const ATTACHMENT = { server: 'n2', session: 'first', connection: 1 };
 
-function* answer(host: Host, isYes: boolean): Task<boolean> {
+function* answer(host: Host<Message>, isYes: boolean): Task<boolean> {
   yield* host.sleep(1);
   return isYes;
 }
 
 /** An inbox with one message, whose tables are committed or not. */
-function inboxOf(host: Host, isCommitted: boolean): Inbox {
+function inboxOf(host: Host<Message>, isCommitted: boolean): Inbox {
   return {
     mechanisms: { isDeliveryCommitted: true, dequeuedWhen: 'acknowledged', receiptDequeuedWhen: 'acknowledged' },
     rows: () => [MESSAGE],
@@ -32,7 +32,7 @@ function inboxOf(host: Host, isCommitted: boolean): Inbox {
 /** The sessions that got the message within a second. */
 function deliveredTo(isCommitted: boolean, act: (registry: SessionRegistry) => void): readonly string[] {
   const sessions = new Set<string>();
-  function* work(host: Host): Task<void> {
+  function* work(host: Host<Message>): Task<void> {
     act(
       new SessionRegistry(
         host,
@@ -49,7 +49,7 @@ function deliveredTo(isCommitted: boolean, act: (registry: SessionRegistry) => v
   return [...sessions];
 }
 
-test('what is not committed is not delivered', () => {
+test('uncommitted items are not delivered', () => {
   expect(deliveredTo(true, (registry) => registry.attach('ann', ATTACHMENT))).toEqual(['first']);
   expect(deliveredTo(false, (registry) => registry.attach('ann', ATTACHMENT))).toEqual([]);
 });
@@ -57,7 +57,7 @@ test('what is not committed is not delivered', () => {
 test('a late good-bye of an earlier session leaves the present one alone', () => {
   const presentAfter = (ending: string): string | undefined => {
     let present: string | undefined;
-    function* work(host: Host): Task<void> {
+    function* work(host: Host<Message>): Task<void> {
       const registry = new SessionRegistry(
         host,
         () => inboxOf(host, true),

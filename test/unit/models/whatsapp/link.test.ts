@@ -3,13 +3,13 @@ import { IDLE_EVERY_MICROS, PING_EVERY_MICROS } from '../../../../src/models/wha
 import { Link } from '../../../../src/models/whatsapp/link.ts';
 import type { Ping } from '../../../../src/models/whatsapp/messages.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
 
 test('an app that is used while its idle ping is on the way pings often again', () => {
   let link: Link | undefined;
   const intervals: number[] = [];
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name !== 'n1') return;
     link = new Link(host, ['n2']);
     link.start();

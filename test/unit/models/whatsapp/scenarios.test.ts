@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { judge } from '../../../../src/claims/judge.ts';
+import { checkClaim } from '../../../../src/claims/check-claim.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
-import type { SystemPlan } from '../../../../src/models/system.ts';
+import type { SystemPlan } from '../../../../src/system/system.ts';
 import { Directory } from '../../../../src/models/whatsapp/directory.ts';
 import { makeTopology } from '../../../../src/models/whatsapp/workload.ts';
 import { WHATSAPP } from '../../../../src/models/whatsapp/whatsapp.ts';
@@ -48,7 +48,7 @@ function ticksOf(simulation: Simulation, body: string): readonly string[] {
 }
 
 function broken(simulation: Simulation): readonly string[] {
-  return judge(new History(simulation.recorder.operations), WHATSAPP.claim)
+  return checkClaim(new History(simulation.recorder.operations), WHATSAPP.claim)
     .guarantees.filter(({ verdict }) => verdict.verdict === 'violated')
     .map(({ name }) => name);
 }
@@ -105,7 +105,7 @@ describe('a device that is away', () => {
     expect(ticksOf(simulation, 'f')).toEqual(['sent', 'delivered']);
   });
 
-  test('never gets what was taken for delivered when it was written to the socket', () => {
+  test('never gets a message that counted as delivered once it was written to the socket', () => {
     const simulation = start('delivered-when-written', ...steps);
     simulation.kernel.runUntil(6 * SECOND);
     expect(ticksOf(simulation, 'a')).toEqual(['sent', 'delivered']);
@@ -137,7 +137,7 @@ test('a lost notification is repeated after the primary’s lease has lapsed and
   expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
 });
 
-test('a user who was away for long is notified at once of a later message', () => {
+test('a user who was offline for a long time is notified of a later message immediately', () => {
   const simulation = start(
     null,
     ['c3', SECOND, 'offline', { user: 'c3', micros: 30 * SECOND }],
@@ -162,7 +162,7 @@ test('an idle session that its shard has given up registers again when a notific
 });
 
 test('a message that comes at any moment of an app’s going to sleep wakes it', () => {
-  const notShown = Array.from({ length: 40 }, (_, nth) => nth * 200).filter((laterMicros) => {
+  const notShown = Array.from({ length: 40 }, (_, i) => i * 200).filter((laterMicros) => {
     const sleep: Step = ['c3', 3 * SECOND + laterMicros, 'sleep', { user: 'c3' }];
     const simulation = start(null, sleep, write('c1', 3 * SECOND, 'c3', 'a'));
     simulation.kernel.runUntil(5 * SECOND);
@@ -183,7 +183,7 @@ test('an app does not go to sleep with a message that is still to be handed in',
   expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
 });
 
-test('a message of a device without network is taken back: it fails, and nobody is ever shown it', () => {
+test('a message from an offline device is withdrawn: it fails and is never shown', () => {
   const simulation = start(
     null,
     ['c1', 2 * SECOND, 'offline', { user: 'c1', micros: 5 * SECOND }],
@@ -199,7 +199,7 @@ test('a message of a device without network is taken back: it fails, and nobody 
 });
 
 describe('the server that leads a shard dies', () => {
-  test('what it had acknowledged is shown by its successor', () => {
+  test('its successor delivers the messages that it had acknowledged', () => {
     const topology = makeTopology();
     const shard = topology.clients.find(({ name }) => name === 'c3')?.quorum;
     const simulation = start(
@@ -233,7 +233,7 @@ describe('a malformed frame', () => {
     expect(broken(simulation)).toEqual([]);
   });
 
-  test('ends those beside it where sessions share their fate', () => {
+  test('ends the other sessions if sessions share their fate', () => {
     const simulation = start('sessions-share-fate', ...steps);
     simulation.kernel.runUntil(6 * SECOND);
     expect(eventsOf(simulation)).toContain('c5 terminated');

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { Directory } from '../../../../src/models/whatsapp/directory.ts';
-import type { Attach } from '../../../../src/models/whatsapp/messages.ts';
+import type { Attach, ShardMessage } from '../../../../src/models/whatsapp/messages.ts';
 import { ShardServer } from '../../../../src/models/whatsapp/shard-server.ts';
-import { mechanismsOf } from '../../../../src/models/whatsapp/variants.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
-import type { Request } from '../../../../src/simulation/request.ts';
+import type { Message, Request } from '../../../../src/simulation/request.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterOf } from '../../../helpers/cluster.ts';
+import { CORRECT } from '../../../../src/models/whatsapp/variants.ts';
+import type { PrimaryBackupMessage } from '../../../../src/models/parts/primary-backup-log.ts';
 
 const SECOND = 1_000_000;
 const HOUR = 3_600 * SECOND;
@@ -18,17 +19,18 @@ test('after a partition of an hour, a session that attaches makes an idle shard 
     clients: [{ name: 'user', home: 'n1', rack: 'n1', zone: 'n1', region: 'eu', quorum: 'shard' }],
   });
   const servers = new Map<string, ShardServer>();
-  function* attach(host: Host): Task<void> {
+  function* attach(host: Host<Message>): Task<void> {
     yield* host.sleep(HOUR + 1);
     const message: Attach = { kind: 'attach', user: 'user', session: 's', connection: 1 };
     host.send('n2', message);
   }
-  const start = (host: Host): void => {
+  const start = (host: Host<Message>): void => {
     if (host.name === 'session') return void host.spawn('attach', attach(host));
-    servers.set(host.name, new ShardServer(host, 'shard', directory, mechanismsOf(null)));
+    servers.set(host.name, new ShardServer(host, 'shard', directory, CORRECT));
     servers.get(host.name)?.start();
   };
-  const receive = (request: Request, { name }: Host): void => servers.get(name)?.receive(request);
+  const receive = (request: Request<PrimaryBackupMessage | ShardMessage>, { name }: Host): void =>
+    servers.get(name)?.receive(request);
   const simulation = clusterOf({ start, receive }, { names: [...NAMES, 'session'] });
   const { kernel } = simulation;
   const links = NAMES.flatMap((from) => NAMES.map((to) => [from, to] as const)).filter(([from, to]) => from !== to);

@@ -9,23 +9,24 @@ import {
 } from '../../../../src/models/whatsapp/supervisor.ts';
 import type { Host } from '../../../../src/simulation/host.ts';
 import type { Program } from '../../../../src/simulation/node.ts';
+import type { Message } from '../../../../src/simulation/request.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { Task } from '../../../../src/simulation/task.ts';
 
 const SECOND = 1_000_000;
 const PLACE = { rack: 'r', zone: 'z', region: 'g' };
 
-/** A supervisor on a node, what happened to its actors in words, and their present lives by name. */
+/** A supervisor on a node, a log of its actors' events, and their current instances by name. */
 class Tree {
   readonly events: string[] = [];
   readonly lives = new Map<string, Child>();
   readonly simulation: Simulation = new Simulation(1);
   supervisor: Supervisor | undefined = undefined;
-  host: Host | undefined = undefined;
+  host: Host<Message> | undefined = undefined;
 
   constructor(strategy: 'one-for-one' | 'one-for-all' = 'one-for-one', intensity = 3) {
     const options = { name: 'test', strategy, intensity, periodMicros: SECOND };
-    const programOn = (host: Host): Program => {
+    const programOn = (host: Host<Message>): Program => {
       this.host = host;
       this.supervisor = new Supervisor(host, options, () => this.events.push('gave up'));
       return { receive: () => undefined };
@@ -53,7 +54,7 @@ class Tree {
     return this;
   }
 
-  /** What happened since the last call. */
+  /** The events since the last call. */
   news(): readonly string[] {
     return this.events.splice(0);
   }
@@ -67,7 +68,7 @@ function three(strategy: 'one-for-one' | 'one-for-all', intensity?: number): Tre
 }
 
 describe('one for one', () => {
-  test('who crashes is started again, but for temporary actors; the others go on', () => {
+  test('a crashed actor is restarted unless it is temporary; the others continue', () => {
     const tree = three('one-for-one');
     expect(tree.crash('p').news()).toEqual(['p crashed', 'p started']);
     expect(tree.crash('t').news()).toEqual(['t crashed', 't started']);
@@ -115,7 +116,7 @@ describe('restart intensity', () => {
   });
 });
 
-test('a defect in something that takes time ends the actor too; what is no defect of an actor is not caught', () => {
+test("a crash in an actor's task also ends the actor; other errors are not caught", () => {
   const tree = three('one-for-one');
   const { host } = tree;
   function* failLater(): Task<void> {
@@ -125,10 +126,10 @@ test('a defect in something that takes time ends the actor too; what is no defec
   tree.lives.get('t')?.spawn('fail', failLater());
   tree.simulation.kernel.runUntil(SECOND);
   expect(tree.news()).toEqual(['t crashed', 't started']);
-  const mistake = (): void => {
-    throw new TypeError('a mistake in the model');
+  const bug = (): void => {
+    throw new TypeError('a bug in the model');
   };
-  expect(() => tree.lives.get('p')?.step(mistake)).toThrow(TypeError);
+  expect(() => tree.lives.get('p')?.step(bug)).toThrow(TypeError);
 });
 
 test('an actor that has ended does nothing any more', () => {

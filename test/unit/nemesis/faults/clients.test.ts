@@ -1,16 +1,14 @@
 import { expect, test } from 'vitest';
 import { onHotKey as onHotKeyOfDynamo } from '../../../../src/models/dynamo/workload.ts';
 import { onHotKey as onHotKeyOfSpanner } from '../../../../src/models/spanner/workload.ts';
-import { systemNamed } from '../../../../src/models/registry.ts';
 import type { FaultOf } from '../../../../src/nemesis/faults/catalogue.ts';
-import { drawPlan } from '../../../../src/search/draw-plan.ts';
-import { simulate } from '../../../../src/search/simulate.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { fieldUnder } from '../../../helpers/nemesis.ts';
+import { drawPlan, simulate, systemNamed } from '../../../helpers/bundled.ts';
 
 const HOT: FaultOf<'hot-key'> = { kind: 'hot-key', id: 1, atMicros: 1_000, durationMicros: 2_000, targets: ['s1'] };
 
-test('the clients at home on the targets are a crowd until the last of several hot keys ends', () => {
+test("the targets' local clients use the hot key until the last overlapping fault ends", () => {
   const { simulation, faultLines } = fieldUnder([HOT, { ...HOT, id: 2, atMicros: 2_000 }]);
   const crowds = [999, 1_000, 2_500, 3_500, 4_000].map((micros) => {
     simulation.kernel.runUntil(micros);
@@ -26,9 +24,9 @@ test('the clients at home on the targets are a crowd until the last of several h
   expect(faultLines()[0]).toEqual([1_000, 'start-hot-key', { fault: 1, targets: ['s1'], clients: ['c1'] }]);
 });
 
-/** Keys of the registers that are written while all clients are a crowd, and when none is. */
+/** Keys of the registers that are written with and without a hot key. */
 function keysWritten(durationMicros: number): Set<unknown> {
-  const asked = {
+  const requested = {
     system: 'spanner',
     variant: null,
     seed: 2,
@@ -36,10 +34,10 @@ function keysWritten(durationMicros: number): Set<unknown> {
     pastContract: null,
     operations: 200,
   } as const;
-  const plan = drawPlan(asked);
+  const plan = drawPlan(requested);
   const targets = plan.topology.servers.map(({ name }) => name);
   const { history } = simulate({ ...plan, faults: [{ ...HOT, atMicros: 0, durationMicros, targets }] });
-  // From the heal on everybody wants something else again.
+  // After the heal, clients use all keys again.
   const isInChaos = (nanos: number): boolean => nanos < 1_000 * systemNamed('spanner').phases.healMicros;
   const written = history.invocations.filter(({ invoke }) => invoke.f === 'write' && isInChaos(invoke.time));
   return new Set(written.map(({ invoke }) => (invoke.value as readonly unknown[])[0]));
@@ -72,7 +70,7 @@ test('an operation keeps all but its key, so that what it writes stays unique', 
   expect(onHotKeyOfSpanner(transfer)).toEqual(transfer);
 });
 
-test('thundering-herd: clients stand still, and all that they wanted comes at once', () => {
+test('thundering-herd: clients pause, then issue all delayed operations at once', () => {
   const herd: FaultOf<'thundering-herd'> = {
     kind: 'thundering-herd',
     id: 1,

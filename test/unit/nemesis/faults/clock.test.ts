@@ -40,18 +40,18 @@ describe('clock faults', () => {
     expect(ahead([clockFault('clock-jump', 700)], [SECOND - 1, SECOND, 5 * SECOND])).toEqual([0, 700, 700]);
   });
 
-  test('an uncertainty that is lied about: the clock says less of its error, by as much as all such faults together', () => {
+  test('understated uncertainty: the clock under-reports its error by the sum of all such faults', () => {
     const faults = [
       clockFault('clock-uncertainty', 250_000),
       clockFault('clock-uncertainty', 1_000_000, { id: 2, atMicros: 1.5 * SECOND }),
     ];
     const { simulation } = fieldUnder(faults);
     const { clock } = simulation.nodeNamed('s1');
-    const stated = [SECOND - 1, SECOND, 1.5 * SECOND, 2 * SECOND, 2.5 * SECOND].map((micros) => {
+    const reported = [SECOND - 1, SECOND, 1.5 * SECOND, 2 * SECOND, 2.5 * SECOND].map((micros) => {
       simulation.kernel.runUntil(micros);
       return clock.reportedUncertainty(1_000);
     });
-    expect(stated).toEqual([1_000, 750, 0, 0, 1_000]);
+    expect(reported).toEqual([1_000, 750, 0, 0, 1_000]);
     expect(ahead(faults, [1.7 * SECOND])).toEqual([0]);
     expect(simulation.nodeNamed('s2').clock.reportedUncertainty(1_000)).toBe(1_000);
   });
@@ -60,7 +60,7 @@ describe('clock faults', () => {
     expect(ahead([clockFault('clock-jump', 700)], [5 * SECOND], 's2')).toEqual([0]);
   });
 
-  test('overlapping ones add up, and each takes back its own', () => {
+  test('overlapping ones add up, and each undoes only its own effect', () => {
     const faults = [
       clockFault('clock-offset', 100),
       clockFault('clock-offset', 20, { id: 2, atMicros: 1.5 * SECOND }),
@@ -69,7 +69,7 @@ describe('clock faults', () => {
     expect(ahead(faults, [1.2 * SECOND, 1.8 * SECOND, 2.2 * SECOND, 3 * SECOND])).toEqual([100, 123, 23, 3]);
   });
 
-  test('say what they do', () => {
+  test('describe themselves', () => {
     const { simulation, faultLines } = fieldUnder([clockFault('clock-offset', -300)]);
     simulation.kernel.runUntil(3 * SECOND);
     expect(faultLines()).toEqual([
@@ -100,7 +100,7 @@ describe('a leap second', () => {
     });
   }
 
-  test('is taken at once by clocks that step, one after the other, by all when it ends', () => {
+  test('is applied by stepping clocks one at a time, and by all of them when it ends', () => {
     expect(offsets('step', [SECOND - 1, SECOND, 2 * SECOND, 3 * SECOND, 9 * SECOND])).toEqual([
       [0, 0, 0],
       [-SECOND, 0, 0],
@@ -119,7 +119,7 @@ describe('a leap second', () => {
     ]);
   });
 
-  test('says who stepped', () => {
+  test('records which clocks stepped', () => {
     const { simulation, faultLines } = fieldUnder([leap]);
     simulation.nodeNamed('s2').clock.leapSecond = 'step';
     simulation.kernel.runUntil(2 * SECOND);
@@ -142,7 +142,7 @@ function errorsUnder(fault: Fault, micros: readonly number[]): readonly (readonl
 
 const AT = { id: 1, atMicros: 1_000_000, durationMicros: 1_000_000 } as const;
 
-test('clock-freeze: the hands stand still, and are right again when it ends', () => {
+test('clock-freeze: the reading stops, and is correct again afterwards', () => {
   const freeze: Fault = { kind: 'clock-freeze', ...AT, targets: ['s1'], amount: -1_000_000 };
   expect(errorsUnder(freeze, [999_999, 1_000_000, 1_400_000, 2_000_000])).toEqual([
     [0, 0, 0],
@@ -152,7 +152,7 @@ test('clock-freeze: the hands stand still, and are right again when it ends', ()
   ]);
 });
 
-test('clock-rates: no two clocks run alike; what they gained or lost stays', () => {
+test('clock-rates: all clocks run at different rates, and the accumulated error stays', () => {
   const rates: Fault = { kind: 'clock-rates', ...AT, targets: ['s1', 's2', 's3'], amount: 2_000 };
   expect(errorsUnder(rates, [1_000_000, 1_500_000, 2_000_000, 3_000_000])).toEqual([
     [0, 0, 0],
@@ -162,14 +162,14 @@ test('clock-rates: no two clocks run alike; what they gained or lost stays', () 
   ]);
 });
 
-test('clock-strobe: clocks jump forth and back, and end where they were', () => {
+test('clock-strobe: clocks jump back and forth, and end at their original offset', () => {
   const strobe: Fault = { kind: 'clock-strobe', ...AT, targets: ['s2'], amount: -700, periodMicros: 300_000 };
   expect(errorsUnder(strobe, [1_100_000, 1_400_000, 1_700_000, 1_950_000, 2_000_000, 3_000_000])).toEqual(
     [-700, 0, -700, 0, 0, 0].map((error) => [0, error, 0]),
   );
 });
 
-test('clock-strobe that ends away from where it was goes back', () => {
+test('clock-strobe restores the offset if it ends mid-cycle', () => {
   const strobe: Fault = { kind: 'clock-strobe', ...AT, targets: ['s2'], amount: 900, periodMicros: 600_000 };
   const longer = { ...strobe, durationMicros: 1_500_000 };
   expect(errorsUnder(longer, [2_400_000, 2_500_000])).toEqual([

@@ -27,7 +27,7 @@ function arrivalsOf(what: FaultOf<'clog' | 'reset'>, sentMicros: readonly number
 }
 
 describe('clog', () => {
-  test('what is sent while it lasts comes at once when it ends', () => {
+  test('messages sent during it are delivered when it ends', () => {
     const [early = Infinity, ...burst] = arrivalsOf(fault('clog'), [100, 2_000, 5_000, 8_000]);
     expect(early).toBeLessThan(END_MICROS);
     expect(burst).toHaveLength(3);
@@ -36,7 +36,7 @@ describe('clog', () => {
     expect(Math.min(...burst)).toBeLessThan(END_MICROS + 3_000);
   });
 
-  test('of two clogs of a link the later end lets go', () => {
+  test('overlapping clogs release a link when the last one ends', () => {
     const first = fault('clog');
     const { simulation, isAnswered } = fieldUnder([first, { ...first, id: 5, durationMicros: 300_000 }]);
     simulation.kernel.runUntil(20_000);
@@ -46,7 +46,7 @@ describe('clog', () => {
   });
 });
 
-test('reset: what is on its way is lost, what is sent afterwards arrives', () => {
+test('reset: messages in flight are lost, and later ones arrive', () => {
   const [only = 0, ...others] = arrivalsOf(fault('reset'), [BEGIN_MICROS - 1, BEGIN_MICROS + 1]);
   expect(others).toEqual([]);
   expect(only).toBeGreaterThan(BEGIN_MICROS + 1);

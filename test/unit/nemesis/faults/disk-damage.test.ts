@@ -11,7 +11,7 @@ function under(
   return fieldUnder([{ kind, id, atMicros: 1_000, durationMicros: END_MICROS - 1_000, targets: ['s1'] }]);
 }
 
-test('lying-fsync: what was synced under it is at the mercy of the power failure that ends it', () => {
+test('lying-fsync: data synced during it can be lost in the power failure that ends it', () => {
   const kept = upTo(20).map((seed) => {
     const field = under('lying-fsync', seed);
     write(field, 1, 10);
@@ -27,7 +27,7 @@ test('lying-fsync: what was synced under it is at the mercy of the power failure
   expect(Math.min(...kept.map(({ length }) => length))).toBeLessThan(30);
 });
 
-test('lying-fsync: when it is over, syncs are true again', () => {
+test('lying-fsync: syncs work again afterwards', () => {
   const field = under('lying-fsync');
   field.simulation.kernel.runUntil(600_000);
   write(field, 1, 10);
@@ -37,7 +37,7 @@ test('lying-fsync: when it is over, syncs are true again', () => {
 });
 
 describe.each(['bit-rot', 'read-error', 'misdirected-write'] as const)('%s', (kind) => {
-  test('the machine is down, and its reader then stops at a record that was whole before', () => {
+  test('the machine crashes, and its reader then stops at a previously intact record', () => {
     const lengths = upTo(20).map((id) => {
       const field = under(kind, id);
       write(field, 1, 30);
@@ -52,7 +52,7 @@ describe.each(['bit-rot', 'read-error', 'misdirected-write'] as const)('%s', (ki
     expect(new Set(lengths).size).toBeGreaterThan(5);
   });
 
-  test('what is written afterwards follows what is left', () => {
+  test('later writes follow the remaining records', () => {
     const field = under(kind);
     write(field, 1, 30);
     field.simulation.kernel.runUntil(END_MICROS);

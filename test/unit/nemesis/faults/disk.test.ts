@@ -11,7 +11,7 @@ function under(kind: 'full-disk' | 'stalled-disk' | 'hung-disk', id = 3): Field 
   return fieldUnder([{ kind, id, atMicros: 1_000, durationMicros: END_MICROS - 1_000, targets: ['s1'] }]);
 }
 
-test('full-disk: a write fails and its process dies of it; with room again it comes back', () => {
+test('full-disk: a write crashes its process, which restarts when space is freed', () => {
   const field = under('full-disk');
   field.simulation.kernel.runUntil(2_000);
   expect(field.isAnswered('c2', 's1')).toBe(true);
@@ -29,7 +29,7 @@ test('full-disk: a write fails and its process dies of it; with room again it co
   ]);
 });
 
-test('full-disk: whoever dies of a failed write answers nothing more, not even in the same event', () => {
+test('full-disk: a process whose write fails sends nothing more, even in the same event', () => {
   const simulation = new Simulation(1);
   const place = { rack: 'r', zone: 'z', region: 'g' };
   const answers: unknown[] = [];
@@ -102,7 +102,7 @@ const SLOW: FaultOf<'slow-disk'> = {
   micros: 40_000,
 };
 
-test('slow-disk: syncs take so much longer while it lasts', () => {
+test('slow-disk: syncs take the given time longer while it lasts', () => {
   const { simulation } = fieldUnder([SLOW]);
   const { disk } = simulation.nodeNamed('s1');
   const syncTakes = (): number => {

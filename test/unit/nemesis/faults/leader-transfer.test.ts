@@ -11,7 +11,7 @@ const TRANSFERS: FaultOf<'leader-transfer'> = {
   micros: 4_000,
 };
 
-test('orders transfers, one after the other, until it ends; of the servers that run, the first that can obeys', () => {
+test('orders transfers one at a time until it ends, and the first running server that can obeys', () => {
   const { simulation } = fieldUnder([TRANSFERS], { servers: 3 });
   const orders: string[] = [];
   const choices = new Set<number>();

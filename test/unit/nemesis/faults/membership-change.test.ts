@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultOf } from '../../../../src/nemesis/faults/catalogue.ts';
-import { drawPlan } from '../../../../src/search/draw-plan.ts';
-import { runPlan } from '../../../../src/search/run-plan.ts';
 import { fieldUnder } from '../../../helpers/nemesis.ts';
+import { drawPlan, runPlan } from '../../../helpers/bundled.ts';
 
 const SECOND = 1_000_000;
 
@@ -11,7 +10,7 @@ function change(targets: readonly string[], durationSeconds: number): FaultOf<'m
 }
 
 describe('membership-change', () => {
-  /** What server s1 is ordered, in order, when it needs so many orders for each change; `downUntil`: it is down until then. */
+  /** The orders that s1 receives if each change takes this many orders. It is down until `downUntil`. */
   function ordersOf(ordersNeeded: number, durationSeconds: number, downUntilMicros = 0): string[] {
     const { simulation } = fieldUnder([change(['s1'], durationSeconds)]);
     const node = simulation.nodeNamed('s1');
@@ -38,7 +37,7 @@ describe('membership-change', () => {
     expect(ordersOf(3, 2)).toEqual(['1 leave', '1.5 leave', '2 leave', '3 join', '3.5 join', '4 join']);
   });
 
-  test('one that has not come about when it ends is given up, and taken back', () => {
+  test('a change that is incomplete when the fault ends is abandoned and reverted', () => {
     expect(ordersOf(9, 1).slice(0, 4)).toEqual(['1 leave', '1.5 leave', '2 join', '2.5 join']);
   });
 
@@ -48,7 +47,7 @@ describe('membership-change', () => {
 });
 
 test('a dynamo server leaves the ring, with its keys, and is back before the end; nothing is lost', () => {
-  const asked = {
+  const requested = {
     system: 'dynamo',
     variant: null,
     seed: 3,
@@ -56,13 +55,13 @@ test('a dynamo server leaves the ring, with its keys, and is back before the end
     pastContract: null,
     operations: 150,
   } as const;
-  const plan = drawPlan(asked);
+  const plan = drawPlan(requested);
   const { run, result } = runPlan({ ...plan, faults: [change(['n2'], 5)] });
   expect(run.coverage).toMatchObject({
     'fault membership-change: left': 1,
     'fault membership-change: joined again': 1,
   });
-  const named = new Map(result.judgement.guarantees.map(({ name, verdict }) => [name, verdict.verdict]));
+  const named = new Map(result.claimResult.guarantees.map(({ name, verdict }) => [name, verdict.verdict]));
   for (const name of ['no-lost-addition', 'convergence', 'replica-agreement', 'liveness'] as const)
     expect(named.get(name), name).toBe('holds');
 });

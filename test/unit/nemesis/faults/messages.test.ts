@@ -12,6 +12,7 @@ type MessageFault = FaultOf<
   | 'heavy-tail'
   | 'bandwidth'
   | 'malformed-response'
+  | 'lost-reply'
   | 'slow-dependency'
   | 'retry-storm'
 >;
@@ -26,7 +27,7 @@ function fault(kind: MessageFault['kind'], perMillion: number, micros: number): 
 
 type Way = readonly [from: string, to: string];
 
-/** What a thousand messages, from a client to the target unless it is said otherwise, meet before, during and after the fault. */
+/** The fate of a thousand messages (by default from a client to the target) before, during and after the fault. */
 function phases(what: MessageFault, isReply = false, way: Way = ['c1', 's1']): (readonly number[])[][] {
   const { simulation } = fieldUnder([what]);
   const [from, to] = [simulation.nodeNamed(way[0]), simulation.nodeNamed(way[1])];
@@ -43,15 +44,18 @@ test('corruption: a share of the messages is dropped for its checksum', () => {
   expect(after).toEqual(before);
 });
 
-test('malformed-response: a share of the answers of the target is dropped, and nothing else', () => {
-  const malformed = fault('malformed-response', 300_000, 0);
-  const [before = [], answers = [], after = []] = phases(malformed, true, ['s1', 'c1']);
-  expect(Math.abs(answers.filter(({ length }) => length === 0).length - 300)).toBeLessThan(4 * 14.5);
-  expect(after).toEqual(before);
-  expect(onlyAnswersOf(malformed)).toBe(true);
-});
+test.each(['malformed-response', 'lost-reply'] as const)(
+  "%s: drops only a fraction of the target's responses",
+  (kind) => {
+    const malformed = fault(kind, 300_000, 0);
+    const [before = [], answers = [], after = []] = phases(malformed, true, ['s1', 'c1']);
+    expect(Math.abs(answers.filter(({ length }) => length === 0).length - 300)).toBeLessThan(4 * 14.5);
+    expect(after).toEqual(before);
+    expect(onlyAnswersOf(malformed)).toBe(true);
+  },
+);
 
-test('slow-dependency: the answers of the target come late, though its work is done in time', () => {
+test('slow-dependency: the target responds late, although its work is done in time', () => {
   const slow = fault('slow-dependency', 1_000_000, 50_000);
   const [before = [], during = [], after = []] = phases(slow, true, ['s1', 'c1']);
   const extra = during.flat().reduce((sum, delay, label) => sum + delay - (before[label]?.[0] ?? 0), 0) / LABELS.length;
@@ -61,7 +65,7 @@ test('slow-dependency: the answers of the target come late, though its work is d
   expect(onlyAnswersOf(slow)).toBe(true);
 });
 
-/** Whether neither requests of or to the target nor the answers that it gets are touched. */
+/** Whether the target's incoming and outgoing requests, and the responses that it receives, are unaffected. */
 function onlyAnswersOf(what: MessageFault): boolean {
   const untouched: readonly (readonly [isReply: boolean, way: Way])[] = [
     [false, ['c1', 's1']],
@@ -88,7 +92,7 @@ test.each([
   expect(after).toEqual(before);
 });
 
-test('heavy-tail: a share of the messages takes a hundred times as long', () => {
+test('heavy-tail: a fraction of messages takes a hundred times as long', () => {
   const [before = [], during = [], after = []] = phases(fault('heavy-tail', 100_000, 0));
   const stretched = LABELS.filter((label) => during[label]?.[0] === 100 * (before[label]?.[0] ?? 0));
   expect(Math.abs(stretched.length - 100)).toBeLessThan(4 * 9.5);
@@ -163,7 +167,7 @@ test('links between others stay as they are', () => {
   expect(during).toEqual(before);
 });
 
-test('says what it does', () => {
+test('describes itself', () => {
   const { simulation, faultLines } = fieldUnder([fault('reordering', 200_000, 20_000)]);
   simulation.kernel.runUntil(100_000);
   const value = { fault: 4, targets: ['s1'], perMillion: 200_000, micros: 20_000 };

@@ -12,14 +12,17 @@ const LYING: FaultOf<'mid-write-power-loss'> = {
 };
 const SEEDS = Array.from({ length: 40 }, (_, seed) => seed);
 
-/** Servers that a fault in wait for s1 and s2 darkens when `server` writes records of this kind after 40 usual ones. */
+/**
+ * The servers that lose power under a fault on s1 and s2, when `server` writes records of this kind after 40 common
+ * ones.
+ */
 function struckBy(kind: string, server: string, seed: number, count = 1): { field: Field; dark: string[] } {
   const field = fieldUnder([{ ...LYING, id: seed + 1 }]);
   const { kernel } = field.simulation;
   const { disk } = field.simulation.nodeNamed('s1');
   for (let i = 0; i < 40; i++) disk.append('log', { type: 'usual' });
   kernel.runUntil(2_000);
-  for (let nth = 0; nth < count; nth++) field.simulation.nodeNamed(server).disk.append('log', { type: kind });
+  for (let index = 0; index < count; index++) field.simulation.nodeNamed(server).disk.append('log', { type: kind });
   kernel.runUntil(3_500);
   return { field, dark: field.simulation.nodes.filter((node) => !node.isRunning).map(({ name }) => name) };
 }
@@ -37,7 +40,7 @@ describe('mid-write power loss', () => {
     for (const seed of SEEDS) expect(struckBy('rare', 's2', seed, 3).dark).toEqual(['s2']);
   });
 
-  test('lets usual writes and other servers be', () => {
+  test('ignores common writes and other servers', () => {
     for (const seed of SEEDS) {
       expect(struckBy('usual', 's1', seed).dark).toEqual([]);
       expect(struckBy('rare', 's3', seed).dark).toEqual([]);
@@ -59,7 +62,7 @@ describe('mid-write power loss', () => {
     ]);
   });
 
-  test('lying in wait changes nothing of what the writer draws', () => {
+  test("waiting does not change the writer's random decisions", () => {
     const drawn = [[], [LYING]].map((faults) => {
       const { simulation } = fieldUnder(faults);
       const { kernel } = simulation;

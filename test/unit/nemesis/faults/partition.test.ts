@@ -1,16 +1,17 @@
 import { describe, expect, test } from 'vitest';
 import type { FaultOf } from '../../../../src/nemesis/faults/catalogue.ts';
-import { drawGrudge, drawSwizzle, type Grudge, type PartitionShape } from '../../../../src/nemesis/faults/partition.ts';
+import { drawGrudge, drawSwizzle } from '../../../../src/nemesis/faults/partition.ts';
 import { Random } from '../../../../src/workloads/random.ts';
 import { fieldUnder } from '../../../helpers/nemesis.ts';
 import { topologyOf } from '../../../helpers/topology.ts';
+import type { Grudge, PartitionShape } from '../../../../src/nemesis/partition-shapes.ts';
 
 const SEEDS = Array.from({ length: 30 }, (_, seed) => seed);
 const SIZES = [3, 4, 5, 6, 7, 9];
 
 const namesOf = (size: number): string[] => topologyOf(size).servers.map(({ name }) => name);
 
-/** Whom each server hears, itself included, by name. */
+/** For each server, the servers that it receives from, including itself. */
 function hearing(grudge: Grudge, size: number): Map<string, string[]> {
   return new Map(namesOf(size).map((name) => [name, namesOf(size).filter((other) => !grudge[name]?.includes(other))]));
 }
@@ -33,7 +34,7 @@ function components(heard: Map<string, string[]>): string[][] {
 describe.each(SIZES)('grudges among %i servers', (size) => {
   const majority = Math.floor(size / 2) + 1;
 
-  test('halves: two components as even as can be, that share nobody', () => {
+  test('halves: two disjoint components of nearly equal size', () => {
     for (const heard of draws('halves', size)) {
       const [small = [], large = []] = components(heard);
       expect([small.length, large.length]).toEqual([Math.floor(size / 2), Math.ceil(size / 2)]);
@@ -126,7 +127,7 @@ test('primaries are found when the partition begins: nothing is drawn', () => {
 
 test('replicas: one server of a quorum against the others of it', () => {
   const { clients, servers } = topologyOf(6);
-  const shards = servers.map((server, nth) => ({ ...server, votes: true, quorum: nth < 3 ? 'a' : 'b' }));
+  const shards = servers.map((server, i) => ({ ...server, votes: true, quorum: i < 3 ? 'a' : 'b' }));
   for (const seed of SEEDS) {
     const grudge = drawGrudge(new Random(`${seed}`), 'replicas', { clients, servers: shards });
     const names = Object.keys(grudge).toSorted();
@@ -159,7 +160,7 @@ function endOf({ atMicros, durationMicros }: FaultOf<'partition'>): number {
 }
 
 describe('drawSwizzle', () => {
-  test.each(SEEDS)('cuts every link of one server, each both ways by a fault of its own (seed %i)', (seed) => {
+  test.each(SEEDS)('cuts every link of one server, each both ways by a separate fault (seed %i)', (seed) => {
     const links = drawSwizzle(new Random(`${seed}`), SWIZZLE, topologyOf(5));
     expect(links.map(({ id }) => id)).toEqual([7_001, 7_002, 7_003, 7_004]);
     const [victim = ''] = Object.keys(links[0]?.deaf ?? {});
@@ -192,7 +193,7 @@ function partition(shape: FaultOf<'partition'>['shape'], deaf: Grudge): FaultOf<
 const SPLIT = { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] };
 
 describe('a partition', () => {
-  test('cuts servers off, each with the client at home there, until it ends', () => {
+  test('cuts off servers with their local clients until it ends', () => {
     const { simulation, isAnswered, faultLines } = fieldUnder([partition('halves', SPLIT)], { servers: 3 });
     simulation.kernel.runUntil(1_000);
     const pairs = [
@@ -214,7 +215,7 @@ describe('a partition', () => {
     ]);
   });
 
-  test('one-way: who is deaf can still be heard', () => {
+  test('one-way: a server that cannot receive can still send', () => {
     const { simulation } = fieldUnder([partition('one-way', { s1: ['s2'] })], { servers: 3 });
     simulation.kernel.runUntil(1_000);
     const { network } = simulation.kernel;
@@ -238,7 +239,7 @@ describe('a partition', () => {
     expect(faultLines()[0]?.[2]).toMatchObject({ deaf: { s1: ['s2', 's3'], s2: ['s1', 's3', 's4'] } });
   });
 
-  test('of shape swizzle cuts the drawn link of whoever leads, which changes places with the server drawn', () => {
+  test('of shape swizzle cuts the drawn link of the leader, which replaces the drawn server', () => {
     const link = { s1: ['s4'], s4: ['s1'] };
     const beginningWhileLedBy = (leader: string | undefined): unknown => {
       const isPrimary = (name: string): boolean => name === leader;

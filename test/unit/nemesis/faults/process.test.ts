@@ -24,32 +24,29 @@ describe.each(['crash', 'power-loss', 'disk-loss', 'pause'] as const)('%s', (kin
   });
 });
 
-describe('what is left of a process and its disk', () => {
+describe('the state of a process and its disk', () => {
   test.each([
     ['crash', 1, 30, 30],
     ['power-loss', 1, 10, 20],
     ['disk-loss', 1, 0, 0],
     ['pause', 0, 30, 30],
-  ] as const)(
-    'after a %s: %i restart, %i to %i of 10 synced and 20 unsynced records',
-    (kind, restarts, least, most) => {
-      const { simulation } = fieldUnder([fault(kind, ['s1'], 10_000)]);
-      const node = simulation.nodeNamed('s1');
-      for (let i = 0; i < 10; i++) node.disk.append('log', i);
-      node.disk.sync();
-      // A sync takes 2.1 ms at most.
-      simulation.kernel.runUntil(5_000);
-      for (let i = 0; i < 20; i++) node.disk.append('log', i);
-      simulation.kernel.runUntil(600_000);
-      expect(node.epoch).toBe(restarts);
-      expect(node.disk.read('log').length).toBeGreaterThanOrEqual(least);
-      expect(node.disk.read('log').length).toBeLessThanOrEqual(most);
-    },
-  );
+  ] as const)('after a %s: %i restart, %i to %i of 10 synced and 20 unsynced records', (kind, restarts, min, max) => {
+    const { simulation } = fieldUnder([fault(kind, ['s1'], 10_000)]);
+    const node = simulation.nodeNamed('s1');
+    for (let i = 0; i < 10; i++) node.disk.append('log', i);
+    node.disk.sync();
+    // A sync takes 2.1 ms at most.
+    simulation.kernel.runUntil(5_000);
+    for (let i = 0; i < 20; i++) node.disk.append('log', i);
+    simulation.kernel.runUntil(600_000);
+    expect(node.epoch).toBe(restarts);
+    expect(node.disk.read('log').length).toBeGreaterThanOrEqual(min);
+    expect(node.disk.read('log').length).toBeLessThanOrEqual(max);
+  });
 });
 
 describe('primaries', () => {
-  test('are those who lead when the fault begins', () => {
+  test('are the leaders at the start of the fault', () => {
     let leader = 's2';
     const field = fieldUnder([fault('crash', 'primaries')], { isPrimary: (name) => name === leader });
     leader = 's4';
@@ -87,7 +84,7 @@ function servedAfter(target: string, atMicros: number, faults: readonly FaultOf<
   return times;
 }
 
-test('slow-cpu: events happen one after the other, each so long after the one before', () => {
+test('slow-cpu: events run one at a time, each delayed by the given time', () => {
   const times = servedAfter('s1', 2_000, [slowCpu(10_000)]);
   expect(times).toHaveLength(10);
   for (let i = 1; i < 10; i++) expect((times[i] ?? 0) - (times[i - 1] ?? 0)).toBe(10_000);

@@ -13,7 +13,7 @@ const fault = (
 };
 
 describe('restart-loop', () => {
-  test('the target dies every so often and is back for the rest of the round', () => {
+  test('the target crashes periodically and runs for the rest of each round', () => {
     const { simulation, faultLines } = fieldUnder([fault('restart-loop', 100_000, ['s1'])]);
     simulation.kernel.runUntil(1_000_000);
     const node = simulation.nodeNamed('s1');
@@ -36,7 +36,7 @@ describe('restart-loop', () => {
 });
 
 describe('rolling-upgrade', () => {
-  /** Which version each node has said to be of, at its starts. */
+  /** The version that each node reported at each start. */
   function versionsUnder(
     what: FaultOf<'slow-cpu' | 'slow-disk' | 'restart-loop' | 'rolling-upgrade'>,
     untilMicros: number,
@@ -52,13 +52,13 @@ describe('rolling-upgrade', () => {
   }
   const upgrade = fault('rolling-upgrade', 50_000, ['n2', 'n1', 'n3']);
 
-  test('one after the other comes back in version 2, and meanwhile both versions are there', () => {
+  test('servers restart in version 2 one at a time, so both versions coexist', () => {
     expect(versionsUnder(upgrade, 9_000, false)).toEqual({ n1: [1], n2: [1], n3: [1] });
     expect(versionsUnder(upgrade, 100_000, false)).toEqual({ n1: [1], n2: [1, 2], n3: [1] });
     expect(versionsUnder(upgrade, 1_000_000, false)).toEqual({ n1: [1, 2], n2: [1, 2], n3: [1, 2] });
   });
 
-  test('whoever has not had its turn at the heal has it then', () => {
+  test('remaining servers are upgraded at the heal', () => {
     expect(versionsUnder(upgrade, 100_000, true)).toEqual({ n1: [1, 2], n2: [1, 2], n3: [1, 2] });
   });
 });

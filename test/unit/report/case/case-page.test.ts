@@ -3,15 +3,17 @@ import { failureHeadline } from '../../../../src/report/case/headline.ts';
 import { casePage } from '../../../../src/report/case/case-page.tsx';
 import { decompress } from '../../../../src/report/document.tsx';
 import { type PageData, unpackSubject } from '../../../../src/report/page-data.ts';
+import { sentence } from '../../../../src/text/sentence.ts';
+import { systemNamed } from '../../../helpers/bundled.ts';
 import { between, everyMatch, textOf } from '../../../helpers/report/html.ts';
-import { lostAdditionCase, staleReadCase } from '../../../helpers/report/sample-cases.ts';
+import { caseOf, lostAdditionCase, staleReadCase } from '../../../helpers/report/sample-cases.ts';
 import { SAMPLE_SYSTEMS } from '../../../helpers/report/sample-systems.ts';
 
 const [SPANNER, DYNAMO] = SAMPLE_SYSTEMS;
 const STALE_READ = casePage(staleReadCase(), SPANNER);
 const LOST_ADDITION = casePage(lostAdditionCase(), DYNAMO);
 
-/** The picture of what is around the violation. */
+/** The picture of the time around the violation. */
 function zoomed(html: string): string {
   return between(html, 'aria-label="Operations around the violation, by client"', '</figure>');
 }
@@ -25,7 +27,7 @@ test('the first sentence says what broke, the second one what was seen', () => {
   );
 });
 
-test('the page names system, choice, guarantee, seed, preset and the command that runs it again', () => {
+test('the page names system, choice, guarantee, seed, preset and the command that reproduces it', () => {
   const text = textOf(STALE_READ);
   for (const fact of [
     'CAP choice CP',
@@ -45,15 +47,15 @@ test('the version of the code is named where it is known', () => {
   );
 });
 
-test('a planted mistake, a bug and a run past the contract are told apart', () => {
+test('distinguishes an injected bug, a real bug and a run outside the fault model', () => {
   const standing = (html: string): string => textOf(between(html, '<p class="standing', '</p>'));
-  expect(standing(STALE_READ)).toContain('with a planted mistake. A replica answers');
+  expect(standing(STALE_READ)).toContain('Injected bug. A replica answers');
   expect(standing(casePage(staleReadCase({ variant: null }), SPANNER))).toContain(
-    'Inside the contract. Every fault of this run is one that spanner promises to survive, so this is a bug',
+    'Within the fault model. spanner claims to tolerate every fault in this run, so this is a bug',
   );
   const past = staleReadCase({ variant: null, pastContract: 'clock-beyond-uncertainty' });
   expect(standing(casePage(past, SPANNER))).toContain(
-    'PAST the contract. Clocks of servers are set off by up to 300 ms, far more than TrueTime advertises. spanner never promised',
+    'Outside the fault model. Clocks of servers are set off by up to 300 ms, far more than TrueTime advertises. spanner does not claim to tolerate',
   );
 });
 
@@ -63,7 +65,7 @@ test('every cited operation is marked and lettered in the picture', () => {
   expect(everyMatch(STALE_READ, /class="(ring)"/g)).toHaveLength(3 + 1);
 });
 
-test('what a server recorded has a lane of its own where it is cited', () => {
+test('a cited server observation gets a separate lane', () => {
   const names = everyMatch(LOST_ADDITION, /<text[^>]*>(\w+) <tspan class="detail">server<\/tspan>/g);
   expect(names).toEqual(['n4']);
   expect(zoomed(LOST_ADDITION)).toContain('class="op observed"');
@@ -75,50 +77,53 @@ test('outcomes differ in form: solid, hollow with a cross, hatched and fading', 
   expect(everyMatch(picture, /class="(cross|fade)"/g).toSorted()).toEqual(['cross', 'fade']);
 });
 
-test('only faults of the enlarged stretch are drawn in it, under their numbers in the list', () => {
+test('only faults in the zoomed window are drawn there, with their numbers from the list', () => {
   expect(everyMatch(zoomed(STALE_READ), /href="#fault-(\d+)"/g)).toEqual(['2', '3']);
   expect(textOf(between(STALE_READ, 'id="fault-2"', '</li>'))).toContain(
     'n1 and n2 on one side, n3, n4 and n5 on the other',
   );
 });
 
-test('the story tells faults and cited operations in the order of time, and what they break', () => {
+test('the story lists faults and cited operations in time order, then the violation', () => {
   const story = textOf(between(STALE_READ, 'What happened', '</ol>'));
-  const told = [
+  const reported = [
     'Fault 2 Partition (halves): n1 and n2 on one side, n3, n4 and n5 on the other.',
-    'Ac3 (at n3) writes 17 to key 3. Acknowledged after 22 ms. during fault 2',
+    'Ac3 (at n3): write of 17 to key 3 succeeded after 22 ms. during fault 2',
     'Fault 3 On n5 the clock is set 350 µs back.',
-    'Bc4 (at n4) writes 41 to key 3. Acknowledged',
-    'Cc1 (at n1) reads key 3 and finds 17. Answered after 18.7 ms. during faults 2 and 3',
+    'Bc4 (at n4): write of 41 to key 3 succeeded',
+    'Cc1 (at n1): read of key 3 returned 17 after 18.7 ms. during faults 2 and 3',
     'linearizable registers is violated: Each read or write of a key behaves as if',
   ];
-  const places = told.map((line) => story.indexOf(line));
+  const places = reported.map((line) => story.indexOf(line));
   expect(places).not.toContain(-1);
   expect(places).toEqual(places.toSorted((a, b) => a - b));
 });
 
-test('lines that say the same are told once', () => {
+test('identical entries are described once', () => {
   const story = textOf(between(LOST_ADDITION, 'What happened', '</ol>'));
-  expect(story).toContain('after all faults were over');
-  expect(story.match(/looks into c2 and finds/g)).toHaveLength(1);
+  expect(story).toContain('after all faults ended');
+  expect(story.match(/read of c2 returned/g)).toHaveLength(1);
 });
 
-test('what a server recorded is cut down to the key that the sentence names', () => {
+test('a server observation is reduced to the cited key', () => {
   const story = textOf(between(LOST_ADDITION, 'What happened', '</ol>'));
-  expect(story).toContain('n4 holds item-18 for c2.');
+  expect(story).toContain('n4 holds item-18 for c2 (owners: n3, n4 and n5).');
 });
 
 test('the table near the violation has the cited operations and what was open meanwhile', () => {
-  const table = between(STALE_READ, 'Cited operations, and what happened at the same time</caption>', '</table>');
+  const table = between(STALE_READ, 'Cited operations and concurrent events</caption>', '</table>');
   expect(everyMatch(table, /<tr id="near-(\d+)" class="cited"/g)).toEqual(['60', '64', '68']);
   expect(textOf(table)).toContain('timeout');
 });
 
-test('the page carries all of its run, and can be made again from that', () => {
-  for (const html of [STALE_READ, LOST_ADDITION]) {
+test("the page embeds its full run, and can be regenerated from that and the system's descriptions", () => {
+  for (const [html, system] of [
+    [STALE_READ, SPANNER],
+    [LOST_ADDITION, DYNAMO],
+  ] as const) {
     const packed = decompress(between(html, 'id="run-data">', '</script>').replace('id="run-data">', ''));
-    const { judged, system } = unpackSubject(packed as PageData);
-    expect('run' in judged && casePage(judged, system)).toBe(html);
+    const { checked } = unpackSubject(packed as PageData);
+    expect('run' in checked && casePage(checked, system)).toBe(html);
   }
 });
 
@@ -133,16 +138,36 @@ test('every link inside a page leads somewhere, and no id is used twice', () => 
 test('a history of unknown origin and an unknown system still have a page', () => {
   const { result, run, caseFile } = staleReadCase();
   const html = casePage({ caseFile, result: { ...result, system: 'elsewhere' }, run }, undefined);
-  expect(textOf(html)).toContain('The variant unsafe-snapshot has one mistake.');
+  expect(textOf(html)).toContain('The variant unsafe-snapshot has an injected bug.');
 });
 
 test('the headline of an incident says what happened, until the necessary faults are known', () => {
   const failure = staleReadCase({ preset: 'leap-second-2012', variant: null });
   const what = 'A read returned a value that had already been overwritten when the read began';
-  const incident = 'time servers step at a leap second one after the other, or smear it';
-  expect(failureHeadline(failure, undefined)).toBe(`${what}; the incident: ${incident}.`);
-  expect(failureHeadline({ ...failure, neededKinds: [] }, undefined)).toBe(`${what}; no fault was needed.`);
-  expect(failureHeadline({ ...failure, neededKinds: ['crash', 'partition'] }, undefined)).toBe(
-    failureHeadline(failure, undefined),
+  const incident = 'time servers step at a leap second one after another, or smear it';
+  const system = systemNamed('spanner');
+  expect(failureHeadline(failure, system)).toBe(`${what}; incident: ${incident}.`);
+  expect(failureHeadline({ ...failure, neededKinds: [] }, system)).toBe(`${what}; no fault was required.`);
+  expect(failureHeadline({ ...failure, neededKinds: ['crash', 'partition'] }, system)).toBe(
+    failureHeadline(failure, system),
   );
+});
+
+test('a guarantee is labelled with its evidence and its parameters', () => {
+  const { result, ...rest } = staleReadCase();
+  const terms = { evidence: 'white-box', parameters: { settleMicros: 3_000_000, leaseMargin: 1.5 } } as const;
+  const guarantees = result.claimResult.guarantees.map((one) => ({ ...one, ...terms }));
+  const html = casePage(
+    { ...rest, result: { ...result, claimResult: { ...result.claimResult, guarantees } } },
+    SPANNER,
+  );
+  for (const part of [between(html, '<dl class="card">', '</dl>'), between(html, 'id="verdicts"', '</section>')])
+    expect(textOf(part)).toContain('linearizable registers white-box; settle 3 s, lease margin 1.5');
+});
+
+test("an anomaly's own headline replaces the description of its kind", () => {
+  const { result, run, caseFile } = staleReadCase();
+  const anomaly = { kind: 'stale-read', ...sentence`Details.`, headline: sentence`the write of ${41} was lost` };
+  const failure = caseOf(result, run.history, 'linearizable-registers', [anomaly], caseFile);
+  expect(failureHeadline(failure, SPANNER)).toBe('The write of 41 was lost.');
 });

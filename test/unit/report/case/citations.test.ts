@@ -1,8 +1,9 @@
 import { renderToStaticMarkup } from 'preact-render-to-string';
 import { expect, test } from 'vitest';
-import { CitedText } from '../../../../src/report/case/explanation.tsx';
-import { Citations } from '../../../../src/report/case/rows.ts';
+import { CitedSentence } from '../../../../src/report/case/cited-sentence.tsx';
+import { cite, type Sentence, sentence } from '../../../../src/text/sentence.ts';
 import { HistoryBuilder } from '../../../helpers/report/history-builder.ts';
+import { Citations } from '../../../../src/report/case/citations.ts';
 
 /** Lines: 0 write, 1 its end, 2 a lease, 3 read, 4 its end, 5 a write that never ends. */
 const HISTORY = new HistoryBuilder()
@@ -12,8 +13,12 @@ const HISTORY = new HistoryBuilder()
   .line({ millis: 40, process: 2, type: 'invoke', f: 'write', value: [1, 2] })
   .build();
 
-function html(text: string, cited: readonly number[]): string {
-  return renderToStaticMarkup(CitedText({ text, citations: new Citations(HISTORY, cited) }));
+const [WRITE, READ] = [HISTORY.invocations[0]!, HISTORY.invocations[1]!];
+
+function html({ parts }: Sentence, cited: readonly number[], isSimulated = false): string {
+  return renderToStaticMarkup(
+    CitedSentence({ parts, view: { citations: new Citations(HISTORY, cited), isSimulated } }),
+  );
 }
 
 test('both lines of an operation are one citation, in the order of the history', () => {
@@ -38,35 +43,38 @@ test('an index that the history does not have is not cited', () => {
   expect(new Citations(HISTORY, [99, -1]).cited).toEqual([]);
 });
 
-test('a cited operation leads to its row by either of its indices', () => {
-  expect(html('read (operation 4) before operation 3', [3])).toBe(
-    'read (operation <a class="citation" href="#near-3">4<sup>A</sup></a>) before operation <a class="citation" href="#near-3">3<sup>A</sup></a>',
+test('an operation links to its row: among the cited ones, or in the whole history', () => {
+  expect(html(sentence`${READ} missed ${WRITE}`, [4])).toBe(
+    '<a class="citation" href="#near-3">Client 1’s read of key 1<sup>A</sup></a> missed ' +
+      '<a class="citation" href="#op-0">client 0’s write of 1 to key 1</a>.',
   );
 });
 
-test('another operation leads to the table of all', () => {
-  expect(html('operation 1', [3])).toBe('operation <a href="#op-0">1</a>');
-});
-
-test('lists and names of transactions are citations too', () => {
-  expect(html('operations 0, 3 and 5', [])).toBe(
-    'operations <a href="#op-0">0</a>, <a href="#op-3">3</a> and <a href="#op-5">5</a>',
-  );
-  expect(html('T4 then T1', [4])).toBe(
-    '<a class="citation" href="#near-3">T4<sup>A</sup></a> then <a href="#op-0">T1</a>',
+test('entries become one reference for each row', () => {
+  const entries = [2, 3, 4].map((index) => HISTORY.operations[index]!);
+  expect(html(sentence`it was seen${cite.entries(...entries)}.`, [2])).toBe(
+    'It was seen<a class="citation" href="#near-2"><sup>A</sup></a><a class="citation" href="#op-3"><sup>,#3</sup></a>.',
   );
 });
 
-test('numbers that cite nothing stay text', () => {
-  expect(html('operation 99 took 4 ms in process 3', [])).toBe('operation 99 took 4 ms in process 3');
+test('text and values are never interpreted', () => {
+  expect(html(sentence`${'n1'} gave T3 (operation 3) the id ${1234567890123}`, [3], true)).toBe(
+    'n1 gave T3 (operation 3) the id 1234567890123.',
+  );
+});
+
+test('a timestamp counts from the simulated epoch only in a simulated run', () => {
+  const committed = sentence`At ${cite.timestamp(1_000_466_229)}.`;
+  expect(html(committed, [], true)).toBe('At 0.466229 s.');
+  expect(html(committed, [], false)).toBe('At 1000466229 µs.');
 });
 
 test('more than 26 citations have numbered letters', () => {
   const builder = new HistoryBuilder();
-  for (let nth = 0; nth < 28; nth++) builder.observe(nth, 'n1', 'lease', nth);
+  for (let i = 0; i < 28; i++) builder.observe(i, 'n1', 'lease', i);
   const { cited } = new Citations(
     builder.build(),
-    Array.from({ length: 28 }, (_, nth) => nth),
+    Array.from({ length: 28 }, (_, i) => i),
   );
   expect(cited.slice(25).map(({ letter }) => letter)).toEqual(['Z', 'A2', 'B2']);
 });

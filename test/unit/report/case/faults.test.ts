@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { faultIntervals, healOf } from '../../../../src/report/faults.ts';
+import { healOf } from '../../../../src/report/faults.ts';
 import { faultText } from '../../../../src/report/faults.ts';
 import { HistoryBuilder } from '../../../helpers/report/history-builder.ts';
 import { SAMPLE_TOPOLOGY } from '../../../helpers/report/sample-cases.ts';
+import { faultIntervals } from '../../../../src/history/fault-intervals.ts';
 
 const MILLI = 1_000_000;
 
@@ -51,7 +52,7 @@ test('a fault that never ends lasts to the end of the history', () => {
   expect(faultIntervals(history)).toMatchObject([{ stop: undefined, fromNanos: 10 * MILLI, toNanos: 90 * MILLI }]);
 });
 
-/** Lines of Jepsen's nemeses: each stands twice, and the second one says what was done. */
+/** Entries of Jepsen's nemeses: each appears twice, and the second has the result. */
 test.each([
   [
     [
@@ -61,6 +62,14 @@ test.each([
       ['stop', 'healed'],
     ],
     'Fault (Cut off n1).',
+  ],
+  [
+    [
+      ['start', null],
+      ['start', 'Cut off {:n1 #{:n2 :n3}, :n2 #{:n1}, :n3 #{:n1}}'],
+      ['stop', null],
+    ],
+    'Partition (n1 cut off from n2 and n3).',
   ],
   [
     [
@@ -95,14 +104,14 @@ test.each([
   ],
 ] as const)('%j of another tool is one fault that ends', (lines, text) => {
   const builder = new HistoryBuilder();
-  lines.forEach(([f, value], nth) => builder.line({ millis: nth, process: 'nemesis', type: 'info', f, value }));
+  lines.forEach(([f, value], i) => builder.line({ millis: i, process: 'nemesis', type: 'info', f, value }));
   const faults = faultIntervals(builder.build());
   expect(faults).toHaveLength(1);
   expect(faults[0]?.stop).toBeDefined();
   expect(faults.map((fault) => faultText(fault))).toEqual([text]);
 });
 
-test('the heal is found, the topology is no fault', () => {
+test('finds the heal, and does not treat the topology as a fault', () => {
   const history = new HistoryBuilder().topology(SAMPLE_TOPOLOGY).observe(80, 'nemesis', 'heal', null).build();
   expect(faultIntervals(history)).toEqual([]);
   expect(healOf(history)?.time).toBe(80 * MILLI);
@@ -127,9 +136,9 @@ test.each<[string, string, object]>([
     'partition',
     { shape: 'one-way', deaf: { n1: ['n2', 'n3'], n2: ['n4'], n5: [] } },
   ],
-  ['Partition (region): it cuts nothing off.', 'partition', { shape: 'region', deaf: { n1: [], n2: [], n3: [] } }],
-  ['Process killed on n4; what was written to disk stays.', 'crash', { targets: ['n4'] }],
-  ['Everything stops on n1 and n2, then goes on as if nothing had happened.', 'pause', { targets: ['n1', 'n2'] }],
+  ['Partition (region): no links are cut.', 'partition', { shape: 'region', deaf: { n1: [], n2: [], n3: [] } }],
+  ['Process killed on n4; data written to disk survives.', 'crash', { targets: ['n4'] }],
+  ['Processes on n1 and n2 pause, then resume without noticing.', 'pause', { targets: ['n1', 'n2'] }],
   ['On n5 the clock is set 350 µs back.', 'clock-offset', { targets: ['n5'], amount: -350 }],
   ['On n5 the clock runs 200 ppm fast.', 'clock-drift', { targets: ['n5'], amount: 200 }],
   [

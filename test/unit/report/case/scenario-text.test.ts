@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { History } from '../../../../src/history/history.ts';
+import { caseViewOf } from '../../../../src/report/case/case-view.ts';
 import { scenarioText } from '../../../../src/report/case/scenario-text.ts';
 import { operationsOf } from '../../../helpers/operations.ts';
 
@@ -8,7 +9,7 @@ const TOPOLOGY = {
   clients: ['c1', 'c2'].map((name) => ({ name, home: 'n1', rack: 'r', zone: 'z', region: 'e' })),
 };
 
-test('tells faults and operations in the order in which they began', () => {
+test('lists faults and operations in the order in which they began', () => {
   const cut = { fault: 1, shape: 'halves', deaf: { n1: ['n2', 'n3'], n2: ['n1'], n3: ['n1'] } };
   const rows = operationsOf(
     ['nemesis', 'info', 'topology', TOPOLOGY],
@@ -23,13 +24,13 @@ test('tells faults and operations in the order in which they began', () => {
     ['nemesis', 'info', 'heal', null],
   );
   const history = new History(rows.map((row) => ({ ...row, time: row.index * 1_000_000 })));
-  expect(scenarioText(history)).toMatchInlineSnapshot(`
+  expect(scenarioText(caseViewOf({ name: 'run', history, guarantees: [] }, undefined))).toMatchInlineSnapshot(`
     [
       "1. 0.001 s  Partition (halves): n1 on one side, n2 and n3 on the other. It lasts 5 ms.",
-      "2. 0.002 s  c1 (at n1) writes 1 to x. Acknowledged after 2 ms.",
-      "3. 0.005 s  c2 (at n1) reads x and finds nothing. Answered after 2 ms.",
-      "4. 0.008 s  c1 (at n1) reads x. It never returned.",
-      "5. 0.009 s  All faults are over.",
+      "2. 0.002 s  c1 (at n1): write of 1 to x succeeded after 2 ms.",
+      "3. 0.005 s  c2 (at n1): read of x returned nothing after 2 ms.",
+      "4. 0.008 s  c1 (at n1): read of x never completed.",
+      "5. 0.009 s  All faults end.",
     ]
   `);
 });

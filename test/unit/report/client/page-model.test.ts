@@ -21,30 +21,30 @@ const window = fc
 
 const laneOf = (items: readonly LaneItem[]): FastLane => new FastLane({ name: 'c1', detail: '', items });
 
-test('what a window shows of a lane is what a look at every item finds', () => {
+test('the items in a window match a linear scan', () => {
   fc.assert(
     fc.property(lane, window, fc.nat(5), (items, shown, fadeNanos) => {
       const fast = laneOf(items);
       const { first, end } = fast.beginningIn(shown);
       const positions = [...items.keys()];
       expect(positions.slice(first, end)).toEqual(
-        positions.filter((nth) => {
-          const begin = items[nth]?.fromNanos ?? 0;
+        positions.filter((i) => {
+          const begin = items[i]?.fromNanos ?? 0;
           return shown.fromNanos <= begin && begin < shown.toNanos;
         }),
       );
-      const reaching = positions.filter((nth) => {
-        const { fromNanos = 0, toNanos = 0 } = items[nth] ?? {};
+      const reaching = positions.filter((i) => {
+        const { fromNanos = 0, toNanos = 0 } = items[i] ?? {};
         return fromNanos < shown.fromNanos && toNanos >= shown.fromNanos;
       });
       expect(fast.reachingInto(shown, fadeNanos)).toEqual(expect.arrayContaining(reaching));
-      for (const nth of fast.reachingInto(shown, fadeNanos))
-        expect((items[nth]?.toNanos ?? 0) + fadeNanos).toBeGreaterThanOrEqual(shown.fromNanos);
+      for (const i of fast.reachingInto(shown, fadeNanos))
+        expect((items[i]?.toNanos ?? 0) + fadeNanos).toBeGreaterThanOrEqual(shown.fromNanos);
     }),
   );
 });
 
-test('outcomes of a stretch are counted as by going through it', () => {
+test('outcome counts of a range match a linear scan', () => {
   fc.assert(
     fc.property(lane, fc.nat(25), fc.nat(25), fc.constantFrom(...OUTCOMES), (items, a, b, outcome) => {
       const [first, end] = [Math.min(a, b, items.length), Math.min(Math.max(a, b), items.length)];

@@ -16,7 +16,7 @@ test('keeps the order of times, fills the picture, and a pixel leads back to its
       const sorted = [...times].sort((a, b) => a - b);
       const pixels = sorted.map((nanos) => scale.at(nanos));
       expect(pixels).toEqual([...pixels].sort((a, b) => a - b));
-      pixels.forEach((pixel, nth) => expect(scale.nanosAt(pixel)).toBeCloseTo(sorted[nth] ?? 0, 3));
+      pixels.forEach((pixel, i) => expect(scale.nanosAt(pixel)).toBeCloseTo(sorted[i] ?? 0, 3));
     }),
   );
 });
@@ -27,7 +27,7 @@ test('a stretch of a hundredth of the window gets most of the picture', () => {
   expect(scale.at(5050) - scale.at(5000)).toBeCloseTo(410, 6);
 });
 
-test('without stretches, or where they are nearly everything, time runs evenly', () => {
+test('time is linear without stretches, or if they cover nearly everything', () => {
   for (const stretches of [[], [{ fromNanos: 0, toNanos: 20_000 }]])
     expect(new ElasticScale(WINDOW, 0, 1000, stretches).at(6000)).toBeCloseTo(500, 6);
 });

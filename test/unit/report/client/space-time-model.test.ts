@@ -4,6 +4,8 @@ import { leadershipsOf } from '../../../../src/report/client/space-time-model.ts
 import { CLOCKS_BEGIN_MICROS } from '../../../../src/text/plain-text.ts';
 import { CLOCK_START_MICROS } from '../../../../src/simulation/clock.ts';
 
+const OBSERVATIONS = { 'in-sync-replicas': { leadership: { group: 'partition', label: 'inSync' } } };
+
 const SECOND = 1_000_000;
 
 function historyOf(lines: readonly (readonly [seconds: number, process: string, f: string, value: object])[]): History {
@@ -23,9 +25,9 @@ test('the report counts time from where the clocks of a simulation begin', () =>
   expect(CLOCKS_BEGIN_MICROS).toBe(CLOCK_START_MICROS);
 });
 
-test('claims of one lease are one leadership, as long as the last of them says', () => {
+test('reports of one lease form one leadership, which ends as the last report says', () => {
   const history = historyOf([lease(1, 'n1', 64, 1, 3), lease(2, 'n1', 64, 1, 5), lease(6, 'n1', 64, 6, 7)]);
-  expect(leadershipsOf(history)).toEqual([
+  expect(leadershipsOf(history, OBSERVATIONS)).toEqual([
     { node: 'n1', group: 'g1', under: 'ballot 64', fromNanos: 1e9, toNanos: 5e9, isContested: false },
     { node: 'n1', group: 'g1', under: 'ballot 64', fromNanos: 6e9, toNanos: 7e9, isContested: false },
   ]);
@@ -37,11 +39,11 @@ test.each([
   ['after it', 'n2', 'g1', 5, false],
   ['by itself', 'n1', 'g1', 4, false],
 ])('a lease that another one contests %s', (_, node, group, from, isContested) => {
-  const [first, second] = leadershipsOf(historyOf([lease(1, 'n1', 64, 1, 5), lease(4, node, 65, from, 9, group)]));
+  const [first, second] = leadershipsOf(historyOf([lease(1, 'n1', 64, 1, 5), lease(4, node, 65, from, 9, group)]), {});
   expect([first?.isContested, second?.isContested]).toEqual([isContested, isContested]);
 });
 
-test('a partition has a leader until another one states it, and to the end else', () => {
+test("a partition's leader lasts until another reports leadership, or else to the end", () => {
   const inSync = (seconds: number, node: string, partition: string, names: readonly string[]) =>
     [seconds, node, 'in-sync-replicas', { partition, inSync: names, minimum: 2 }] as const;
   const history = historyOf([
@@ -50,7 +52,7 @@ test('a partition has a leader until another one states it, and to the end else'
     inSync(3, 'n2', 'p', ['n2']),
   ]);
   expect(
-    leadershipsOf(history).map(({ node, group, under, fromNanos, toNanos }) => [
+    leadershipsOf(history, OBSERVATIONS).map(({ node, group, under, fromNanos, toNanos }) => [
       node,
       group,
       under,

@@ -20,7 +20,7 @@ const coreOf = (...operations: readonly CoreOperation[]): Core => ({
 describe('a read of a value that was overwritten before it began', () => {
   const explored = exploreCore(coreOf(write(0, 1, 0, 1), write(1, 2, 2, 3), read(2, 1, 4, 5)), register);
 
-  test('both writes can be ordered, the read can’t follow', () => {
+  test('both writes can be ordered, the read cannot follow', () => {
     expect(explored?.orders[0]).toEqual({
       initial: null,
       steps: [
@@ -35,7 +35,7 @@ describe('a read of a value that was overwritten before it began', () => {
     expect(explored?.orders[1]?.blocked).toEqual([{ operation: 2, waitsFor: 1 }]);
   });
 
-  test('at each return it is known what the register can be, up to the one that nothing explains', () => {
+  test("the register's possible states are known at each return, up to the unexplained one", () => {
     expect(explored?.prefixes).toEqual([
       { operation: 0, states: [1] },
       { operation: 1, states: [2] },
@@ -55,7 +55,7 @@ test('concurrent writes leave either value', () => {
   expect(explored?.prefixes).toHaveLength(2);
 });
 
-test('what may be left out does not hold others up', () => {
+test('optional operations do not block others', () => {
   const skippable = { ...write(0, 1, 0, 1), skippable: true };
   const explored = exploreCore(
     { begin: 1, configurations: [{ state: 7, done: [] }], operations: [skippable, read(1, 7, 2, 3)] },
@@ -64,8 +64,8 @@ test('what may be left out does not hold others up', () => {
   expect(explored?.prefixes.at(-1)).toEqual({ operation: 1, states: [7] });
 });
 
-test('a core that is too large to try is left to the checker’s own words', () => {
-  const many = Array.from({ length: 13 }, (_, nth) => write(nth, nth, nth, 100));
+test("a core too large to explore falls back to the checker's message", () => {
+  const many = Array.from({ length: 13 }, (_, i) => write(i, i, i, 100));
   expect(exploreCore(coreOf(...many), register)).toBeUndefined();
   expect(exploreCore(coreOf(), register)).toBeUndefined();
 });

@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest';
 import { compareRuns } from '../../../../src/report/overview/compared.tsx';
 import type { RunResult } from '../../../../src/search/run-result.ts';
-import { sampleJudgement, sampleResult } from '../../../helpers/report/sample-results.ts';
+import { sampleClaimResult, sampleResult } from '../../../helpers/report/sample-results.ts';
+import { prose } from '../../../helpers/anomalies.ts';
 
 function violating(given: Partial<RunResult>): RunResult {
-  const anomaly = { kind: 'stuck', message: 'it waits', operations: [1] };
+  const anomaly = { kind: 'stuck', ...prose('it waits', [1]) };
   return sampleResult({
-    judgement: sampleJudgement({
+    claimResult: sampleClaimResult({
       verdict: 'violated',
       guarantees: [{ name: 'liveness', verdict: { verdict: 'violated', exercised: {}, anomalies: [anomaly] } }],
     }),
@@ -14,7 +15,7 @@ function violating(given: Partial<RunResult>): RunResult {
   });
 }
 
-test('a verdict that is another one is a difference, with how often it was seen', () => {
+test('a different verdict is a difference, shown with its frequency', () => {
   const here = [1, 2, 3].map((seed) => sampleResult({ seed }));
   const there = [sampleResult({ seed: 1 }), violating({ seed: 2 })];
   const { common, differences } = compareRuns(here, there);
@@ -29,22 +30,22 @@ test('a verdict that is another one is a difference, with how often it was seen'
   ]);
 });
 
-test('other seeds of the same verdicts are no difference', () => {
+test('equal verdicts on different seeds are not a difference', () => {
   expect(
     compareRuns([sampleResult({ seed: 1 })], [sampleResult({ seed: 7 }), sampleResult({ seed: 8 })]).differences,
   ).toEqual([]);
 });
 
-test('what one of them did not run is told apart, and not as a difference', () => {
+test('settings that only one side ran are listed separately, not as differences', () => {
   const here = [sampleResult(), violating({ variant: 'no-commit-wait' })];
   const there = [sampleResult(), violating({ preset: 'none', pastContract: 'clock-beyond-uncertainty' })];
   const { onlyHere, onlyThere, differences } = compareRuns(here, there);
   expect(onlyHere).toEqual(['spanner / no-commit-wait, everything']);
-  expect(onlyThere).toEqual(['spanner, past the contract: clock-beyond-uncertainty']);
+  expect(onlyThere).toEqual(['spanner, outside the fault model: clock-beyond-uncertainty']);
   expect(differences).toEqual([]);
 });
 
-test('a guarantee that only one of them judged is a difference', () => {
+test('a guarantee that only one of them checked is a difference', () => {
   const [found] = compareRuns([violating({})], [sampleResult()]).differences.filter(
     ({ guarantee }) => guarantee === 'no-lost-commit',
   );

@@ -29,13 +29,13 @@ test('writes that overlap have no order, and one that may not have happened make
   expect(ageOf(1, 'fail')).toEqual([0]);
 });
 
-test('of siblings the freshest counts, and a value of unknown origin says nothing', () => {
+test('the freshest sibling counts, and a value of unknown origin is ignored', () => {
   expect(ageOf([1, 2])).toEqual([0]);
   expect(ageOf([1])).toEqual([70]);
   expect(ageOf(99)).toEqual([0]);
 });
 
-test('reads that failed and reads of transactions are none', () => {
+test('ignores failed reads and reads in transactions', () => {
   const history = new HistoryBuilder()
     .operation(0, 10, 0, 'write', ['x', 1], 'ok')
     .operation(20, 10, 1, 'read', ['x', null], 'fail')

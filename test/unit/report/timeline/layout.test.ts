@@ -31,7 +31,7 @@ test('operations that lie close together share a window', () => {
   expect(windowsAround([stretch(1000, 1100), stretch(1200, 1300)])).toEqual([stretch(940, 1360)]);
 });
 
-test('a long pause is skipped, and the order of the citations has no part in it', () => {
+test('a long pause is skipped, regardless of the order of citations', () => {
   const expected = [stretch(940, 1160), stretch(8940, 9160)];
   expect(windowsAround([stretch(9000, 9100), stretch(1000, 1100)])).toEqual(expected);
 });
@@ -45,7 +45,7 @@ test('where there would be too many windows, the smallest pauses are shown', () 
   expect(windowsAround(cited, 3)).toEqual([stretch(80, 2130), stretch(10_080, 10_130), stretch(20_080, 20_130)]);
 });
 
-test('the longest operation does not blow up what is shown around the others', () => {
+test('the longest operation does not inflate the padding of the others', () => {
   expect(windowsAround([stretch(5000, 15_000)])).toEqual([stretch(4600, 15_400)]);
 });
 
@@ -60,7 +60,7 @@ test('panels lie side by side in one scale', () => {
   ]);
 });
 
-test('a time is where its share of the panel is', () => {
+test("a time's position is proportional to its offset in the panel", () => {
   const panel = { fromNanos: 1000 * MILLI, toNanos: 2000 * MILLI, left: 0, width: 500 };
   expect([1000, 1250, 2000, 900, 2100].map((millis) => positionIn(panel, millis * MILLI))).toEqual([
     0, 125, 500, -50, 550,

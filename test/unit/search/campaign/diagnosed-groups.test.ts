@@ -12,32 +12,34 @@ function group(seed: number, events: number, faults: readonly FaultKind[], anoma
   return { signature: { ...signature, anomaly, faults }, runs: seed, fastest, message: `of seed ${seed}` };
 }
 
-test('groups that need the same are one: runs add up, the fastest is kept, what all have in common is left', async () => {
+test('merges groups that require the same faults: runs add up, and the fastest run and the common faults are kept', async () => {
   const groups = [group(1, 900, ['crash', 'loss']), group(2, 400, ['crash', 'pause']), group(3, 100, ['loss'])];
   const needs = (one: FailureGroup): readonly FaultKind[] => one.signature.faults.filter((kind) => kind === 'crash');
-  const told = (await diagnoseGroups(groups, needs, NEVER)).map(({ signature, necessary, runs, fastest, message }) => {
-    return [signature.faults, necessary, runs, fastest.seed, message];
-  });
-  expect(told).toEqual([
+  const reported = (await diagnoseGroups(groups, needs, NEVER)).map(
+    ({ signature, necessary, runs, fastest, message }) => {
+      return [signature.faults, necessary, runs, fastest.seed, message];
+    },
+  );
+  expect(reported).toEqual([
     [['crash'], ['crash'], 3, 2, 'of seed 2'],
     [['loss'], [], 3, 3, 'of seed 3'],
   ]);
 });
 
-test('another anomaly is another group, whatever it needs', async () => {
+test('a different anomaly is a different group, whatever it requires', async () => {
   const groups = [group(1, 900, ['crash']), group(2, 400, ['pause'], 'missing-commit')];
   expect(await diagnoseGroups(groups, () => [], NEVER)).toHaveLength(2);
 });
 
-test('no more than twenty groups are asked; the others are told as they are', async () => {
-  const groups = Array.from({ length: 22 }, (_, nth) => group(nth + 1, 100, ['crash'], `kind-${nth}`));
-  let asked = 0;
-  const told = await diagnoseGroups(groups, () => [(asked++, 'crash')], NEVER);
-  expect(asked).toBe(20);
-  expect(told.map(({ necessary }) => necessary).slice(19)).toEqual([['crash'], null, null]);
+test('diagnoses at most twenty groups, and reports the others unchanged', async () => {
+  const groups = Array.from({ length: 22 }, (_, i) => group(i + 1, 100, ['crash'], `kind-${i}`));
+  let requested = 0;
+  const reported = await diagnoseGroups(groups, () => [(requested++, 'crash')], NEVER);
+  expect(requested).toBe(20);
+  expect(reported.map(({ necessary }) => necessary).slice(19)).toEqual([['crash'], null, null]);
 });
 
-test('the user may end it between two groups', async () => {
+test('can be interrupted between two groups', async () => {
   const groups = [group(1, 900, ['crash']), group(2, 400, ['pause'], 'b'), group(3, 400, ['loss'], 'c')];
   const user = new AbortController();
   const needs = (): readonly FaultKind[] => {

@@ -13,7 +13,7 @@ function groupsOf(
   });
 }
 
-test('runs that break nothing make no group', () => {
+test('passing runs form no group', () => {
   const groups = new FailureGroups();
   groups.add(sampleSeedResult());
   expect(groups.list()).toEqual([]);
@@ -28,20 +28,20 @@ test('runs with faults in common are one group, named after all of them; its fas
   expect(groupsOf(crash, other)).toEqual([[...group.slice(0, 3), 2, 2]]);
 });
 
-test('runs without a fault in common failed of different causes', () => {
+test('runs without a common fault have different causes', () => {
   expect(groupsOf([1, 10, ['crash']], [2, 10, ['partition']], [3, 10, ['delay', 'partition']])).toEqual([
     ['external-consistency', 'stale-order', 'crash', 1, 1],
     ['external-consistency', 'stale-order', 'partition', 2, 2],
   ]);
 });
 
-test('what fails without any fault needs none, whatever the others had', () => {
+test('a failure without faults requires none, whatever other runs had', () => {
   expect(groupsOf([1, 10, ['crash']], [2, 20, []], [3, 30, ['partition']])).toEqual([
     ['external-consistency', 'stale-order', '', 3, 1],
   ]);
 });
 
-test('another kind of anomaly, another system and another variant are groups of their own', () => {
+test('different anomalies, systems and variants form separate groups', () => {
   expect(groupsOf([1, 10, ['crash'], 'missing-commit'], [2, 20, ['crash']])).toHaveLength(2);
   const groups = new FailureGroups();
   for (const variant of [null, 'no-commit-wait']) groups.add(violatedResult({ variant }));
@@ -54,12 +54,12 @@ test('another kind of anomaly, another system and another variant are groups of 
 });
 
 test('a run that breaks two guarantees is in a group of each', () => {
-  const [stale] = violatedResult().judgement.guarantees;
-  const judgement = {
-    ...violatedResult().judgement,
+  const [stale] = violatedResult().claimResult.guarantees;
+  const claimResult = {
+    ...violatedResult().claimResult,
     guarantees: [stale!, { ...stale!, name: 'liveness' as const }],
   };
   const groups = new FailureGroups();
-  groups.add(violatedResult({ judgement }));
+  groups.add(violatedResult({ claimResult }));
   expect(groups.list().map(({ signature }) => signature.guarantee)).toEqual(['external-consistency', 'liveness']);
 });

@@ -21,7 +21,7 @@ import { errorOf } from '../../../helpers/error-of.ts';
 import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
 const HEAD = headOf(CAMPAIGN);
-const AGAIN = ' Remove the line, and its run is done again.';
+const AGAIN = ' Remove the line to repeat its run.';
 
 const OUTCOMES: readonly RunOutcome[] = [
   outcome(sampleSeedResult({ seed: 2 })),
@@ -30,7 +30,7 @@ const OUTCOMES: readonly RunOutcome[] = [
   outcome(violatedResult({ ...CANARY, seed: 3 })),
 ];
 
-/** As the file has it: what is undefined is left out. */
+/** As stored in the file: undefined fields are omitted. */
 function asWritten(outcomes: readonly RunOutcome[]): unknown {
   return JSON.parse(JSON.stringify(outcomes));
 }
@@ -43,7 +43,7 @@ function fileWith(outcomes: readonly RunOutcome[], path = join(temporaryFolder()
 }
 
 describe('a results file', () => {
-  test('gives back what was written, in the order of runs', () => {
+  test('returns what was written, in run order', () => {
     const file = ResultsFile.open(fileWith(OUTCOMES));
     expect(file.head).toEqual(HEAD);
     expect(file.wasTorn).toBe(false);
@@ -53,7 +53,7 @@ describe('a results file', () => {
     file.close();
   });
 
-  test('takes one result a run, and none of another campaign', () => {
+  test('accepts one result per run, and none from another campaign', () => {
     const file = ResultsFile.open(fileWith(OUTCOMES));
     expect(file.append(outcome(sampleSeedResult({ seed: 1 })))).toBe(false);
     expect(file.count).toBe(4);
@@ -61,12 +61,12 @@ describe('a results file', () => {
     file.close();
   });
 
-  test('is not begun over another', () => {
+  test('does not overwrite an existing one', () => {
     const path = fileWith([]);
-    expect(errorOf(() => ResultsFile.create(path, HEAD))).toBe(`ResultsFileError: ${path}: there are results already.`);
+    expect(errorOf(() => ResultsFile.create(path, HEAD))).toBe(`ResultsFileError: ${path}: results already exist.`);
   });
 
-  test('wherever the last line is cut off, it alone is dropped, and writing goes on after the one before', () => {
+  test('drops only the last line wherever it is truncated, and appends after the previous one', () => {
     const [first, second, third] = OUTCOMES.map((one) => Buffer.byteLength(`${formatOutcome(one)}\n`));
     const head = Buffer.byteLength(`${JSON.stringify(HEAD)}\n`);
     const path = fileWith(OUTCOMES.slice(0, 3));
@@ -85,7 +85,7 @@ describe('a results file', () => {
     }
   });
 
-  test('a run with two equal results counts once; with different ones it is refused', () => {
+  test('a run with two equal results counts once; with different ones it is rejected', () => {
     const path = fileWith(OUTCOMES);
     appendFileSync(path, `${formatOutcome(OUTCOMES[0]!)}\n`);
     const file = ResultsFile.open(path);
@@ -93,15 +93,15 @@ describe('a results file', () => {
     file.close();
     appendFileSync(path, `${formatOutcome(outcome(sampleSeedResult({ seed: 2, digest: 'f'.repeat(16) })))}\n`);
     expect(errorOf(() => ResultsFile.open(path))).toBe(
-      `ConflictingResultsError: ${path}: line 7 has another result than an earlier line of the same run.`,
+      `ConflictingResultsError: ${path}: line 7 conflicts with an earlier result of the same run.`,
     );
   });
 
   test.each([
-    ['nothing', '', 'this is no results file: it has no whole line.'],
-    ['a line without an end', '{"kind":"campaign"}', 'this is no results file: it has no whole line.'],
-    ['a history', '{"index":0}\n', 'this is no results file: its first line tells of no campaign.'],
-    ['no JSON', `${JSON.stringify(HEAD)}\nhello\n`, `line 2: this is no JSON.${AGAIN}`],
+    ['nothing', '', 'not a results file: it has no complete line.'],
+    ['a line without an end', '{"kind":"campaign"}', 'not a results file: it has no complete line.'],
+    ['a history', '{"index":0}\n', 'not a results file: the first line is not a campaign header.'],
+    ['no JSON', `${JSON.stringify(HEAD)}\nhello\n`, `line 2: invalid JSON.${AGAIN}`],
     [
       'a field that is missing',
       `${JSON.stringify(HEAD)}\n{"kind":"broken","message":"x"}\n`,
@@ -120,29 +120,33 @@ describe('a results file', () => {
     [
       'a campaign without end',
       `${JSON.stringify({ ...HEAD, seeds: { first: 1, last: 2_000_000 } })}\n`,
-      'line 1: seeds 1 to 2000000 are more than 1000000.',
+      'line 1: seeds 1 to 2000000 exceed the limit of 1000000.',
     ],
-    ['two campaigns', `${JSON.stringify(HEAD)}\n${JSON.stringify(HEAD)}\n`, 'line 2: a second campaign begins.'],
+    [
+      'two campaigns',
+      `${JSON.stringify(HEAD)}\n${JSON.stringify(HEAD)}\n`,
+      'line 2: unexpected second campaign header.',
+    ],
     [
       'a run of another campaign',
       `${JSON.stringify(HEAD)}\n${formatOutcome(outcome(sampleSeedResult({ seed: 9 })))}\n`,
       'line 2: this run is not part of the campaign.',
     ],
-  ])('%s is told', (_, text, problem) => {
+  ])('reports %s', (_, text, problem) => {
     const path = join(temporaryFolder(), 'campaign.jsonl');
     writeFileSync(path, text);
     expect(errorOf(() => ResultsFile.open(path))).toBe(`ResultsFileError: ${path}: ${problem}`);
   });
 });
 
-describe('somebody else at work on a results file', () => {
+describe('another process that holds a results file', () => {
   const lockOf = (path: string): string => `${path}.lock`;
 
-  test('is not disturbed; what it has written so far can be read, and its torn line stays', () => {
+  test('is not disturbed: its results so far are readable, and its torn line is kept', () => {
     const path = fileWith(OUTCOMES);
     const file = ResultsFile.open(path);
     expect(errorOf(() => ResultsFile.open(path))).toBe(
-      `ResultsFileError: ${path}: process ${process.pid} on ${hostname()} is at work on it; wait for its end, or give another --out. If there is no such process, remove ${path}.lock.`,
+      `ResultsFileError: ${path}: in use by process ${process.pid} on ${hostname()}; wait for it to finish, or use a different --out. If that process no longer exists, remove ${path}.lock.`,
     );
     appendFileSync(path, '{"kind":"res');
     const reader = ResultsFile.read(path);
@@ -154,7 +158,7 @@ describe('somebody else at work on a results file', () => {
     expect(existsSync(lockOf(path))).toBe(false);
   });
 
-  test('that was killed is no more: its lock is taken over', async () => {
+  test('loses its lock once it has been killed', async () => {
     const path = fileWith(OUTCOMES);
     const child = spawn(process.execPath, ['--eval', '']);
     const pid = child.pid ?? 0;
@@ -166,39 +170,36 @@ describe('somebody else at work on a results file', () => {
     expect(readdirSync(dirname(path))).toEqual(['campaign.jsonl']);
   });
 
-  test.skipIf(!existsSync('/proc/self/stat'))(
-    'whose number has gone to another process is no more (needs /proc)',
-    () => {
-      const path = fileWith(OUTCOMES);
-      const file = ResultsFile.open(path);
-      const holder = JSON.parse(readFileSync(lockOf(path), 'utf8')) as object;
-      file.close();
-      // Process 1 is alive, and older. The parent may have been started in the same tick.
-      writeFileSync(lockOf(path), JSON.stringify({ ...holder, pid: 1 }));
-      expect(errorOf(() => ResultsFile.open(path).close())).toBeUndefined();
-    },
-  );
+  test.skipIf(!existsSync('/proc/self/stat'))('loses its lock once its pid has been reused (needs /proc)', () => {
+    const path = fileWith(OUTCOMES);
+    const file = ResultsFile.open(path);
+    const holder = JSON.parse(readFileSync(lockOf(path), 'utf8')) as object;
+    file.close();
+    // Process 1 is alive, and older. The parent may have been started in the same tick.
+    writeFileSync(lockOf(path), JSON.stringify({ ...holder, pid: 1 }));
+    expect(errorOf(() => ResultsFile.open(path).close())).toBeUndefined();
+  });
 
   test.each([
     ['on another machine', JSON.stringify({ pid: 1, host: 'elsewhere' }), 'process 1 on elsewhere'],
     ['that nobody knows', '', 'another process'],
-  ])('%s is believed to be there', (_, text, who) => {
+  ])('%s is assumed to be alive', (_, text, who) => {
     const path = fileWith([]);
     writeFileSync(lockOf(path), text);
-    expect(errorOf(() => ResultsFile.open(path))).toMatch(`${path}: ${who} is at work on it;`);
+    expect(errorOf(() => ResultsFile.open(path))).toMatch(`${path}: in use by ${who};`);
     expect(readFileSync(lockOf(path), 'utf8')).toBe(text);
   });
 
-  test('a file that is none gives its lock back', () => {
+  test('an invalid file releases its lock', () => {
     const path = join(temporaryFolder(), 'campaign.jsonl');
     writeFileSync(path, 'hello\n');
-    expect(() => ResultsFile.open(path)).toThrow('this is no results file');
+    expect(() => ResultsFile.open(path)).toThrow('not a results file');
     expect(existsSync(lockOf(path))).toBe(false);
   });
 });
 
 describe('merged results', () => {
-  test('are equal files, whatever parts they came in', () => {
+  test('are identical however they were sharded', () => {
     const folder = temporaryFolder();
     const [a, b, c, d] = OUTCOMES.map((one) => [one]);
     const partings = [
@@ -209,17 +210,17 @@ describe('merged results', () => {
       ],
       [c!, a!, b!, d!],
     ];
-    const texts = partings.map((parts, nth) => {
-      const files = parts.map((part, of) => ResultsFile.open(fileWith(part, join(folder, `${nth}-${of}.jsonl`))));
-      mergeResults([files[0]!, ...files.slice(1)], join(folder, `${nth}.jsonl`));
+    const texts = partings.map((parts, i) => {
+      const files = parts.map((part, of) => ResultsFile.open(fileWith(part, join(folder, `${i}-${of}.jsonl`))));
+      mergeResults([files[0]!, ...files.slice(1)], join(folder, `${i}.jsonl`));
       for (const file of files) file.close();
-      return readFileSync(join(folder, `${nth}.jsonl`), 'utf8');
+      return readFileSync(join(folder, `${i}.jsonl`), 'utf8');
     });
     expect(texts[0]?.split('\n')).toHaveLength(6);
     expect(new Set(texts).size).toBe(1);
   });
 
-  test('of different code, of different campaigns, or that contradict each other are refused', () => {
+  test('are rejected for different code versions, different campaigns or conflicting results', () => {
     const folder = temporaryFolder();
     const make = (name: string, head: typeof HEAD, outcomes: readonly RunOutcome[]): ResultsFile => {
       const file = ResultsFile.create(join(folder, name), head);
@@ -230,15 +231,15 @@ describe('merged results', () => {
     const merged = join(folder, 'merged');
     const older = make('older', { ...HEAD, codeVersion: '0.9.0+code' }, []);
     expect(errorOf(() => mergeResults([one, older], merged))).toBe(
-      `ResultsFileError: ${folder}/older: its results are of code version 0.9.0+code, those of ${folder}/one of 1.0.0+code; they can't be merged.`,
+      `ResultsFileError: ${folder}/older: its results are from code version 0.9.0+code, but those of ${folder}/one are from 1.0.0+code; they cannot be merged.`,
     );
     const other = make('other', { ...HEAD, settings: [SPANNER] }, []);
     expect(errorOf(() => mergeResults([one, other], merged))).toBe(
-      `ResultsFileError: ${folder}/other: its campaign is another than that of ${folder}/one.`,
+      `ResultsFileError: ${folder}/other: it belongs to a different campaign than ${folder}/one.`,
     );
     const wrong = make('wrong', HEAD, [outcome(sampleSeedResult({ seed: 2, digest: 'f'.repeat(16) }))]);
     expect(errorOf(() => mergeResults([one, wrong], merged))).toMatch(
-      `ConflictingResultsError: ${folder}/one and ${folder}/wrong have different results of the same run: {"kind":"result"`,
+      `ConflictingResultsError: ${folder}/one and ${folder}/wrong have different results for the same run: {"kind":"result"`,
     );
     expect(errorOf(() => readFileSync(merged))).toMatch('ENOENT');
     for (const file of [one, older, other, wrong]) file.close();

@@ -5,21 +5,22 @@ import type { PlanRequest } from '../../../../src/search/plan.ts';
 import type { RunOutcome } from '../../../../src/search/run-batch.ts';
 import { outcome, sampleSeedResult } from '../../../helpers/campaign/sample-outcomes.ts';
 import { rejectionOf } from '../../../helpers/error-of.ts';
+import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 
 const NEVER = new AbortController().signal;
 
 function requests(first: number, last: number): readonly PlanRequest[] {
-  return Array.from({ length: last - first + 1 }, (_, nth) => ({
+  return Array.from({ length: last - first + 1 }, (_, i) => ({
     system: 'dynamo',
     variant: null,
-    seed: first + nth,
+    seed: first + i,
     preset: 'split-brain',
     pastContract: null,
     operations: 20,
   }));
 }
 
-/** An engine whose batches end when `perform` says so. */
+/** An engine whose batches complete when `perform` resolves. */
 function engineOf(perform: Engine['perform'], width = 2, batchRuns = 3): Engine {
   return { width, batchRuns, perform, close: () => Promise.resolve() };
 }
@@ -30,25 +31,25 @@ function seedsOf(outcomes: readonly RunOutcome[]): readonly number[] {
 
 const pass: Engine['perform'] = (batch) => Promise.resolve(batch.map((one) => outcome(sampleSeedResult(one))));
 
-test('in the calling thread: every run has an outcome; one that breaks is told with its request, and the others go on', async () => {
+test('in the calling thread, every run has an outcome; a broken one is reported with its request, and the others continue', async () => {
   const [first, ...rest] = requests(1, 3);
   if (first === undefined) throw new Error('no request');
   const bad = { ...first, pastContract: 'nothing' };
   const outcomes: RunOutcome[] = [];
   const onOutcome = (one: RunOutcome): number => outcomes.push(one);
-  await runCampaign([bad, ...rest], { engine: inPlaceEngine(), signal: NEVER, onOutcome });
+  await runCampaign([bad, ...rest], { engine: inPlaceEngine(ALL_SYSTEMS), signal: NEVER, onOutcome });
   expect(seedsOf(outcomes)).toEqual([1, 2, 3]);
   expect(outcomes.filter((one) => 'broken' in one)).toEqual([
     {
       broken: {
         request: bad,
-        message: expect.stringMatching(/^there is no step past the contract of dynamo "nothing"/),
+        message: expect.stringMatching(/^unknown pastContract fault "nothing"/),
       },
     },
   ]);
 });
 
-test('an engine is kept busy with as many batches as it is wide, each of its size, each run once', async () => {
+test("fills the engine's width with batches of its size, and runs each once", async () => {
   let busy = 0;
   let busiest = 0;
   const sizes: number[] = [];
@@ -66,7 +67,7 @@ test('an engine is kept busy with as many batches as it is wide, each of its siz
   expect(seedsOf(outcomes)).toEqual(requests(1, 10).map(({ seed }) => seed));
 });
 
-test('when it is ended, what is under way is finished and nothing is begun', async () => {
+test('on abort, finishes running batches and starts no more', async () => {
   const controller = new AbortController();
   const outcomes: RunOutcome[] = [];
   const onOutcome = (one: RunOutcome): void => {
@@ -77,7 +78,7 @@ test('when it is ended, what is under way is finished and nothing is begun', asy
   expect(seedsOf(outcomes)).toEqual([1, 2, 3, 4, 5, 6]);
 });
 
-test('a batch that kills whoever works on it is tried run by run; the run that does it is broken, the others are not', async () => {
+test('retries a batch that kills its worker run by run, and marks only the culprit as broken', async () => {
   const outcomes: RunOutcome[] = [];
   const engine = engineOf((batch, signal) => {
     if (batch.some(({ seed }) => seed === 5)) return Promise.reject(new LostBatchError('out of memory'));
@@ -90,7 +91,7 @@ test('a batch that kills whoever works on it is tried run by run; the run that d
   ]);
 });
 
-test('an engine that fails ends the campaign with its error, once what is under way is over', async () => {
+test('an engine error ends the campaign once running batches have finished', async () => {
   let performed = 0;
   const engine = engineOf((batch, signal) => {
     if (++performed === 3) return Promise.reject(new Error('the connection is gone'));

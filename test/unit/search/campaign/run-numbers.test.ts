@@ -15,7 +15,7 @@ test('runs are numbered seed by seed, the canary last of each', () => {
   expect(() => numbers.requestOf(9)).toThrow(RangeError);
 });
 
-test('a number and its run are one to one; what is no run of the campaign has none', () => {
+test('numbers and runs map one to one, and a run outside the campaign has no number', () => {
   const numbers = new RunNumbers(CAMPAIGN);
   for (let number = 0; number < numbers.total; number++)
     expect(numbers.numberOf(numbers.requestOf(number))).toBe(number);
@@ -30,14 +30,14 @@ test('shards are a partition, and each has its share of every setting and of eve
   fc.assert(
     fc.property(shape, fc.integer({ min: 1, max: 7 }), ({ settings, seeds }, of) => {
       const campaign: Campaign = {
-        settings: Array.from({ length: settings }, (_, nth) => ({ ...SPANNER, operations: nth + 1 })),
+        settings: Array.from({ length: settings }, (_, i) => ({ ...SPANNER, operations: i + 1 })),
         seeds: { first: 5, last: 4 + seeds },
         canary: null,
       };
       const numbers = new RunNumbers(campaign);
       const shares = Array.from({ length: of }, () => new Map<number, number>());
       for (let number = 0; number < numbers.total; number++) {
-        const owners = shares.filter((_, nth) => numbers.isInShard(number, { index: nth + 1, of }));
+        const owners = shares.filter((_, i) => numbers.isInShard(number, { index: i + 1, of }));
         expect(owners).toHaveLength(1);
         const { operations } = numbers.requestOf(number);
         for (const share of owners) share.set(operations, (share.get(operations) ?? 0) + 1);

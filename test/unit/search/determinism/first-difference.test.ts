@@ -3,7 +3,7 @@ import { contextOf, findFirstDifference } from '../../../../src/search/determini
 import type { LoggedEvent } from '../../../../src/simulation/digest.ts';
 
 const logOf = (...texts: readonly string[]): readonly LoggedEvent[] =>
-  texts.map((text, nth) => ({ event: nth + 1, text, digest: `d${nth}` }));
+  texts.map((text, i) => ({ event: i + 1, text, digest: `d${i}` }));
 
 test('equal logs have no first difference', () => {
   expect(findFirstDifference(logOf('a', 'b'), logOf('a', 'b'))).toBeUndefined();
@@ -17,7 +17,7 @@ test('the first entry whose text differs, in both contexts', () => {
   expect(first?.other.map(({ text }) => text)).toEqual(['x', 'd']);
 });
 
-test('the same words after another digest differ', () => {
+test('equal text with a different digest is a difference', () => {
   const [entry] = logOf('a');
   if (entry === undefined) throw new Error('a log of one entry');
   expect(findFirstDifference([entry], [{ ...entry, digest: 'other' }])?.event).toBe(1);
@@ -30,7 +30,7 @@ test.each([
   expect(findFirstDifference(one, other)?.event).toBe(2);
 });
 
-test('the context of an event that both have, and none of one that comes after them', () => {
+test('returns the context of a common event, and none for a later one', () => {
   const log = logOf('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j');
   const around = contextOf(8, log, log);
   expect(around?.event).toBe(8);

@@ -11,16 +11,16 @@ test('an address is shown without its password', () => {
   expect(shown('redis://secret@localhost')).toBe('redis://***@localhost');
 });
 
-test('a percent sign that begins no code is told as that', () => {
+test('reports an unescaped percent sign', () => {
   expect(errorOf(() => parseRedisUrl('redis://:a%zz@x'))).toBe(
-    'EngineError: the password in the address of the engine has a "%" of its own: write it as %25.',
+    'EngineError: the password in the engine URL contains an unescaped "%": write it as %25.',
   );
 });
 
-test('what is no address of a Redis is refused, and not repeated', () => {
+test('rejects an invalid Redis URL without echoing it', () => {
   for (const given of ['', 'localhost:6379', 'http://me:secret@x', 'redis://', 'redis:secret', 'secret'])
     expect(errorOf(() => parseRedisUrl(given))).toBe(
-      'EngineError: the engine is no address of a Redis; expected redis://HOST[:PORT][/DATABASE] or rediss://….',
+      'EngineError: invalid engine URL: expected redis://HOST[:PORT][/DATABASE] or rediss://….',
     );
 });
 

@@ -3,15 +3,16 @@ import { takeResult } from '../../../../src/search/engine/bullmq/bullmq-engine.t
 import { LostBatchError } from '../../../../src/search/engine/engine.ts';
 import type { PlanRequest } from '../../../../src/search/plan.ts';
 import { runBatch } from '../../../../src/search/run-batch.ts';
+import { ALL_SYSTEMS } from '../../../helpers/bundled.ts';
 
 const REQUESTS = [1, 2].map((seed): PlanRequest => {
   return { system: 'dynamo', variant: null, seed, preset: 'none', pastContract: null, operations: 10 };
 });
 
-describe('what a worker at a Redis answers', () => {
-  const outcomes = runBatch(REQUESTS);
+describe('a result from a Redis worker', () => {
+  const outcomes = runBatch(ALL_SYSTEMS, REQUESTS);
 
-  test('is taken when it has an outcome of each run, in any order', () => {
+  test('is accepted if it has an outcome for each run, in any order', () => {
     const answer: unknown = JSON.parse(JSON.stringify(outcomes.toReversed()));
     expect(takeResult(answer, REQUESTS)).toEqual(answer);
   });
@@ -23,8 +24,14 @@ describe('what a worker at a Redis answers', () => {
     ['outcomes of nothing', [null, null]],
     ['requests in the place of results', REQUESTS.map((request) => ({ result: request }))],
     ['a run twice', [outcomes[0], outcomes[0]]],
-    ['other runs', runBatch(REQUESTS.map((request) => ({ ...request, seed: request.seed + 5 })))],
-  ])('costs the batch and no more when it is %s', (_, answer) => {
+    [
+      'other runs',
+      runBatch(
+        ALL_SYSTEMS,
+        REQUESTS.map((request) => ({ ...request, seed: request.seed + 5 })),
+      ),
+    ],
+  ])('loses only its batch if it is %s', (_, answer) => {
     expect(() => takeResult(answer, REQUESTS)).toThrow(LostBatchError);
   });
 });

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { brokenJsonLine, linesOfJson } from '../../../../src/search/scenario-file.ts';
 
-test('each value has the line on which it begins; the value of a name that of the value', () => {
+test('maps each value to its first line, and each property to the line of its value', () => {
   const text = '{\n "a": [1,\n {"b, {": "}\\"]"}],\n "c":\n null\n}';
   expect([...linesOfJson(text)].filter(([pointer]) => pointer !== '')).toEqual([
     ['/a', 2],

@@ -4,6 +4,7 @@ import type { Plan } from '../../../../src/search/plan.ts';
 import type { Prober } from '../../../../src/search/shrink/prober.ts';
 import { type ShrinkOptions, shrinkPlan } from '../../../../src/search/shrink/shrink-plan.ts';
 import { crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
+import { systemNamed } from '../../../helpers/bundled.ts';
 
 const WRITES = Array.from({ length: 20 }, (_, id) => plannedWrite(id, 'c1'));
 const PLAN: Plan = {
@@ -20,7 +21,12 @@ function shrink(from: Plan, needed: (plan: Plan) => number, options: Partial<Shr
     probe: ({ plan }) => Promise.resolve({ evidence: plan.operations.length >= needed(plan) ? evidence : undefined }),
     close: () => Promise.resolve(),
   };
-  return shrinkPlan(from, { signature: { guarantee: 'any', kind: 'any' }, budget: 2000, prober, ...options });
+  return shrinkPlan(systemNamed(from.system), from, {
+    signature: { guarantee: 'any', kind: 'any' },
+    budget: 2000,
+    prober,
+    ...options,
+  });
 }
 
 const fourForEachFollower = ({ settings }: Plan): number => 4 * Number(settings['celebrityFollowers']);
@@ -37,7 +43,7 @@ test('keeps a setting that the system never draws', async () => {
   expect((await shrink({ ...PLAN, settings }, fourForEachFollower))?.plan.settings).toEqual(settings);
 });
 
-test('takes back a fault that saves many operations, and never reports a plan with more of them', async () => {
+test('restores a fault that replaces many operations, and never reports a plan with more of them', async () => {
   const sizes: number[] = [];
   const shrunk = await shrink(PLAN, fewWithFault, { onDecision: ({ plan }) => sizes.push(plan.operations.length) });
   expect(shrunk?.plan.faults).toHaveLength(1);

@@ -7,6 +7,7 @@ import { dropSteps, keepOperations, numberValues } from '../../../../src/search/
 import type { Best, Pass } from '../../../../src/search/shrink/pass.ts';
 import { narrowTime, roundTimes } from '../../../../src/search/shrink/time.ts';
 import { bestOf, crashOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
+import { buildTopology, serverRow } from '../../../../src/simulation/topology.ts';
 
 /** All plans that a pass tries when none shows the anomaly. */
 function triedBy(pass: Pass, best: Best): readonly Plan[] {
@@ -16,7 +17,7 @@ function triedBy(pass: Pass, best: Best): readonly Plan[] {
 }
 
 describe('operations', () => {
-  test('what is left begins when it began before, though others are gone', () => {
+  test('the remaining operations keep their start times', () => {
     const plan = smallPlan([0, 1, 2, 3].map((id) => plannedWrite(id, 'c1')));
     const { operations } = keepOperations(bestOf(plan, 5_000), ({ id }) => id === 1 || id === 3);
     // The second began after 2 s and one operation of 5 ms; the last a second, an operation and a second later.
@@ -26,7 +27,7 @@ describe('operations', () => {
     ]);
   });
 
-  test('one that was never seen to begin waits for those dropped before it', () => {
+  test('an operation that was never invoked inherits the delays of those dropped before it', () => {
     const plan = smallPlan([plannedWrite(0, 'operator', 300), plannedWrite(1, 'operator', 20)]);
     const unseen: Best = { ...bestOf(plan), timing: new Map() };
     expect(keepOperations(unseen, ({ id }) => id === 1).operations).toEqual([plannedWrite(1, 'operator', 320)]);
@@ -58,7 +59,7 @@ describe('operations', () => {
 });
 
 describe('faults', () => {
-  test('numbers go nearer to nought and never reach it, names are left out one by one', () => {
+  test('numbers approach zero without reaching it, and names are removed one by one', () => {
     expect(simplerValues(750)).toEqual([375, 700]);
     expect(simplerValues(-3)).toEqual([-1]);
     expect(simplerValues(1)).toEqual([]);
@@ -72,7 +73,7 @@ describe('faults', () => {
     ]);
   });
 
-  test('a server that is gone is no target and no side of a partition', () => {
+  test('a removed server is neither a target nor part of a partition', () => {
     const cut: Fault = {
       ...{ kind: 'partition', id: 1, atMicros: 0, durationMicros: 1, shape: 'halves' },
       deaf: { n1: ['n2'], n2: ['n1'], n3: ['n1', 'n2'] },
@@ -82,7 +83,7 @@ describe('faults', () => {
     expect(withoutServer({ ...crashOf(1, 'n2', 0), kind: 'crash', targets: 'primaries' }, 'n2')).toBeDefined();
   });
 
-  test('what lies in wait is planned as what it turned out to be', () => {
+  test('a fault with dynamic targets is replaced by its resolved form', () => {
     const trap: Fault = {
       ...{ kind: 'mid-write-power-loss', id: 7, atMicros: 0, durationMicros: 9_000_000 },
       ...{ targets: ['n1', 'n2'], outageMicros: 500 },
@@ -98,7 +99,7 @@ describe('faults', () => {
     expect(new Set(ids).size).toBe(tried.length);
   });
 
-  test('two of a kind become one: from the first beginning to the last end, or for as long as either lasts', () => {
+  test('merges two faults of a kind, over their combined interval or that of either', () => {
     const plan = smallPlan([], [crashOf(1, 'n1', 1_000, 500), crashOf(2, 'n2', 1_200, 900)]);
     const both = { kind: 'crash', id: 1, targets: ['n1', 'n2'] };
     expect(triedBy(mergeFaults, bestOf(plan)).map(({ faults }) => faults)).toEqual([
@@ -110,41 +111,55 @@ describe('faults', () => {
 });
 
 describe('machines', () => {
-  test('idle clients go, but for one', () => {
+  const DROP_SERVERS = dropServers(buildTopology(smallPlan([]).topology.servers));
+
+  test('drops all idle clients but one', () => {
     const idle = triedBy(dropIdleClients, bestOf(smallPlan([]))).at(-1);
     expect(idle?.topology.clients).toHaveLength(1);
     const [busy] = triedBy(dropIdleClients, bestOf(smallPlan([plannedWrite(0, 'c1')])));
     expect(busy?.topology.clients.map(({ name }) => name)).toEqual(['c1']);
   });
 
-  test('a server goes with what hits it; its clients move; three voters stay', () => {
+  test('drops a server with its faults, moves its clients, and keeps three voters', () => {
     const plan = smallPlan([plannedWrite(0, 'c2')], [crashOf(1, 'n4', 0), crashOf(2, 'n1', 5)]);
-    const [first] = triedBy(dropServers, bestOf(plan));
+    const [first] = triedBy(DROP_SERVERS, bestOf(plan));
     expect(first?.topology.servers.map(({ name }) => name)).toEqual(['n1', 'n2', 'n3']);
     expect(first?.topology.clients.map(({ home }) => home)).toEqual(['n3', 'n1']);
     expect(first?.faults).toEqual([crashOf(2, 'n1', 5)]);
-    expect(triedBy(dropServers, bestOf(first ?? plan))).toEqual([]);
+    expect(triedBy(DROP_SERVERS, bestOf(first ?? plan))).toEqual([]);
+  });
+
+  test('clients move only to a server that had clients, and the last such server stays', () => {
+    const shops = serverRow('shop-', 2, { votes: false });
+    const topology = buildTopology([...serverRow('n', 3), ...shops], { homes: shops });
+    const pass = dropServers(topology);
+    const tried = triedBy(pass, bestOf({ ...smallPlan([plannedWrite(0, 'c2')]), topology }));
+    expect(tried.map((plan) => plan.topology.clients.map(({ home }) => home))).toEqual([
+      ['shop-1', 'shop-1'],
+      ['shop-2', 'shop-2'],
+    ]);
+    expect(triedBy(pass, bestOf(tried[0]!))).toEqual([]);
   });
 
   test('the servers that heal stay a majority', () => {
     const plan = smallPlan([plannedWrite(0, 'c2')]);
     const [fourth] = plan.topology.servers.slice(-1);
     const topology = { ...plan.topology, servers: [...plan.topology.servers, { ...fourth!, name: 'n5' }] };
-    const tried = triedBy(dropServers, bestOf({ ...plan, topology, core: ['n1', 'n2', 'n3'] }));
-    // Two of four are no majority, so only n4 or n5 can go.
+    const tried = triedBy(DROP_SERVERS, bestOf({ ...plan, topology, core: ['n1', 'n2', 'n3'] }));
+    // Two of four is not a majority, so only n4 or n5 can be dropped.
     expect(tried.map(({ core }) => core?.length)).toEqual([3, 3]);
   });
 
   test('a client that moves is served by the quorum of its new server', () => {
     const plan = smallPlan([plannedWrite(0, 'c2')]);
     const servers = plan.topology.servers.map((server) => ({ ...server, quorum: 'east' }));
-    const [first] = triedBy(dropServers, bestOf({ ...plan, topology: { ...plan.topology, servers } }));
+    const [first] = triedBy(DROP_SERVERS, bestOf({ ...plan, topology: { ...plan.topology, servers } }));
     expect(first?.topology.clients.map(({ quorum }) => quorum)).toEqual([undefined, 'east']);
   });
 });
 
 describe('time', () => {
-  test('time in which nothing begins or ends is taken out', () => {
+  test('removes intervals in which nothing begins or ends', () => {
     const plan = smallPlan([plannedWrite(0, 'c1', 1_000_000)], [crashOf(1, 'n1', 3_000_000, 200_000)]);
     const [noLead] = triedBy(narrowTime, bestOf(plan));
     // The operation begins after a millisecond; the crash is 999 ms earlier too, and as long as before.
@@ -152,7 +167,7 @@ describe('time', () => {
     expect(noLead?.faults[0]).toMatchObject({ atMicros: 2_001_000, durationMicros: 200_000 });
   });
 
-  test('times become round, first coarsely', () => {
+  test('rounds times, coarsest first', () => {
     const plan = smallPlan([plannedWrite(0, 'c1', 123_456)]);
     const thinks = triedBy(roundTimes, bestOf(plan)).map(({ operations }) => operations[0]?.thinkMicros);
     expect(thinks).toEqual([200_000, 130_000, 124_000]);

@@ -9,7 +9,7 @@ import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 const SIGNATURE: Signature = { guarantee: 'convergence', kind: 'diverged-replicas' };
 const PLAN = smallPlan([plannedWrite(0, 'c1')]);
 
-test('remembers across processes, but for a line that was cut off', () => {
+test('persists across processes, except for a truncated line', () => {
   const path = join(temporaryFolder(), 'x.journal');
   const journal = new Journal(path, PLAN, SIGNATURE);
   for (const key of ['a1', 'b2', 'c3']) journal.add(key);
@@ -22,7 +22,7 @@ test('remembers across processes, but for a line that was cut off', () => {
   expect(existsSync(path)).toBe(false);
 });
 
-test('knows nothing of another plan, or another failure of it', () => {
+test('ignores entries for another plan or another failure', () => {
   const path = join(temporaryFolder(), 'x.journal');
   new Journal(path, PLAN, SIGNATURE).add('a1');
   expect(new Journal(path, { ...PLAN, seed: 2 }, SIGNATURE).failures.size).toBe(0);

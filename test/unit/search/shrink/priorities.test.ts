@@ -17,22 +17,22 @@ function triedBy(pass: Pass, best: Best): readonly Plan[] {
   return tried;
 }
 
-describe('priorities of links in a plan', () => {
+describe('link priorities in a plan', () => {
   const plain = smallPlan([plannedWrite(0, 'c2')], [crashOf(1, 'n1', 3_000_000, 200_000)]);
 
   test('without any there is nothing to drop', () => {
     expect(triedBy(dropPriorities, bestOf(plain))).toEqual([]);
   });
 
-  test('they go, else changes of them one by one', () => {
+  test('are dropped entirely, or else one change at a time', () => {
     const [none, ...fewer] = triedBy(dropPriorities, bestOf({ ...plain, priorities: PRIORITIES }));
     expect(none).toEqual(plain);
     expect(fewer.map(({ priorities }) => priorities?.changes)).toEqual([CHANGES.slice(1), CHANGES.slice(0, 1)]);
   });
 
-  test('a server or client that goes takes its changes along', () => {
+  test('dropping a server or client drops its changes', () => {
     const best = bestOf({ ...plain, priorities: PRIORITIES });
-    expect(triedBy(dropServers, best)[0]?.priorities?.changes).toEqual(CHANGES.slice(1));
+    expect(triedBy(dropServers(best.plan.topology), best)[0]?.priorities?.changes).toEqual(CHANGES.slice(1));
     expect(triedBy(dropIdleClients, best)[0]?.priorities?.changes).toEqual(CHANGES.slice(0, 1));
   });
 

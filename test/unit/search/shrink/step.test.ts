@@ -5,7 +5,7 @@ import { dropOperations } from '../../../../src/search/shrink/operations.ts';
 import type { Pass } from '../../../../src/search/shrink/pass.ts';
 import { bestOf, plannedWrite, smallPlan } from '../../../helpers/small-plan.ts';
 
-/** Goes through a pass as the search does; how many plans it tried, and the last one that showed the anomaly. */
+/** Runs a pass as the search does. Returns the number of plans tried, and the last one that showed the anomaly. */
 function walk(pass: Pass, plan: Plan, shows: (plan: Plan) => boolean): { readonly plan: Plan; readonly runs: number } {
   let best = plan;
   let runs = 0;
@@ -43,12 +43,12 @@ test('keeps exactly what is needed, wherever it is', () => {
   );
 });
 
-test('takes few runs where little is needed: about as many as halvings, for each', () => {
+test('takes a logarithmic number of runs per required item', () => {
   const { runs } = walk(dropOperations, planOf(256), needs(100));
   expect(runs).toBeLessThanOrEqual(2 * Math.log2(256) + 1);
 });
 
-test('leaves a plan whole of which everything is needed, after one try for each chunk', () => {
+test('leaves a plan unchanged if every item is required, after one trial per chunk', () => {
   const { plan, runs } = walk(dropOperations, planOf(8), needs(0, 1, 2, 3, 4, 5, 6, 7));
   expect(plan.operations).toHaveLength(8);
   expect(runs).toBe(2 + 4 + 8);

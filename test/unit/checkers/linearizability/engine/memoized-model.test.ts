@@ -4,7 +4,7 @@ import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
 import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
 import { ValueNumbers } from '../../../../../src/checkers/linearizability/call-table.ts';
 
-test('classes that come later change nothing of what earlier ones answered', () => {
+test('later classes do not change the results of earlier ones', () => {
   const model = new MemoizedModel(specOf('register'), new ValueNumbers([]));
   const classes: number[] = [];
   for (let value = 0; value < 200; value++) {
@@ -43,7 +43,7 @@ test('a spec runs once for each pair of a state and a class, however many there 
   expect(model.bytes).toBeGreaterThan(bytes);
 });
 
-test('what is possible next is a list where the object may choose, which counts as memory', () => {
+test('several next states are stored as a list, which counts as memory', () => {
   const choosing: Spec<number> = {
     name: 'choosing',
     operations: ['draw', 'pick', 'lose'],

@@ -10,7 +10,7 @@ import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { subhistoryOfHistory } from '../../../../helpers/linearizability/subhistory-of-history.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';
 
-describe('more calls under way at once than a word has bits', () => {
+describe('more pending calls than bits in a word', () => {
   const clients = Array.from({ length: 40 }, (_, client) => client);
 
   /** All clients call at once; before any of them returns, another client reads. */
@@ -37,7 +37,7 @@ describe('more calls under way at once than a word has bits', () => {
   });
 });
 
-test.each([3, 4])('a wide search that forgets as it goes still knows the way it came (seed %i)', (seed) => {
+test.each([3, 4])('a breadth-first search that drops old entries still reconstructs its path (seed %i)', (seed) => {
   const columns = generate({ operations: 6_000, clients: 12, seed }, registers(5, true));
   const subhistory = subhistoryOfHistory(columns, 'cas-register');
   const { model, calls } = subhistory;
@@ -65,7 +65,7 @@ function decide(subhistory: Subhistory): string {
   return new Search(problem, timelineOf(problem)).run('deep', Infinity, Infinity);
 }
 
-test('a call without return that let a read be answered is needed, although what comes next would not see it', () => {
+test('a crashed call that enabled a read is needed, even if later calls do not observe it', () => {
   const history = historyOf(
     '0 invoke read',
     '1 invoke write 2',
@@ -79,7 +79,7 @@ test('a call without return that let a read be answered is needed, although what
   expect(checkLinearizability(history, { spec: 'cas-register', generic: true }).verdict).toBe('holds');
 });
 
-test('of identical calls one that need not take effect does not go before one that must', () => {
+test('of identical calls, an optional one does not precede a required one', () => {
   const subhistory = draftFrom(
     'counter',
     '0 invoke add 1',
@@ -96,7 +96,7 @@ test('of identical calls one that need not take effect does not go before one th
   expect(decide({ ...subhistory, calls })).toBe('linearizable');
 });
 
-test('a call without return that took effect before the beginning does not once more', () => {
+test('a crashed call that took effect before the start does not take effect again', () => {
   const subhistory = draftFrom('counter', '0 invoke add 1', '1 invoke read', '1 ok read 2');
   const one = subhistory.model.step(subhistory.model.initial, subhistory.calls[0]!.klass);
   const from = (done: readonly number[]): string => decide({ ...subhistory, roots: [{ state: one, done }] });
@@ -104,19 +104,16 @@ test('a call without return that took effect before the beginning does not once 
   expect(from([0])).toBe('violation');
 });
 
-test.each([[[]], [['roll']]])(
-  'a call without return may lead to any of several states (overwriting: %j)',
-  (overwriting) => {
-    const dice: Spec<number> = {
-      name: 'dice',
-      operations: ['roll', 'read'],
-      readOnly: ['read'],
-      overwriting,
-      initial: 0,
-      step: (state, { f, result }) => (f === 'roll' ? [1, 2, 3] : result === state ? [state] : []),
-    };
-    const verdictOf = (read: number): string =>
-      checkLinearizability(historyOf('0 invoke roll', '1 invoke read', `1 ok read ${read}`), { spec: dice }).verdict;
-    expect([verdictOf(3), verdictOf(4)]).toEqual(['holds', 'violated']);
-  },
-);
+test.each([[[]], [['roll']]])('a crashed call may lead to any of several states (overwriting: %j)', (overwriting) => {
+  const dice: Spec<number> = {
+    name: 'dice',
+    operations: ['roll', 'read'],
+    readOnly: ['read'],
+    overwriting,
+    initial: 0,
+    step: (state, { f, result }) => (f === 'roll' ? [1, 2, 3] : result === state ? [state] : []),
+  };
+  const verdictOf = (read: number): string =>
+    checkLinearizability(historyOf('0 invoke roll', '1 invoke read', `1 ok read ${read}`), { spec: dice }).verdict;
+  expect([verdictOf(3), verdictOf(4)]).toEqual(['holds', 'violated']);
+});

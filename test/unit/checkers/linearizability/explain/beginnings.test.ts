@@ -28,7 +28,7 @@ const late = historyOf(
   '1 ok acquire',
 );
 
-describe('of two identical calls under way at a core’s beginning', () => {
+describe('of two identical calls pending at the start of a core', () => {
   // Of the acquisitions 0 and 1 the releases 3 and 4 needed one.
   const calls = callsOf(
     historyOf(
@@ -74,13 +74,13 @@ describe('of two identical calls under way at a core’s beginning', () => {
   });
 });
 
-test('a core names operations by their indices, also in a history that is the rest of one', () => {
+test('a core cites operations by index, even in a suffix of a history', () => {
   const rest = new History(late.operations.map((operation) => ({ ...operation, index: operation.index + 100 })));
   const core = { configurations: [{ done: [103] }], operations: [{ index: 107 }, { index: 110 }] };
   expect(checkLinearizability(rest, { spec: 'mutex' })).toMatchObject({ certificate: { cores: [core] } });
 });
 
-test('what a call that helps nobody may have done before a core begins is part of its beginning', () => {
+test('the possible effect of an irrelevant call before a core is part of its initial configurations', () => {
   const history = historyOf(
     '0 invoke append 1',
     '1 invoke append 1',

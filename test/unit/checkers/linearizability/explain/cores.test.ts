@@ -17,7 +17,7 @@ function citedBy(spec: SpecName, ...lines: readonly string[]): { kind: string; o
   return { kind, operations };
 }
 
-describe('a counterexample is only what is needed', () => {
+describe('a counterexample is minimal', () => {
   test('two items of a queue that overtake each other', () => {
     const cited = citedBy(
       'fifo-queue',
@@ -44,7 +44,7 @@ describe('a counterexample is only what is needed', () => {
     expect(cited.operations).toContain(4);
   });
 
-  test('states of a core that a left-out value is no part of are said to be without it', () => {
+  test('the states of a core are described as excluding removed values', () => {
     const history = historyOf(
       '1 invoke enqueue 1',
       '0 invoke enqueue 0',
@@ -66,18 +66,18 @@ describe('a counterexample is only what is needed', () => {
     const spec = specOf('fifo-queue');
     const verdict = checkLinearizability(history, { spec });
     if (verdict.verdict !== 'violated') throw new Error(verdict.verdict);
-    // Nobody dequeued 2, whose enqueue may have taken effect: the states are told without it, so the core has to say so.
+    // 2 was never dequeued, and its enqueue may have taken effect. The states omit it, so the core must record that.
     const core = verdict.certificate!.cores[0];
     expect(JSON.stringify(core.configurations.map(({ state }) => state))).not.toContain('2');
     expect(core.values).toEqual([1, 0]);
-    expect(verdict.anomalies[0].steps![0]).toContain('of the values 1, 0 alone');
+    expect(verdict.anomalies[0].steps!.map((step) => step.message)[0]).toContain('considering only 1 and 0');
     expect(faultOf(history, spec, verdict)).toBeUndefined();
     const { values: _, ...silent } = core;
     const forged = { ...verdict, certificate: { kind: 'core', cores: [silent] } } as const;
     expect(faultOf(history, spec, forged)).toBe('the core leaves out a configuration');
   });
 
-  test('a call that is under way and took effect already can’t do so again', () => {
+  test('a pending call that already took effect cannot do so again', () => {
     const rounds = ['acquire', 'release', 'acquire', 'release', 'acquire', 'release'];
     const history = historyOf(
       ...rounds.flatMap((f) => [`0 invoke ${f}`, `0 ok ${f}`]),
@@ -96,10 +96,10 @@ describe('a counterexample is only what is needed', () => {
     const core = verdict.certificate!.cores[0];
     // The release of client 2 let client 3 in, so nobody let client 4 in.
     expect(core).toMatchObject({ configurations: [{ state: true, done: [13] }], operations: [{ index: 17 }] });
-    expect(verdict.anomalies[0].steps).toEqual([
-      'when operation 15 (acquire) has returned the state can only be true, by all that came before',
-      'operation 17 (acquire) is possible in none of these',
-      'operation 13 (release) has not returned by then, but has taken effect already in each of these',
+    expect(verdict.anomalies[0].steps?.map((step) => step.message)).toEqual([
+      "after client 3's acquire (operation 15) and all earlier operations, the state can only be true",
+      "client 4's acquire (operation 17) is impossible in that state",
+      "client 2's release (operation 13) is still pending, but must already have taken effect",
     ]);
     expect(faultOf(history, spec, verdict)).toBeUndefined();
     const forged = { ...core, configurations: [{ state: true, done: [] }] };
@@ -107,7 +107,7 @@ describe('a counterexample is only what is needed', () => {
     expect(faultOf(history, spec, mutant)).toBe('operation 13 is missing in the core, or claims more there');
   });
 
-  test('of identical calls under way that one took effect which did, or one that has to sooner', () => {
+  test('of identical pending calls, the one that took effect may be replaced by one that returns sooner', () => {
     const history = historyOf(
       '2 invoke read',
       '1 invoke add 1',

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { describeCall, describeStates } from '../../../../../src/checkers/linearizability/explain/explanation.ts';
+import { citeStates, describeCall } from '../../../../../src/checkers/linearizability/explain/cite-call.ts';
 import type { Call } from '../../../../../src/checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
 
@@ -20,15 +20,15 @@ test.each<[string, SpecName, Call]>([
 });
 
 test('states are listed, up to five of them', () => {
-  expect(describeStates([])).toBe('none');
-  expect(describeStates([1])).toBe('1');
-  expect(describeStates([1, 2])).toBe('1 or 2');
-  expect(describeStates([1, 2, 3, 4, 5])).toBe('1, 2, 3, 4 or 5');
-  expect(describeStates([1, 2, 3, 4, 5, 6, 7])).toBe('1, 2, 3, 4, 5 or one of 2 more');
+  expect(citeStates([]).message).toBe('none');
+  expect(citeStates([1]).message).toBe('1');
+  expect(citeStates([1, 2]).message).toBe('1 or 2');
+  expect(citeStates([1, 2, 3, 4, 5]).message).toBe('1, 2, 3, 4 or 5');
+  expect(citeStates([1, 2, 3, 4, 5, 6, 7]).message).toBe('1, 2, 3, 4, 5 or one of 2 more');
 });
 
-test('of a long text both ends are shown', () => {
+test('both ends of a long string are shown', () => {
   const text = (length: number): string => `${'a'.repeat(length - 1)}z`;
-  expect(describeStates([text(50)])).toContain('a'.repeat(49));
-  expect(describeStates([text(57)])).toBe(`"${'a'.repeat(28)}…${'a'.repeat(27)}z"`);
+  expect(citeStates([text(50)]).message).toContain('a'.repeat(49));
+  expect(citeStates([text(57)]).message).toBe(`"${'a'.repeat(28)}…${'a'.repeat(27)}z"`);
 });

@@ -9,17 +9,17 @@ function explained(spec: SpecName, lines: readonly string[], generic = false): r
   if (verdict.verdict !== 'violated') throw new Error(verdict.verdict);
   const [{ message, steps }, ...others] = verdict.anomalies;
   expect(others).toEqual([]);
-  return [message, ...steps!];
+  return [message, ...steps!.map((step) => step.message)];
 }
 
-describe('of a call that is not over when another can’t be explained, is said', () => {
-  test('that what it leads to does not help', () => {
+describe('describes a call that is still pending when another cannot be explained', () => {
+  test('that its resulting state does not help', () => {
     const lines = ['0 invoke add 2', '0 info add 2', '1 invoke read', '1 ok read 1'];
     expect(explained('counter', lines)).toEqual([
-      "operation 2 (read → 1) can't be explained: at first the state could only be 0, and no operation between makes the answer possible",
-      'at first the state is 0',
-      'operation 2 (read → 1) is possible in none of these',
-      'operation 0 (add 2 of unknown outcome) may take effect at any time, and leads to 2, which does not help',
+      "client 1's read → 1 (operation 2) is impossible: initially the state can only be 0, and no pending operation explains the result",
+      'initially the state is 0',
+      "client 1's read → 1 (operation 2) is impossible in that state",
+      "client 0's add 2 of unknown outcome (operation 0) may take effect at any time, and leads to 2, which does not help",
     ]);
   });
 
@@ -27,11 +27,11 @@ describe('of a call that is not over when another can’t be explained, is said'
     const acquired = (client: number): string[] => [`${client} invoke acquire`, `${client} ok acquire`];
     const lines = ['0 invoke acquire', '0 info acquire', ...acquired(1), ...acquired(2)];
     expect(explained('mutex', lines)).toEqual([
-      'acquire (operation 4) was granted although acquire (operation 2) had been, and nobody had released it',
-      'at first the state is false',
-      'when operation 2 (acquire) has returned it is true',
-      'operation 4 (acquire) is possible in none of these',
-      'operation 0 (acquire of unknown outcome) may take effect at any time, but is possible in none of these either',
+      "client 2's acquire (operation 4) was granted, although client 1's acquire (operation 2) still held the lock",
+      'initially the state is false',
+      "after client 1's acquire (operation 2), the state is true",
+      "client 2's acquire (operation 4) is impossible in that state",
+      "client 0's acquire of unknown outcome (operation 0) may take effect at any time, but is impossible here too",
     ]);
   });
 
@@ -40,11 +40,11 @@ describe('of a call that is not over when another can’t be explained, is said'
     const lines = ['0 invoke release', ...acquired(1), ...acquired(2), ...acquired(3), '0 ok release'];
     // Client 2 can have the lock only after the one release that there is.
     expect(explained('mutex', lines).slice(1)).toEqual([
-      'at first the state is false',
-      'when operation 1 (acquire) has returned it is true',
-      'when operation 3 (acquire) has returned it is true',
-      'operation 5 (acquire) is possible in none of these',
-      'operation 0 (release) may take effect at any time, but has taken effect already in each of these',
+      'initially the state is false',
+      "after client 1's acquire (operation 1), the state is true",
+      "after client 2's acquire (operation 3), the state is true",
+      "client 3's acquire (operation 5) is impossible in that state",
+      "client 0's release (operation 0) may take effect at any time, but must already have taken effect",
     ]);
   });
 });
@@ -62,44 +62,44 @@ function spent(additions: number): readonly string[] {
   );
 }
 
-describe('of calls that took effect before a core begins, is said', () => {
-  const already = 'has not returned by then, but has taken effect already in each of these';
+describe('describes calls that took effect before a core begins', () => {
+  const already = 'is still pending, but must already have taken effect';
 
   test('which: first the one that would help', () => {
     expect(spent(5)).toEqual([
-      "operation 7 (read → 8) can't be explained: after operation 5 (read → 6) returned the state could only be 6, and no operation between makes the answer possible",
-      'when operation 5 (read → 6) has returned the state can only be 6, by all that came before',
-      'operation 7 (read → 8) is possible in none of these',
-      `operation 4 (add 2) ${already}`,
-      ...[0, 1, 2, 3].map((index) => `operation ${index} (add 1) ${already}`),
+      "client 9's read → 8 (operation 7) is impossible: after client 9's read → 6 (operation 5) the state can only be 6, and no pending operation explains the result",
+      "after client 9's read → 6 (operation 5) and all earlier operations, the state can only be 6",
+      "client 9's read → 8 (operation 7) is impossible in that state",
+      `client 4's add 2 (operation 4) ${already}`,
+      ...[0, 1, 2, 3].map((index) => `client ${index}'s add 1 (operation ${index}) ${already}`),
     ]);
   });
 
   test('and of more than five how many', () => {
     expect(spent(7).slice(3)).toEqual([
-      `operation 6 (add 2) ${already}`,
-      ...[0, 1, 2, 3].map((index) => `operation ${index} (add 1) ${already}`),
-      'and so have 2 others',
+      `client 6's add 2 (operation 6) ${already}`,
+      ...[0, 1, 2, 3].map((index) => `client ${index}'s add 1 (operation ${index}) ${already}`),
+      'the same is true of 2 other operations',
     ]);
   });
 });
 
-describe('a stale read is told by the operation that made it impossible', () => {
+describe('a stale read cites the operation that made it impossible', () => {
   test.each([
     [
       'a read, if the newer write was not over',
       ['0 invoke write 1', '1 invoke write 2', '0 ok write 1', '2 invoke read', '2 ok read 2'],
-      'read → 1 (operation 5) was out of date: read → 2 (operation 3) had found something newer before it began',
+      "client 3's read → 1 (operation 5) is stale: client 2's read → 2 (operation 3) had seen a newer value before it began",
     ],
     [
       'a read, if both writes were concurrent',
       ['0 invoke write 1', '1 invoke write 2', '1 ok write 2', '0 ok write 1', '2 invoke read', '2 ok read 2'],
-      'read → 1 (operation 6) was out of date: read → 2 (operation 4) had found something newer before it began',
+      "client 3's read → 1 (operation 6) is stale: client 2's read → 2 (operation 4) had seen a newer value before it began",
     ],
     [
       'none, if several did together',
       ['0 invoke write 1', '1 invoke cas [1,2]', '1 ok cas [1,2]', '0 ok write 1'],
-      "operation 4 (read → 1) can't be explained: after operation 0 returned the state could only be 2, and no operation between makes the answer possible",
+      "client 3's read → 1 (operation 4) is impossible: after client 0's write 1 (operation 0) the state can only be 2, and no pending operation explains the result",
     ],
   ])('%s', (_what, lines, message) => {
     expect(explained('cas-register', [...lines, '3 invoke read', '3 ok read 1'])[0]).toBe(message);

@@ -3,8 +3,9 @@ import {
   checkLinearizability,
   type LinearizabilityOptions,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { INDEPENDENT_HINT } from '../../../../../src/checkers/linearizability/partition.ts';
+import { INDEPENDENT_HINT } from '../../../../../src/checkers/linearizability/advice.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
+import { HINT_ON_FAIL } from '../../../../../src/checkers/describe.ts';
 
 function hintsOn(
   lines: readonly string[],
@@ -16,12 +17,12 @@ function hintsOn(
 }
 
 const beganAs = (state: string, shown = ''): string =>
-  `nobody wrote this, and it was read before anything else happened: if the object did not begin as ${state}, say how it did with --initial${shown} (\`initial\`)`;
+  `this was read before any update succeeded: if the initial state is not ${state}, set it with --initial${shown} (\`initial\`)`;
 
 const wrote = ['0 invoke write 1', '0 ok write 1'];
 const read = (value: string): string[] => ['1 invoke read', `1 ok read ${value}`];
 
-test('a single read of what was never written: the object may have begun otherwise', () => {
+test('a single read of an unwritten value suggests another initial state', () => {
   expect(hintsOn(read('7'))).toEqual([beganAs('null', ' 7')]);
   expect(hintsOn(read('7'), { initial: 3 })).toEqual([beganAs('3', ' 7')]);
 });
@@ -30,7 +31,7 @@ test('no such hint when it takes several operations', () => {
   expect(hintsOn([...wrote, ...read('null')])).toEqual([]);
 });
 
-test('nobody asks for anything but pairs of a key and nothing: keys may be objects', () => {
+test('suggests independent keys if all requests are pairs of a key and null', () => {
   const pairs = (key: string): string[] => [`0 invoke read [${key},null]`, `0 ok read [${key},2]`];
   expect(hintsOn(pairs('"x"'))).toEqual([INDEPENDENT_HINT]);
   expect(hintsOn(pairs('1'))).toEqual([INDEPENDENT_HINT]);
@@ -39,19 +40,40 @@ test('nobody asks for anything but pairs of a key and nothing: keys may be objec
   expect(hintsOn([...pairs('"x"'), ...wrote])).not.toContain(INDEPENDENT_HINT);
 });
 
-test('not when none of the pairs asks for anything, nor when the keys are apart already', () => {
+test('not if no pair is a read, or if the keys are already split', () => {
   const swap = ['0 invoke cas [1,2]', '0 ok cas [1,2]'];
-  expect(hintsOn(swap, { spec: 'cas-register' })).toEqual([beganAs('null')]);
+  expect(hintsOn(swap, { spec: 'cas-register' })).toEqual([expect.stringContaining('--initial 1')]);
   const nested = ['0 invoke read ["x",["y",null]]', '0 ok read ["x",["y",2]]'];
   expect(hintsOn(nested, { independent: true })).toEqual([beganAs('null')]);
 });
 
-test('an answer that a write explains, failed or later, is no initial state', () => {
+test('a result that a failed write explains is not an initial state, but a later write explains nothing', () => {
   const failed = ['0 invoke write 1', '0 fail write 1'];
-  expect(hintsOn([...failed, ...read('1')])).toEqual([expect.stringContaining('after a time-out')]);
-  expect(hintsOn([...read('1'), ...wrote])).toEqual([]);
+  expect(hintsOn([...failed, ...read('1')])).toEqual([expect.stringContaining('after a timeout')]);
+  expect(hintsOn([...read('1'), ...wrote])).toEqual([expect.stringContaining('--initial 1')]);
 });
 
-test('an answer that comes after a write is no initial state', () => {
+test('a result that follows a write is not an initial state', () => {
   expect(hintsOn([...wrote, ...read('7')])).toEqual([]);
+});
+
+test('a failed write that began after the read is not its source', () => {
+  const lines = [...read('0'), '0 invoke write 0', '0 fail write 0'];
+  expect(hintsOn(lines)).toEqual([beganAs('null', ' 0')]);
+  expect(hintsOn([...lines.slice(2), ...read('0')])).toEqual([HINT_ON_FAIL]);
+});
+
+test.each([
+  ['4', '"4"'],
+  ['"4"', '4'],
+  ['true', '"true"'],
+  ['[1,2]', '"[1,2]"'],
+])('writing %s and reading %s differs only in type', (written, returned) => {
+  const [hint, ...others] = hintsOn([`0 invoke write ${written}`, `0 ok write ${written}`, ...read(returned)]);
+  expect(hint).toContain(`${written} was written and ${returned} was read`);
+  expect(others).toEqual([]);
+});
+
+test('no hint about types for a different value', () => {
+  expect(hintsOn([...wrote, ...read('"2"')])).toEqual([]);
 });

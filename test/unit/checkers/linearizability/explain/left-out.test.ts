@@ -50,7 +50,7 @@ function forged(operations: readonly number[], beginning: Partial<Core> = {}): V
 }
 
 describe('deletes', () => {
-  test('of which nothing is seen are not needed', () => {
+  test('that are never observed are not needed', () => {
     const deletes = Array.from({ length: 8 }, (_, client) => `${client + 2} invoke delete`);
     const thin = historyOf(...deletes, '0 invoke put "a"', '0 ok put "a"', '1 invoke get', '1 ok get "z"');
     const verdict = checkLinearizability(thin, { spec: 'key-value' });
@@ -58,14 +58,14 @@ describe('deletes', () => {
     expect(faultOf(thin, keyValue, verdict)).toBeUndefined();
   });
 
-  test('that a read needs can’t be left out of a core', () => {
+  test('that a read needs cannot be removed from a core', () => {
     expect(faultOf(history, keyValue, violationOf(keyValue))).toBeUndefined();
     expect(faultOf(history, keyValue, forged([0, 4, 6]))).toBe(
       'operation 2 is missing in the core, or claims more there',
     );
   });
 
-  test('that a read needs can’t be left out even when the spec takes them for values of their own', () => {
+  test('that a read needs cannot be removed, even if the spec treats them as separate values', () => {
     expect(faultOf(history, careless, forged([0, 4, 6]))).toBe('values were left out that others need');
   });
 
@@ -89,7 +89,7 @@ test('what was never called proves nothing', () => {
   );
 });
 
-test('what takes an item out that was there at first is needed', () => {
+test('a call that removes an initial item is necessary', () => {
   const spec = { ...specOf('fifo-queue'), initial: [1] };
   const takes = historyOf('0 invoke dequeue', '0 ok dequeue 1', '0 invoke dequeue', '0 ok dequeue 2');
   const verdict = checkLinearizability(takes, { spec });

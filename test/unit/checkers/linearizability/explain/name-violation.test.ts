@@ -17,7 +17,7 @@ test.each([
   ['was read before', 'stale-read', ['put "a"', 'append "b"', 'get "ab"', 'delete null', 'get "ab"']],
   ['nobody made', 'non-linearizable', ['put "a"', 'append "b"', 'delete null', 'get "ba"']],
   ['is put too late', 'non-linearizable', ['delete null', 'get "a"', 'put "a"']],
-])('a searched key whose read answers what %s: %s', (_, kind, list) => {
+])('a searched key whose read returns what %s: %s', (_, kind, list) => {
   const verdict = checkLinearizability(historyOf(...calls(...list)), { spec: 'key-value' });
   expect(verdict).toMatchObject({ verdict: 'violated', exercised: { searchedKeys: 1 }, anomalies: [{ kind }] });
 });
@@ -31,7 +31,7 @@ describe('a register that is searched', () => {
   };
   const late = historyOf('0 invoke read', '0 ok read 5', '0 invoke write 5', '0 ok write 5');
 
-  test('a value that nobody wrote is read from thin air', () => {
+  test('a value that was never written is a thin-air read', () => {
     expect(named(historyOf('0 invoke read', '0 ok read 5'))).toEqual([['thin-air-read', 0]]);
   });
 
@@ -80,19 +80,19 @@ describe('a register that is searched', () => {
   });
 });
 
-describe('a text of which', () => {
+describe('a string in which', () => {
   const kindOf = (...lines: readonly string[]): unknown => {
     const verdict = checkLinearizability(historyOf(...lines), { spec: 'key-value' });
     return verdict.verdict === 'violated' ? verdict.anomalies[0].kind : verdict.verdict;
   };
 
-  test('a part failed to be appended is an aborted read', () => {
+  test('a part comes from a failed append is an aborted read', () => {
     const failed = ['0 invoke append "b"', '0 fail append "b"'];
     expect(kindOf(...calls('put "a"'), ...failed, ...calls('get "ab"'))).toBe('aborted-read');
     expect(kindOf(...calls('put "a"'), ...calls('get "ab"'))).toBe('thin-air-read');
   });
 
-  test('nothing failed to be appended is made of thin air', () => {
+  test('no part comes from a failed append is a thin-air read', () => {
     expect(kindOf('0 invoke append ""', '0 fail append ""', ...calls('get "ab"'))).toBe('thin-air-read');
   });
 

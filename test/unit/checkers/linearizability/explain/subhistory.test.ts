@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { cutAt, Oracle, type Subhistory } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
+import { Oracle, STEPS_A_CALL } from '../../../../../src/checkers/linearizability/explain/oracle.ts';
+import { cutAt, type Subhistory } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
 import { subhistoryOfHistory } from '../../../../helpers/linearizability/subhistory-of-history.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';
@@ -22,23 +23,23 @@ const hard = queueDraft(
 const easy = queueDraft('0 invoke enqueue 1', '0 ok enqueue 1', ...emptied);
 
 describe('that a subhistory has no order', () => {
-  test('is not said before everything was tried', () => {
+  test('is not reported before the search is complete', () => {
     const oracle = new Oracle(PLENTY, BYTES);
     expect(oracle.isNotLinearizable(hard, 10)).toBe(false);
     expect(oracle.isNotLinearizable(hard, PLENTY)).toBe(true);
     expect(new Oracle(PLENTY, 0).isNotLinearizable(hard, PLENTY)).toBe(false);
   });
 
-  test('is said of no subhistory once the steps for all are spent, those that tell one from the calls alone included', () => {
+  test('is reported for no subhistory once the shared budget is spent, even by polynomial checks', () => {
     const searching = new Oracle(100, BYTES);
     expect(searching.isNotLinearizable(easy, PLENTY)).toBe(true);
     expect(searching.isNotLinearizable(hard, PLENTY)).toBe(false);
     expect(searching.isNotLinearizable(easy, PLENTY)).toBe(false);
-    const looking = new Oracle(3, BYTES);
+    const looking = new Oracle(3 * STEPS_A_CALL, BYTES);
     expect([1, 2, 3].map(() => looking.isNotLinearizable(easy, PLENTY))).toEqual([true, true, false]);
   });
 
-  test('is also said when a call that is not over can’t have had another answer than it got', () => {
+  test('is also reported if the result of a pending call causes the violation', () => {
     const subhistory = queueDraft(
       ...['1', '2'].flatMap((item) => [`0 invoke enqueue ${item}`, `0 ok enqueue ${item}`]),
       '1 invoke dequeue',

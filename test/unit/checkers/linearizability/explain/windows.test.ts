@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkLinearizability } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
-import { minimize } from '../../../../../src/checkers/linearizability/explain/counterexample.ts';
-import { Oracle } from '../../../../../src/checkers/linearizability/explain/subhistory.ts';
+import { minimize } from '../../../../../src/checkers/linearizability/explain/minimize.ts';
+import { Oracle } from '../../../../../src/checkers/linearizability/explain/oracle.ts';
 import type { Spec } from '../../../../../src/checkers/linearizability/spec.ts';
 import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
@@ -30,7 +30,7 @@ interface Told {
 /** Of a core: its position, the additions that may have taken effect before, and those that may still. */
 function coreWith(bytes: number): Told {
   const subhistory = subhistoryOfHistory(columns, 'counter');
-  const { begin, roots, calls: left } = minimize(subhistory, new Oracle(PLENTY, PLENTY), 0, bytes);
+  const { begin, roots, calls: left } = minimize(subhistory, new Oracle(PLENTY, bytes), { steps: 0 });
   return {
     begin,
     before: roots.map(({ done }) => done.map((row) => additions[row]).join(' + ')).sort(),
@@ -38,12 +38,12 @@ function coreWith(bytes: number): Told {
   };
 }
 
-test('a core begins after a return only with all that may have been then, however little memory there is to tell', () => {
+test('a core that begins after a return includes all possible configurations, however little memory there is', () => {
   const window = { begin: 6, before: ['1 + 2 + 3', '1 + 5', '2 + 4'], after: additions };
   const whole = { begin: -1, before: [''], after: additions };
   expect(coreWith(0)).toEqual(whole);
-  for (let bytes = 500; bytes < 40_000; bytes += 500) expect([window, whole]).toContainEqual(coreWith(bytes));
-  expect(coreWith(40_000)).toEqual(window);
+  for (let bytes = 1_000; bytes < 80_000; bytes += 1_000) expect([window, whole]).toContainEqual(coreWith(bytes));
+  expect(coreWith(80_000)).toEqual(window);
 });
 
 test('a write that may be hidden when a core begins need not take effect in it', () => {

@@ -105,7 +105,7 @@ const examples: Readonly<Partial<Record<SpecName, readonly ViolationExample[]>>>
   ],
 };
 
-describe.each(Object.entries(examples))('what the polynomial checker of a %s names', (spec, all) => {
+describe.each(Object.entries(examples))('what the polynomial checker of a %s cites', (spec, all) => {
   test.each(all)('%s', (_, calls, anomaly, values, reads) => {
     expect(violationIn(spec as SpecName, calls)).toEqual({ anomaly, values, reads });
   });

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   checkLinearizability,
-  judgeColumns,
+  checkColumns,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { TextPieces } from '../../../../../src/checkers/linearizability/fast/append-chains.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
@@ -18,8 +18,8 @@ const inTurn = (...calls: readonly string[]): readonly string[] =>
     return f === 'get' ? [`0 invoke get`, `0 ok get ${value}`] : [`0 invoke ${f} ${value}`, `0 ok ${f} ${value}`];
   });
 
-describe('a key of texts', () => {
-  test('holds, with an order that has what nobody saw between what was seen', () => {
+describe('a key with string values', () => {
+  test('holds, with unobserved updates ordered between observed ones', () => {
     const verdict = check([
       '0 invoke put "p"',
       '1 invoke append "u"',
@@ -60,12 +60,12 @@ describe('a key of texts', () => {
       expect(operations).toEqual(expect.arrayContaining([...verdict.anomalies[0].operations]));
   });
 
-  test('a read of what a failed append brought is an aborted read', () => {
+  test('a read of a failed append is an aborted read', () => {
     const verdict = check(['0 invoke append "a"', '0 fail append "a"', ...inTurn('get "a"')]);
     expect(verdict).toMatchObject({ verdict: 'violated', anomalies: [{ kind: 'aborted-read', operations: [0, 2] }] });
   });
 
-  test('a text appended twice is told apart by time where reads allow it', () => {
+  test('a string appended twice is disambiguated by time where reads allow it', () => {
     const once = inTurn('append "a"', 'get "a"', 'put "p"', 'append "a"', 'get "pa"');
     expect(check(once)).toMatchObject({ verdict: 'holds', exercised: { polynomialKeys: 1 } });
     const early = inTurn('append "a"', 'put "p"', 'get "pa"', 'append "a"');
@@ -74,18 +74,18 @@ describe('a key of texts', () => {
 
   test.each([
     ['value "p" is put twice', ['put "p"', 'put "p"'], ''],
-    ['something is deleted', ['put "p"', 'delete null'], ''],
-    ['a value is empty, or the beginning of another one', ['append "a"', 'append "ab"'], ''],
-    ['a value is no text', ['put 1'], ''],
-    ['the first value is written', ['append "a"'], 'a'],
-    ['the first value is no text', ['put "a"'], []],
-  ])('is searched, and says so: %s', (reason, calls, initial) => {
-    const { fallbacks } = judgeColumns(columnsOf(historyOf(...inTurn(...calls))), { spec: 'key-value', initial });
+    ['a key is deleted', ['put "p"', 'delete null'], ''],
+    ['a value is empty, or a prefix of another', ['append "a"', 'append "ab"'], ''],
+    ['a value is not a string', ['put 1'], ''],
+    ['the initial value is written', ['append "a"'], 'a'],
+    ['the initial value is not a string', ['put "a"'], []],
+  ])('is searched, with the reason: %s', (reason, calls, initial) => {
+    const { fallbacks } = checkColumns(columnsOf(historyOf(...inTurn(...calls))), { spec: 'key-value', initial });
     expect([...fallbacks]).toEqual([[reason, 1]]);
   });
 });
 
-test('texts come apart into pieces in one way', () => {
+test('strings split into pieces in only one way', () => {
   const pieces = TextPieces.of(['ab', 'b', 'cab']);
   expect(pieces?.split('abbcabab')).toEqual(['ab', 'b', 'cab', 'ab']);
   expect(pieces?.split('abc')).toBeUndefined();

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   checkLinearizability,
-  judgeColumns,
+  checkColumns,
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { columnsOf } from '../../../../../src/history/columns.ts';
 import type { SpecName } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
@@ -16,7 +16,7 @@ function check(spec: SpecName, calls: readonly string[]): Verdict {
 /** What kept the polynomial checkers from deciding, and on how many objects. */
 function fallbacksOf(spec: SpecName, calls: readonly string[], initial?: unknown): unknown {
   const columns = columnsOf(historyOf(...linesOf(...calls)));
-  const { fallbacks, violations } = judgeColumns(columns, { spec, ...(initial === undefined ? {} : { initial }) });
+  const { fallbacks, violations } = checkColumns(columns, { spec, ...(initial === undefined ? {} : { initial }) });
   expect(violations).toEqual([]);
   return Object.fromEntries(fallbacks);
 }
@@ -24,12 +24,12 @@ function fallbacksOf(spec: SpecName, calls: readonly string[], initial?: unknown
 describe('what a polynomial checker leaves to the search, and why', () => {
   test.each<readonly [spec: SpecName, reason: string, calls: readonly string[]]>([
     ['register', 'the initial value null is written', ['write null → null']],
-    ['counter', 'a counter is raised by 2', ['add 2 → 2']],
+    ['counter', 'a counter is incremented by 2', ['add 2 → 2']],
     ['fifo-queue', 'item 1 is inserted twice', ['enqueue 1 → 1', 'enqueue 1 → 1']],
-    ['stack', 'a pop of unknown outcome may have taken items that are left', ['push 1 → 1', '1 invoke pop']],
+    ['stack', 'a pop of unknown outcome may have taken some of the remaining items', ['push 1 → 1', '1 invoke pop']],
     [
       'priority-queue',
-      'a delete-min of unknown outcome may have taken items that are left',
+      'a delete-min of unknown outcome may have taken some of the remaining items',
       ['insert 1 → 1', '1 invoke delete-min'],
     ],
     [
@@ -37,28 +37,36 @@ describe('what a polynomial checker leaves to the search, and why', () => {
       'two writes of unknown outcome have the same value',
       ['1 invoke write [null,"a"]', '2 invoke write [null,"a"]'],
     ],
-    ['owner-mutex', 'owner "a" calls while a call of its own is open', ['1 invoke acquire "a"', 'acquire "a" → "a"']],
+    ['owner-mutex', 'owner "a" has concurrent calls', ['1 invoke acquire "a"', 'acquire "a" → "a"']],
     ['set', 'all items are read at once, and some may be removed', ['read null → []', 'remove 1 → false']],
-    ['set', 'all items are read at once, and additions say what they changed', ['add 1 → true', 'read null → [1]']],
-    ['set', 'remove does not answer whether it removed something', ['remove 1 → "done"']],
-    ['set', '1 is added twice without saying what changed', ['add 1 → "done"', 'add 1 → false']],
-    ['set', '1 is added twice without saying what changed', ['add 1 → true', 'add 1 → "done"']],
+    [
+      'set',
+      'all items are read at once, and additions report whether they changed the set',
+      ['add 1 → true', 'read null → [1]'],
+    ],
+    ['set', 'remove does not report whether it removed an item', ['remove 1 → "done"']],
+    [
+      'set',
+      '1 is added twice, and add does not report whether it changed the set',
+      ['add 1 → "done"', 'add 1 → false'],
+    ],
+    ['set', '1 is added twice, and add does not report whether it changed the set', ['add 1 → true', 'add 1 → "done"']],
     ['append-only-log', 'an entry is appended twice', ['append 1 → 1', 'append 1 → 1']],
   ])('%s: %s', (spec, reason, calls) => {
     expect(fallbacksOf(spec, calls)).toEqual({ [reason]: 1 });
   });
 
   test.each<readonly [spec: SpecName, reason: string, calls: readonly string[], initial: unknown]>([
-    ['counter', 'a counter does not begin with an integer', ['add 1 → 1'], 0.5],
-    ['bag', 'something is in it at first', ['add 1 → 1'], [2]],
-    ['owner-mutex', 'the lock is held at first', ['release "a" → "a"'], 'a'],
-    ['append-only-log', 'the log does not begin empty', ['append 1 → 1'], [0]],
+    ['counter', "a counter's initial value is not an integer", ['add 1 → 1'], 0.5],
+    ['bag', 'the collection is not initially empty', ['add 1 → 1'], [2]],
+    ['owner-mutex', 'the lock is initially held', ['release "a" → "a"'], 'a'],
+    ['append-only-log', 'the log is not initially empty', ['append 1 → 1'], [0]],
   ])('%s: %s', (spec, reason, calls, initial) => {
     expect(fallbacksOf(spec, calls, initial)).toEqual({ [reason]: 1 });
   });
 });
 
-describe('what it decides though a call of unknown outcome says nothing', () => {
+describe('cases that it decides despite a call of unknown outcome', () => {
   test.each<readonly [spec: SpecName, calls: readonly string[]]>([
     ['counter', ['1 invoke read', 'add 1 → 1', 'read null → 1']],
     ['stack', ['push 1 → 1', 'pop null → 1', '1 invoke pop']],

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BitTree } from '../../../../../src/checkers/linearizability/fast/bit-tree.ts';
-import { IntHeap } from '../../../../../src/checkers/linearizability/fast/int-heap.ts';
+import { IntHeap } from '../../../../../src/checkers/int-heap.ts';
 import { CoverageTree, MinimumTree } from '../../../../../src/checkers/linearizability/fast/stack.ts';
 
 const BOUND = 1_100;
@@ -77,7 +77,7 @@ test('a minimum tree takes a smallest key of a range', () => {
   );
 });
 
-test('a coverage tree tells each cell once, when nothing covers it any more', () => {
+test('a coverage tree reports each cell once, when it becomes uncovered', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(30), fc.nat(30)), { maxLength: 30 }), (pairs) => {
       const intervals = pairs.map(([a, b]) => [Math.min(a, b), Math.max(a, b) + 1] as const);

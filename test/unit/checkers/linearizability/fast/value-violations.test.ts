@@ -102,8 +102,15 @@ const examples: Readonly<Partial<Record<SpecName, readonly ViolationExample[]>>>
       'an older version',
       ['write [null,"a"] → [1,"a"]', 'write [null,"b"] → [2,"b"]', 'read null → [1,"a"]'],
       'stale-read',
-      [1, 2, ['unseen', 'a'], ['unseen', 'b']],
-      [2, 4],
+      [1, 2, ['unseen', 'a']],
+      [4],
+    ],
+    [
+      'a cas of a value that was replaced',
+      ['write [null,"a"] → [1,"a"]', 'write [null,"b"] → [2,"b"]', 'cas [null,["a","c"]] → [3,["a","c"]]'],
+      'non-linearizable',
+      ['a', 'b', 'c'],
+      [],
     ],
   ],
   counter: [
@@ -145,7 +152,7 @@ const examples: Readonly<Partial<Record<SpecName, readonly ViolationExample[]>>>
   ],
 };
 
-describe.each(Object.entries(examples))('what the polynomial checker of a %s names', (spec, all) => {
+describe.each(Object.entries(examples))('what the polynomial checker of a %s cites', (spec, all) => {
   test.each(all)('%s', (_, calls, anomaly, values, reads) => {
     expect(violationIn(spec as SpecName, calls)).toEqual({ anomaly, values, reads });
   });

@@ -176,15 +176,15 @@ describe.each(edges)('$spec: $what', ({ spec, initial, allowed, forbidden }) => 
   });
 });
 
-describe('what does not fit a spec is refused', () => {
+describe('rejects values that are invalid for a spec', () => {
   test.each<readonly [spec: SpecName, call: string, expected: string]>([
     ['priority-queue', 'insert "x" → "x"', 'a number, or a list that begins with one'],
     ['multi-register', 'txn [["r","x",1,2]] → []', 'a list of ["r", register, value] and ["w", register, value]'],
-    ['cas-register', 'cas [1,2] → false', 'anything but false; a cas that found another value is a fail'],
+    ['cas-register', 'cas [1,2] → false', 'anything but false; record a cas that found a different value as fail'],
     ['cas-register', 'cas [1,2,3] → null', 'a pair [old, new]'],
-    ['fifo-queue', 'enqueue null → null', 'an item; null is the answer of a collection that is empty'],
+    ['fifo-queue', 'enqueue null → null', 'an item other than null, which means that the collection is empty'],
     ['counter', 'add 9007199254740993 → null', 'an exact number'],
-    ['fenced-lease', 'acquire null → 0', 'a token, an integer from 1'],
+    ['fenced-lease', 'acquire null → 0', 'a token (a positive integer)'],
   ])('%s: %s', (spec, call, expected) => {
     expect(() => checkLinearizability(historyOf(...linesOf(call)), { spec })).toThrow(expected);
   });
@@ -196,7 +196,7 @@ describe('what does not fit a spec is refused', () => {
     ['unique-ids', 'x'],
     ['versioned-register', [-1, 'x']],
   ])('%s that begins with %j', (spec, initial) => {
-    expect(() => checkLinearizability(historyOf(), { spec, initial })).toThrow('is no initial state of the spec');
+    expect(() => checkLinearizability(historyOf(), { spec, initial })).toThrow('invalid initial state for the spec');
   });
 
   test('but a fraction is added to a counter', () => {

@@ -12,6 +12,10 @@ const examples: Readonly<Record<SpecName, { readonly allowed: readonly string[];
     allowed: ['read null → [0,null]', 'write [null,"a"] → [3,"a"]', 'read null → [3,"a"]'],
     forbidden: 'write [null,"b"] → [2,"b"]',
   },
+  'versioned-key-value': {
+    allowed: ['get null → [0,null]', 'put-if-version [0,"a"] → null', 'get null → [1,"a"]'],
+    forbidden: 'put-if-version [0,"b"] → null',
+  },
   'multi-register': {
     allowed: [
       'txn [["r","constructor",null]] → [["r","constructor",null]]',

@@ -5,7 +5,7 @@ import type { Host } from '../../../../../src/simulation/host.ts';
 import { Simulation } from '../../../../../src/simulation/simulation.ts';
 import type { Task } from '../../../../../src/simulation/task.ts';
 
-/** A server with an acceptor on its disk; each incarnation makes the acceptor anew. */
+/** A server with an acceptor on its disk; each incarnation makes the acceptor again. */
 class Field {
   readonly simulation: Simulation;
   acceptor!: Acceptor;
@@ -21,7 +21,7 @@ class Field {
     this.simulation.start();
   }
 
-  /** What a task gives, when it has ended within so much time. */
+  /** The result of a task, if it ended within this time. */
   run<T>(task: (acceptor: Acceptor) => Task<T>, micros = 100_000): T | undefined {
     const result = this.#host.spawn('test', task(this.acceptor));
     this.simulation.kernel.runUntil(this.simulation.kernel.nowMicros + micros);
@@ -52,7 +52,7 @@ describe('an acceptor', () => {
     expect(field.run((acceptor) => acceptor.prepare(129, 0))).toEqual({ isOk: false, promised: 130 });
   });
 
-  test('reports what it accepted from a slot on, each under its highest ballot', () => {
+  test('reports the entries accepted from a slot on, each with its highest ballot', () => {
     const field = new Field();
     field.run((acceptor) => acceptor.accept(64, 0, 'a'));
     field.run((acceptor) => acceptor.accept(64, 1, 'b'));
@@ -78,7 +78,7 @@ describe('an acceptor', () => {
     expect(field.acceptor.acceptedAt(0)).toEqual({ slot: 0, ballot: 64, command: 'a' });
   });
 
-  test('has a snapshot in the place of what it truncated, and the rest of the log, also when the power failed', () => {
+  test('keeps a snapshot of the truncated prefix and the rest of the log, even after a power loss', () => {
     const field = new Field();
     for (const slot of [0, 1, 2]) field.run((acceptor) => acceptor.accept(64, slot, `c${slot}`));
     field.acceptor.truncate({ slot: 2, state: ['c0', 'c1'] });
@@ -99,9 +99,9 @@ describe('an acceptor', () => {
     expect(field.run((acceptor) => acceptor.accept(64, 0, 'a'), 100)).toBeUndefined();
   });
 
-  test('that syncs no promise answers at once, and may forget when the power fails', () => {
+  test('that does not sync promises replies immediately, and may forget them in a power loss', () => {
     const hasty = { ...CORRECT_LOG, isPromiseSynced: false };
-    const seeds = Array.from({ length: 20 }, (_, nth) => nth + 1);
+    const seeds = Array.from({ length: 20 }, (_, i) => i + 1);
     const forgetsUnder = (mechanisms: LogMechanisms, seed: number): boolean => {
       const field = new Field(mechanisms, seed);
       const reply = field.run((acceptor) => acceptor.prepare(64, 0), mechanisms.isPromiseSynced ? 100_000 : 0);
@@ -113,7 +113,7 @@ describe('an acceptor', () => {
     expect(seeds.some((seed) => forgetsUnder(CORRECT_LOG, seed))).toBe(false);
   });
 
-  test('that recovers promises only forgets what it had accepted', () => {
+  test('that recovers only promises forgets accepted entries', () => {
     const field = new Field({
       ...CORRECT_LOG,
       recoverAccepted: (records) => records.filter(({ type }) => type === 'promise'),
@@ -125,7 +125,7 @@ describe('an acceptor', () => {
   });
 });
 
-test('a restarted server, which does not know its votes, votes for nobody until all of them have expired', () => {
+test('a restarted server does not vote until all its possible earlier votes have expired', () => {
   let now = 1_000;
   const votesOf = (isRestart: boolean): LeaseVotes =>
     new LeaseVotes({ now: () => ({ earliest: now, latest: now }) }, 500, CORRECT_LOG, isRestart);

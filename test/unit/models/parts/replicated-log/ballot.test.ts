@@ -6,7 +6,7 @@ const replica = fc.integer({ min: 0, max: 63 });
 const ballot = fc.integer({ min: NO_BALLOT, max: 1_000_000 });
 
 describe('ballotAbove', () => {
-  test('is above what was seen', () => {
+  test('is above the ballot seen', () => {
     fc.assert(fc.property(ballot, replica, (seen, number) => ballotAbove(seen, number) > seen));
   });
 

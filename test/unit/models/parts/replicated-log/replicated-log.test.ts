@@ -16,7 +16,7 @@ function ledCluster(
 }
 
 describe('a replicated log', () => {
-  test.each([3, 5])('of %i servers elects one leader, and applies what it proposes everywhere', (servers) => {
+  test.each([3, 5])('of %i servers elects one leader, and applies its proposals everywhere', (servers) => {
     const { cluster } = ledCluster(servers);
     cluster.runUntil(3 * SECOND);
     expect(cluster.leaders()).toHaveLength(1);
@@ -46,7 +46,7 @@ describe('a replicated log', () => {
     expect(cluster.conflicts).toEqual([]);
   });
 
-  test('a slow voter that has promised a higher ballot is not left out for ever', () => {
+  test('a slow voter that has promised a higher ballot is not left out forever', () => {
     const { cluster, leader, others } = ledCluster(3, 10 * SECOND);
     const [slow = ''] = others;
     cluster.simulation.beginSlowdown(cluster.simulation.nodeNamed(slow), 60_000);
@@ -70,7 +70,7 @@ describe('a replicated log', () => {
     expect(cluster.logOf(leader).leadership?.ballot).toBeGreaterThan(promised);
   });
 
-  test('a new leader finishes what a dead one had only begun', () => {
+  test("a new leader completes a dead leader's proposals", () => {
     const { cluster, leader, others } = ledCluster();
     const [reached = '', unreached = ''] = others;
     // The last command gets to one follower, whose answer the leader never hears.
@@ -101,9 +101,9 @@ describe('a replicated log', () => {
   });
 
   test.each([
-    ['holds up the others for ever, though its lease has run out', undefined],
+    ['blocks the others forever, although its lease has expired', undefined],
     ['resigns when it is to, and another leads', 800_000],
-  ])('a leader that is heard but hears nobody %s', (_, resignMicros) => {
+  ])('a leader that can send but not receive %s', (_, resignMicros) => {
     const cluster = new LogCluster(resignMicros === undefined ? {} : { resignMicros });
     expect(cluster.runUntilTrue(() => cluster.acknowledged.size > 0)).toBe(true);
     const [leader = ''] = cluster.holders();
@@ -166,7 +166,7 @@ test.each([Infinity, 1])(
     for (const other of others) cluster.setLink(first, other, 'cut');
     // More commands than the second leader will overwrite.
     const log = cluster.logOf(first);
-    for (let nth = 0; nth < 5; nth++) log.host.spawn('propose', log.propose('ghost'));
+    for (let i = 0; i < 5; i++) log.host.spawn('propose', log.propose('ghost'));
     const second = elect();
     for (const name of cluster.names) cluster.losePower(name);
     for (const other of others) cluster.setLink(first, other, 'mended');

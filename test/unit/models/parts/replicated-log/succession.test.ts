@@ -48,7 +48,7 @@ test('a new leader closes no timestamp while an older command can still be chose
   expect([...cluster.belowClosed]).toEqual([]);
 });
 
-test('a leader that was replaced does not make its follower choose what only the two have accepted', () => {
+test('a replaced leader does not make its follower choose a command that only those two accepted', () => {
   const cluster = ledByS1(5);
   cluster.isLost = (from, to, message) => from === 's1' && !(to === 's3' && carries(message, 'z'));
   cluster.propose('s1', 'y');
@@ -79,7 +79,7 @@ test('a new leader proposes nothing in the slots of entries that a barrier rules
   expect(cluster.logOf('s2').chosenUpTo).toBe(2);
 });
 
-test('new voters do not choose what a barrier of the old ones has ruled out', () => {
+test('new voters do not choose a command that a barrier of the old voters has ruled out', () => {
   const cluster = ledByS1(4, true);
   const { acceptor, host, leadership } = cluster.logOf('s1');
   acceptor.store({ slot: 3, ballot: 1, command: 'left over' });

@@ -1,0 +1,7 @@
+import { defineTest, node } from 'capcheck/service';
+import buggy, { env } from './cache.ts';
+
+export default defineTest({
+  ...buggy.definition,
+  nodes: { ...buggy.definition.nodes, api: node('./server-fixed.js', { count: 2, env }) },
+});

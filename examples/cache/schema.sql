@@ -1,0 +1,1 @@
+CREATE TABLE posts (id text PRIMARY KEY, body text NOT NULL);

@@ -1,0 +1,19 @@
+// Finds a lock with two holders. redlock does not abort the signal of a holder that is paused or cut off from Redis, so
+// that holder writes after its lock has expired, and two invoices get the same number.
+//   npx capcheck run examples/lock/lock.ts
+import { defineTest, node, post, redis, uniqueIds } from 'capcheck/service';
+
+export const env = { REDIS_URL: 'redis://redis' };
+
+export default defineTest({
+  nodes: {
+    redis: redis(),
+    api: node('./server.js', { count: 2, env }),
+  },
+  workload: uniqueIds(),
+  faults: ['pause', 'partition'],
+  timeoutMillis: 1000,
+  client: ({ pick }) => ({
+    generate: async () => (await post<{ number: number }>(`http://${pick('api')}:3000/invoices`)).number,
+  }),
+});

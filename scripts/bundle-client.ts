@@ -1,0 +1,18 @@
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { packageFile } from '../src/package-files.ts';
+
+/** Bundles the script that report pages embed. */
+export async function bundleClient(): Promise<void> {
+  await build({
+    absWorkingDir: fileURLToPath(packageFile('')),
+    entryPoints: ['src/report/client/main.ts'],
+    outfile: 'dist/report/client.js',
+    bundle: true,
+    minify: true,
+    format: 'iife',
+    target: 'es2022',
+    alias: { 'node:util': './src/report/client/inspect.ts' },
+    logLevel: 'warning',
+  });
+}

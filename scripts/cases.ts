@@ -1,0 +1,94 @@
+// Records the cases in histories/ and their digests: npm run cases -- [--again] [SYSTEM | SYSTEM/VARIANT …] A case that
+// still shows its anomaly, and is still minimal, keeps its file. For any other, a new plan is searched.
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { parseArgs } from 'node:util';
+import { packageFile } from '../src/package-files.ts';
+import { type CaseFile, writeCase } from '../src/search/case-file.ts';
+import { findAnomaly } from '../src/search/shrink/signature.ts';
+import { UnknownNameError } from '../src/unknown-name-error.ts';
+import { findIncidentCase, INCIDENTS } from './cases/incidents.ts';
+import { findVariantCase, hasSpareParts } from './cases/variants.ts';
+import { ALL_SYSTEMS, readCase, runPlan, SYSTEMS } from '../test/helpers/bundled.ts';
+
+interface Subject {
+  /** Path below histories/, without `.case.json`. */
+  readonly name: string;
+  /** Name of the case in which the correct system runs the same plan. */
+  readonly fixed?: string;
+  readonly selectors: readonly string[];
+  readonly find: () => Promise<CaseFile | undefined> | CaseFile | undefined;
+}
+
+const pathOf = (name: string): string => fileURLToPath(packageFile(`histories/${name}.case.json`));
+
+const SUBJECTS: readonly Subject[] = [
+  ...ALL_SYSTEMS.flatMap((system) =>
+    // Other systems are for exhaustive search; random seeds do not find all of their bugs.
+    system.variants
+      .filter(({ name }) => SYSTEMS.includes(system) || existsSync(pathOf(`${system.name}/${name}`)))
+      .map((variant) => ({
+        name: `${system.name}/${variant.name}`,
+        selectors: [system.name, `${system.name}/${variant.name}`],
+        find: () => findVariantCase(system, variant),
+      })),
+  ),
+  ...INCIDENTS.map((incident) => ({
+    name: `incidents/${incident.preset}`,
+    fixed: `incidents/${incident.preset}-with-${incident.remedy}`,
+    selectors: [incident.system, 'incidents', `incidents/${incident.preset}`],
+    find: () => findIncidentCase(incident),
+  })),
+];
+
+const DIGESTS = packageFile('histories/digests.json');
+const digests = new Map(Object.entries(JSON.parse(readFileSync(DIGESTS, 'utf8')) as Record<string, string>));
+
+/** The stored case, if it can stay. */
+function validCase(name: string): CaseFile | undefined {
+  if (!existsSync(pathOf(name))) return undefined;
+  const stored = readCase(pathOf(name));
+  const { plan, expected, shrunk } = stored;
+  const checked = runPlan(plan);
+  if (expected === undefined || findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
+  const mayHaveSpareParts = shrunk?.end === 'minimal' && checked.run.digest !== digests.get(name);
+  return mayHaveSpareParts && hasSpareParts(checked, expected) ? undefined : stored;
+}
+
+function record(name: string, content: CaseFile): void {
+  mkdirSync(dirname(pathOf(name)), { recursive: true });
+  writeCase(pathOf(name), content);
+  const { digest } = runPlan(content.plan).run;
+  if (digest !== digests.get(name)) console.log(`${name}: new digest`);
+  digests.set(name, digest);
+}
+
+function fail(message: string): void {
+  console.error(message);
+  process.exitCode = 1;
+}
+
+async function update({ name, fixed, find }: Subject, isRestarted: boolean): Promise<void> {
+  const kept = isRestarted ? undefined : validCase(name);
+  const content = kept ?? (await find());
+  if (content === undefined) return fail(`${name}: no seed shows the bug`);
+  if (kept === undefined) console.log(`${name}: new plan from seed ${content.plan.seed}`);
+  const plan = { ...content.plan, variant: null };
+  if (runPlan(plan).result.claimResult.verdict === 'violated')
+    return fail(`${name}: the correct system also fails this plan (seed ${plan.seed}); the case was not recorded`);
+  record(name, content);
+  if (fixed !== undefined) record(fixed, { format: content.format, plan });
+}
+
+const { positionals, values } = parseArgs({ allowPositionals: true, options: { fresh: { type: 'boolean' } } });
+const selectors = new Set(SUBJECTS.flatMap((subject) => subject.selectors));
+for (const name of positionals) if (!selectors.has(name)) throw new UnknownNameError('case', name, [...selectors]);
+for (const subject of SUBJECTS)
+  if (positionals.length === 0 || positionals.some((name) => subject.selectors.includes(name)))
+    await update(subject, values.fresh === true);
+const names = [...digests.keys()].filter((name) => existsSync(pathOf(name))).sort();
+writeFileSync(
+  DIGESTS,
+  `${JSON.stringify(Object.fromEntries(names.map((name) => [name, digests.get(name)])), undefined, 1)}\n`,
+);

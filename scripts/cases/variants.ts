@@ -1,0 +1,60 @@
+// Searches a small failing case of a variant.
+import type { System, Variant } from '../../src/system/system.ts';
+import type { CaseFile } from '../../src/search/case-file.ts';
+import { withoutFault, withoutOperation } from '../../src/search/explain/explain-plan.ts';
+import type { Plan } from '../../src/search/plan.ts';
+import type { CheckedRun } from '../../src/search/run-plan.ts';
+import { evidenceOf, probe } from '../../src/search/shrink/probe.ts';
+import { shrinkPlan, type Shrunk } from '../../src/search/shrink/shrink-plan.ts';
+import { type ShrunkFrom, shrunkFrom } from '../../src/search/shrink/shrunk-from.ts';
+import { findAnomaly, type Signature, signatureOf } from '../../src/search/shrink/signature.ts';
+import { drawPlan, runPlan, systemNamed } from '../../test/helpers/bundled.ts';
+
+const OPERATIONS = 200;
+const SEEDS = 400;
+/** Number of failing seeds that are shrunk; the smallest result is kept. */
+const CANDIDATES = 2;
+const BUDGET = 2000;
+
+interface Found extends Shrunk {
+  readonly how: ShrunkFrom;
+}
+
+async function shrinkSeed(system: System, { name: variant, preset, guarantee }: Variant, seed: number) {
+  const request = { system: system.name, variant, seed, preset, pastContract: null, operations: OPERATIONS };
+  const plan: Plan = drawPlan(request);
+  const signature = signatureOf(runPlan(plan).result.claimResult, system, variant, guarantee);
+  if (signature === undefined) return undefined;
+  const shrunk = await shrinkPlan(system, plan, { signature, budget: BUDGET });
+  return shrunk === undefined ? undefined : { ...shrunk, how: shrunkFrom(plan, shrunk, signature) };
+}
+
+function lengthOf({ plan: { faults, operations, topology } }: Found): number {
+  return 2 * faults.length + operations.length + topology.servers.length + topology.clients.length;
+}
+
+/** The shortest case of the first failing seeds; undefined when none fails. */
+export async function findVariantCase(system: System, variant: Variant): Promise<CaseFile | undefined> {
+  const found: Found[] = [];
+  for (let seed = 1; seed <= SEEDS && found.length < CANDIDATES; seed++) {
+    const shrunk = await shrinkSeed(system, variant, seed);
+    if (shrunk !== undefined) found.push(shrunk);
+  }
+  const [best] = found.sort((a, b) => lengthOf(a) - lengthOf(b));
+  return best && { format: 'capcheck-case/1', plan: best.plan, expected: best.how.signature, shrunk: best.how };
+}
+
+/** Whether a run fails in the same way without one of its faults or operations. */
+export function hasSpareParts({ run, result }: CheckedRun, signature: Signature): boolean {
+  const { plan } = run;
+  const anomaly = findAnomaly(result.claimResult, signature);
+  if (anomaly === undefined) return false;
+  const best = { plan, ...evidenceOf(run, anomaly) };
+  return [
+    ...plan.faults.map((fault) => withoutFault(plan, fault)),
+    ...plan.operations.map(({ id }) => withoutOperation(best, id)),
+  ].some(
+    (smaller) =>
+      probe(systemNamed(plan.system), { plan: smaller, signature, isControlled: true }).evidence !== undefined,
+  );
+}

@@ -1,0 +1,39 @@
+import { readFileSync } from 'node:fs';
+import { DYNAMO } from './listed-bugs/dynamo.ts';
+import { INVENTORY } from './listed-bugs/inventory.ts';
+import { KAFKA } from './listed-bugs/kafka.ts';
+import type { Edit, Bug } from './listed-bugs/bug.ts';
+import { SPANNER } from './listed-bugs/spanner.ts';
+import { STRIPE } from './listed-bugs/stripe.ts';
+import { WHATSAPP } from './listed-bugs/whatsapp.ts';
+import type { Mutant } from './inject-mutants.ts';
+
+export type ListedBug = Bug & { readonly system: string };
+
+const BY_SYSTEM = {
+  dynamo: DYNAMO,
+  inventory: INVENTORY,
+  kafka: KAFKA,
+  spanner: SPANNER,
+  stripe: STRIPE,
+  whatsapp: WHATSAPP,
+};
+
+/** The bugs of real systems in docs/mutants.md. */
+export const LISTED_BUGS: readonly ListedBug[] = Object.entries(BY_SYSTEM).flatMap(([system, bugs]) =>
+  bugs.map((bug) => ({ system, ...bug })),
+);
+
+export function titleOf({ system, bug }: ListedBug): string {
+  return `${system}: ${bug}`;
+}
+
+/** @throws Error unless the file contains the text to replace exactly once */
+export function mutantOf({ bug, file: name, right, wrong }: Bug & Edit): Mutant {
+  const file = `src/models/${name}`;
+  const [before = '', ...rest] = readFileSync(file, 'utf8').split(right);
+  if (rest.length !== 1)
+    throw new Error(`${file} contains \`${right}\` ${rest.length} times, expected once; update scripts/listed-bugs`);
+  const start = before.length;
+  return { file, line: before.split('\n').length, bug, start, end: start + right.length, text: wrong };
+}

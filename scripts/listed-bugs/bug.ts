@@ -1,0 +1,13 @@
+/** Replaces `right` with `wrong` in a file under src/models. */
+export interface Edit {
+  readonly file: string;
+  readonly right: string;
+  readonly wrong: string;
+}
+
+/** A bug reported in a real system: an edit, or an existing variant that has it. */
+export type Bug = (Edit | { readonly variant: string }) & {
+  readonly bug: string;
+  /** Why no schedule can make it violate a guarantee. "None has so far" is not a reason. */
+  readonly invisible?: string;
+};

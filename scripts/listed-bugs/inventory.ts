@@ -1,0 +1,52 @@
+import type { Bug } from './bug.ts';
+
+export const INVENTORY: readonly Bug[] = [
+  {
+    bug: 'the store ignores the error of its clock',
+    variant: 'trusts-its-clock',
+  },
+  {
+    bug: 'the store accepts any fencing token',
+    file: 'inventory/stock-table.ts',
+    right: 'token === state.token && ',
+    wrong: '',
+  },
+  {
+    bug: 'the store accepts changes out of order',
+    file: 'inventory/stock-table.ts',
+    right: ' && sequence === state.sequence + 1',
+    wrong: '',
+  },
+  {
+    bug: 'a repeated response computes the expiry from its own time',
+    file: 'inventory/shop-server.ts',
+    right: 'replyOf(decision.answer, 0)',
+    wrong:
+      "replyOf(order.kind === 'reserve' && isRepeated ? { value: (at) => ({ ...decision.answer.value(at), until: at + this.#rules.catalog.lifeOf(order.item) }) } : decision.answer, reply.at)",
+  },
+  {
+    bug: 'a sold reservation is cancelled',
+    file: 'inventory/decide.ts',
+    right: '!isHolding(row) && (',
+    wrong: "!isHolding(row) && status !== 'sold' && (",
+  },
+  {
+    bug: 'a repeated confirmation is refused',
+    file: 'inventory/decide.ts',
+    right: "status === 'sold' && row.endedBy === request",
+    wrong: 'false',
+  },
+  {
+    bug: 'a repeated request reserves again',
+    file: 'inventory/decide.ts',
+    right: 'held.reservations.get(request)',
+    wrong: 'undefined',
+  },
+  {
+    bug: "a shop releases another's lock",
+    file: 'inventory/lock-replica.ts',
+    right: '?.token === change.token',
+    wrong: '',
+    invisible: 'The store refuses the older token.',
+  },
+];

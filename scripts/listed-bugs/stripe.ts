@@ -1,0 +1,79 @@
+import type { Bug } from './bug.ts';
+
+export const STRIPE: readonly Bug[] = [
+  {
+    bug: 'a repeated step generates a new response',
+    file: 'stripe/keys.ts',
+    right: 'if (row.answer !== null) return row;',
+    wrong: '',
+  },
+  {
+    bug: 'a repeated step moves the balances again',
+    file: 'stripe/keys.ts',
+    right: 'if (row.answer !== null) return row;',
+    wrong:
+      'if (row.answer !== null) { yield* closePayment(tx, row, row.answer.error === null, mechanisms); return row; }',
+  },
+  {
+    bug: 'a timeout counts as a decline',
+    file: 'stripe/payment-flow.ts',
+    right: 'yield* this.#moveMoney(row, isReversible)',
+    wrong: "(yield* this.#moveMoney(row, isReversible)) ?? { status: 'declined' }",
+  },
+  {
+    bug: 'reads return uncommitted data',
+    file: 'parts/row-store.ts',
+    right: ': this.log.wal.length',
+    wrong: ': 0',
+  },
+  {
+    bug: 'a payment is answered before its commit',
+    file: 'parts/row-store.ts',
+    right: 'yield* term.committed(position, this.#commitMicros)',
+    wrong: "type === 'finish-key' || (yield* term.committed(position, this.#commitMicros))",
+  },
+  {
+    bug: 'fee and remainder are rounded separately',
+    file: 'stripe/ledger.ts',
+    right: 'fee - amount',
+    wrong: '-Math.floor((amount * (100 - FEE_PERCENT)) / 100)',
+  },
+  {
+    bug: 'a merchant remembers events in memory only',
+    file: 'stripe/webhooks.ts',
+    right: 'this.#applied.entries',
+    wrong: '[]',
+  },
+  {
+    bug: 'the newest event is sent first',
+    file: 'stripe/webhooks.ts',
+    right: 'this.#passOn(events)',
+    wrong: 'this.#passOn(events.toReversed())',
+  },
+  {
+    bug: 'the third server leads with its own log',
+    file: 'parts/primary-backup-log.ts',
+    right: 'isIn(pair, host.name)',
+    wrong: 'true',
+  },
+  {
+    bug: 'after a restart, a durable queue waits for the next item',
+    file: 'stripe/durable-queue.ts',
+    right: 'yield* this.#settle();\n    for (;;)',
+    wrong: 'for (;;)',
+  },
+  {
+    bug: 'an attempt continues after losing its key',
+    file: 'stripe/keys.ts',
+    right: 'row?.attempt === attempt',
+    wrong: 'true',
+    invisible: 'All attempts have one token and one answer; conflicts are not promised.',
+  },
+  {
+    bug: 'a key is never locked',
+    file: 'stripe/keys.ts',
+    right: 'const isFree = ',
+    wrong: 'const isFree = true || ',
+    invisible: 'All attempts have one token and one answer; conflicts are not promised.',
+  },
+];

@@ -1,0 +1,68 @@
+import type { Bug } from './bug.ts';
+
+export const WHATSAPP: readonly Bug[] = [
+  {
+    bug: 'a late disconnect closes the new session',
+    variant: 'late-good-bye',
+  },
+  {
+    bug: 'messages are delivered before they are committed',
+    variant: 'delivered-before-committed',
+  },
+  {
+    bug: 'read receipts are also sent for messages that are held back',
+    file: 'whatsapp/device.ts',
+    right: 'const ids = unread',
+    wrong: 'const ids = [...unread, ...this.#screen.heldBack.filter(({ from }) => from === other)]',
+  },
+  {
+    bug: 'no notification is sent for pending messages when a session ends',
+    file: 'whatsapp/delivery.ts',
+    right: 'this.#left(user);',
+    wrong: '',
+  },
+  {
+    bug: 'a push notification is sent only once',
+    file: 'whatsapp/delivery.ts',
+    right: 'while (this.#isNeeded(user))',
+    wrong: 'while (false)',
+  },
+  {
+    bug: 'a device remembers only four ids',
+    file: 'whatsapp/screen.ts',
+    right: 'this.#ids.has(id)',
+    wrong: '[...this.#ids].slice(-4).includes(id)',
+  },
+  {
+    bug: 'each attempt has a new id',
+    file: 'whatsapp/link.ts',
+    right: 'item: first.item',
+    wrong:
+      "item: attempt > 0 && 'id' in first.item ? { ...first.item, id: first.item.id + '/' + attempt } : first.item",
+  },
+  {
+    bug: 'a message is withdrawn after it was sent',
+    file: 'whatsapp/device.ts',
+    right: 'const isUntouched = ',
+    wrong: 'const isUntouched = true || ',
+  },
+  {
+    bug: 'a forwarded message is removed before it is accepted',
+    file: 'whatsapp/shard-server.ts',
+    right: 'relay.run(true',
+    wrong: 'relay.run(false',
+  },
+  {
+    bug: 'the pair of servers is not recorded',
+    file: 'parts/primary-backup-log.ts',
+    right: 'yield* this.#log.lease.store(this.token, pair)',
+    wrong: 'true',
+  },
+  {
+    bug: 'a shard is not notified that a session has ended',
+    file: 'whatsapp/session.ts',
+    right: 'of this.#shard.servers',
+    wrong: 'of []',
+    invisible: 'The next delivery finds it gone.',
+  },
+];

@@ -1,0 +1,30 @@
+// Runs requests in order until one fails, and prints an `Outcome` for each. `mutants.ts` starts this in a separate
+// process, since a mutant may never terminate.
+import type { PlanRequest } from '../src/search/plan.ts';
+import { SimulationError } from '../src/search/simulate.ts';
+import { drawPlan, runPlan } from '../test/helpers/bundled.ts';
+
+/** The result of a run: its digest, and the violated guarantee or the error that ended it. */
+export interface Outcome {
+  readonly digest: string;
+  readonly broken: string | null;
+}
+
+function run(request: PlanRequest): Outcome {
+  const plan = drawPlan(request);
+  try {
+    const { digest, claimResult } = runPlan(plan).result;
+    const violated = claimResult.guarantees.find(({ verdict }) => verdict.verdict === 'violated');
+    return { digest, broken: violated?.name ?? null };
+  } catch (error) {
+    if (!(error instanceof SimulationError)) throw error;
+    const [message = ''] = error.message.split('\n');
+    return { digest: '', broken: `error: ${message}` };
+  }
+}
+
+for (const request of JSON.parse(process.argv[2] ?? '[]') as readonly PlanRequest[]) {
+  const outcome = run(request);
+  process.stdout.write(`${JSON.stringify(outcome)}\n`);
+  if (outcome.broken !== null) break;
+}

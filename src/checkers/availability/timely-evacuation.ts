@@ -1,0 +1,84 @@
+import { groupBy } from '../../group-by.ts';
+import { classOf } from '../../history/declarations.ts';
+import type { History } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { Cluster } from '../cluster/cluster.ts';
+import { isUndisturbed } from '../cluster/first-disruption.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { fieldsOf, resultOf } from '../values.ts';
+import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
+import { isAnswered } from './answers.ts';
+
+/**
+ * Requests that require `any-server` must be answered within `withinMicros` if they begin while the client's local server
+ * is down or misconfigured, and all voters of some region are running and reachable throughout. O(operations × faults).
+ */
+export function timelyEvacuation({ withinMicros }: { readonly withinMicros: number }): Guarantee {
+  return {
+    name: 'timely-evacuation',
+    promise: 'Clients whose zone or region has failed are served within a time limit if another region is healthy.',
+    evidence: 'black-box',
+    parameters: { withinMicros },
+    anomalies: {
+      'late-evacuation':
+        'A client whose server had failed was not served in time, although another region was healthy.',
+    },
+    check: (history) => check(history, withinMicros),
+  };
+}
+
+/** Faults that the check accounts for, or that cannot delay a response. */
+const UNDERSTOOD_FAULTS = [
+  'partition',
+  'crash',
+  'power-loss',
+  'pause',
+  'bad-configuration',
+  'clock-offset',
+  'clock-drift',
+  'hot-key',
+];
+
+function check(history: History, withinMicros: number): Verdict {
+  const cluster = Cluster.of(history);
+  const exercised = { requests: 0, fromFailedRegions: 0 };
+  if (cluster === undefined) return verdictOf([], exercised, 'the history records no topology');
+  const { servers, homes } = cluster.topology;
+  const voters = [...servers.keys()].filter((server) => servers[server]!.votes);
+  const regions = [...groupBy(voters, (server) => servers[server]!.region).values()];
+  const misconfigurations = history.nemesis().filter(({ f }) => f === 'start-bad-configuration');
+  const brokenAt = servers.map(
+    ({ name }) =>
+      misconfigurations.find((start) => [fieldsOf(start, '{ targets }')['targets']].flat().includes(name))?.index ??
+      Infinity,
+  );
+  const anomalies: Anomaly[] = [];
+  for (const request of history.invocations.filter(isUndisturbed(history, 0, UNDERSTOOD_FAULTS))) {
+    if (classOf(history, request).requires !== 'any-server') continue;
+    const local = servers.findIndex(({ name }) => name === homes[cluster.clientOf(request)]);
+    const states = cluster.statesDuring(request);
+    const hasFailed = (server: number): boolean =>
+      states[0]?.live[server] === 0 || brokenAt[server]! < request.invoke.index;
+    const isHealthy = (server: number): boolean =>
+      brokenAt[server]! > resultOf(request).index &&
+      states.every(
+        ({ live, links }) =>
+          live[server] === 1 &&
+          links[local * servers.length + server] === 1 &&
+          links[server * servers.length + local] === 1,
+      );
+    if (!hasFailed(local) || !regions.some((region) => region.every(isHealthy))) continue;
+    exercised.requests++;
+    if (regions.some((region) => region.includes(local) && region.every(hasFailed))) exercised.fromFailedRegions++;
+    if (isAnswered(history, request) && resultOf(request).time - request.invoke.time <= withinMicros * 1000) continue;
+    anomalies.push({
+      kind: 'late-evacuation',
+      ...sentence`${request} was not served within ${cite.duration(withinMicros)}, although another region was healthy.`,
+    });
+  }
+  return verdictOf(
+    anomalies,
+    exercised,
+    exercised.requests === 0 ? 'no server failed while another region was healthy' : undefined,
+  );
+}

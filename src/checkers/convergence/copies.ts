@@ -1,0 +1,103 @@
+import { canonicalText, identityOf } from '../../history/canonical.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { readCore } from '../cluster/core.ts';
+import { isInvocation } from '../evidence.ts';
+import { Findings } from '../findings.ts';
+import type { Anomaly } from '../verdict.ts';
+
+/** The final value of a key in one place. */
+export interface Copy {
+  readonly key: unknown;
+  /** Undefined if the key is missing there. */
+  readonly value: unknown;
+  /** The read that returned the value, the observation that reports it, or the name of a server that reported nothing. */
+  readonly source: Invocation | Operation | string;
+}
+
+/** How to compare copies, and how to report those that differ. */
+export interface Comparison {
+  /** Maps a value to what is compared, such as {@link unordered}. By default, values must be deeply equal. */
+  readonly normalize?: (value: unknown) => unknown;
+  /** The kind of anomaly. Default: `diverged-replicas` for observations, `diverged-reads` for reads. */
+  readonly kind?: string | ((first: Copy, other: Copy) => string);
+  /** The witness. The default names the key, both sources and both values. */
+  readonly describe?: (first: Copy, other: Copy) => Sentence;
+}
+
+export interface Compared {
+  readonly anomalies: readonly Anomaly[];
+  readonly keys: number;
+  /** The number of copies that were compared with another one. If 0, nothing was tested. */
+  readonly comparisons: number;
+}
+
+/** A `normalize` function for arrays that are sets: order and repetition do not matter. */
+export function unordered(value: unknown): unknown {
+  return Array.isArray(value) ? [...new Set(value.map((item) => canonicalText(item)))].sort() : value;
+}
+
+/**
+ * Compares each copy with the first one of its key, so put authoritative copies first. Reports each kind of anomaly once
+ * per key. O(copies).
+ */
+export function compareCopies(copies: Iterable<Copy>, comparison: Comparison = {}): Compared {
+  const { normalize, kind = defaultKind, describe = describeDivergence } = comparison;
+  const textOf = ({ value }: Copy): string | undefined =>
+    value === undefined ? undefined : canonicalText(normalize === undefined ? value : normalize(value));
+  const firsts = new Map<unknown, { readonly copy: Copy; readonly text: string | undefined; kinds: string[] }>();
+  const findings = new Findings();
+  let comparisons = 0;
+  for (const copy of copies) {
+    const key = identityOf(copy.key);
+    const first = firsts.get(key);
+    if (first === undefined) {
+      firsts.set(key, { copy, text: textOf(copy), kinds: [] });
+      continue;
+    }
+    comparisons++;
+    if (copy.value === first.copy.value || textOf(copy) === first.text) continue;
+    const found = typeof kind === 'string' ? kind : kind(first.copy, copy);
+    if (first.kinds.includes(found)) continue;
+    first.kinds.push(found);
+    findings.add(found, () => describe(first.copy, copy));
+  }
+  return { anomalies: findings.all(), keys: firsts.size, comparisons };
+}
+
+/**
+ * The last observation `f` of each server. If only a core of the cluster healed, servers outside it are excluded, since
+ * no guarantee covers them.
+ */
+export function finalObservations(history: History, f: string): readonly Operation[] {
+  const core = readCore(history);
+  const last = new Map(history.observations(f).map((observation) => [observation.process, observation]));
+  return [...last.values()].filter(({ process }) => core?.has(String(process)) !== false);
+}
+
+/** Cites the origin of a copy: a read, or a server with its observation. */
+export function sourceOf({ source }: Copy): Sentence {
+  if (typeof source === 'string') return cite.node(source);
+  return isRead(source) ? sentence`${source}` : sentence`${cite.node(source.process)}${cite.entries(source)}`;
+}
+
+function isRead(source: Copy['source']): source is Invocation {
+  return typeof source !== 'string' && isInvocation(source);
+}
+
+function defaultKind(_first: Copy, other: Copy): string {
+  return isRead(other.source) ? 'diverged-reads' : 'diverged-replicas';
+}
+
+function describeDivergence(first: Copy, other: Copy): Sentence {
+  const state = (copy: Copy): Sentence => {
+    if (isRead(copy.source)) return sentence`${copy.source} returned ${cite.value(copy.value)}`;
+    if (typeof copy.source === 'string') return sentence`${sourceOf(copy)} reported no state`;
+    if (copy.value === undefined) return sentence`${sourceOf(copy)} does not have it`;
+    if (copy.value === null) return sentence`${sourceOf(copy)} has deleted it`;
+    return sentence`${sourceOf(copy)} has ${cite.value(copy.value)}`;
+  };
+  const subject = first.key === null ? sentence`The value` : sentence`Key ${cite.key(first.key)}`;
+  return sentence`${subject} did not converge: ${state(first)}, but ${state(other)}.`;
+}

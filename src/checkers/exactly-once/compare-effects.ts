@@ -1,0 +1,240 @@
+import { groupBy } from '../../group-by.ts';
+import { identityOf } from '../../history/canonical.ts';
+import type { Sentence } from '../../text/sentence.ts';
+import type { Findings } from '../findings.ts';
+import { belongsIn, groupRequests, hasContent, type Request } from './effect-requests.ts';
+import { EffectSentences, type Seen } from './effect-sentences.ts';
+import { type Attempt, type EffectAnomaly, type Effects, endOf, type Sighting, startOf } from './effects.ts';
+
+/** How thoroughly {@link compareEffects} tested the rules. */
+export type EffectCounts = {
+  /** Distinct ids, and those among them with several attempts. */
+  requests: number;
+  retried: number;
+  acknowledged: number;
+  /** Requests that took effect although no attempt was acknowledged. */
+  recovered: number;
+  /** Effects in all reads and deliveries, and the duplicates among them. */
+  effects: number;
+  duplicates: number;
+  /** The number of times that a request was required to be present. */
+  expected: number;
+  /** Acknowledged requests that were never seen and never due, or that a delivery of unknown outcome may have taken. */
+  unchecked: number;
+  /** Effects that were seen after another effect of their lane, so that their order was checked. */
+  ordered: number;
+};
+
+/**
+ * Compares requests with their effects, and adds the anomalies that `effects.kinds` selects to `findings`. This is
+ * `exactlyOnce` for checks that read the history themselves. O(attempts + effects + expected), apart from sorting.
+ */
+export function compareEffects(effects: Effects, findings: Findings): EffectCounts {
+  return new Comparison(effects, findings).run();
+}
+
+/** For each lane, the effect that must come last among those seen. */
+type Latest = Map<unknown, Seen>;
+
+class Comparison {
+  readonly #effects: Effects;
+  readonly #findings: Findings;
+  readonly #requests: ReadonlyMap<unknown, Request>;
+  readonly #byScope: ReadonlyMap<unknown, readonly Request[]>;
+  readonly #counts = { effects: 0, duplicates: 0, expected: 0, ordered: 0 };
+
+  constructor(effects: Effects, findings: Findings) {
+    this.#effects = effects;
+    this.#findings = findings;
+    this.#requests = groupRequests(effects);
+    this.#byScope = groupBy(this.#requests.values(), (request) => identityOf(scopeOf(request)));
+  }
+
+  run(): EffectCounts {
+    const { reads, deliveries } = this.#effects;
+    if (reads !== undefined) this.#checkReads(reads);
+    if (deliveries !== undefined) this.#checkDeliveries(deliveries);
+    const counts = { requests: this.#requests.size, retried: 0, acknowledged: 0, recovered: 0, unchecked: 0 };
+    for (const request of this.#requests.values()) {
+      if (request.attempts.length > 1) counts.retried++;
+      if (request.acknowledged === undefined) counts.recovered += Number(request.foundBy !== undefined);
+      else {
+        counts.acknowledged++;
+        if (request.foundBy === undefined && !request.isLost) counts.unchecked++;
+      }
+    }
+    return { ...counts, ...this.#counts };
+  }
+
+  #checkReads(reads: readonly Sighting[]): void {
+    const text = new EffectSentences('reads', this.#effects.words);
+    // In the order of completion, every read that precedes another is scanned before it.
+    for (const read of reads.toSorted((a, b) => endOf(a.by) - endOf(b.by))) {
+      const sequence = [read];
+      this.#scan(sequence, text, read);
+      const start = startOf(read.by);
+      for (const request of read.isComplete === true ? this.#requestsIn(read.scope) : []) {
+        const isAcknowledged = (request.acknowledged?.entry.index ?? Infinity) < start;
+        const earlier = isAcknowledged || request.first.acknowledged === null ? undefined : request.listedBy;
+        if (!isAcknowledged && (earlier === undefined || endOf(earlier.by) > start)) continue;
+        this.#counts.expected++;
+        if (request.foundIn !== sequence) this.#addLost(request, () => text.unlisted(request, read, earlier));
+      }
+    }
+  }
+
+  #checkDeliveries(deliveries: readonly Sighting[]): void {
+    const { due = 'end', inDoubt = 0, words } = this.#effects;
+    const text = new EffectSentences('deliveries', words);
+    const missing: (readonly [Request, () => Sentence])[] = [];
+    for (const [scope, stream] of this.#streamsOf(deliveries)) {
+      const latest = this.#scan(stream, text);
+      if (this.#effects.isPrefix === true) continue;
+      const drain = stream.findLast(({ isComplete }) => isComplete);
+      for (const request of this.#requestsIn(scope)) {
+        if (request.acknowledged === undefined) continue;
+        const { index } = request.acknowledged.entry;
+        const sighting = request.foundIn === stream ? request.foundBy : undefined;
+        const later = successorOf(request, latest);
+        const drained = drain !== undefined && startOf(drain.by) > index ? drain : undefined;
+        if (sighting === undefined && due === 'drained' && later === undefined && drained === undefined) continue;
+        this.#counts.expected++;
+        if (sighting === undefined) missing.push([request, () => text.undelivered(request, scope, later, drained)]);
+        else if (due === 'immediately' && startOf(sighting.by) > index)
+          this.#addLost(request, () => text.late({ request, sighting }));
+      }
+    }
+    if (missing.length > inDoubt) for (const [request, describe] of missing) this.#addLost(request, describe);
+    else this.#counts.expected -= missing.length;
+  }
+
+  /** The deliveries to each scope in the order of their starts, including scopes that were requested and got nothing. */
+  #streamsOf(deliveries: readonly Sighting[]): readonly (readonly [scope: unknown, stream: readonly Sighting[]])[] {
+    const sorted = deliveries.toSorted((a, b) => startOf(a.by) - startOf(b.by));
+    const streams = groupBy(sorted, ({ scope }) => identityOf(scope));
+    const empty = [...this.#byScope].filter(([scope]) =>
+      scope === undefined ? streams.size === 0 : !streams.has(scope) && !streams.has(undefined),
+    );
+    return [
+      ...[...streams.values()].map((stream) => [stream[0]!.scope, stream] as const),
+      ...empty.map(([, requests]) => [scopeOf(requests[0]!), []] as const),
+    ];
+  }
+
+  #requestsIn(scope: unknown): Iterable<Request> {
+    if (scope === undefined) return this.#requests.values();
+    return [...(this.#byScope.get(identityOf(scope)) ?? []), ...(this.#byScope.get(undefined) ?? [])];
+  }
+
+  /**
+   * Checks each effect of a sequence of sightings, sorted by their starts. Concurrent sightings have no order, so an
+   * effect is compared with the earlier ones of its own sighting and with sightings that completed before that began.
+   */
+  #scan(sightings: readonly Sighting[], text: EffectSentences, read?: Sighting): Latest {
+    const { order } = this.#effects;
+    const completed: Latest = new Map();
+    const unrequested = new Map<unknown, Sighting>();
+    const copies = new Map<unknown, { readonly id: unknown; readonly sightings: Sighting[] }>();
+    let open: { readonly end: number; readonly latest: Latest }[] = [];
+    const closeBefore = (index: number): void => {
+      for (const { end, latest } of open) if (end < index) latest.forEach((seen) => keepLatest(completed, seen));
+      open = open.filter(({ end }) => end >= index);
+    };
+    for (const sighting of sightings) {
+      const latest = order === undefined ? undefined : new Map<unknown, Seen>();
+      if (latest !== undefined) {
+        closeBefore(startOf(sighting.by));
+        open.push({ end: endOf(sighting.by), latest });
+      }
+      this.#counts.effects += sighting.ids.length;
+      sighting.ids.forEach((id, i) => {
+        const identity = identityOf(id);
+        const request = this.#requests.get(identity);
+        const first =
+          request === undefined
+            ? unrequested.get(identity)
+            : request.foundIn === sightings
+              ? request.foundBy
+              : undefined;
+        if (first !== undefined) {
+          if (!copies.has(identity)) copies.set(identity, { id, sightings: [first] });
+          copies.get(identity)!.sightings.push(sighting);
+          this.#counts.duplicates++;
+        } else if (request === undefined) unrequested.set(identity, sighting);
+        else {
+          request.foundIn = sightings;
+          request.foundBy = sighting;
+          request.listedBy ??= read;
+        }
+        if (request === undefined) return this.#add('phantom', () => text.phantom(id, sighting, undefined));
+        const seen = { request, sighting };
+        if (!this.#checkEffect(seen, i, text) || latest === undefined) return;
+        if (first === undefined) this.#checkOrder(seen, [latest, completed], text);
+        keepLatest(latest, seen);
+      });
+    }
+    closeBefore(Infinity);
+    for (const [identity, copy] of copies)
+      this.#add('duplicate', () => text.duplicate(copy.id, copy.sightings, this.#requests.get(identity)));
+    return completed;
+  }
+
+  /** Checks that a request explains the effect at a position of its sighting. Returns whether it is in its scope. */
+  #checkEffect(seen: Seen, position: number, text: EffectSentences): boolean {
+    const { request, sighting } = seen;
+    const { attempts, first, candidates } = request;
+    const end = endOf(sighting.by);
+    if (first.operation.outcome === 'fail' || startOf(first.operation) > end) {
+      const begun = attempts.filter(({ operation }) => startOf(operation) < end);
+      if (begun.length === 0) this.#add('phantom', () => text.phantom(request.id, sighting, request));
+      else this.#add('failed', () => text.failed(seen, begun));
+    }
+    const isExplained = (matches: (attempt: Attempt) => boolean): boolean => {
+      if (attempts.length === 1) return matches(first);
+      // An attempt that began after the effect was seen cannot be its cause.
+      const causes = attempts.filter(({ operation }) => operation.outcome !== 'fail' && startOf(operation) < end);
+      if (causes.length === 0) return candidates.some(matches);
+      return causes.some(matches) && (this.#effects.isPrefix === true || candidates.some(matches));
+    };
+    const isInScope = isExplained((attempt) => belongsIn(attempt, sighting.scope));
+    if (!isInScope) this.#add('misplaced', () => text.misplaced(seen));
+    const { contents } = sighting;
+    const isAltered = contents !== undefined && !isExplained((attempt) => hasContent(attempt, contents[position]));
+    if (isAltered && first.operation.outcome !== 'fail')
+      this.#add('altered', () => text.altered(seen, contents[position]));
+    return isInScope;
+  }
+
+  #checkOrder(seen: Seen, earlier: readonly ReadonlyMap<unknown, Seen>[], text: EffectSentences): void {
+    if (earlier.some((latest) => latest.has(seen.request.lane))) this.#counts.ordered++;
+    const overtaking = earlier.map((latest) => successorOf(seen.request, latest)).find(Boolean);
+    if (overtaking !== undefined)
+      this.#add('reordered', () => text.reordered(overtaking, seen, this.#effects.order === 'real-time'));
+  }
+
+  #addLost(request: Request, describe: () => Sentence): void {
+    request.isLost = true;
+    this.#add('lost', describe);
+  }
+
+  #add(anomaly: EffectAnomaly, describe: () => Sentence): void {
+    const kind = this.#effects.kinds[anomaly];
+    if (kind !== undefined) this.#findings.add(kind, describe);
+  }
+}
+
+/** The scope in which the effect of a request is expected. */
+function scopeOf({ acknowledged, first }: Request): unknown {
+  return (acknowledged?.attempt ?? first).scope;
+}
+
+function keepLatest(latest: Latest, seen: Seen): void {
+  const { lane, from } = seen.request;
+  if (from > (latest.get(lane)?.request.from ?? -1)) latest.set(lane, seen);
+}
+
+/** An effect among `latest` that the request must precede. */
+function successorOf({ lane, until }: Request, latest: ReadonlyMap<unknown, Seen>): Seen | undefined {
+  const seen = latest.get(lane);
+  return seen !== undefined && seen.request.from > until ? seen : undefined;
+}

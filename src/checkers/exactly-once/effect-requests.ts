@@ -1,0 +1,87 @@
+import { groupBy } from '../../group-by.ts';
+import { identityOf, isPlainObject, sameValue } from '../../history/canonical.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Attempt, Effects, Sighting } from './effects.ts';
+
+/** All attempts with one id. */
+export interface Request {
+  readonly id: unknown;
+  readonly attempts: readonly Attempt[];
+  /** The first attempt that did not fail; the first one, if all failed. */
+  readonly first: Attempt;
+  /** The attempts that may define the effect: those that succeeded, else those that did not fail, else all. */
+  readonly candidates: readonly Attempt[];
+  /** The earliest acknowledgement. */
+  readonly acknowledged: { readonly attempt: Attempt; readonly entry: Operation } | undefined;
+  /** A request must precede another of its lane if its `until` is less than the other's `from`. */
+  readonly lane: unknown;
+  readonly from: number;
+  readonly until: number;
+  // The state of a comparison. Reads repeat their effects, so fields are much cheaper than a map for each read.
+  /** The last sequence of sightings that had the effect, and its first sighting there. */
+  foundIn: readonly Sighting[] | undefined;
+  foundBy: Sighting | undefined;
+  /** The read that completed first among those that listed the effect. */
+  listedBy: Sighting | undefined;
+  isLost: boolean;
+}
+
+/** The requests by the identity of their ids. O(attempts). */
+export function groupRequests({ attempts, order }: Effects): ReadonlyMap<unknown, Request> {
+  const positions = new Map(order === 'per-sender' ? attempts.map((attempt, i) => [attempt, i]) : []);
+  const requests = new Map<unknown, Request>();
+  for (const [identity, retries] of groupBy(attempts, ({ id }) => identityOf(id))) {
+    const first = retries.find(isPossible) ?? retries[0]!;
+    const acknowledged = firstAcknowledgement(retries);
+    const position = positions.get(first);
+    requests.set(identity, {
+      id: first.id,
+      attempts: retries,
+      first,
+      candidates: candidatesOf(retries),
+      acknowledged,
+      lane: position === undefined ? undefined : identityOf(first.sender ?? first.operation.invoke.process),
+      from: position ?? first.operation.invoke.index,
+      until: position ?? acknowledged?.entry.index ?? Infinity,
+      foundIn: undefined,
+      foundBy: undefined,
+      listedBy: undefined,
+      isLost: false,
+    });
+  }
+  return requests;
+}
+
+function isPossible({ operation }: Attempt): boolean {
+  return operation.outcome !== 'fail';
+}
+
+function candidatesOf(retries: readonly Attempt[]): readonly Attempt[] {
+  if (retries.length === 1) return retries;
+  const succeeded = retries.filter(({ operation }) => operation.outcome === 'ok');
+  return [succeeded, retries.filter(isPossible)].find(({ length }) => length > 0) ?? retries;
+}
+
+function firstAcknowledgement(attempts: readonly Attempt[]): Request['acknowledged'] {
+  let earliest: Request['acknowledged'];
+  for (const attempt of attempts) {
+    const { operation, acknowledged: entry = operation.outcome === 'ok' ? operation.completion : null } = attempt;
+    if (entry && entry.index < (earliest?.entry.index ?? Infinity)) earliest = { attempt, entry };
+  }
+  return earliest;
+}
+
+/** Whether the effect of an attempt belongs in a scope. */
+export function belongsIn(attempt: Attempt, scope: unknown): boolean {
+  return scope === undefined || attempt.scope === undefined || sameValue(attempt.scope, scope);
+}
+
+/** Whether an attempt requested this content. Flat objects are the usual case, and need no canonical text. */
+export function hasContent({ content }: Attempt, found: unknown): boolean {
+  const isFlatCopy =
+    isPlainObject(content) &&
+    isPlainObject(found) &&
+    Object.keys(content).every((name) => content[name] === found[name]) &&
+    Object.keys(found).every((name) => name in content);
+  return isFlatCopy || sameValue(content, found);
+}

@@ -1,0 +1,145 @@
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { isInvocation, withEvidence } from '../evidence.ts';
+import { resultOf } from '../values.ts';
+import { belongsIn, hasContent, type Request } from './effect-requests.ts';
+import { type Attempt, type EffectWords, endOf, type Sighting, startOf } from './effects.ts';
+
+/** An effect in a sighting. */
+export interface Seen {
+  readonly request: Request;
+  readonly sighting: Sighting;
+}
+
+/** Builds the anomaly sentences for reads or for deliveries. */
+export class EffectSentences {
+  readonly #words: EffectWords;
+  /** Undefined for reads. */
+  readonly #verb: Sentence | undefined;
+
+  constructor(about: 'reads' | 'deliveries', words: EffectWords = {}) {
+    this.#words = words;
+    this.#verb = about === 'reads' ? undefined : (words.verb ?? sentence`delivered`);
+  }
+
+  phantom(id: unknown, sighting: Sighting, request: Request | undefined): Sentence {
+    const seen = this.#seen(id, [sighting]);
+    return request === undefined
+      ? sentence`${seen}, but no client requested it.`
+      : sentence`${seen} before it was first requested, by ${request.attempts[0]!.operation}.`;
+  }
+
+  failed({ request, sighting }: Seen, failed: readonly Attempt[]): Sentence {
+    const outcomes = failed.map(({ operation }) => sentence`${operation} ${cite.outcome(operation)}`);
+    const retry = failed.length < request.attempts.length ? sentence`, and no other attempt had begun yet` : sentence``;
+    return sentence`${this.#seen(request.id, [sighting])}, although ${cite.list(outcomes)}${retry}.`;
+  }
+
+  misplaced({ request, sighting }: Seen): Sentence {
+    const { id } = request;
+    const requested = causesOf(request, sighting, (one) => belongsIn(one, sighting.scope)).map(
+      ({ operation, scope }) => sentence`${operation} was for ${cite.key(scope)}`,
+    );
+    const where = this.#verb === undefined ? sentence` under ${cite.key(sighting.scope)}` : sentence``;
+    return sentence`${this.#seen(id, [sighting], where)}, but ${cite.list(requested)}.`;
+  }
+
+  altered({ request, sighting }: Seen, content: unknown): Sentence {
+    const name = this.#words.content;
+    const show = (value: unknown): Sentence =>
+      name === undefined ? cite.value(value) : sentence`${name} ${cite.value(value)}`;
+    const requested = causesOf(request, sighting, (one) => hasContent(one, content)).map(
+      (one) => sentence`${one.operation} specified ${show(one.content)}`,
+    );
+    const seen = this.#seen(request.id, [sighting], sentence` with ${show(content)}`);
+    return withAttempts(sentence`${seen}, but ${cite.list(requested)}.`, request);
+  }
+
+  /** @param sightings one for each copy */
+  duplicate(id: unknown, sightings: readonly Sighting[], request: Request | undefined): Sentence {
+    const seen = this.#seen(
+      id,
+      [...new Set(sightings)],
+      sightings.length === 2 ? sentence` twice` : sentence` ${cite.count(sightings.length, 'time')}`,
+    );
+    if (request === undefined) return sentence`${seen}.`;
+    const [first, ...retries] = request.attempts.map(({ operation }) => operation);
+    const retried = retries.length === 0 ? sentence`` : sentence` and retried by ${cite.list(retries)}`;
+    return sentence`${seen}. It was requested by ${first!}${retried}.`;
+  }
+
+  /** `overtaking` was seen first, although `overtaken` had to precede it. */
+  reordered(overtaking: Seen, { request, sighting }: Seen, isRealTime: boolean): Sentence {
+    const seen = this.#seen(overtaking.request.id, [overtaking.sighting]);
+    const entry = this.#verb === undefined ? sentence`` : entriesOf([sighting]);
+    const later = overtaking.request.first.operation;
+    const earlier = request.first.operation;
+    const reason = isRealTime
+      ? sentence`${acknowledged(request)} before ${later} began`
+      : earlier === later
+        ? sentence`${earlier} sent them in the opposite order`
+        : sentence`${earlier} preceded ${later} from the same sender`;
+    return withEvidence(sentence`${seen} before ${this.#name(request.id)}${entry}, although ${reason}.`, sighting.by);
+  }
+
+  /** A complete read lacks a request that was acknowledged, or that `earlier` had listed. */
+  unlisted(request: Request, read: Sighting, earlier: Sighting | undefined): Sentence {
+    const promise = earlier === undefined ? acknowledged(request) : this.#seen(request.id, [earlier]);
+    return sentence`${promise}, but ${sourceOf(read)}, which began later, does not list ${this.#name(request.id)}.`;
+  }
+
+  /** A request was never delivered, although a later one was, or although its scope was drained. */
+  undelivered(request: Request, scope: unknown, later: Seen | undefined, drain: Sighting | undefined): Sentence {
+    const never = sentence`${acknowledged(request)}, but ${this.#name(request.id)} was never ${this.#verb!}${to(scope)}`;
+    if (later !== undefined)
+      return sentence`${never}, although the later ${this.#name(later.request.id)} was${entriesOf([later.sighting])}.`;
+    return drain === undefined
+      ? sentence`${never}.`
+      : sentence`${never}, not even after ${sourceOf(drain)} had reached the end.`;
+  }
+
+  late({ request, sighting }: Seen): Sentence {
+    return sentence`${acknowledged(request)} before ${this.#seen(request.id, [sighting])}.`;
+  }
+
+  #name(id: unknown): Sentence {
+    return sentence`${this.#words.noun ?? sentence`item`} ${cite.value(id)}`;
+  }
+
+  #seen(id: unknown, sightings: readonly Sighting[], how = sentence``): Sentence {
+    const first = sightings[0]!;
+    if (this.#verb === undefined) return sentence`${sourceOf(first)} lists ${this.#name(id)}${how}`;
+    const seen = sentence`${this.#name(id)} was ${this.#verb}${to(first.scope)}${how}${entriesOf(sightings)}`;
+    return withEvidence(seen, ...sightings.map(({ by }) => by));
+  }
+}
+
+/** The attempts that contradict an effect: its candidates or, if one of those matches but began too late, the earlier ones. */
+function causesOf(
+  { candidates, attempts }: Request,
+  { by }: Sighting,
+  matches: (attempt: Attempt) => boolean,
+): readonly Attempt[] {
+  if (!candidates.some(matches)) return candidates;
+  return attempts.filter(({ operation }) => operation.outcome !== 'fail' && startOf(operation) < endOf(by));
+}
+
+function acknowledged(request: Request): Sentence {
+  const { attempt, entry } = request.acknowledged!;
+  return sentence`${attempt.operation} was acknowledged${cite.entries(entry)}`;
+}
+
+function sourceOf({ by }: Sighting): Sentence {
+  return isInvocation(by) ? sentence`${by}` : sentence`the report of ${cite.node(by.process)}${cite.entries(by)}`;
+}
+
+function entriesOf(sightings: readonly Sighting[]): Sentence {
+  return cite.entries(...sightings.map(({ by }) => (isInvocation(by) ? resultOf(by) : by)));
+}
+
+function to(scope: unknown): Sentence {
+  return scope === undefined ? sentence`` : sentence` to ${cite.key(scope)}`;
+}
+
+function withAttempts(text: Sentence, { attempts }: Request): Sentence {
+  return withEvidence(text, ...attempts.map(({ operation }) => operation));
+}

@@ -1,0 +1,91 @@
+import type { Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Sentence } from '../../text/sentence.ts';
+import { isInvocation } from '../evidence.ts';
+
+/** One attempt of a client to cause an effect, such as a charge or a message. Attempts with one id are retries. */
+export interface Attempt {
+  readonly operation: Invocation;
+  /** Identifies the request in the whole history: an idempotency key, or a unique value. Compared by value. */
+  readonly id: unknown;
+  /** Where the effect belongs, such as an account or a recipient. Without a scope it belongs everywhere. */
+  readonly scope?: unknown;
+  /** The required content of the effect, such as an amount. */
+  readonly content?: unknown;
+  /** For the order `per-sender`. Default: the process. */
+  readonly sender?: unknown;
+  /**
+   * The entry after which the effect is guaranteed. Default: the completion, if it is `ok`. With `null` the effect may
+   * be missing anywhere, even after a read has listed it.
+   */
+  readonly acknowledged?: Operation | null;
+}
+
+/** The effects that one successful client operation or one observation reports, in their order. */
+export interface Sighting {
+  readonly by: Invocation | Operation;
+  /** The scope that was read or delivered to. Without a scope, all. */
+  readonly scope?: unknown;
+  /** For each effect, the id of its request. */
+  readonly ids: readonly unknown[];
+  /** For each effect, its content. Without it, contents are not compared. */
+  readonly contents?: readonly unknown[];
+  /**
+   * Whether everything that was acknowledged before `by` began is due: a read must list it, and after a delivery that
+   * drained its scope it must have been delivered.
+   */
+  readonly isComplete?: boolean;
+}
+
+export type EffectAnomaly = 'lost' | 'duplicate' | 'phantom' | 'failed' | 'misplaced' | 'altered' | 'reordered';
+
+/** Domain-specific words for anomaly messages. */
+export interface EffectWords {
+  /** The noun for a request. Default: `item`. */
+  readonly noun?: Sentence;
+  /** The past participle for a delivery. Default: `delivered`. */
+  readonly verb?: Sentence;
+  /** The noun for a content, if the value does not explain itself. */
+  readonly content?: Sentence;
+}
+
+/** Requests, the evidence of their effects, and the rules that relate them. */
+export interface Effects {
+  /** In the order of their invocations. */
+  readonly attempts: readonly Attempt[];
+  /** Each lists the effects so far, so the same effect appears in many reads. */
+  readonly reads?: readonly Sighting[];
+  /** Each reports new effects, so the same id in two deliveries to one scope is a duplicate. */
+  readonly deliveries?: readonly Sighting[];
+  /**
+   * The delivery deadline of an acknowledged request: before its acknowledgement (`immediately`), in the history
+   * (`end`, the default), or in the history if a complete delivery began after the acknowledgement (`drained`).
+   */
+  readonly due?: 'immediately' | 'end' | 'drained';
+  /** The number of effects that deliveries of unknown outcome may have consumed. Default: 0. */
+  readonly inDoubt?: number;
+  /**
+   * `real-time`: a request that was acknowledged before another began takes effect first. `per-sender`: the requests
+   * of one sender take effect in the order of their first attempts that did not fail. With either, a request is lost
+   * if it is never delivered although a later one is.
+   */
+  readonly order?: 'real-time' | 'per-sender';
+  /** The anomalies to report, each with the kind that it gets. */
+  readonly kinds: Readonly<Partial<Record<EffectAnomaly, string>>>;
+  readonly words?: EffectWords;
+  /**
+   * Whether the history may continue. Then a missing delivery is not lost, and any attempt that has not failed may
+   * still define its effect. Default: false.
+   */
+  readonly isPrefix?: boolean;
+}
+
+/** The index at which an operation began. An observation takes no time. */
+export function startOf(by: Invocation | Operation): number {
+  return isInvocation(by) ? by.invoke.index : by.index;
+}
+
+/** The index at which an operation completed; Infinity if it never did. */
+export function endOf(by: Invocation | Operation): number {
+  return isInvocation(by) ? (by.completion?.index ?? Infinity) : by.index;
+}

@@ -1,0 +1,68 @@
+import type { Guarantee } from '../guarantee.ts';
+import { checkedOnline } from '../online/incremental-check.ts';
+import type { EffectAnomaly } from './effects.ts';
+import { ExactlyOnceCheck } from './exactly-once-check.ts';
+import type { ExactlyOnceOptions } from './options.ts';
+
+const ANOMALIES: Readonly<Record<EffectAnomaly, string>> = {
+  lost: 'A request was acknowledged, or its effect was seen, but the effect is missing.',
+  duplicate: 'One request took effect more than once.',
+  phantom: 'An effect appeared that no client had requested.',
+  failed: 'A request took effect although it was reported as failed. After a timeout, record `info`, not `fail`.',
+  misplaced: 'An effect appeared in a different scope than the one requested.',
+  altered: 'The content of an effect differs from its request.',
+  reordered: 'Requests took effect in the wrong order.',
+};
+
+/**
+ * The guarantee that every acknowledged request takes effect exactly once, that a request of unknown outcome takes
+ * effect at most once, and that nothing else does. See docs/exactly-once.md.
+ *
+ * ```ts
+ * const chargedOnce = exactlyOnce({
+ *   requests: { f: 'charge', id: 'idempotencyKey' },
+ *   reads: { f: 'listCharges', id: 'idempotencyKey' },
+ * });
+ * assertHolds(chargedOnce.check(history));
+ * ```
+ *
+ * `check` is vacuous if no effect was seen or no request was ever due. It throws a HistoryError if a value lacks what
+ * an accessor selects.
+ *
+ * @throws TypeError for options that would leave something unchecked
+ */
+export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
+  validate(options);
+  const { reads, deliveries, order, atLeastOnce = false } = options;
+  const anomalies = Object.entries(ANOMALIES).filter(
+    ([kind]) => !(kind === 'duplicate' && atLeastOnce) && !(kind === 'reordered' && order === undefined),
+  );
+  const kinds = Object.fromEntries(anomalies.map(([kind]) => [kind, kind]));
+  const maxInDoubt = deliveries?.maxInDoubt ?? (atLeastOnce ? 0 : 1);
+  const inOrder = order === undefined ? '' : ` in ${order} order`;
+  return {
+    name: options.name ?? (atLeastOnce ? 'at-least-once' : 'exactly-once'),
+    promise: `Every acknowledged request takes effect ${atLeastOnce ? 'at least' : 'exactly'} once${inOrder}, and nothing takes effect that was not requested or that failed.`,
+    evidence: reads?.observed === true || deliveries?.observed === true ? 'white-box' : 'black-box',
+    ...(deliveries !== undefined && deliveries.observed !== true && { parameters: { maxInDoubt } }),
+    anomalies: Object.fromEntries(anomalies),
+    ...checkedOnline(
+      `every request and delivery, since either can be repeated at any time, and ${order === undefined ? 'the latest read of each scope' : 'every read'}`,
+      () => new ExactlyOnceCheck(options, kinds, maxInDoubt),
+    ),
+  };
+}
+
+function validate({ requests, reads, deliveries, order }: ExactlyOnceOptions): void {
+  const sources = [reads, deliveries].filter((source) => source !== undefined);
+  if (sources.length === 0) throw new TypeError('exactlyOnce needs `reads` or `deliveries` to see the effects');
+  if (sources.some(({ content }) => content !== undefined) !== (requests.content !== undefined))
+    throw new TypeError('exactlyOnce needs `content` for the requests and for their effects, or for neither');
+  for (const [option, value, ...known] of [
+    ['order', order, 'real-time', 'per-sender'],
+    ['reads.complete', reads?.complete, 'last', 'every'],
+    ['deliveries.due', deliveries?.due, 'end', 'immediately'],
+  ] as const)
+    if (typeof value === 'string' && !known.some((name) => name === value))
+      throw new TypeError(`unknown ${option} "${value}". Available: ${known.join(', ')}`);
+}

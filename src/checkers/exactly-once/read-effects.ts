@@ -1,0 +1,56 @@
+import { HistoryError, show } from '../../history/history-error.ts';
+import type { Invocation } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { isInvocation } from '../evidence.ts';
+import { resultOf } from '../values.ts';
+import { access } from './accessor.ts';
+import type { Attempt, Sighting } from './effects.ts';
+import type { EffectSource, ExactlyOnceOptions, SightingSource } from './options.ts';
+
+/** @throws HistoryError if the value lacks what an accessor selects */
+export function attemptsOf(operation: Invocation, source: ExactlyOnceOptions['requests']): readonly Attempt[] {
+  const { invoke } = operation;
+  const optional = (option: 'scope' | 'sender' | 'content', value: unknown): unknown =>
+    source[option] && access(source[option], value, invoke, `requests.${option}`);
+  const items = source.items === undefined ? [invoke.value] : itemsOf(source, invoke, 'requests');
+  return items.map((item) => ({
+    operation,
+    id: access(source.id, item, invoke, 'requests.id'),
+    content: optional('content', item),
+    scope: optional('scope', invoke.value),
+    sender: optional('sender', invoke.value),
+  }));
+}
+
+/**
+ * @param complete the option that says which sightings are complete; `last` depends on later ones and is not applied
+ * @throws HistoryError if the value lacks what an accessor selects
+ */
+export function sightingOf(
+  by: Invocation | Operation,
+  source: SightingSource,
+  option: 'reads' | 'deliveries',
+  complete: string | ((entry: Operation) => boolean) | undefined,
+): Sighting {
+  const [start, entry] = isInvocation(by) ? [by.invoke, resultOf(by)] : [by, by];
+  const isSingle = option === 'deliveries' && source.items === undefined;
+  const items = isSingle ? [entry.value ?? null].filter((item) => item !== null) : itemsOf(source, entry, option);
+  const select = (name: 'id' | 'content'): readonly unknown[] =>
+    items.map((item) => access(source[name], item, entry, `${option}.${name}`));
+  return {
+    by,
+    ids: select('id'),
+    ...(source.content !== undefined && { contents: select('content') }),
+    scope: source.scope && access(source.scope, start.value, start, `${option}.scope`),
+    isComplete: typeof complete === 'function' ? complete(entry) : complete === 'every',
+  };
+}
+
+function itemsOf(source: EffectSource, entry: Operation, option: string): readonly unknown[] {
+  const items = access(source.items, entry.value, entry, `${option}.items`) ?? [];
+  if (Array.isArray(items)) return items;
+  throw new HistoryError(`${show(items)} in "${entry.f}" is not an array; select the array with ${option}.items`, {
+    operation: entry.index,
+    field: 'value',
+  });
+}

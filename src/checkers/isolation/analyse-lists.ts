@@ -1,0 +1,137 @@
+import { Findings } from '../findings.ts';
+import { EdgeList } from '../graph/graph.ts';
+import type { StepBudget } from '../graph/path.ts';
+import { type Cycle, CycleSearch, type CyclesOfKind, type RespectedOrder } from './cycle-search.ts';
+import { findCyclicPart, orderTransactions } from './cyclic-part.ts';
+import { type Dependencies } from './dependencies.ts';
+import { explainCycle } from './explain-cycle.ts';
+import { explainListDependency } from './explain-lists.ts';
+import { KnownOrderLevels } from './known-order-levels.ts';
+import type { Analysis, LevelBudget, LevelDecision } from './level-placement.ts';
+import { baseOf, type IsolationLevel, orderOf } from './level.ts';
+import { checkListReads, checkListWrites } from './list-anomalies.ts';
+import { listDependencies, orderListVersions } from './list-versions.ts';
+import { LostAppends } from './lost-writes.ts';
+import { decidePerKey, groupByKey, plainKeys } from './per-key.ts';
+import { accessesOf } from './search/accesses.ts';
+import { type SearchedBase } from './search/event-graph.ts';
+import { decideBySearch } from './search/decide-by-search.ts';
+import type { Transactions } from './transactions.ts';
+import { decideByView, isWeak } from './weak/decide-weak.ts';
+
+/**
+ * Analyses a list-append history, whose reads reveal the version order. Levels are decided on the cyclic part of the
+ * dependency graph alone, because the other transactions can be ordered around it.
+ *
+ * @param readsAreDirty excludes transactions of unknown outcome, even if they were read
+ */
+export function analyseListAppend(transactions: Transactions, readsAreDirty = false): Analysis {
+  const findings = new Findings();
+  const versions = orderListVersions(transactions);
+  const lost = new LostAppends(transactions, versions);
+  const usable = checkListReads(transactions, versions, lost, findings);
+  if (readsAreDirty) transactions.outcome.forEach((outcome, t) => (usable.present[t] = outcome === 'ok' ? 1 : 0));
+  checkListWrites(transactions, versions, usable, findings);
+  const { dependencies, unread } = listDependencies(transactions, versions, usable);
+  const explainDependency = explainListDependency(dependencies, versions, lost);
+  const explain = (cycle: Cycle, alike?: CyclesOfKind) => explainCycle(transactions, cycle, explainDependency, alike);
+  const isPresent = (t: number): boolean => usable.present[t] === 1;
+  const { order: realtimeOrder, part } = findCyclicPart(dependencies);
+  const inPart = markNodes(dependencies.nodeCount, part?.nodeOf);
+  const search = part && new CycleSearch(part, transactions.count);
+  const levels = search && new KnownOrderLevels(search);
+  let dirty: Analysis | undefined;
+  const withDirtyReads = (): Analysis => (dirty ??= analyseListAppend(transactions, true));
+  const analysis = {
+    findings,
+    lost,
+    cycles: search?.found ?? new Map(),
+    searchCycles: (budget: StepBudget) => search?.searchAll(budget),
+    decide,
+    explain,
+  };
+  return transactions.outcome.some((outcome, t) => outcome === 'info' && isPresent(t))
+    ? { ...analysis, withDirtyReads }
+    : analysis;
+
+  function decide(level: IsolationLevel, budget: LevelBudget): LevelDecision {
+    const base = baseOf(level);
+    const order = orderOf(level);
+    const isPlain = levels === undefined && findings.counts.size === 0;
+    if (base === 'per-key-linearizable' && !isPlain) {
+      const byKey = groupByKey(transactions);
+      const settled = findings.counts.size === 0 ? plainKeys(dependencies, versions, byKey) : undefined;
+      return decidePerKey(transactions, byKey, settled, budget, (ofKey) => analyseListAppend(ofKey));
+    }
+    if (levels === undefined || base === 'per-key-linearizable')
+      return { verdict: 'holds', serialOrder: () => realtimeOrder! };
+    if (isWeak(base)) {
+      const visible = restrictDependencies(dependencies, withSources(dependencies, inPart));
+      return decideByView(visible, base, order, budget, explainDependency);
+    }
+    const { verdict, cycle } = levels.decide(base, order, budget.steps);
+    if (verdict === 'unknown') return { verdict };
+    if (verdict === 'violated') return { verdict, explain: () => [explain(cycle!)] };
+    if (base === 'serializable')
+      return { verdict, serialOrder: () => orderTransactions(dependencies, order === 'session').filter(isPresent) };
+    if (base !== 'snapshot-isolation' && base !== 'parallel-snapshot-isolation') return { verdict };
+    // A serial order of the transactions also orders unread appends, and is found without a search.
+    const isSerializable = levels.decide('serializable', order, budget.steps).verdict === 'holds';
+    return isSerializable ? { verdict } : decideUnread(base, order, budget);
+  }
+
+  /**
+   * Searches for an order of the unread appends. These levels forbid concurrent writers of a key, so such an order must
+   * exist.
+   */
+  function decideUnread(base: SearchedBase, order: RespectedOrder, budget: LevelBudget): LevelDecision {
+    const contested = contestedNodes(search!, unread, dependencies.nodeCount);
+    if (contested.length === 0) return { verdict: 'holds' };
+    const kept = withSources(dependencies, markNodes(dependencies.nodeCount, contested));
+    const accesses = accessesOf(restrictDependencies(dependencies, kept));
+    return decideBySearch({ accesses, base, order }, budget, explainDependency);
+  }
+}
+
+/** The nodes of the components that contain several unread appends to one key. The order of components decides the others. */
+function contestedNodes(search: CycleSearch, unread: readonly (readonly number[])[], nodeCount: number): Int32Array {
+  const { nodeOf } = search.part;
+  const { of } = search.components(0xff);
+  const componentOf = new Int32Array(nodeCount).fill(-1);
+  for (let i = 0; i < nodeOf.length; i++) if (nodeOf[i]! < nodeCount) componentOf[nodeOf[i]!] = of[i]!;
+  const contested = new Set<number>();
+  for (const writers of unread) {
+    const seen = new Set<number>();
+    for (const writer of writers) (seen.has(componentOf[writer]!) ? contested : seen).add(componentOf[writer]!);
+  }
+  return nodeOf.filter((_, i) => contested.has(of[i]!));
+}
+
+/**
+ * Marks nodes of the cyclic part with 1. The part also has helper nodes for real time, which are
+ * skipped.
+ */
+function markNodes(nodeCount: number, nodes: Int32Array | undefined): Uint8Array {
+  const kept = new Uint8Array(nodeCount);
+  for (const node of nodes ?? []) if (node < nodeCount) kept[node] = 1;
+  return kept;
+}
+
+/** Adds the transactions that were read from, because their own constraints matter as well. */
+function withSources({ transactions, readsFrom }: Dependencies, kept: Uint8Array): Uint8Array {
+  const { opTransaction } = transactions;
+  const wider = kept.slice();
+  for (let read = 0; read < readsFrom.length; read++) {
+    const write = readsFrom[read]!;
+    if (write >= 0 && kept[opTransaction[read]!] === 1) wider[opTransaction[write]!] = 1;
+  }
+  return wider;
+}
+
+/** Restricts dependencies to nodes that can be on a cycle; all others can be ordered around them. */
+function restrictDependencies(dependencies: Dependencies, kept: Uint8Array): Dependencies {
+  const { from, to, label, size } = dependencies.edges;
+  const edges = new EdgeList(size >> 2);
+  for (let e = 0; e < size; e++) if (kept[from[e]!] === 1 && kept[to[e]!] === 1) edges.add(from[e]!, to[e]!, label[e]!);
+  return { ...dependencies, edges, present: dependencies.present.map((one, t) => one & kept[t]!) };
+}

@@ -1,0 +1,61 @@
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import type { Anomaly } from '../verdict.ts';
+import type { Cycle, CyclesOfKind } from './cycle-search.ts';
+import { citedIndex, nameOf } from './describe.ts';
+import { headlineOf } from './headlines.ts';
+import { edgeOf, type ExplainDependency, type Link, linkOf } from './links.ts';
+import type { Transactions } from './transactions.ts';
+
+/** The message of a longer cycle contains only its ends; the steps contain all of it. */
+const SHOWN_STEPS = { all: 12, first: 4, last: 2 };
+
+/**
+ * Explains a cycle of the dependency graph.
+ *
+ * @param alike all cycles of the kind, if they were searched
+ */
+export function explainCycle(
+  transactions: Transactions,
+  { kind, transactions: members, labels }: Cycle,
+  explain: ExplainDependency,
+  alike?: CyclesOfKind,
+): Anomaly {
+  const links = members.map((from, i) =>
+    linkOf(transactions, { from, to: members[(i + 1) % members.length]!, label: labels[i]! }, explain),
+  );
+  const anomaly = describeCycle(transactions, kind, links, alike?.closedBy.length);
+  if (alike === undefined || alike.closedBy.length === 1) return anomaly;
+  const occurrences = [...new Set(alike.closedBy)].map((t) => citedIndex(transactions, t)).sort((a, b) => a - b);
+  return { ...anomaly, occurrences };
+}
+
+/**
+ * A cycle as an anomaly: a headline, a message that states the contradiction, the steps, and the edges as data.
+ *
+ * @param count number of cycles of the kind that were found
+ */
+export function describeCycle(transactions: Transactions, kind: string, links: readonly Link[], count = 1): Anomaly {
+  const name = (t: number): Sentence => nameOf(transactions, t);
+  const claim = ({ from, to, because }: Link): Sentence =>
+    sentence`${name(from)} must come before ${name(to)}, because ${because}`;
+  const omitted = links.length - SHOWN_STEPS.first - SHOWN_STEPS.last;
+  const claims =
+    links.length <= SHOWN_STEPS.all
+      ? links.map(claim)
+      : [
+          ...links.slice(0, SHOWN_STEPS.first).map(claim),
+          sentence`and so on for ${cite.count(omitted, 'more step')}, up to ${name(links.at(-SHOWN_STEPS.last)!.from)}`,
+          ...links.slice(-SHOWN_STEPS.last).map(claim),
+        ];
+  const last = sentence`but ${claims.pop()!}: a contradiction`;
+  const others = count > 1 ? sentence` (one of ${cite.count(count, `${kind} cycle`)} found)` : sentence``;
+  return {
+    kind,
+    ...sentence`${cite.join([...claims, last], '; ')}${others}`,
+    headline: headlineOf(transactions, links),
+    operations: links.map(({ from }) => citedIndex(transactions, from)),
+    steps: links.map(({ from, to, because }) => sentence`${name(from)} < ${name(to)}: ${because}`),
+    count,
+    cycle: links.map((link) => edgeOf(transactions, link)),
+  };
+}

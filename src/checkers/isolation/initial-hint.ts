@@ -1,0 +1,79 @@
+import { canonicalText, identityOf } from '../../history/canonical.ts';
+import { withOtherType } from '../values.ts';
+import { ABSENT, Condition, Increment } from './key-value/values.ts';
+import { READ, type Transactions } from './transactions.ts';
+
+/** Maximum number of keys that a hint lists with their own values. */
+const MAX_LISTED_KEYS = 20;
+
+/** Evidence on the initial value of one key. */
+interface KeyFacts {
+  /** For each written value, the position at which its first write began. */
+  readonly writtenAt: Map<unknown, number>;
+  /** The position at which the first write was acknowledged. */
+  acknowledgedAt: number;
+  /** The values that were read although no write had begun, by their canonical text. */
+  readonly unwritten: Set<string>;
+  /** Whether such a read began before any write was acknowledged. */
+  isEarly: boolean;
+}
+
+/**
+ * Suggests `--initial` if the reads that no write explains are consistent with one initial value for each key. Never
+ * suggests a value that would contradict another read, or that only reads after an acknowledged write returned: that
+ * would cause a violation or hide one.
+ */
+export function hintOnInitial(transactions: Transactions): string | undefined {
+  const { workload, initial, opValue, keys, hasRealTime } = transactions;
+  if (workload === 'list-append' || initial.some((value) => value !== null)) return undefined;
+  // Counters reach values that nobody wrote.
+  if (opValue.some((value) => value instanceof Increment)) return undefined;
+  const facts = collectFacts(transactions);
+  if (facts === undefined || facts.some(({ unwritten }) => unwritten.size > 1)) return undefined;
+  const firsts = facts.flatMap(({ unwritten, isEarly }, key) =>
+    [...unwritten].map((value) => ({ key, value, isEarly: isEarly || !hasRealTime })),
+  );
+  const values = firsts.filter(({ value }) => value !== 'null');
+  if (!values.some(({ isEarly }) => isEarly)) return undefined;
+  const { value } = values[0]!;
+  // One value for all keys would also change what queries must return. An object would be mistaken for a map of keys.
+  const canBeShared = !value.startsWith('{') && !opValue.some((one) => one instanceof Condition && one !== ABSENT);
+  if (canBeShared && firsts.every((first) => first.value === value))
+    return `${value} was read before any transaction wrote it; if all keys start with this value, pass --initial ${quoted(value)} (option \`initial\`)`;
+  if (values.length > MAX_LISTED_KEYS || !values.every(({ isEarly }) => isEarly)) return undefined;
+  const byKey = values.map((first) => `${JSON.stringify(String(keys[first.key]))}:${first.value}`);
+  return `some values were read before any transaction wrote them; if the keys start with these, pass --initial ${quoted(`{${byKey.join(',')}}`)} (option \`initial\`)`;
+}
+
+/** Undefined if a value seems to have changed its type between write and read, which has another cause. */
+function collectFacts(transactions: Transactions): readonly KeyFacts[] | undefined {
+  const { opKind, opKey, opValue, opTransaction, invokedAt, completedAt, outcome, keys, hasRealTime } = transactions;
+  const facts = keys.map((): KeyFacts => ({
+    writtenAt: new Map(),
+    acknowledgedAt: Infinity,
+    unwritten: new Set(),
+    isEarly: false,
+  }));
+  for (let op = 0; op < opKind.length; op++) {
+    if (opKind[op] === READ) continue;
+    const [key, t] = [facts[opKey[op]!]!, opTransaction[op]!];
+    if (!key.writtenAt.has(identityOf(opValue[op]))) key.writtenAt.set(identityOf(opValue[op]), invokedAt[t]!);
+    if (outcome[t] === 'ok') key.acknowledgedAt = Math.min(key.acknowledgedAt, completedAt[t]!);
+  }
+  for (let op = 0; op < opKind.length; op++) {
+    const [key, t] = [facts[opKey[op]!]!, opTransaction[op]!];
+    const value = opValue[op] === ABSENT ? null : opValue[op];
+    if (opKind[op] !== READ || outcome[t] !== 'ok' || value instanceof Condition) continue;
+    const writtenAt = key.writtenAt.get(identityOf(value));
+    if (writtenAt !== undefined && (!hasRealTime || writtenAt < completedAt[t]!)) continue;
+    if (writtenAt === undefined && key.writtenAt.has(identityOf(withOtherType(value)))) return undefined;
+    key.unwritten.add(canonicalText(value));
+    key.isEarly ||= invokedAt[t]! < key.acknowledgedAt;
+  }
+  return facts;
+}
+
+/** Quotes JSON as a single POSIX shell word. */
+function quoted(json: string): string {
+  return /^[\w.-]+$/.test(json) ? json : `'${json.replaceAll("'", String.raw`'\''`)}'`;
+}

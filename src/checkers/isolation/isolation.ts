@@ -1,0 +1,26 @@
+import type { Guarantee } from '../guarantee.ts';
+import { checkIsolation, type IsolationOptions } from './check-isolation.ts';
+import { SERIALIZABILITY_ANOMALIES } from './strict-serializability.ts';
+
+/** The anomalies of all levels and kinds of transactions. */
+export const ISOLATION_ANOMALIES: Guarantee['anomalies'] = {
+  ...SERIALIZABILITY_ANOMALIES,
+  G2: 'No serial order of the transactions exists, because several missed a row that another one wrote.',
+  'causality-violation': 'A transaction saw a write, but not what its writer had seen or done before.',
+  'fractured-read': 'A transaction saw one write of another transaction and missed another.',
+  'non-monotonic-view': 'A transaction saw a write of another transaction, and later missed one of its writes.',
+  'no-version-order': 'No order of the writes explains all reads.',
+  'duplicate-rows': 'A query returned several rows with the same key.',
+  'unexpected-row': 'A query returned a row that does not match it.',
+};
+
+/** {@link checkIsolation} as a guarantee that is named after the level. */
+export function isolation(options: IsolationOptions): Guarantee {
+  return {
+    name: options.level,
+    promise: `Transactions show no anomaly that the isolation level ${options.level} forbids.`,
+    evidence: 'black-box',
+    anomalies: ISOLATION_ANOMALIES,
+    check: (history) => checkIsolation(history, options),
+  };
+}

@@ -1,0 +1,68 @@
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import type { CycleEdge } from '../verdict.ts';
+import { PROCESS, REALTIME, RW, WR, WW } from './dependencies.ts';
+import { citedIndex, describeGap, nameOf, valueOf } from './describe.ts';
+import type { Transactions } from './transactions.ts';
+
+/** The evidence for a ww, wr or rw edge. */
+export interface Reason {
+  /** The micro-operations of the earlier and of the later transaction, on the same key. */
+  readonly first: number;
+  readonly second: number;
+  readonly because: Sentence;
+  /** Set if the order follows from the level instead of the data: the opposite order would close a cycle. */
+  readonly isForced?: boolean;
+  /** Set if the second micro-operation is an acknowledged write that the store has lost. */
+  readonly loss?: Sentence | undefined;
+}
+
+/** Finds the evidence for a ww, wr or rw edge; each workload does it differently. `key` -1 stands for any key. */
+export type ExplainDependency = (from: number, to: number, label: number, key: number) => Reason;
+
+/** An edge between two transactions with its evidence. Session and real-time edges have the micro-operations -1. */
+export interface Link extends Reason {
+  readonly from: number;
+  readonly to: number;
+  readonly label: number;
+}
+
+export function linkOf(
+  transactions: Transactions,
+  { from, to, label }: Pick<Link, 'from' | 'to' | 'label'>,
+  explain: ExplainDependency,
+  key = -1,
+): Link {
+  if (label !== PROCESS && label !== REALTIME) return { from, to, label, ...explain(from, to, label, key) };
+  const because = label === PROCESS ? describeSession(transactions, from, to) : describeTime(transactions, from, to);
+  return { from, to, label, first: -1, second: -1, because };
+}
+
+function describeSession(transactions: Transactions, from: number, to: number): Sentence {
+  const client = cite.client(transactions.process[from]!);
+  return sentence`${client} ran ${nameOf(transactions, from)} before ${nameOf(transactions, to)}`;
+}
+
+function describeTime(transactions: Transactions, from: number, to: number): Sentence {
+  const { process, invokeIndex, completeIndex, invokeTime, completeTime } = transactions;
+  const completion = { index: completeIndex[from]!, time: completeTime[from]!, process: process[from]! };
+  const invoke = { index: invokeIndex[to]!, time: invokeTime[to]!, process: process[to]! };
+  const gap = describeGap(completion, invoke);
+  return sentence`${nameOf(transactions, from)} completed${gap} before ${nameOf(transactions, to)} began${cite.entries(completion, invoke)}`;
+}
+
+const TYPES: Readonly<Record<number, CycleEdge['type']>> = {
+  [WW]: 'ww',
+  [WR]: 'wr',
+  [RW]: 'rw',
+  [PROCESS]: 'process',
+  [REALTIME]: 'realtime',
+};
+
+/** A link in terms of the history. Any label that is not a dependency stands for an order that the level requires. */
+export function edgeOf(transactions: Transactions, { from, to, label, first, second, because }: Link): CycleEdge {
+  const type = TYPES[label] ?? 'order';
+  const edge = { from: citedIndex(transactions, from), to: citedIndex(transactions, to), type, because };
+  if (first === -1) return edge;
+  const key = transactions.keys[transactions.opKey[first]!];
+  return { ...edge, key, value: valueOf(transactions, first), nextValue: valueOf(transactions, second) };
+}

@@ -1,0 +1,101 @@
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { describeStep, describeWrite, ownerOf, valueOf } from './describe.ts';
+import { agrees } from './key-value/values.ts';
+import { type ListVersions, UNREAD } from './list-versions.ts';
+import { elementOf, isPrefix, listOf, READ, shows, type Transactions, WRITE } from './transactions.ts';
+
+/** The read of a key's final list, and the append in it that began last. Each is -1 if there is none. */
+interface FinalList {
+  readonly read: number;
+  readonly append: number;
+}
+
+/**
+ * Finds acknowledged appends that the store has lost: the final list of the key lacks them, but contains an append that
+ * began after their acknowledgement. Levels without real time allow this, because they may order the append last.
+ */
+export class LostAppends {
+  readonly #transactions: Transactions;
+  readonly #versions: ListVersions;
+  #lastReads: Int32Array | undefined;
+  readonly #finals = new Map<number, FinalList>();
+
+  constructor(transactions: Transactions, versions: ListVersions) {
+    this.#transactions = transactions;
+    this.#versions = versions;
+  }
+
+  /** All lost appends, in the order of their invocations. */
+  all(): readonly number[] {
+    const { opKind } = this.#transactions;
+    const lost: number[] = [];
+    for (let op = 0; op < opKind.length; op++) if (opKind[op] === WRITE && this.#isLost(op)) lost.push(op);
+    return lost;
+  }
+
+  /** Undefined if the append is not lost. */
+  describe(append: number): Sentence | undefined {
+    if (!this.#isLost(append)) return undefined;
+    const transactions = this.#transactions;
+    const { invokedAt, completedAt, opTransaction, opKey, outcome } = transactions;
+    const { read } = this.#finalOf(opKey[append]!);
+    const appends = listOf(transactions, read).map((element) => this.#versions.appends.find(opKey[append]!, element));
+    // The first later append is where a shortened list must show the gap.
+    const position = appends.findIndex((op) => {
+      const t = opTransaction[op];
+      return t !== undefined && outcome[t] !== 'fail' && invokedAt[t]! > completedAt[opTransaction[append]!]!;
+    });
+    const later = appends[position]!;
+    const evidence = sentence`${ownerOf(transactions, read)} ${describeStep(transactions, read, position)}`;
+    return sentence`Transaction ${describeWrite(transactions, append)} was acknowledged and then lost: ${evidence}, which lacks it but includes the later append of ${cite.literal(transactions.opValue[later])}.`;
+  }
+
+  #isLost(append: number): boolean {
+    const { hasRealTime, outcome, opKey, opValue, opTransaction, invokedAt, completedAt, lists } = this.#transactions;
+    const writer = opTransaction[append]!;
+    if (!hasRealTime || outcome[writer] !== 'ok') return false;
+    const { read, append: newest } = this.#finalOf(opKey[append]!);
+    if (newest === -1 || invokedAt[opTransaction[newest]!]! < completedAt[writer]!) return false;
+    const { longestRead, position } = this.#versions;
+    return read === longestRead[opKey[append]!] ? position[append] === UNREAD : !shows(lists, read, opValue[append]);
+  }
+
+  #finalOf(key: number): FinalList {
+    const known = this.#finals.get(key);
+    if (known !== undefined) return known;
+    const { lists, opTransaction, outcome } = this.#transactions;
+    const [last, longest] = [
+      (this.#lastReads ??= findLastReads(this.#transactions))[key]!,
+      this.#versions.longestRead[key]!,
+    ];
+    // A last read that is only stale proves nothing about the newer elements.
+    const read = last === -1 || isPrefix(lists, last, longest) ? longest : last;
+    let final: FinalList = { read, append: -1 };
+    for (let i = 0; read !== -1 && i < lists.length[read]!; i++) {
+      const append = this.#versions.appends.find(key, elementOf(lists, lists.codes[lists.start[read]! + i]!));
+      // Micro-operations are numbered in the order of invocations.
+      if (append > final.append && outcome[opTransaction[append]!] !== 'fail') final = { read, append };
+    }
+    this.#finals.set(key, final);
+    return final;
+  }
+}
+
+/** For each key, the read that began last, or -1. */
+function findLastReads({ opKind, opKey, keys }: Transactions): Int32Array {
+  const last = new Int32Array(keys.length).fill(-1);
+  for (let op = 0; op < opKind.length; op++) if (opKind[op] === READ) last[opKey[op]!] = op;
+  return last;
+}
+
+/** Whether no read from the stale one onwards shows the write that it missed, so the write may be lost. */
+export function isNeverRead(transactions: Transactions, write: number, staleRead: number): boolean {
+  const { workload, opKind, opKey, opValue, lists } = transactions;
+  const written = valueOf(transactions, write);
+  for (let op = staleRead + 1; op < opKind.length; op++) {
+    if (opKind[op] !== READ || opKey[op] !== opKey[write]) continue;
+    if (workload === 'list-append' ? shows(lists, op, written) : written === undefined || agrees(opValue[op], written))
+      return false;
+  }
+  return true;
+}

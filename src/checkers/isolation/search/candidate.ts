@@ -1,0 +1,25 @@
+import type { Graph } from '../../graph/graph.ts';
+import type { StepBudget } from '../../graph/path.ts';
+import type { EventGraph } from './event-graph.ts';
+import type { Literals } from './literals.ts';
+import type { Pruning } from './pruning.ts';
+import type { Solver } from './solver.ts';
+import type { Store } from './store.ts';
+
+/** An order of the events that is being replayed, with all that is needed to say why it is wrong. */
+export interface Candidate {
+  readonly graph: EventGraph;
+  readonly pruning: Pruning;
+  /** The pruned graph with reversed edges. */
+  readonly backward: Graph;
+  /** The position of each node now, and in the first order. */
+  readonly rank: Int32Array;
+  readonly firstRank: Int32Array;
+  /** 1 for members that take effect. An optional member does only if the solver has decided so. */
+  readonly isActive: Uint8Array;
+  /** The data before the event that is being replayed. */
+  readonly store: Store;
+  readonly literals: Literals;
+  readonly solver: Solver;
+  readonly budget: StepBudget;
+}

@@ -1,0 +1,91 @@
+import { EdgeList } from '../../graph/graph.ts';
+import type { StepBudget } from '../../graph/path.ts';
+import type { Chains } from './chains.ts';
+
+export const BYTES_PER_CLOCK_ENTRY = 8;
+
+const ENTRIES_PER_STEP = 8;
+const STEPS_PER_EDGE = 3;
+
+/**
+ * Reachability in an acyclic graph, as two vector clocks for each node, with one entry for each chain. This takes
+ * O(nodes × chains) memory instead of O(nodes²), and is exact for every pair with at least one node on a chain.
+ */
+export class Clocks {
+  readonly chains: Chains;
+  /** At `node * chains.count + chain`: the number of nodes of the chain that reach the node, including itself. */
+  readonly before: Int32Array;
+  /** At the same index: the first position of the chain that the node reaches, or the length of the chain. */
+  readonly after: Int32Array;
+
+  constructor(chains: Chains) {
+    this.chains = chains;
+    this.before = new Int32Array(chains.chain.length * chains.count);
+    this.after = new Int32Array(this.before.length);
+  }
+
+  /** Whether a path is known to lead from one node to another. */
+  reaches(from: number, to: number): boolean {
+    const { chain, place, count } = this.chains;
+    if (chain[from] !== -1) return this.before[to * count + chain[from]!]! > place[from]!;
+    return chain[to] !== -1 && this.after[from * count + chain[to]!]! <= place[to]!;
+  }
+
+  /**
+   * Computes the clocks. Edges may only have been added since the last call.
+   *
+   * @param order a topological order of the edges
+   * @returns the edges, without most of those that others imply
+   */
+  update(order: Int32Array, edges: EdgeList, budget: StepBudget): EdgeList {
+    const { chain, place, count, lengths } = this.chains;
+    const { before, after } = this;
+    const { start, sources } = predecessors(order, edges);
+    const kept = new EdgeList(edges.size);
+    before.fill(0);
+    for (let i = 0; i < order.length; i++) {
+      const node = order[i]!;
+      const row = node * count;
+      // The latest predecessor comes first, because it implies the most.
+      for (let e = start[node + 1]! - 1; e >= start[node]!; e--) {
+        const source = sources[e]!;
+        if (chain[source] !== -1 && before[row + chain[source]!]! > place[source]!) continue;
+        kept.add(source, node, 0);
+        for (let a = source * count, b = row, end = row + count; b < end; a++, b++)
+          if (before[a]! > before[b]!) before[b] = before[a]!;
+      }
+      for (let c = 0; c < count; c++) after[row + c] = lengths[c]!;
+      if (chain[node] === -1) continue;
+      before[row + chain[node]!] = place[node]! + 1;
+      after[row + chain[node]!] = place[node]!;
+    }
+    for (let e = kept.size - 1; e >= 0; e--)
+      for (let a = kept.to[e]! * count, b = kept.from[e]! * count, end = b + count; b < end; a++, b++)
+        if (after[a]! < after[b]!) after[b] = after[a]!;
+    const entries = 2 * count * (kept.size + order.length);
+    budget.stepsLeft -= STEPS_PER_EDGE * (edges.size + order.length) + Math.ceil(entries / ENTRIES_PER_STEP);
+    return kept;
+  }
+}
+
+/** The sources of the edges into each node, sorted by the given order: two counting sorts. */
+function predecessors(order: Int32Array, { from, to, size }: EdgeList): { start: Int32Array; sources: Int32Array } {
+  const next = new Int32Array(order.length);
+  const start = new Int32Array(order.length + 1);
+  for (let e = 0; e < size; e++) {
+    next[from[e]!]!++;
+    start[to[e]! + 1]!++;
+  }
+  for (let i = 0, sum = 0; i < order.length; i++) {
+    const degree = next[order[i]!]!;
+    next[order[i]!] = sum;
+    sum += degree;
+    start[i + 1]! += start[i]!;
+  }
+  const bySource = new Int32Array(size);
+  for (let e = 0; e < size; e++) bySource[next[from[e]!]!++] = e;
+  next.set(start.subarray(0, order.length));
+  const sources = new Int32Array(size);
+  for (let i = 0; i < size; i++) sources[next[to[bySource[i]!]!]!++] = from[bySource[i]!]!;
+  return { start, sources };
+}

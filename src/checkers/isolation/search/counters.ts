@@ -1,0 +1,104 @@
+import { compareIntegers, isInteger } from '../../integer.ts';
+import { INITIAL } from '../dependencies.ts';
+import { ANY_INTEGER } from '../key-value/values.ts';
+import type { Candidate } from './candidate.ts';
+import type { EventGraph } from './event-graph.ts';
+import { FALSE } from './solver.ts';
+
+const STEPS_PER_WRITE = 6;
+
+/**
+ * The ways to correct the value of a counter: literals of which one must become true, the least disruptive first.
+ *
+ * @param event the node before which the counter has a value that `read` did not return
+ * @param version the version of the counter there
+ * @param value the wrong value, if `event` adds to that of `version`
+ */
+export function changeCounter(
+  candidate: Candidate,
+  read: number,
+  event: number,
+  version: number,
+  value?: unknown,
+): number[] {
+  const { graph, store, literals, rank, solver, budget } = candidate;
+  const { readKey, writer, values } = graph.accesses;
+  const key = readKey[read]!;
+  const found = new Set<number>();
+  if (graph.base === 'prefix')
+    // Increments may be lost, so the value depends on the version that each one found.
+    for (let [at, seen] = [event, version]; ; [at, seen] = [graph.begin(writer[seen]!), store.found[seen]!]) {
+      addChanges(candidate, { key, event: at, origin: seen, direction: 0 }, found);
+      if (store.incrementOf(seen) === undefined) break;
+    }
+  else {
+    const [expected, actual] = [values!.results[read], value ?? store.valueOf(version, key)];
+    const direction = isInteger(expected) && isInteger(actual) ? compareIntegers(expected, actual) : 0;
+    addChanges(candidate, { key, event, origin: store.originOf(version), direction }, found);
+  }
+  found.delete(FALSE);
+  budget.stepsLeft -= 8 * found.size;
+  const costOf = (literal: number): number => {
+    if (solver.wasTrue(literal)) return -1;
+    return literals.from[literal] === -1 ? 0 : rank[literals.from[literal]!]! - rank[literals.to[literal]!]!;
+  };
+  return [...found].sort((a, b) => costOf(a) - costOf(b));
+}
+
+/** A value that is the sum of a version and of the increments between it and an event, in any order. */
+interface Sum {
+  readonly key: number;
+  readonly origin: number;
+  readonly event: number;
+  /** 1 if the sum must grow, -1 if it must shrink, 0 if any change may help. */
+  readonly direction: number;
+}
+
+/** Adds the literals by which a write enters or leaves a sum. Increments that would move it the wrong way are left out. */
+function addChanges(candidate: Candidate, { key, origin, event, direction }: Sum, found: Set<number>): void {
+  const { graph, pruning, store, literals, rank, isActive, budget } = candidate;
+  const { writer } = graph.accesses;
+  const start = origin === INITIAL ? undefined : graph.commit(writer[origin]!);
+  const concurrent = [event, start ?? []].flat().flatMap((node) => pruning.writers.concurrentWith(key, node, budget));
+  // Of interchangeable increments, only the last one in the sum can be the first to leave, and only the next can enter.
+  const leaving = new Map<unknown, number>();
+  const entering = new Set<unknown>();
+  if (start !== undefined) leaving.set(origin, writer[origin]!);
+  budget.stepsLeft -= STEPS_PER_WRITE * concurrent.length;
+  for (const write of new Set(concurrent)) {
+    const member = writer[write]!;
+    if (write === origin || member === graph.memberOf(event)) continue;
+    const commit = graph.commit(member);
+    const isEarlier = start !== undefined && rank[commit]! < rank[start]!;
+    const isLater = rank[commit]! > rank[event]!;
+    const isIncluded = !isEarlier && !isLater && isActive[member] === 1;
+    const amount = store.incrementOf(write)?.amount;
+    const wanted = isIncluded ? -direction : direction;
+    if (direction !== 0 && amount !== undefined && compareIntegers(amount, 0) !== wanted) continue;
+    const kind = amount !== undefined && isInterchangeable(graph, member) ? `by ${amount}` : write;
+    if (isIncluded) {
+      leaving.set(kind, member);
+      if (start !== undefined) found.add(literals.precedes(commit, start));
+    } else if (isEarlier) found.add(literals.precedes(start, commit));
+    else if (!entering.has(kind)) {
+      entering.add(kind);
+      found.add(isLater ? literals.precedes(commit, event) : literals.tookEffect(member));
+    }
+  }
+  for (const member of leaving.values())
+    found.add(literals.precedes(event, graph.commit(member))).add(literals.tookEffect(member) ^ 1);
+}
+
+/**
+ * Whether a member is a lone increment of unknown outcome. Those with equal keys and amounts can be exchanged, so if any
+ * order is valid, one is in which they take effect in the order of their invocations. Trying the others would take
+ * exponential time. Sessions distinguish them, and under prefix they may overlap.
+ */
+function isInterchangeable({ accesses, base, order }: EventGraph, member: number): boolean {
+  const { isOptional, readStart, writeStart, values } = accesses;
+  if (isOptional[member] === 0 || order === 'session' || base === 'prefix') return false;
+  const [read, write] = [readStart[member]!, writeStart[member]!];
+  return (
+    writeStart[member + 1] === write + 1 && readStart[member + 1] === read + 1 && values!.results[read] === ANY_INTEGER
+  );
+}

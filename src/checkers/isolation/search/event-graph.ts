@@ -1,0 +1,125 @@
+import { buildGraph, EdgeList, type Graph } from '../../graph/graph.ts';
+import { IntHeap } from '../../int-heap.ts';
+import type { RespectedOrder } from '../cycle-search.ts';
+import { addRealtimeEdges, addSessionEdges, FAN, RW, WR, WR_BENEATH, WW } from '../dependencies.ts';
+import type { BaseLevel } from '../level.ts';
+import type { Accesses } from './accesses.ts';
+
+const SEARCHED = ['prefix', 'parallel-snapshot-isolation', 'snapshot-isolation', 'serializable'] as const;
+
+/** Levels that hold if the transactions can be put in a suitable order. */
+export type SearchedBase = (typeof SEARCHED)[number];
+
+export function isSearched(base: BaseLevel): base is SearchedBase {
+  return (SEARCHED as readonly BaseLevel[]).includes(base);
+}
+
+/** The label of the edge from the begin of a transaction to its commit. */
+export const WITHIN = 64;
+
+/**
+ * The events that the search puts in order, and the edges that every valid order respects. A transaction reads at its
+ * begin and writes at its commit. These are two nodes for snapshot isolation and prefix, and one node otherwise. Helper
+ * nodes for real time and for fans follow those of the members.
+ *
+ * For parallel snapshot isolation, every edge means that its target sees its source, so there are no anti-dependencies.
+ */
+export class EventGraph {
+  readonly accesses: Accesses;
+  readonly base: SearchedBase;
+  readonly order: RespectedOrder;
+  readonly edges: EdgeList;
+  /** The number of nodes that belong to members, and of all nodes. */
+  readonly eventCount: number;
+  readonly nodeCount: number;
+  /** 1 if begin and commit are separate nodes, otherwise 0. */
+  readonly #split: number;
+
+  constructor(accesses: Accesses, base: SearchedBase, order: RespectedOrder) {
+    const { dependencies, members } = accesses;
+    this.accesses = accesses;
+    this.base = base;
+    this.order = order;
+    this.#split = base === 'snapshot-isolation' || base === 'prefix' ? 1 : 0;
+    this.eventCount = members.length << this.#split;
+    this.edges = new EdgeList(dependencies.edges.size + 5 * members.length);
+    if (this.#split === 1) for (let t = 0; t < members.length; t++) this.edges.add(2 * t, 2 * t + 1, WITHIN);
+    const respected = new EdgeList(3 * members.length);
+    if (order === 'session') addSessionEdges(dependencies, respected);
+    const { nodeCount: dataNodes } = dependencies;
+    const allNodes = order === 'realtime' ? addRealtimeEdges(dependencies, respected, dataNodes) : dataNodes;
+    this.nodeCount = this.#addAll([respected, dependencies.edges], allNodes);
+  }
+
+  begin(member: number): number {
+    return member << this.#split;
+  }
+
+  commit(member: number): number {
+    return (member << this.#split) + this.#split;
+  }
+
+  /** The event of a writer that follows the commits of earlier writers of its keys. Only prefix lets writers overlap. */
+  entry(member: number): number {
+    return this.base === 'prefix' ? this.commit(member) : this.begin(member);
+  }
+
+  /** The member of a node below `eventCount`. */
+  memberOf(node: number): number {
+    return node >> this.#split;
+  }
+
+  /** Translates dependencies between transactions into edges between events. Returns the number of nodes. */
+  #addAll(lists: readonly EdgeList[], givenNodes: number): number {
+    const { members } = this.accesses;
+    const nodeOf = new Int32Array(givenNodes).fill(-1);
+    for (let t = 0; t < members.length; t++) nodeOf[members[t]!] = this.begin(t);
+    let nodeCount = this.eventCount;
+    const event = (given: number, isCommit: boolean): number => {
+      // An assumed version order may pass through a transaction that is not a member. It acts as a helper node.
+      if (nodeOf[given] === -1) nodeOf[given] = nodeCount++;
+      return nodeOf[given]! + (isCommit && nodeOf[given]! < this.eventCount ? this.#split : 0);
+    };
+    const skipped = this.base === 'parallel-snapshot-isolation' ? RW | FAN : 0;
+    const toCommit = RW | FAN | (this.base === 'prefix' ? WW : 0);
+    for (const { from, to, label, size } of lists)
+      for (let e = 0; e < size; e++) {
+        const type = label[e] === WR_BENEATH ? WR : label[e]!;
+        if (from[e] === to[e] || (type & skipped) !== 0) continue;
+        this.edges.add(event(from[e]!, type !== RW), event(to[e]!, (type & toCommit) !== 0), type);
+      }
+    return nodeCount;
+  }
+}
+
+/** The graph with every edge reversed. */
+export function reversed(nodeCount: number, edges: EdgeList): Graph {
+  return buildGraph(nodeCount, { from: edges.to, to: edges.from, label: edges.label, size: edges.size });
+}
+
+/**
+ * A topological order (Kahn, CACM 1962); undefined if the graph has a cycle.
+ *
+ * @param priority of the nodes that are ready, the one with the smallest value comes first; default: first in, first out
+ */
+export function sortTopologically(
+  { nodeCount, offsets, targets }: Graph,
+  priority?: Float64Array,
+): Int32Array | undefined {
+  const waiting = new Int32Array(nodeCount);
+  for (let e = 0; e < targets.length; e++) waiting[targets[e]!]!++;
+  const order = new Int32Array(nodeCount);
+  const ready = new IntHeap();
+  let size = 0;
+  const release = (node: number): void => {
+    if (priority === undefined) order[size++] = node;
+    else ready.push(node, priority[node]!);
+  };
+  for (let node = 0; node < nodeCount; node++) if (waiting[node] === 0) release(node);
+  for (let done = 0; done < size || ready.size > 0; done++) {
+    if (done === size) order[size++] = ready.pop()!;
+    const node = order[done]!;
+    for (let e = offsets[node]!; e < offsets[node + 1]!; e++) if (--waiting[targets[e]!]! === 0) release(targets[e]!);
+  }
+  return size === nodeCount ? order : undefined;
+}

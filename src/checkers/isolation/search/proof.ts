@@ -1,0 +1,167 @@
+import { buildGraph, findComponents } from '../../graph/graph.ts';
+import type { StepBudget } from '../../graph/path.ts';
+import { groupBy } from '../../../group-by.ts';
+import { FAN, INITIAL, PROCESS, REALTIME, RW, WW } from '../dependencies.ts';
+import { EvidencePaths } from './evidence-paths.ts';
+import { WITHIN } from './event-graph.ts';
+import { OVERWRITES, type Pruning, SEEN_BY_READER } from './pruning.ts';
+
+/** An edge between two transactions. `key` is -1 if the edge is certain, and otherwise the key of a forced order. */
+export interface ProofEdge {
+  readonly from: number;
+  readonly to: number;
+  readonly label: number;
+  readonly key: number;
+  /** Set on the ww edge that stands for the opposite of a forced order. */
+  readonly isAssumed?: boolean;
+}
+
+/** The order of two writers of a key, with the cycle that the opposite order would close. */
+export interface ForcedOrder {
+  readonly before: number;
+  readonly after: number;
+  readonly key: number;
+  readonly otherwise: readonly ProofEdge[];
+}
+
+/** A cycle, and the forced orders that it depends on. Each of them depends only on certain edges and earlier ones. */
+export interface Proof {
+  readonly forced: readonly ForcedOrder[];
+  readonly cycle: readonly ProofEdge[];
+}
+
+/** The number of edges of a component through which a cycle is tried. */
+const MAX_SEEDS = 16;
+
+/**
+ * Proofs that no valid order exists, from a pruned graph with cycles in which every source was known: one for each
+ * strongly connected component, as far as the budget allows.
+ */
+export function findProofs(pruning: Pruning, budget: StepBudget): Proof[] {
+  const { nodeCount, edges } = pruning.graph;
+  const { of } = findComponents(buildGraph(nodeCount, edges));
+  const paths = new EvidencePaths(pruning, budget);
+  const seeds: number[] = [];
+  for (let e = edges.size - 1; e >= paths.firstDerived; e--) if (of[edges.from[e]!] === of[edges.to[e]!]) seeds.push(e);
+  const proofs: Proof[] = [];
+  for (const component of groupBy(seeds, (e) => of[edges.from[e]!]).values()) {
+    if (proofs.length > 0 && budget.stepsLeft <= 0) break;
+    const proof = new ProofBuilder(pruning, paths).build(paths.lightestCycle(component.slice(0, MAX_SEEDS), of));
+    if (proof !== undefined) proofs.push(proof);
+  }
+  return proofs.reverse();
+}
+
+/** A proof with more forced orders than this would explain nothing. */
+const MAX_FORCED = 100;
+
+/** Turns a cycle of events into a proof. Cycles and paths are lists of edge numbers. */
+class ProofBuilder {
+  readonly #pruning: Pruning;
+  readonly #paths: EvidencePaths;
+  readonly #forced = new Map<string, ForcedOrder>();
+  readonly #justified = new Set<number>();
+
+  constructor(pruning: Pruning, paths: EvidencePaths) {
+    this.#pruning = pruning;
+    this.#paths = paths;
+  }
+
+  build(events: readonly number[]): Proof | undefined {
+    const cycle = this.#mostInformative(events) ?? this.#justifyAll(events);
+    return this.#justified.size > MAX_FORCED ? undefined : { forced: [...this.#forced.values()], cycle: joined(cycle) };
+  }
+
+  /**
+   * A ww edge on a cycle has both orders of its writers refuted. If the cycle is the simpler refutation, it forces the
+   * opposite order, and the witness becomes the read that missed a write.
+   */
+  #mostInformative(events: readonly number[]): ProofEdge[] | undefined {
+    const { label } = this.#pruning.graph.edges;
+    const edge = events.find((e) => this.#reasonOf(e)?.rule === SEEN_BY_READER);
+    if (edge === undefined) return undefined;
+    const { before, after, key, opposite, path } = this.#reasonOf(edge)!;
+    const antiDependencies = (edges: readonly number[]): number => edges.filter((e) => label[e] === RW).length;
+    const sight = path();
+    if (antiDependencies(events) > antiDependencies(sight)) return undefined;
+    const at = events.indexOf(edge);
+    const rest = this.#justifyAll([...events.slice(at + 1), ...events.slice(0, at)]);
+    const assumed = { from: before, to: after, label: WW, key, isAssumed: true };
+    this.#force({ before: after, after: before, key, otherwise: joined([assumed, ...rest]) });
+    return [opposite, ...this.#justifyAll(sight)];
+  }
+
+  /** Translates edges, and records the forced orders behind those that were derived. Helper nodes become -1. */
+  #justifyAll(events: readonly number[]): ProofEdge[] {
+    const { graph } = this.#pruning;
+    const { from, to, label } = graph.edges;
+    const transactionOf = (node: number): number =>
+      node < graph.eventCount ? graph.accesses.members[graph.memberOf(node)]! : -1;
+    return events
+      .filter((e) => label[e] !== WITHIN)
+      .map((e) => ({
+        from: transactionOf(from[e]!),
+        to: transactionOf(to[e]!),
+        label: label[e]!,
+        key: this.#justify(e),
+      }));
+  }
+
+  /** @returns the key of a derived edge, or -1 */
+  #justify(edge: number): number {
+    const reason = this.#reasonOf(edge);
+    if (reason === undefined) return -1;
+    const { before, after, key, opposite, path } = reason;
+    const isKnown = before === INITIAL || this.#forced.has(`${before} ${after}`);
+    if (isKnown || this.#justified.add(edge).size > MAX_FORCED) return key;
+    this.#force({ before, after, key, otherwise: joined([opposite, ...this.#justifyAll(path())]) });
+    return key;
+  }
+
+  #force(order: ForcedOrder): void {
+    const name = `${order.before} ${order.after}`;
+    if (!this.#forced.has(name)) this.#forced.set(name, order);
+  }
+
+  /** The order of writers behind a derived edge. The opposite order gives the edge `opposite`, and `path` leads back. */
+  #reasonOf(edge: number) {
+    const { graph, reasons } = this.#pruning;
+    const { members, reader, source, writer, writeKey } = graph.accesses;
+    const i = edge - this.#paths.firstDerived;
+    if (i < 0) return undefined;
+    const [rule, cause, write] = [reasons.label[i]!, reasons.from[i]!, reasons.to[i]!];
+    const [key, other] = [writeKey[write]!, writer[write]!];
+    if (rule === SEEN_BY_READER)
+      return {
+        rule,
+        key,
+        before: members[other]!,
+        after: members[writer[source[cause]!]!]!,
+        opposite: { from: members[reader[cause]!]!, to: members[other]!, label: RW, key },
+        path: () => this.#paths.between(graph.commit(other), graph.begin(reader[cause]!), edge),
+      };
+    const earlier = rule === OVERWRITES ? source[cause]! : cause;
+    const before = earlier === INITIAL ? INITIAL : members[writer[earlier]!]!;
+    return {
+      rule,
+      key,
+      before,
+      after: members[other]!,
+      opposite: { from: members[other]!, to: before, label: WW, key, isAssumed: true },
+      path: () => this.#paths.between(graph.entry(writer[earlier]!), graph.commit(other), edge),
+    };
+  }
+}
+
+/** Joins the edges of a cycle that pass through helper nodes, and consecutive edges of a session or of real time. */
+function joined(cycle: readonly ProofEdge[]): ProofEdge[] {
+  const continues = ({ from, label }: ProofEdge, i: number): boolean =>
+    from === -1 || label === FAN || ((label === PROCESS || label === REALTIME) && cycle.at(i - 1)!.label === label);
+  const start = cycle.findIndex((edge, i) => !continues(edge, i));
+  const edges: ProofEdge[] = [];
+  for (let n = 0; n < cycle.length; n++) {
+    const i = (start + n) % cycle.length;
+    edges.push(continues(cycle[i]!, i) ? { ...edges.pop()!, to: cycle[i]!.to } : cycle[i]!);
+  }
+  return edges;
+}

@@ -1,0 +1,121 @@
+import { buildGraph } from '../../graph/graph.ts';
+import { IncrementalOrder } from '../../graph/incremental-order.ts';
+import type { StepBudget } from '../../graph/path.ts';
+import type { Candidate } from './candidate.ts';
+import { CausalReads } from './causal-reads.ts';
+import { reversed } from './event-graph.ts';
+import { firstOrder } from './first-order.ts';
+import { Literals } from './literals.ts';
+import type { Pruning } from './pruning.ts';
+import { checkOverlap, checkSnapshotReads } from './snapshot-reads.ts';
+import type { Clause, Solver, Theory } from './solver.ts';
+import { Store } from './store.ts';
+
+/**
+ * Replays the events in a topological order, up to the first one that goes wrong, and reports the clause that it
+ * violates. When the solver adds an edge that changes the order, the replay resumes at the first event that moved.
+ * Backtracking keeps the order, so repairs that had nothing to do with a conflict are not repeated.
+ */
+export class Replay implements Theory {
+  readonly #candidate: Candidate;
+  readonly #order: IncrementalOrder;
+  readonly #causalReads: CausalReads | undefined;
+  /** The number of nodes that were replayed. */
+  #position = 0;
+
+  /** The pruned graph must be acyclic. */
+  constructor(pruning: Pruning, solver: Solver, budget: StepBudget) {
+    const { graph, reduced } = pruning;
+    const edges = { forward: buildGraph(graph.nodeCount, reduced), backward: reversed(graph.nodeCount, reduced) };
+    this.#order = new IncrementalOrder(firstOrder(pruning, edges.forward), edges, budget, (at) => this.#rewind(at));
+    this.#candidate = {
+      graph,
+      pruning,
+      backward: edges.backward,
+      rank: this.#order.rank,
+      firstRank: this.#order.rank.slice(),
+      isActive: pruning.isOptional.map((isOptional) => 1 - isOptional),
+      store: new Store(graph.accesses),
+      literals: new Literals(pruning, solver, budget),
+      solver,
+      budget,
+    };
+    this.#causalReads = graph.base === 'parallel-snapshot-isolation' ? new CausalReads(this.#candidate) : undefined;
+    budget.stepsLeft -= 2 * reduced.size + 8 * graph.nodeCount;
+  }
+
+  assert(literal: number): Clause | undefined {
+    const { from, to, activated } = this.#candidate.literals;
+    if (activated[literal] !== -1) this.#setActive(activated[literal]!, 1);
+    const cycle = from[literal] === -1 ? undefined : this.#order.add(from[literal]!, to[literal]!, literal);
+    return cycle && { literals: [literal, ...cycle].map((edge) => edge ^ 1) };
+  }
+
+  retract(literal: number): void {
+    const { from, to, activated } = this.#candidate.literals;
+    if (activated[literal] !== -1) this.#setActive(activated[literal]!, 0);
+    if (from[literal] !== -1) this.#order.removeLast();
+    // Causal reads depend on the chosen source, not only on the order. The negation of such a choice has no edge.
+    if (this.#causalReads !== undefined && to[literal] !== -1 && to[literal ^ 1] === -1)
+      this.#rewind(this.#order.rank[to[literal]!]!);
+  }
+
+  findViolation(): Clause | undefined {
+    const candidate = this.#candidate;
+    const { graph, store, isActive, budget } = candidate;
+    const { readStart, writeStart } = graph.accesses;
+    const { nodes } = this.#order;
+    for (; this.#position < nodes.length; this.#position++) {
+      const node = nodes[this.#position]!;
+      const member = graph.memberOf(node);
+      budget.stepsLeft--;
+      if (node >= graph.eventCount || isActive[member] === 0) continue;
+      if (node === graph.begin(member)) {
+        budget.stepsLeft -= readStart[member + 1]! - readStart[member]!;
+        const clause = this.#causalReads ? this.#causalReads.check(member) : checkSnapshotReads(candidate, member);
+        if (clause !== undefined) return clause;
+        store.begin(member);
+      }
+      if (node !== graph.commit(member)) continue;
+      budget.stepsLeft -= writeStart[member + 1]! - writeStart[member]!;
+      const clause = graph.base === 'snapshot-isolation' ? checkOverlap(candidate, member) : undefined;
+      if (clause !== undefined) return clause;
+      store.commit(member);
+    }
+    return undefined;
+  }
+
+  /** The transactions that take effect, in the order of their commits. */
+  commitOrder(): Int32Array {
+    const { graph } = this.#candidate;
+    const commits = this.#order.nodes.filter((node) => this.#isActiveCommit(node));
+    return commits.map((node) => graph.accesses.members[graph.memberOf(node)]!);
+  }
+
+  /** The members whose order a clause is about. */
+  membersOf({ literals }: Clause): number[] {
+    const { graph, literals: meaning } = this.#candidate;
+    const events = literals.flatMap((literal) => [meaning.from[literal]!, meaning.to[literal]!]);
+    return events.filter((node) => node !== -1).map((node) => graph.memberOf(node));
+  }
+
+  #setActive(member: number, isActive: number): void {
+    this.#rewind(this.#order.rank[this.#candidate.graph.begin(member)]!);
+    this.#candidate.isActive[member] = isActive;
+  }
+
+  /** Its cost is covered by the steps of the replay that it undoes. */
+  #rewind(position: number): void {
+    const { graph, store } = this.#candidate;
+    while (this.#position > position) {
+      const node = this.#order.nodes[--this.#position]!;
+      if (this.#isActiveCommit(node)) store.rollBack(graph.memberOf(node));
+    }
+  }
+
+  #isActiveCommit(node: number): boolean {
+    const { graph, isActive } = this.#candidate;
+    const member = graph.memberOf(node);
+    return node < graph.eventCount && node === graph.commit(member) && isActive[member] === 1;
+  }
+}

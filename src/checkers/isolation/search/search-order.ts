@@ -1,0 +1,66 @@
+import type { RespectedOrder } from '../cycle-search.ts';
+import type { LevelBudget } from '../level-placement.ts';
+import type { Accesses } from './accesses.ts';
+import { EventGraph, type SearchedBase } from './event-graph.ts';
+import { Pruning } from './pruning.ts';
+import { Replay } from './replay.ts';
+import { Solver } from './solver.ts';
+
+export interface OrderSearch {
+  readonly accesses: Accesses;
+  readonly base: SearchedBase;
+  readonly order: RespectedOrder;
+  /** The size of the vector clocks. With 0, nothing is pruned by reachability. */
+  readonly maxChains?: number;
+}
+
+/** The reads and members that a refutation is about. It may also depend on others, by way of pruning. */
+export interface Core {
+  readonly reads: readonly number[];
+  readonly members: ReadonlySet<number>;
+}
+
+export type SearchResult =
+  /** `commitOrder` lists the transactions that took effect. For serializable levels, it explains every read. */
+  | { readonly verdict: 'holds'; readonly commitOrder: Int32Array }
+  /** The core is empty if pruning has closed a cycle. */
+  | { readonly verdict: 'violated'; readonly core: Core }
+  | { readonly verdict: 'unknown'; readonly exhausted: 'steps' | 'memory' };
+
+export const MAX_CHAINS = 128;
+
+/** Chains of reads alone are short, so further ones cost more than they prune. */
+const MAX_CHAINS_OF_READS = 16;
+
+/** A round of pruning visits every node, so it is worth its cost only if it derives an edge for every so many. */
+const NODES_PER_DERIVED_EDGE = 200;
+
+/**
+ * Searches for an order of the transactions that satisfies a level, and for the sources of open reads. Complete within
+ * the budget. Pruning derives the edges that follow from reachability, and the solver repairs what is still wrong.
+ */
+export function searchOrder({ accesses, base, order, maxChains }: OrderSearch, budget: LevelBudget): SearchResult {
+  const { steps } = budget;
+  if (steps.stepsLeft <= 0) return { verdict: 'unknown', exhausted: 'steps' };
+  const graph = new EventGraph(accesses, base, order);
+  const pruning = new Pruning(graph, budget, {
+    maxChains: maxChains ?? (order === 'none' ? MAX_CHAINS_OF_READS : MAX_CHAINS),
+  });
+  if (!pruning.run(Math.ceil((graph.nodeCount + 1) / NODES_PER_DERIVED_EDGE), steps.stepsLeft / 4))
+    return refutedBy(pruning.impossibleRead === undefined ? [] : [pruning.impossibleRead], []);
+  const solver = new Solver(budget);
+  const replay = new Replay(pruning, solver, steps);
+  const result = solver.solve(replay);
+  if (result.verdict === 'unknown') return result;
+  if (result.verdict === 'holds') return { verdict: 'holds', commitOrder: replay.commitOrder() };
+  return refutedBy(
+    result.core.flatMap(({ read }) => read ?? []),
+    result.core.flatMap((clause) => replay.membersOf(clause)),
+  );
+
+  function refutedBy(reads: readonly number[], members: readonly number[]): SearchResult {
+    const readers = reads.map((read) => accesses.reader[read]!);
+    const core = { reads: [...new Set(reads)].sort((a, b) => a - b), members: new Set([...readers, ...members]) };
+    return { verdict: 'violated', core };
+  }
+}

@@ -1,0 +1,83 @@
+// Recognises histories that need another spec or option, so that they are not reported as violations.
+import { sameValue } from '../../history/canonical.ts';
+import type { Columns } from '../../history/columns.ts';
+import { HistoryError, show } from '../../history/history-error.ts';
+import { INVOKE, OK } from '../../history/operation.ts';
+import { nearestName } from '../../unknown-name-error.ts';
+import { isInteger } from '../integer.ts';
+import type { Spec } from './spec.ts';
+import { specOf, specsWith } from './specs/catalog.ts';
+
+/** The operations that clients invoke. */
+export function namesIn(columns: Columns): readonly string[] {
+  const names = new Set<string>();
+  for (let position = 0; position < columns.length; position++)
+    if (columns.process[position]! >= 0) names.add(columns.fNames[columns.f[position]!]!);
+  return [...names];
+}
+
+/** The error for an operation that the spec does not have. */
+export function unknownOperation(columns: Columns, position: number, spec: Spec): HistoryError {
+  const name = columns.fNames[columns.f[position]!]!;
+  const isVersioned = versionedWrite(columns) !== undefined;
+  const others = specsWith(namesIn(columns)).filter((other) => !isVersioned || other === 'versioned-register');
+  const near = nearestName(name, spec.operations);
+  // Renaming the operations of another object would make a correct history a violation, and so would leaving out updates.
+  const advice =
+    others.length > 0
+      ? `Specs that support all operations in this history: ${others.join(', ')}.`
+      : near === undefined
+        ? `If it is an alias for one of these, use --rename ${name}=… (\`names\`).`
+        : `Did you mean ${show(near)}?`;
+  return new HistoryError(
+    `unknown operation ${show(name)} for the spec ${spec.name}; expected ${spec.operations.join(', ')}. ${advice} To skip operations that change nothing, list the others with --only (\`fs\`).`,
+    { operation: position, field: 'f' },
+  );
+}
+
+/** @throws HistoryError if writes return versions, which the spec would treat as part of the value */
+export function refuseVersions(columns: Columns, spec: Spec): void {
+  if (![specOf('register'), specOf('cas-register'), specOf('key-value')].includes(spec)) return;
+  const position = versionedWrite(columns);
+  if (position === undefined) return;
+  throw new HistoryError(
+    `${show(columns.values[columns.value[position]!])} has a version, which the spec ${spec.name} would treat as part of the value; use the spec versioned-register`,
+    { operation: position, field: 'value' },
+  );
+}
+
+/** Position of the first successful write, if it was invoked with `[null, value]` and returned `[version, value]`. */
+function versionedWrite({ type, process, f, fNames, value, values, pair }: Columns): number | undefined {
+  const writes = ['write', 'put'].map((name) => fNames.indexOf(name));
+  const position = type.findIndex((kind, row) => kind === OK && process[row]! >= 0 && writes.includes(f[row]!));
+  if (position < 0) return undefined;
+  const gainsVersion = (argument: unknown, result: unknown): boolean => {
+    if (!isPair(argument) || !isPair(result)) return false;
+    // The key of independent objects may not have been split off.
+    if (argument[0] !== null) return gainsVersion(argument[1], result[1]);
+    return isInteger(result[0]) && sameValue(argument[1], result[1]);
+  };
+  return gainsVersion(values[value[pair[position]!]!], values[value[position]!]) ? position : undefined;
+}
+
+function isPair(value: unknown): value is readonly [unknown, unknown] {
+  return Array.isArray(value) && value.length === 2;
+}
+
+export const INDEPENDENT_HINT =
+  'every operation has a [key, value] pair: use --independent (`independent`) to check each key separately';
+
+/** Whether every operation appears to have the value `[key, value]` or `[key, old, new]`, with an empty value for reads. */
+export function looksIndependent(columns: Columns): boolean {
+  let hasReads = false;
+  for (let position = 0; position < columns.length; position++) {
+    if (columns.type[position] !== INVOKE || columns.process[position]! < 0) continue;
+    const value = columns.values[columns.value[position]!];
+    if (columns.key[position]! >= 0 || !Array.isArray(value)) return false;
+    if (value.length !== 2 && (value.length !== 3 || columns.fNames[columns.f[position]!] !== 'cas')) return false;
+    const [key, inner] = value as readonly unknown[];
+    if (typeof key !== 'string' && typeof key !== 'number') return false;
+    hasReads ||= inner === null || sameValue(inner, [null, null]);
+  }
+  return hasReads;
+}

@@ -1,0 +1,260 @@
+import { showKey } from '../describe.ts';
+import type { Columns } from '../../history/columns.ts';
+import type { BudgetOptions, Share } from './budgets.ts';
+import { type Component, componentsOf, mergeOrders } from './components.ts';
+import { Decision, type Refutation } from './engine/decision.ts';
+import { MemoizedModel } from './engine/memoized-model.ts';
+import { briefViolation, type FoundViolation, proveViolation } from './explain/counterexample.ts';
+import { problemOf, subhistoryOf } from './explain/subhistory.ts';
+import type { FastViolation } from './fast/fast-checker.ts';
+import type { Partition } from './partition.ts';
+import type { Spec } from './spec.ts';
+import { type CallTable, NEVER, ValueNumbers } from './call-table.ts';
+
+/** How to check the objects of a history. */
+interface ObjectCheckOptions extends Required<BudgetOptions> {
+  readonly initial: unknown;
+  /** Skips the polynomial checkers. */
+  readonly generic: boolean;
+  /** Whether to prove violations, and to continue after the first object that is not linearizable. */
+  readonly explain: boolean;
+  readonly share: Share;
+}
+
+/** The verdicts on all objects of a history. */
+interface ObjectVerdicts {
+  /** The linearizable objects, each with a linearization: rows of its calls. */
+  readonly objects: readonly { readonly partition: Partition; readonly order: ArrayLike<number> }[];
+  readonly violations: readonly FoundViolation[];
+  /** The reason for each object whose search ended without a verdict. */
+  readonly undecided: readonly string[];
+  /** Unmet preconditions of the polynomial checker, with the number of objects concerned. */
+  readonly fallbacks: ReadonlyMap<string, number>;
+  readonly polynomial: number;
+  readonly searched: number;
+  readonly steps: number;
+}
+
+/**
+ * Checks each object separately, because linearizability is local (Herlihy and Wing 1990, theorem 1). An object whose
+ * state has independent parts is split further. The spec's polynomial checker decides the parts that meet its
+ * preconditions; the others are searched.
+ */
+export function checkObjects(
+  columns: Columns,
+  partitions: readonly Partition[],
+  spec: Spec,
+  options: ObjectCheckOptions,
+): ObjectVerdicts {
+  const values = new ValueNumbers(columns.values);
+  const components = partitions.map((partition): readonly Component[] =>
+    spec.footprint === undefined ? [{ partition }] : componentsOf(partition, spec, values),
+  );
+  const parts = components.flatMap((all) => all.map(({ partition }) => partition));
+  const check = new ObjectChecker(columns, spec, values, options);
+  const toSearch = check.decidePolynomially(parts);
+  const undecided = check.search(toSearch);
+  return {
+    objects: partitions.flatMap((partition, i) => {
+      const order = check.orderOf(partition, components[i]!);
+      return order === undefined ? [] : [{ partition, order }];
+    }),
+    violations: check.violations,
+    undecided,
+    fallbacks: check.fallbacks,
+    polynomial: parts.length - toSearch.length,
+    searched: toSearch.length,
+    steps: check.steps,
+  };
+}
+
+/** The search of one object, which takes turns with others. */
+interface ObjectSearch {
+  readonly partition: Partition;
+  /** Only from its first turn until its last, so that objects which are decided in one turn share the memory. */
+  running?: { readonly model: MemoizedModel; readonly decision: Decision } | undefined;
+  /** Memory in use after its last turn. */
+  bytes: number;
+}
+
+const FIRST_ROUND_STEPS = 8_192;
+const ROUND_FACTOR = 8;
+/** Maximum number of steps per turn once a violation has been found. */
+const LAST_ROUND_AFTER_VIOLATION = FIRST_ROUND_STEPS * ROUND_FACTOR ** 2;
+
+/** Counterexamples use the steps that the searches leave, and these in addition. */
+const EXPLANATION_STEPS = 10_000_000;
+
+/**
+ * The call classes for a search. A call of unknown outcome whose value no result shows, such as an add that is never
+ * read, becomes a read without a result. It can be assumed not to have taken effect, and the search would otherwise try
+ * every subset of such calls.
+ */
+function withoutUnseen(model: MemoizedModel, { ret }: CallTable, classes: Int32Array): Int32Array {
+  const [f] = model.spec.readOnly ?? [];
+  if (f === undefined || model.spec.values === undefined || !ret.includes(NEVER)) return classes;
+  const seen = new Set<number>();
+  const isUnseen = (klass: number): boolean => model.withoutValues(klass, (value) => !seen.has(value)) === -1;
+  // A call whose value is observed can depend on others, as one `cas` depends on the value of another.
+  for (let before = -1; seen.size > before;) {
+    before = seen.size;
+    classes.forEach((klass, row) => {
+      if (ret[row] !== NEVER || !isUnseen(klass)) for (const value of model.valuesOf(klass)) seen.add(value);
+    });
+  }
+  const inert = model.classOf({ f, argument: null, result: undefined, known: false });
+  return classes.map((klass, row) => (ret[row] === NEVER && isUnseen(klass) ? inert : klass));
+}
+
+class ObjectChecker {
+  readonly violations: FoundViolation[] = [];
+  readonly fallbacks: Map<string, number> = new Map();
+  /** Steps of all searches so far. */
+  steps = 0;
+  readonly #orders = new Map<Partition, ArrayLike<number>>();
+  /** The steps that searches may still take; negative once counterexamples have used their additional ones. */
+  #stepsLeft: number;
+  readonly #bytes: number;
+  readonly #columns: Columns;
+  readonly #spec: Spec;
+  readonly #values: ValueNumbers;
+  readonly #options: ObjectCheckOptions;
+
+  constructor(columns: Columns, spec: Spec, values: ValueNumbers, options: ObjectCheckOptions) {
+    this.#columns = columns;
+    this.#spec = spec;
+    this.#values = values;
+    this.#options = options;
+    this.#stepsLeft = Math.floor(options.stepBudget * options.share.steps);
+    this.#bytes = options.memoryBytes * options.share.bytes;
+  }
+
+  /** Applies the spec's polynomial checker, if it has one. Returns the objects that remain to be searched. */
+  decidePolynomially(partitions: readonly Partition[]): readonly Partition[] {
+    const { generic, initial } = this.#options;
+    const toSearch: Partition[] = [];
+    for (const partition of partitions) {
+      if (this.#isOver()) break;
+      const outcome = generic ? undefined : this.#spec.fast?.(partition.calls, this.#values, initial);
+      if (outcome?.kind === 'linearizable') this.#orders.set(partition, outcome.order);
+      else if (outcome?.kind === 'violation') this.#report(partition, this.#newModel(), outcome, this.#bytes);
+      else toSearch.push(partition);
+      if (outcome?.kind === 'inapplicable')
+        this.fallbacks.set(outcome.reason, (this.fallbacks.get(outcome.reason) ?? 0) + 1);
+    }
+    return toSearch;
+  }
+
+  /**
+   * Searches objects in turns that grow from round to round, so that a hard object does not delay a violation elsewhere.
+   * Returns the reasons why objects are undecided when the budgets are spent.
+   */
+  search(partitions: readonly Partition[]): readonly string[] {
+    const { stepBudget, memoryBytes } = this.#options;
+    const bytes = this.#bytes;
+    const undecided: string[] = [];
+    let objects = this.#isOver() ? [] : partitions.map((partition): ObjectSearch => ({ partition, bytes: 0 }));
+    let bytesHeld = 0;
+    for (let turn = FIRST_ROUND_STEPS; objects.length > 0 && this.#stepsLeft > 0; turn *= ROUND_FACTOR) {
+      const unfinished: ObjectSearch[] = [];
+      for (const object of objects) {
+        if (this.#isOver()) break;
+        bytesHeld -= object.bytes;
+        const isDecided =
+          this.#stepsLeft > 0 && this.#takeTurn(object, Math.min(turn, this.#stepsLeft), bytes - bytesHeld);
+        if (isDecided) continue;
+        if (object.bytes > bytes - bytesHeld) {
+          undecided.push(
+            this.#whyUndecided(object, `memory budget of ${memoryBytes} bytes`, '--memory (`memoryBytes`)'),
+          );
+          object.running = undefined;
+          continue;
+        }
+        bytesHeld += object.bytes;
+        unfinished.push(object);
+      }
+      objects = unfinished;
+      if (this.#isOver() || (this.violations.length > 0 && turn >= LAST_ROUND_AFTER_VIOLATION)) break;
+    }
+    return [
+      ...undecided,
+      ...objects.map((object) => this.#whyUndecided(object, `budget of ${stepBudget} steps`, '--steps (`stepBudget`)')),
+    ];
+  }
+
+  /** The linearization of an object, merged from those of its components; `undefined` unless all of them have one. */
+  orderOf({ calls }: Partition, components: readonly Component[]): ArrayLike<number> | undefined {
+    const orders = components.flatMap((component) => {
+      const order = this.#orders.get(component.partition);
+      return order === undefined ? [] : [{ component, order }];
+    });
+    if (orders.length < components.length) return undefined;
+    return orders.length === 1 ? orders[0]!.order : mergeOrders(calls, orders);
+  }
+
+  #begin({ calls }: Partition): NonNullable<ObjectSearch['running']> {
+    const model = this.#newModel();
+    const problem = problemOf(subhistoryOf(model, calls));
+    return { model, decision: new Decision({ ...problem, classes: withoutUnseen(model, calls, problem.classes) }) };
+  }
+
+  /** Runs one turn. Returns whether the object is now decided. */
+  #takeTurn(object: ObjectSearch, steps: number, bytes: number): boolean {
+    const { model } = (object.running ??= this.#begin(object.partition));
+    const refutation = this.#advance(object, steps, bytes);
+    // The searches are released by now, so the counterexample can use their memory.
+    if (refutation !== undefined) this.#report(object.partition, model, refutation, bytes);
+    return object.running === undefined;
+  }
+
+  /** Continues the search of an object, and releases it once it is decided. */
+  #advance(object: ObjectSearch, steps: number, bytes: number): Refutation | undefined {
+    const { decision } = object.running!;
+    const before = decision.steps;
+    const state = decision.decide(steps, bytes);
+    this.steps += decision.steps - before;
+    this.#stepsLeft -= decision.steps - before;
+    object.bytes = decision.bytes;
+    if (state === 'linearizable') this.#orders.set(object.partition, decision.order());
+    if (state !== 'searching') object.running = undefined;
+    return decision.refutation;
+  }
+
+  #newModel(): MemoizedModel {
+    return new MemoizedModel(this.#spec, this.#values, this.#options.initial);
+  }
+
+  #report(partition: Partition, model: MemoizedModel, found: FastViolation | Refutation, bytes: number): void {
+    const additional = EXPLANATION_STEPS * this.#options.share.steps;
+    const budget = { stepsLeft: this.#stepsLeft + additional };
+    this.violations.push(
+      this.#options.explain
+        ? proveViolation(this.#columns, partition, model, found, budget, bytes)
+        : briefViolation(this.#columns, partition, found),
+    );
+    this.#stepsLeft = budget.stepsLeft - additional;
+  }
+
+  /** Without explanations, the first violation ends the check. */
+  #isOver(): boolean {
+    return !this.#options.explain && this.violations.length > 0;
+  }
+
+  #whyUndecided({ partition: { key, calls }, running }: ObjectSearch, budget: string, option: string): string {
+    const search = running?.decision.search;
+    const last = search?.timeline.returns[search.furthest - 1];
+    const verified =
+      last === undefined
+        ? 'nothing was verified'
+        : `verified up to the return of operation ${this.#columns.index[calls.call[last]!]!}`;
+    const frontier = search === undefined ? '' : `, with a frontier of ${search.waiting} configurations`;
+    const object = key < 0 ? '' : `key ${showKey(this.#columns.keys[key])}: `;
+    const unknown = calls.ret.filter((time) => time === NEVER).length;
+    const easier = [
+      ...(this.#spec.fast === undefined || this.#options.generic ? [] : ['unique values']),
+      ...(unknown === 0 ? [] : [`fewer operations of unknown outcome (now ${unknown})`]),
+      'fewer concurrent clients per key',
+    ];
+    return `${object}the ${budget} was exhausted; ${verified}${frontier}. Raise ${option}, or record a history with ${easier.join(' or ')}`;
+  }
+}

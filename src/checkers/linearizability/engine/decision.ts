@@ -1,0 +1,213 @@
+import { NEVER } from '../call-table.ts';
+import { overwriteBefore, problemOfSpan, type Span, withCountedCrashes } from './relaxations.ts';
+import { Search, type SearchState } from './search.ts';
+import type { Problem } from './timeline.ts';
+
+/** Calls that are not linearizable. */
+interface RefutedSpan extends Span {
+  /** Row of a call whose return a search could not pass. */
+  readonly failing: number;
+  /** The width of the relaxed search that refuted them, if one did. An exact search may be too expensive to confirm it. */
+  readonly width?: number;
+}
+
+/** Where a problem is not linearizable, and how many steps it took to find out. */
+export interface Refutation extends RefutedSpan {
+  readonly steps: number;
+}
+
+/** The search of an approximate problem, of which only one outcome is a verdict. */
+interface Attempt {
+  readonly search: Search;
+  /** Continues the search for about `steps`. */
+  run(steps: number, bytes: number): void;
+  /** Whether to abandon it after a run. */
+  isHopeless?(): boolean;
+  /** For a relaxation: the calls that a violation refutes. Absent for a restriction, whose order is a verdict. */
+  refuted?(): RefutedSpan;
+}
+
+/** A series of attempts, cheaper ones first. */
+interface Strategy {
+  readonly attempts: Iterator<Attempt, undefined>;
+  current?: Attempt | undefined;
+}
+
+const SLICE_STEPS = 8_192;
+/** Maximum number of returns by which a span extends beyond the return at which the search is stuck. */
+const MAX_REACH = 128;
+/** The limits of the relaxed and of the restricted searches (see `Limit`). */
+const WIDTHS = [1, 4, 16, 64];
+const RESTRICTIONS = [
+  { width: 1, penalty: 2 },
+  { width: 1, penalty: 8 },
+  { width: 1, penalty: 32 },
+  { width: 4, penalty: 32 },
+  { width: 16, penalty: 32 },
+];
+const STUCK_STEPS = 16_384;
+/** The number of rows that can be scanned for the cost of one step. */
+const ROWS_A_STEP = 32;
+
+/**
+ * Decides a problem by the exact search, and by approximations while that is stuck at one return.
+ *
+ * The search usually reaches a violation quickly. But to prove it, it must exhaust the configurations of all earlier
+ * returns, and with repeated values, the combinations of spent crashed calls grow exponentially. For the same reason it
+ * may not recover from having spent a crashed call too early. Three strategies take turns with it:
+ * - short spans around that return, which begin at an overwriting call, find local violations;
+ * - the whole problem, with crashed calls only counted, finds values that are needed more often than they are written;
+ * - the whole problem, spending crashed calls reluctantly, finds orders that need most crashed calls.
+ */
+export class Decision {
+  state: SearchState;
+  /** Set once the state is `violation`. */
+  refutation: Refutation | undefined;
+  /** The exact search. */
+  readonly search: Search;
+  readonly #problem: Problem;
+  /** The search that found an order. */
+  #ordered: Search;
+  /** Steps of all attempts, and of building their problems. */
+  #otherSteps = 0;
+  /** Empty until the search is stuck for the first time. */
+  #strategies: readonly Strategy[] = [];
+  /** The rank of the return that the first strategy's spans surround. */
+  #stuckAt = -1;
+
+  constructor(problem: Problem) {
+    this.#problem = problem;
+    this.#ordered = this.search = new Search(problem);
+    this.state = this.search.state;
+  }
+
+  get steps(): number {
+    return this.search.steps + this.#otherSteps;
+  }
+
+  /** Memory of all searches and their model. */
+  get bytes(): number {
+    const shared = this.#problem.model.bytes;
+    return this.#strategies.reduce(
+      (sum, { current }) => sum + (current === undefined ? 0 : current.search.bytes - shared),
+      this.search.bytes,
+    );
+  }
+
+  /** The linearization that was found: rows of the calls that took effect. */
+  order(): number[] {
+    return this.#ordered.order();
+  }
+
+  /** Continues until the verdict is final, for about `steps`, or until it exceeds `bytes` of memory. */
+  decide(steps: number, bytes: number): SearchState {
+    const { search } = this;
+    const end = this.steps + steps;
+    const slice = (): number => Math.min(SLICE_STEPS, end - this.steps);
+    const isOpen = (): boolean => this.state === 'searching' && this.steps < end && this.bytes <= bytes;
+    while (isOpen()) {
+      const reached = search.furthest;
+      this.state = search.decide(slice(), this.#roomFor(search, bytes));
+      if (this.state === 'violation') this.#refute(this.#upToFailure(search));
+      if (this.state !== 'searching' || search.furthest > reached) continue;
+      for (const strategy of this.#strategiesAt(reached)) if (isOpen()) this.#pursue(strategy, slice(), bytes);
+    }
+    return this.state;
+  }
+
+  #strategiesAt(rank: number): readonly Strategy[] {
+    if (rank === this.#stuckAt) return this.#strategies;
+    const whole = this.#stuckAt < 0 ? this.#wholeStrategies() : this.#strategies.slice(1);
+    this.#stuckAt = rank;
+    return (this.#strategies = [{ attempts: this.#spansAround(rank) }, ...whole]);
+  }
+
+  #wholeStrategies(): readonly Strategy[] {
+    const { model, classes } = this.#problem;
+    // Without overwriting calls, the obstacle is the number of states, which no limit reduces.
+    if (this.search.timeline.crashedClasses.length < 2 || !classes.some((klass) => model.overwriting[klass])) return [];
+    return [{ attempts: this.#relaxations() }, { attempts: this.#restrictions() }];
+  }
+
+  #pursue(strategy: Strategy, steps: number, bytes: number): void {
+    const end = this.#otherSteps + steps;
+    while (this.state === 'searching' && this.#otherSteps < end) {
+      const attempt = (strategy.current ??= strategy.attempts.next().value);
+      if (attempt === undefined) return;
+      const { search } = attempt;
+      const before = search.steps;
+      attempt.run(end - this.#otherSteps, this.#roomFor(search, bytes));
+      this.#otherSteps += search.steps - before;
+      const { state } = search;
+      if (state === 'searching' && attempt.isHopeless?.() !== true) return;
+      if (state === 'violation' && attempt.refuted !== undefined) this.#refute(attempt.refuted());
+      if (state === 'linearizable' && attempt.refuted === undefined) [this.state, this.#ordered] = [state, search];
+      strategy.current = undefined;
+    }
+  }
+
+  /** First the stuck call alone after the last overwrite, which refutes a stale read; then ever longer spans. */
+  *#spansAround(rank: number): Generator<Attempt, undefined> {
+    const problem = this.#problem;
+    const { returns } = this.search.timeline;
+    const stuck = returns[rank]!;
+    let first = stuck;
+    for (let reach = 0; reach <= MAX_REACH; reach = Math.max(2, 2 * reach)) {
+      first = Math.min(first, returns[Math.max(0, rank - reach)]!);
+      const overwrite = overwriteBefore(problem, first);
+      this.#otherSteps += Math.ceil(stuck / ROWS_A_STEP);
+      if (overwrite === undefined) return;
+      // With monotone states the search looks ahead, and gets stuck before the return that fails.
+      const failing = problem.model.spec.monotone === undefined ? stuck : (returns[rank + reach] ?? returns.at(-1)!);
+      const span = { overwrite, end: problem.ret[failing]!, failing, width: 1 };
+      const calls = problemOfSpan(problem, overwrite, span.end, (row) => reach > 0 || row === stuck);
+      const search = this.#searchOf(withCountedCrashes(calls, span.width));
+      yield { search, run: (steps, bytes) => search.decide(steps, bytes), refuted: () => span };
+    }
+  }
+
+  *#relaxations(): Generator<Attempt, undefined> {
+    for (const width of WIDTHS) {
+      const search = this.#searchOf(withCountedCrashes(this.#problem, width));
+      const refuted = (): RefutedSpan => ({ ...this.#upToFailure(search), width });
+      // Depth first would expand the same returns again after each merge.
+      yield { search, run: (steps, bytes) => search.run('wide', steps, bytes), refuted };
+    }
+  }
+
+  *#restrictions(): Generator<Attempt, undefined> {
+    for (const limit of RESTRICTIONS) {
+      const search = this.#searchOf({ ...this.#problem, limit: { kind: 'restricted', ...limit } });
+      let progressAt = 0;
+      const run = (steps: number, bytes: number): void => {
+        const reached = search.furthest;
+        search.run('deep', steps, bytes);
+        if (search.furthest > reached) progressAt = search.steps;
+      };
+      // Once it has been stuck for longer than it took to get there, a more careful one has the better chance.
+      const slack = limit.penalty * limit.width * STUCK_STEPS;
+      yield { search, run, isHopeless: () => search.steps > 2 * progressAt + slack };
+    }
+  }
+
+  #searchOf(problem: Problem): Search {
+    this.#otherSteps += problem.call.length;
+    return new Search(problem);
+  }
+
+  #upToFailure({ timeline, furthest }: Search): RefutedSpan {
+    const failing = timeline.returns[furthest]!;
+    const end = this.#problem.model.spec.monotone === undefined ? this.#problem.ret[failing]! : NEVER;
+    return { overwrite: undefined, end, failing };
+  }
+
+  #refute(span: RefutedSpan): void {
+    this.state = 'violation';
+    this.refutation = { ...span, steps: this.steps };
+  }
+
+  /** The part of `bytes` that the other searches leave to one. */
+  #roomFor(search: Search, bytes: number): number {
+    return bytes - (this.bytes - search.bytes);
+  }
+}

@@ -1,0 +1,75 @@
+// Problems that are easier to search than a given one, and linearizable if it is. So a violation in one of them is a
+// violation in the given problem; an order proves nothing.
+import { NEVER } from '../call-table.ts';
+import type { Problem } from './timeline.ts';
+
+/** The calls from a completed overwriting call up to a return. */
+export interface Span {
+  /** Row of the overwriting call; `undefined` to begin with the problem. */
+  readonly overwrite: number | undefined;
+  /** Position of the last return. */
+  readonly end: number;
+}
+
+/**
+ * Counts crashed calls by their effect. A crashed `cas [a, v]` becomes one more crashed `write v`, if there is such a
+ * write, and the search keeps only `width` lower bounds on the numbers of spent calls, instead of every minimal
+ * combination (see `Limit`). This still refutes a history that needs a value more often than its crashed calls can
+ * produce it.
+ */
+export function withCountedCrashes(problem: Problem, width: number): Problem {
+  const { model, classes, ret } = problem;
+  const crashed = new Set(classes.filter((_, row) => ret[row] === NEVER));
+  const writeOf = new Map<number | undefined, number>();
+  for (const klass of crashed) if (model.overwriting[klass] === true) writeOf.set(model.stateAfter(klass), klass);
+  writeOf.delete(undefined);
+  const counted = new Map([...crashed].map((klass) => [klass, writeOf.get(model.stateAfter(klass)) ?? klass]));
+  return {
+    ...problem,
+    classes: classes.map((klass, row) => (ret[row] === NEVER ? counted.get(klass)! : klass)),
+    limit: { kind: 'relaxed', width },
+  };
+}
+
+/**
+ * The calls of a span. In a linearization, the overwriting call erases the effect of all calls before it, so the rest is
+ * legal from any state. The rest has no call that returned before the overwriting one was invoked, and may lack those
+ * that overlap it, which therefore count as crashed, as do those that are pending at the end:
+ *
+ *     |─ write 1 ─|      |─ write 2 ─|      |─ read 1 ─|       removed, overwrite, kept
+ *                    |── write 3 ──|              |── cas ──|  both crashed
+ *
+ * @param isRequired whether a call within the span must take effect; the others count as crashed, too
+ */
+export function problemOfSpan(
+  { model, classes, call, ret, skippable }: Problem,
+  overwrite: number,
+  end: number,
+  isRequired: (row: number) => boolean = () => true,
+): Problem {
+  const isCertain = (row: number): boolean =>
+    row === overwrite ||
+    (call[row]! > ret[overwrite]! && ret[row]! <= end && skippable?.[row] !== 1 && isRequired(row));
+  const rows: number[] = [];
+  for (let row = 0; row < call.length && call[row]! < end; row++)
+    if (ret[row]! > call[overwrite]! && (isCertain(row) || model.readOnly[classes[row]!] !== true)) rows.push(row);
+  return {
+    model,
+    roots: [{ state: model.initial, done: [] }],
+    classes: Int32Array.from(rows, (row) => classes[row]!),
+    call: Int32Array.from(rows, (row) => call[row]!),
+    ret: Int32Array.from(rows, (row) => (isCertain(row) ? ret[row]! : NEVER)),
+  };
+}
+
+/** The last overwriting call that was invoked of those that certainly took effect before a row's invocation. */
+export function overwriteBefore(
+  { model, classes, call, ret, skippable, roots }: Problem,
+  later: number,
+): number | undefined {
+  for (let row = later - 1; row >= 0; row--) {
+    if (model.overwriting[classes[row]!] !== true || ret[row]! > call[later]! || skippable?.[row] === 1) continue;
+    if (!roots.some(({ done }) => done.includes(row))) return row;
+  }
+  return undefined;
+}

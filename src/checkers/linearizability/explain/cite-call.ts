@@ -1,0 +1,67 @@
+import { sameValue } from '../../../history/canonical.ts';
+import type { Columns } from '../../../history/columns.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { clipped } from '../../../text/plain-text.ts';
+import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
+import { type Fields, isFields, plainValue } from '../../../text/values.ts';
+import type { Call, Spec } from '../spec.ts';
+
+const SHOWN_ENDS = 28;
+const MAX_LENGTH = 120;
+/** Short enough that the description of a call is not cut off again. */
+const MAX_LIST_LENGTH = 64;
+const MAX_STATES = 5;
+
+/** Formats a value on one line. Long strings and lists keep both ends, because growing values differ at the end. */
+function showEnds(value: unknown): string {
+  if (value instanceof Map || value instanceof Set) return clipped(stringifyJson([...value]), MAX_LENGTH);
+  if (isFields(value)) return clipped(plainValue(value) || 'empty', MAX_LENGTH);
+  if (Array.isArray(value)) {
+    const list = `[${value.map(showEnds).join(',')}]`;
+    const half = MAX_LIST_LENGTH / 2;
+    return list.length <= MAX_LIST_LENGTH
+      ? list
+      : `${list.slice(0, half).replace(/[^,]*$/, '')}…${list.slice(-half).replace(/^[^,]*/, '')}`;
+  }
+  if (typeof value !== 'string' || value.length <= 2 * SHOWN_ENDS) return stringifyJson(value ?? null);
+  return JSON.stringify(`${value.slice(0, SHOWN_ENDS)}…${value.slice(-SHOWN_ENDS)}`);
+}
+
+/** Formats a call with its result: `read → 3`, `write 5`, `dequeue of unknown outcome`. */
+export function describeCall({ returnsNothing, readOnly }: Spec, { f, argument, result, known }: Call): string {
+  const request = argument === null || argument === undefined ? f : `${f} ${showEnds(argument)}`;
+  if (!known) return `${request} of unknown outcome`;
+  if (returnsNothing?.includes(f) === true) return request;
+  // Knossos fills in the argument of a read from its result.
+  if (readOnly?.includes(f) === true && sameValue(argument, result)) return `${f} → ${showEnds(result)}`;
+  if (sameValue(argument, result) && argument !== null) return request;
+  return `${request} → ${showEnds(isFields(argument) && isFields(result) ? resultFieldsOf(argument, result) : result)}`;
+}
+
+/** The fields of a result that are not those of the request. */
+function resultFieldsOf(request: Fields, result: Fields): Fields {
+  return Object.fromEntries(Object.entries(result).filter(([name, value]) => !sameValue(value, request[name])));
+}
+
+/** Cites the operation that was invoked at a position of the columns. */
+export function citeAt({ index, process, clients }: Columns, position: number, description: string): Sentence {
+  return cite.operation({ index: index[position]!, process: clients[process[position]!]! }, description);
+}
+
+/** Cites a state or a result in JSON notation, in which `null`, `[]` and `"4"` can't be mistaken for other values. */
+export function citeState(state: unknown): Sentence {
+  return typeof state === 'number' || typeof state === 'bigint' ? cite.value(state) : sentence`${showEnds(state)}`;
+}
+
+/** Cites alternative states: `3, 4 or 5`. */
+export function citeStates(states: readonly unknown[]): Sentence {
+  const shown = states.slice(0, MAX_STATES).map(citeState);
+  const last = states.length > MAX_STATES ? sentence`one of ${states.length - MAX_STATES} more` : shown.pop();
+  if (last === undefined) return sentence`none`;
+  return shown.length === 0 ? last : sentence`${cite.join(shown, ', ')} or ${last}`;
+}
+
+/** Prefixes a sentence with the key of its object, if there is one. */
+export function onKey(key: unknown, text: Sentence): Sentence {
+  return key === undefined ? text : sentence`key ${cite.key(key)}: ${text}`;
+}

@@ -1,0 +1,77 @@
+import { sameValue } from '../../../history/canonical.ts';
+import type { Columns } from '../../../history/columns.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { INVOKE, OK } from '../../../history/operation.ts';
+import { shellWord } from '../../../text/plain-text.ts';
+import { HINT_ON_FAIL } from '../../describe.ts';
+import { INDEPENDENT_HINT, looksIndependent } from '../advice.ts';
+import { citeState } from './cite-call.ts';
+import type { FoundViolation } from './counterexample.ts';
+
+/** Each violation takes a scan of the history, and an error in the options shows in most of them. */
+const MAX_EXAMINED = 50;
+
+/** Hints at errors in the history or the options that would explain the violations of a correct store. */
+export function hintsOn(columns: Columns, violations: readonly FoundViolation[], initial: unknown): readonly string[] {
+  if (violations.length === 0) return [];
+  const firstOf = (hintOn: (violation: FoundViolation) => string | undefined): string | undefined =>
+    violations
+      .slice(0, MAX_EXAMINED)
+      .reduce<string | undefined>((hint, violation) => hint ?? hintOn(violation), undefined);
+  const hint = looksIndependent(columns)
+    ? INDEPENDENT_HINT
+    : (firstOf((violation) => typeHint(columns, violation)) ??
+      firstOf((violation) => initialHint(columns, violation, initial)));
+  const isAborted = violations.some(({ anomaly }) => anomaly.kind === 'aborted-read');
+  return [...(hint === undefined ? [] : [hint]), ...(isAborted ? [HINT_ON_FAIL] : [])];
+}
+
+/** For a read of `"4"` after a write of `4`, as clients of stores that hold only strings record it. */
+function typeHint(columns: Columns, { anomaly, core }: FoundViolation): string | undefined {
+  const read = core?.operations.findLast(({ known }) => known);
+  if (anomaly.kind !== 'thin-air-read' || read === undefined) return undefined;
+  const untyped = (text: string): string => text.replace(/["\\]/g, '');
+  const written = new Set<string>();
+  for (let position = 0; position < (read.ret ?? 0); position++) {
+    if (columns.type[position] !== INVOKE || columns.key[position] !== columns.key[read.call]) continue;
+    if (columns.f[position] === columns.f[read.call]) continue;
+    for (const text of textsOf(columns.values[columns.value[position]!])) written.add(text);
+  }
+  const byUntyped = new Map([...written].map((text) => [untyped(text), text]));
+  const found = textsOf(read.result).find((text) => !written.has(text) && byUntyped.has(untyped(text)));
+  if (found === undefined) return undefined;
+  return `${byUntyped.get(untyped(found))!} was written and ${found} was read, which differ only in type: convert values back in the client before recording them`;
+}
+
+/** The JSON of a value and, for a list such as a set or the pair of a `cas`, of its elements. */
+function textsOf(value: unknown): readonly string[] {
+  return [value, ...(Array.isArray(value) ? (value as unknown[]) : [])].map((one) => stringifyJson(one ?? null));
+}
+
+/**
+ * For a read before any successful update, of a value that no earlier update explains, if no other read of an initial
+ * state contradicts it. Otherwise the hint would hide a violation, or lead to another.
+ */
+function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initial: unknown): string | undefined {
+  const [read] = core?.operations ?? [];
+  const isAlone = anomaly.operations.length === (anomaly.kind === 'future-read' ? 2 : 1);
+  if (read === undefined || core!.begin >= 0 || !isAlone) return undefined;
+  const { f, argument, result } = read;
+  const isRead = (position: number): boolean => ['read', 'get'].includes(columns.fNames[columns.f[position]!]!);
+  for (let position = 0; position < read.call; position++) {
+    const isUpdate = columns.key[position] === columns.key[read.call] && columns.f[position] !== columns.f[read.call];
+    if (columns.type[position] === OK && isUpdate) return undefined;
+  }
+  const state = f === 'cas' && Array.isArray(argument) ? (argument[0] as unknown) : result;
+  const isState = (isRead(read.call) || f === 'cas') && typeof state !== 'object';
+  const updated = new Set<number | undefined>();
+  for (let position = 0; isState && position < columns.length; position++) {
+    if (!isRead(position)) updated.add(columns.key[position]);
+    else if (columns.type[position] === OK && !updated.has(columns.key[position]))
+      if (!sameValue(columns.values[columns.value[position]!], state)) return undefined;
+  }
+  const option = isState
+    ? `--initial ${typeof state === 'string' ? shellWord(stringifyJson(state)) : stringifyJson(state)}`
+    : '--initial';
+  return `this was read before any update succeeded: if the initial state is not ${citeState(initial).message}, set it with ${option} (\`initial\`)`;
+}

@@ -1,0 +1,186 @@
+import { NEVER } from '../call-table.ts';
+import { type Configurations, Frontier } from '../engine/configuration.ts';
+import type { Refutation } from '../engine/decision.ts';
+import { withCountedCrashes } from '../engine/relaxations.ts';
+import { Search } from '../engine/search.ts';
+import { timelineOf } from '../engine/timeline.ts';
+import { type Oracle, STEPS_A_CALL } from './oracle.ts';
+import { reduce } from './reduce.ts';
+import { cutAt, problemOf, startAt, type Subhistory, valuesIn } from './subhistory.ts';
+
+/**
+ * Maximum size of a counterexample that needs no window. A window must list the possible configurations at its start.
+ */
+const SMALL = 6;
+/** With more calls than this, finding a window is faster than reducing the whole subhistory. */
+const LARGE = 500;
+/** Maximum number of returns in a window if all windows share one search. */
+const LONGEST_WINDOW = 100;
+/** Maximum number of configurations at the start of a window. More would not explain anything. */
+const MAX_CONFIGURATIONS = 1_000;
+/** Number of further windows to try after a small one was found. */
+const MAX_SMALL_WINDOWS = 5;
+/** Maximum number of overwriting calls to try as a later start. */
+const MAX_STARTS = 8;
+/** The steps of each search beyond twice those of the proof. */
+const SLACK_STEPS = 200_000;
+const QUICK_STEPS = 50_000;
+
+/** How a subhistory was proven not to be linearizable. */
+type Proof = Pick<Refutation, 'steps'> & Partial<Pick<Refutation, 'width' | 'overwrite'>>;
+
+/** The limits of each search of a minimization. */
+interface Effort {
+  readonly oracle: Oracle;
+  readonly steps: number;
+  /** If set, windows start in the configurations of a relaxed search of this width. They include all possible ones. */
+  readonly width: number | undefined;
+}
+
+/**
+ * Finds a minimal part of a subhistory that is not linearizable either. There are two ways to shrink it: `reduce`
+ * removes reads and values; a window keeps only the calls after some return, and starts in the configurations that are
+ * possible then:
+ *
+ *     |─ write 1 ─| |─ cas 1→2 ─| … 1,000 calls … |─ write 7 ─| |─ read 3 ─|
+ *                                                             └── window ──┘ starts in state 7
+ *
+ * @param subhistory must not be linearizable
+ */
+export function minimize(subhistory: Subhistory, oracle: Oracle, proof: Proof): Subhistory {
+  const each = 2 * proof.steps + SLACK_STEPS;
+  const effort = { oracle, steps: each, width: proof.width };
+  // Returns before the one that a relaxed search refuted are too hard to decide, or the exact search would have.
+  const isCut = proof.width !== undefined && subhistory.model.spec.monotone === undefined;
+  const overwrite = subhistory.calls.find(({ row }) => row === proof.overwrite);
+  const proven = overwrite === undefined ? subhistory : startAt(subhistory, overwrite);
+  const cut = startLater(isCut ? proven : cutAtFailingReturn(proven, oracle, each), subhistory, effort);
+  const hasValues = subhistory.model.separate !== undefined;
+  if (!hasValues || (cut.calls.length > LARGE && cut.overwrite === undefined)) {
+    const best = smallestWindow(cut, cut, effort);
+    if (best !== cut && (!hasValues || best.calls.length <= SMALL)) return best;
+  }
+  const reduced = reduce(cut, oracle, each);
+  if (reduced.calls.length <= SMALL) return reduced;
+  const later = smallestWindow(cutAtFailingReturn(reduced, oracle, each), reduced, effort);
+  if (later.calls.length <= SMALL || !hasValues) return later;
+  return smallestWindow(cut, later, effort);
+}
+
+/** The subhistory up to the first return that can't be explained; all of it if finding that return takes too long. */
+function cutAtFailingReturn(subhistory: Subhistory, oracle: Oracle, steps: number): Subhistory {
+  const returns = subhistory.calls.map(({ ret }) => ret).filter((ret) => ret !== NEVER);
+  returns.sort((a, b) => a - b);
+  // A call that was invoked after the last return can't explain any return.
+  let cut = cutAt(subhistory, returns.at(-1)!);
+  let low = 0;
+  let high = returns.length - 1;
+  // Binary search. The first probe is the second-to-last return, because usually the last one fails.
+  for (let middle = high - 1; low < high && oracle.stepsLeft > 0; middle = (low + high) >>> 1) {
+    const shorter = cutAt(subhistory, returns[middle]!);
+    if (oracle.isNotLinearizable(shorter, steps)) {
+      cut = shorter;
+      high = middle;
+    } else low = middle + 1;
+  }
+  return cut;
+}
+
+/**
+ * Moves the start of a subhistory that begins at an overwriting call to the latest one that keeps the violation.
+ *
+ * @param whole the subhistory that it is a part of, which still has the returns of the calls that overlap its start
+ */
+function startLater(part: Subhistory, whole: Subhistory, { oracle, steps }: Effort): Subhistory {
+  const { model, calls, overwrite } = part;
+  if (overwrite === undefined) return part;
+  const completed = calls.filter(({ ret, row }) => ret !== NEVER && row > overwrite.row);
+  const cut = cutAt(
+    whole,
+    completed.reduce((end, { ret }) => Math.max(end, ret), overwrite.ret),
+  );
+  const starts = completed.filter(({ klass }) => model.overwriting[klass]).slice(-MAX_STARTS);
+  const later = starts.map((start) => startAt(cut, start));
+  return later.findLast((shorter) => oracle.isNotLinearizable(shorter, steps)) ?? part;
+}
+
+/**
+ * The smallest reduced window of a subhistory, if it is smaller than `best`. Of several small ones, the one with the fewest
+ * configurations at its start, which is the easiest to follow.
+ */
+function smallestWindow(subhistory: Subhistory, best: Subhistory, effort: Effort): Subhistory {
+  const { oracle, steps } = effort;
+  let found = best;
+  let tried = 0;
+  for (const window of windowsOf(subhistory, effort)) {
+    const isSmall = found.calls.length <= SMALL;
+    if (isSmall && (found.roots.length === 1 || tried++ === MAX_SMALL_WINDOWS)) break;
+    if (!oracle.isNotLinearizable(window, steps)) continue;
+    const core = reduce(window, oracle, steps);
+    const isBetter = isSmall ? core.roots.length < found.roots.length : core.calls.length < found.calls.length;
+    if (isBetter && (!isSmall || core.calls.length <= SMALL)) found = core;
+  }
+  return found;
+}
+
+/** The windows of a subhistory whose last return fails, shorter ones first. */
+function* windowsOf(subhistory: Subhistory, effort: Effort): Generator<Subhistory> {
+  if (effort.oracle.stepsLeft <= 0) return;
+  const { returns } = timelineOf(problemOf(subhistory));
+  const latest = returns.length - 1;
+  // With monotone states the search prunes by the reads of one window, so each window needs its own search.
+  const isShared = subhistory.model.spec.monotone === undefined;
+  const valuesBefore = subhistory.lacksValues ? valuesIn(subhistory) : undefined;
+  const longest = isShared ? Math.min(latest, LONGEST_WINDOW) : latest;
+  const shared = isShared ? configurationsAfter(subhistory, latest - longest, latest, effort) : undefined;
+  // Where a relaxed search was needed, crashed updates usually lead to too many growing states to list them.
+  const single = effort.width === undefined ? effort : { ...effort, steps: QUICK_STEPS };
+  for (
+    let size = 0;
+    size < longest && effort.oracle.stepsLeft > 0;
+    size = size < 4 ? size + 1 : Math.ceil(size * 1.5)
+  ) {
+    const rank = latest - size;
+    const configurations = (shared ?? configurationsAfter(subhistory, rank, rank, single))(rank);
+    if (configurations === undefined || configurations.roots.length === 0) continue;
+    yield { ...windowFrom(subhistory, subhistory.calls[returns[rank - 1]!]!.ret, configurations), valuesBefore };
+  }
+}
+
+/** The part of a subhistory from a return on. */
+function windowFrom(subhistory: Subhistory, begin: number, { roots, skippable }: Configurations): Subhistory {
+  const rows = subhistory.calls.map(({ row }) => row);
+  const configurations = roots.map(({ state, done }) => ({ state, done: done.map((position) => rows[position]!) }));
+  const [first, ...others] = configurations.map(({ done }) => new Set(done));
+  const calls = subhistory.calls.flatMap((call, position) => {
+    // A call that took effect in all configurations has nothing left to do.
+    if (call.ret <= begin || (first!.has(call.row) && others.every((done) => done.has(call.row)))) return [];
+    return [skippable.has(position) ? { ...call, skippable: true } : call];
+  });
+  return { ...subhistory, begin, roots: configurations, calls };
+}
+
+/**
+ * The possible configurations after a number of returns between `first` and `last`; `undefined` if there are too many.
+ */
+function configurationsAfter(
+  subhistory: Subhistory,
+  first: number,
+  last: number,
+  { oracle, steps, width }: Effort,
+): (returns: number) => Configurations | undefined {
+  const exact = problemOf(subhistory);
+  const problem = width === undefined ? exact : withCountedCrashes(exact, width);
+  const timeline = timelineOf(problem);
+  const frontier = new Frontier(problem, timeline, first, last);
+  const search = new Search(problem, timeline, frontier);
+  search.run('wide', Math.min(steps, oracle.stepsLeft / 2), oracle.bytes / 2);
+  oracle.stepsLeft -= search.steps + STEPS_A_CALL * subhistory.calls.length;
+  return (returns) => {
+    if (search.state === 'searching' || frontier.countAfter(returns) > MAX_CONFIGURATIONS) return undefined;
+    const before = search.steps;
+    const configurations = search.configurationsAfter(returns);
+    oracle.stepsLeft -= search.steps - before;
+    return configurations;
+  };
+}

@@ -1,0 +1,70 @@
+import type { StepBudget } from '../../graph/path.ts';
+import { type CallTable, NEVER } from '../call-table.ts';
+import { Decision } from '../engine/decision.ts';
+import type { FastOutcome } from '../fast/fast-checker.ts';
+import { problemOf, type Subhistory } from './subhistory.ts';
+
+/** The cost of copying a call into a subhistory and a problem, in steps of the search. */
+export const STEPS_A_CALL = 4;
+/** The cost of allocating the tables of a search. */
+const STEPS_A_SEARCH = 100;
+
+/**
+ * Decides whether subhistories are still not linearizable. Returns false if the budget runs out, so that the last
+ * proven one is kept.
+ */
+export class Oracle implements StepBudget {
+  /** The budget for all of the minimization. */
+  stepsLeft: number;
+  /** The memory for each search. */
+  readonly bytes: number;
+
+  constructor(steps: number, bytes: number) {
+    this.stepsLeft = steps;
+    this.bytes = bytes;
+  }
+
+  /** @param steps budget for this subhistory alone */
+  isNotLinearizable(subhistory: Subhistory, steps: number): boolean {
+    if (this.stepsLeft <= 0) return false;
+    this.stepsLeft -= STEPS_A_CALL * subhistory.calls.length;
+    const fast = decidePolynomially(subhistory);
+    if (fast === 'violation') return true;
+    if (fast === 'linearizable' && !hasPendingResult(subhistory)) return false;
+    const decision = new Decision(problemOf(subhistory));
+    const state = decision.decide(Math.min(steps, this.stepsLeft), this.bytes);
+    this.stepsLeft -= decision.steps + STEPS_A_SEARCH;
+    return state === 'violation';
+  }
+}
+
+/**
+ * The calls of a subhistory for the polynomial checkers, if it is a history by itself: from the start, without skippable calls.
+ * They ignore the results of calls that haven't returned, so they may accept a subhistory that is not linearizable.
+ */
+function tableOf({ model, begin, calls }: Subhistory): CallTable | undefined {
+  if (begin >= 0 || calls.some(({ skippable }) => skippable)) return undefined;
+  const columns = calls.map(({ klass }) => model.columnsOf(klass));
+  return {
+    length: calls.length,
+    f: Uint8Array.from(columns, ([f]) => f),
+    argument: Int32Array.from(columns, ([, argument]) => argument),
+    result: Int32Array.from(columns, ([, , result]) => result),
+    call: Int32Array.from(calls, ({ call }) => call),
+    ret: Int32Array.from(calls, ({ ret }) => ret),
+  };
+}
+
+function decidePolynomially(subhistory: Subhistory): FastOutcome['kind'] | undefined {
+  const { spec, values, states, initial } = subhistory.model;
+  const table = tableOf(subhistory);
+  return table === undefined ? undefined : spec.fast?.(table, values, states[initial]).kind;
+}
+
+/** Whether a call has a result that the polynomial checkers ignore, because it hasn't returned. */
+function hasPendingResult({ model, calls }: Subhistory): boolean {
+  return calls.some(({ klass, ret }) => {
+    const { f, known } = model.calls[klass]!;
+    return ret === NEVER && known && model.spec.returnsNothing?.includes(f) !== true;
+  });
+}

@@ -1,0 +1,182 @@
+import { canonicalText, sameValue } from '../../../history/canonical.ts';
+import type { Spec } from '../spec.ts';
+import type { CallClass } from './crashed-calls.ts';
+import { returnOf, type TrackedCall } from './tracked-call.ts';
+
+type Calls = readonly TrackedCall[];
+
+/** One way in which the calls so far may have been linearized. An update in neither list may take effect or not. */
+interface Configuration {
+  readonly state: unknown;
+  /** Equal for equal states. */
+  readonly key: string | number;
+  /** The pending calls that must still take effect. */
+  readonly due: Calls;
+  /** The pending or crashed updates that have taken effect. */
+  readonly spent: Calls;
+}
+
+const NO_CALLS: Calls = [];
+
+/** Comparing two configurations costs about this share of a step of the spec. */
+const COMPARISON_STEPS = 1 / 16;
+
+/**
+ * All configurations that the calls on one object can lead to: just-in-time linearization (Lowe, "Testing for
+ * linearizability", 2017), breadth first. Unlike the search in `engine/`, it needs no later events and never goes back.
+ *
+ * A configuration dominates another one with the same state if it has fewer due calls and fewer spent ones, since it
+ * then allows every future that the other allows. Only the dominating ones are kept. Two rules make that effective:
+ * - a read takes effect as soon as the state allows it;
+ * - an overwriting call makes the other pending ones optional, since they may have taken effect just before it.
+ */
+export class Frontier {
+  /** The calls that were invoked and have not returned, without the crashed ones that the caller keeps. */
+  pending: Calls = NO_CALLS;
+  /** The remaining steps. If it is negative, the frontier is incomplete and must be discarded. */
+  budget: number;
+  readonly #spec: Spec;
+  #configurations: readonly Configuration[];
+
+  constructor(spec: Spec, state: unknown, budget: number) {
+    this.#spec = spec;
+    this.budget = budget;
+    this.#configurations = [{ state, key: this.#keyOf(state), due: NO_CALLS, spent: NO_CALLS }];
+  }
+
+  get isEmpty(): boolean {
+    return this.#configurations.length === 0;
+  }
+
+  /** One of the possible states. */
+  get state(): unknown {
+    return this.#configurations[0]!.state;
+  }
+
+  /** Whether there is only one configuration, in which each pending call either has taken effect or is due. */
+  get isDetermined(): boolean {
+    if (this.#configurations.length !== 1) return false;
+    const { due, spent } = this.#configurations[0]!;
+    return this.pending.every((call) => call.isRead || due.includes(call) || spent.includes(call));
+  }
+
+  isDue(call: TrackedCall): boolean {
+    return this.#configurations.some(({ due }) => due.includes(call));
+  }
+
+  copy(): Frontier {
+    const copy = new Frontier(this.#spec, this.state, this.budget);
+    copy.pending = this.pending;
+    copy.#configurations = this.#configurations;
+    return copy;
+  }
+
+  /** Takes an invocation. A call without a known result is optional, and never returns. */
+  invoke(call: TrackedCall): void {
+    this.pending = [...this.pending, call];
+    if (!call.known) return;
+    this.#configurations = this.#configurations.map((configuration) => {
+      const { state, key, due, spent } = configuration;
+      return call.isRead && this.#allows(state, call) ? configuration : { state, key, due: [...due, call], spent };
+    });
+  }
+
+  /** Takes a return: keeps the configurations in which the call has taken effect, after any other calls. */
+  complete(returning: TrackedCall, crashed: readonly CallClass[]): void {
+    const passed: Configuration[] = [];
+    const queue = [...this.#configurations];
+    const roots = queue.length;
+    for (let i = 0; i < queue.length && this.budget >= 0; i++) {
+      const configuration = queue[i]!;
+      const { state, key, due, spent } = configuration;
+      const isOptional = !due.includes(returning);
+      const isDone = returning.isRead ? isOptional : spent.includes(returning);
+      // Once the returning call is optional, the other calls can wait until a later return.
+      if (isDone || (isOptional && i < roots))
+        this.#keep(passed, { state, key, due, spent: without(spent, returning) });
+      if (!isDone) this.#expand(configuration, returning, crashed, queue);
+    }
+    this.pending = without(this.pending, returning);
+    this.#configurations = passed;
+  }
+
+  /** Removes and returns the crashed calls that are spent in all configurations. */
+  takeSpentCrashed(): Calls {
+    const all = this.#configurations;
+    if (all[0]!.spent.length === 0) return NO_CALLS;
+    const taken = all[0]!.spent.filter((call) => !call.known && all.every(({ spent }) => spent.includes(call)));
+    if (taken.length > 0)
+      this.#configurations = all.map((one) => ({ ...one, spent: one.spent.filter((call) => !taken.includes(call)) }));
+    return taken;
+  }
+
+  #expand(from: Configuration, returning: TrackedCall, crashed: readonly CallClass[], queue: Configuration[]): void {
+    const updates = this.pending.filter((call) => !call.isRead && !from.spent.includes(call));
+    const waiting = updates.length;
+    for (const klass of crashed) {
+      const call = klass.find((one) => !from.spent.includes(one));
+      if (call !== undefined) updates.push(call);
+    }
+    for (let i = 0; i < updates.length; i++) {
+      const call = updates[i]!;
+      if (i < waiting && !call.isOverwriting && updates.some((other) => goesFirst(other, call))) continue;
+      this.budget--;
+      for (const state of this.#spec.step(from.state, call)) {
+        if (call.isOverwriting && call !== returning && !this.#isObserved(state, from.due, updates)) continue;
+        const due = from.due.filter((other) =>
+          other.isRead ? !this.#allows(state, other) : other !== call && !(call.isOverwriting && other.isOverwriting),
+        );
+        const next = { state, key: this.#keyOf(state), due, spent: [...from.spent, call] };
+        if (!this.#isDominated(next, queue)) queue.push(next);
+      }
+    }
+  }
+
+  /** Whether a call could depend on the state that an overwriting call has left. If none does, that call can wait. */
+  #isObserved(state: unknown, due: Calls, updates: Calls): boolean {
+    return (
+      due.some((call) => call.isRead && this.#allows(state, call)) ||
+      updates.some((call) => !call.isOverwriting && this.#allows(state, call))
+    );
+  }
+
+  #allows(state: unknown, call: TrackedCall): boolean {
+    this.budget--;
+    return this.#spec.step(state, call).length > 0;
+  }
+
+  #keep(kept: Configuration[], added: Configuration): void {
+    if (this.#isDominated(added, kept)) return;
+    let length = 0;
+    for (const other of kept) if (!dominates(added, other)) kept[length++] = other;
+    kept[length] = added;
+    kept.length = length + 1;
+  }
+
+  #isDominated(configuration: Configuration, others: readonly Configuration[]): boolean {
+    this.budget -= others.length * COMPARISON_STEPS;
+    return others.some((other) => dominates(other, configuration));
+  }
+
+  #keyOf(state: unknown): string | number {
+    return this.#spec.key?.(state) ?? (typeof state === 'number' ? state : canonicalText(state));
+  }
+}
+
+function dominates(a: Configuration, b: Configuration): boolean {
+  return a.key === b.key && isSubset(a.due, b.due) && isSubset(a.spent, b.spent);
+}
+
+function isSubset(part: Calls, whole: Calls): boolean {
+  return part.length <= whole.length && part.every((call) => whole.includes(call));
+}
+
+function without(calls: Calls, removed: TrackedCall): Calls {
+  return calls.length === 1 && calls[0] === removed ? NO_CALLS : calls.filter((call) => call !== removed);
+}
+
+/** Of two identical calls that must both take effect, the one that returns first can take effect first. */
+function goesFirst(a: TrackedCall, b: TrackedCall): boolean {
+  const isEarlier = b.known && returnOf(a) < returnOf(b);
+  return isEarlier && a.f === b.f && sameValue(a.argument, b.argument) && sameValue(a.result, b.result);
+}

@@ -1,0 +1,47 @@
+import { sameValue } from '../../../history/canonical.ts';
+import { initialOf, type LinearizabilityOptions } from '../check-linearizability.ts';
+import type { Rejections } from '../certificate.ts';
+import { rejectionsOf, withRejectedCalls } from '../rejections.ts';
+import type { SeparateValues, Spec } from '../spec.ts';
+import { specNames, specOf } from '../specs/catalog.ts';
+import type { TrackedCall } from './tracked-call.ts';
+
+export type OnlineOptions = LinearizabilityOptions & { readonly independent?: boolean };
+
+/** The settings that all objects of a history share. */
+export interface ObjectRules {
+  readonly options: OnlineOptions;
+  readonly spec: Spec;
+  /** The spec with the rejections as reads. */
+  readonly observingSpec: Spec;
+  readonly initial: unknown;
+  readonly rejections: Rejections;
+  /** Defined for registers (see `CrashedCalls`). */
+  readonly registerValues: SeparateValues | undefined;
+  /** Whether the offline checker is as strong from this state as from the initial one. */
+  canStartIn(state: unknown): boolean;
+  /** Whether every effect that an open call can still have is also possible for a call of unknown outcome. */
+  isPredictable(call: TrackedCall): boolean;
+}
+
+/** @throws HistoryError for an invalid initial state; UnknownNameError for an unknown condition */
+export function objectRules(options: OnlineOptions): ObjectRules {
+  const spec = typeof options.spec === 'string' ? specOf(options.spec) : options.spec;
+  const initial = initialOf(spec, options.initial);
+  const rejections = rejectionsOf(spec, initial, options);
+  // This spec assumes that nobody uses the token of an acquire that timed out. A custom spec may do likewise.
+  const isLease = spec === specOf('fenced-lease');
+  const coversAllResults = !isLease && specNames.some((name) => specOf(name) === spec);
+  // The polynomial checkers of collections begin with an empty one.
+  const needsInitial = isLease || (spec.fast !== undefined && Array.isArray(spec.initial));
+  return {
+    options,
+    spec,
+    observingSpec: Object.keys(rejections.conditions).length === 0 ? spec : withRejectedCalls(spec, rejections),
+    initial,
+    rejections,
+    registerValues: spec === specOf('register') || spec === specOf('cas-register') ? spec.values : undefined,
+    canStartIn: (state) => !needsInitial || sameValue(state, initial),
+    isPredictable: ({ f, isRead }) => coversAllResults || isRead || spec.returnsNothing?.includes(f) === true,
+  };
+}

@@ -1,0 +1,249 @@
+import { sameValue, ValueTable } from '../../../history/canonical.ts';
+import { errorNames } from '../../../history/error-names.ts';
+import type { Invocation } from '../../../history/history.ts';
+import type { Operation } from '../../../history/operation.generated.ts';
+import { splitPair } from '../../../history/operation.ts';
+import type { IncrementalCheck, OnlineCheck } from '../../online/incremental-check.ts';
+import type { Exercised, Verdict, Violated } from '../../verdict.ts';
+import { budgetsOf } from '../budgets.ts';
+import { showsEffect, verdictOn } from '../check-linearizability.ts';
+import { rejectedName, rejectionFinder } from '../rejections.ts';
+import { checkSuffix } from './check-suffix.ts';
+import { afterLoneCall, ObjectMonitor, type QuietObject } from './object-monitor.ts';
+import { type ObjectRules, objectRules, type OnlineOptions } from './object-rules.ts';
+import type { TrackedCall } from './tracked-call.ts';
+import { RecentCalls } from './recent-calls.ts';
+
+const HINT_ON_UNKNOWN = '; a check of the saved history may decide it';
+
+/** Linearizability as an online check (see `ObjectMonitor`). */
+export function onlineLinearizability(options: OnlineOptions): OnlineCheck {
+  return {
+    keeps: `the state of ${options.independent === true ? 'each key' : 'the object'}, the open and timed-out operations, and a window of recent ones`,
+    start: () => new LinearizabilityCheck(objectRules(options)),
+  };
+}
+
+class LinearizabilityCheck implements IncrementalCheck {
+  warning: string | undefined;
+  readonly #rules: ObjectRules;
+  readonly #findRejection: ReturnType<typeof rejectionFinder>;
+  readonly #keys = new ValueTable();
+  /** By the number of the key. */
+  readonly #objects: (ObjectMonitor | QuietObject)[] = [];
+  /** By the number of the key: the only open call on a quiet object. */
+  readonly #alone: (TrackedCall | undefined)[] = [];
+  /** By the number of the key: whether it has a call that did not fail, or that failed with a checked error. */
+  readonly #isUsed: boolean[] = [];
+  readonly #start: QuietObject;
+  readonly #recent = new RecentCalls();
+  /** Until `#canBreak`, by the number of the key: its completed calls, and the fewest with which one can be wrong. */
+  readonly #evidence = new Map<number, { completed: number; needed: number }>();
+  /** The objects whose backlog has changed since the last thorough check. */
+  readonly #unchecked = new Set<ObjectMonitor>();
+  readonly #counts = { operations: 0, ok: 0, fail: 0, keys: 0, reads: 0, concurrentPairs: 0, unknownWrites: 0 };
+  readonly #leftOut = new Set<string>();
+  /** The number of checked rejections by their error. */
+  readonly #rejected = new Map<string, number>();
+  #canBreak = false;
+  #hasEffect = false;
+  #hasWrite = false;
+  #violation: Violated | undefined;
+
+  constructor(rules: ObjectRules) {
+    this.#rules = rules;
+    this.#start = { index: -1, state: rules.initial, unknownWrites: 0 };
+    this.#findRejection = rejectionFinder(rules.spec, rules.rejections);
+  }
+
+  invoke(invocation: Invocation): (() => void) | undefined {
+    const { invoke } = invocation;
+    const { spec, options } = this.#rules;
+    const { f } = invoke;
+    if (options.fs?.includes(spec.repeating?.[f] ?? f) === false) return void this.#leftOut.add(f);
+    const pair = this.#pairOf(invoke);
+    const value = pair === undefined ? invoke.value : pair[1];
+    const id = this.#keys.idOf(pair === undefined ? invoke['key'] : pair[0]);
+    const call: TrackedCall = {
+      invocation,
+      object: id,
+      status: 'open',
+      f,
+      argument: spec.byProcess === true ? (value ?? `process ${invoke.process}`) : value,
+      result: undefined,
+      known: false,
+      isRead: spec.readOnly?.includes(f) === true,
+      isOverwriting: spec.overwriting?.includes(f) === true,
+      until: Infinity,
+      since: undefined,
+    };
+    if (!spec.operations.includes(f) && !Object.hasOwn(spec.repeating ?? {}, f)) this.#validate(call);
+    if (id === this.#objects.length) {
+      this.#objects.push(this.#start);
+      this.#alone.push(undefined);
+      this.#isUsed.push(false);
+    }
+    if (this.#alone[id] === undefined && !(this.#objects[id] instanceof ObjectMonitor)) this.#alone[id] = call;
+    else this.#monitorOf(id).invoke(call);
+    this.#counts.operations++;
+    return () => this.#complete(call);
+  }
+
+  violation(isThorough: boolean): Violated | undefined {
+    if (isThorough)
+      for (const object of this.#unchecked) {
+        if (this.#violation !== undefined) break;
+        this.#unchecked.delete(object);
+        object.check();
+        this.#violation = object.violation;
+      }
+    return this.#violation && { ...this.#violation, exercised: this.#exercised() };
+  }
+
+  forget(): void {
+    this.#recent.forget();
+  }
+
+  end(): Verdict {
+    const undecided: string[] = [];
+    let steps = budgetsOf({ length: 2 * this.#counts.operations }, this.#rules.options).stepBudget;
+    for (const call of this.#alone) if (call !== undefined) this.#complete(call);
+    const objects = this.#objects.filter((object) => object instanceof ObjectMonitor);
+    for (const object of objects) for (const call of object.openCalls()) this.#complete(call);
+    // Small objects come first, so that a hard one cannot use up the budget before an easy violation is found.
+    for (const object of objects.sort((a, b) => a.backlog - b.backlog)) {
+      if (this.#violation !== undefined) break;
+      const verdict = object.end(steps);
+      steps = Math.max(0, steps - (verdict?.exercised['searchSteps'] ?? 0));
+      if (verdict?.verdict === 'violated') this.#violation = verdict;
+      else if (verdict?.verdict === 'unknown') undecided.push(`${verdict.reason}${HINT_ON_UNKNOWN}`);
+    }
+    return this.violation(false) ?? this.#verdictWithout(undecided);
+  }
+
+  /** The verdict on a history without a violation. A linearization would be as long as the history, so there is none. */
+  #verdictWithout(undecided: readonly string[]): Verdict {
+    const evidence = { canBreak: this.#canBreak, hasEffect: this.#hasEffect };
+    const names = { leftOut: [...this.#leftOut], rejected: [...this.#rejected.keys()] };
+    const none = { orders: [], violations: [], hints: [], fallbacks: new Map<string, number>() };
+    const verdict = verdictOn(
+      { exercised: this.#exercised(), undecided, ...evidence, ...names, ...none },
+      this.#rules.options,
+    );
+    if (verdict.verdict !== 'holds') return verdict;
+    const { certificate: _, ...rest } = verdict;
+    return rest;
+  }
+
+  #exercised(): Exercised {
+    const { operations, ok, fail, ...others } = this.#counts;
+    const rejections = [...this.#rejected.values()].reduce((sum, count) => sum + count, 0);
+    return { operations, ok, fail, info: operations - ok - fail, ...others, ...(rejections > 0 && { rejections }) };
+  }
+
+  #pairOf(entry: Operation): ReturnType<typeof splitPair> {
+    return this.#rules.options.independent === true ? splitPair(entry) : undefined;
+  }
+
+  #monitorOf(id: number): ObjectMonitor {
+    const object = this.#objects[id]!;
+    if (object instanceof ObjectMonitor) return object;
+    const shared = { rules: this.#rules, recent: this.#recent, counts: this.#counts };
+    const monitor = new ObjectMonitor(shared, this.#keys.values[id], object);
+    const alone = this.#alone[id];
+    if (alone !== undefined) monitor.invoke(alone);
+    this.#alone[id] = undefined;
+    return (this.#objects[id] = monitor);
+  }
+
+  #complete(call: TrackedCall): void {
+    const id = call.object;
+    this.#resolve(call);
+    if (call.status !== 'failed' && !this.#isUsed[id]) {
+      this.#isUsed[id] = true;
+      this.#counts.keys++;
+    }
+    if (this.#completeAlone(call)) return;
+    const monitor = this.#monitorOf(id);
+    monitor.complete(call);
+    this.#violation ??= monitor.violation;
+    this.warning ??= monitor.whyGrowing();
+    this.#objects[id] = monitor.quiet() ?? monitor;
+    if (monitor.backlog > 0) this.#unchecked.add(monitor);
+    else this.#unchecked.delete(monitor);
+  }
+
+  #completeAlone(call: TrackedCall): boolean {
+    const before = this.#objects[call.object]!;
+    if (before instanceof ObjectMonitor) return false;
+    const after = afterLoneCall(this.#rules, before, call);
+    if (after === undefined) return false;
+    this.#alone[call.object] = undefined;
+    this.#objects[call.object] = after;
+    this.#recent.add(call, before);
+    // Like `exerciseOf`, this counts an update of unknown outcome as concurrent with all later calls.
+    const isPaired = call.isRead || (this.#rules.spec.readOnly?.length ?? 0) === 0;
+    if (isPaired && call.invocation.outcome !== 'fail') this.#counts.concurrentPairs += before.unknownWrites;
+    return true;
+  }
+
+  /** Sets the status and the result of a call from its outcome. */
+  #resolve(call: TrackedCall): void {
+    const { outcome } = call.invocation;
+    if (outcome === 'fail') return this.#fail(call);
+    if (outcome === 'ok') this.#succeed(call);
+    else {
+      call.status = 'crashed';
+      if (!call.isRead) this.#counts.unknownWrites++;
+    }
+    if (this.#rules.spec.shapes?.[call.f]?.argument?.fits(call.argument) === false) this.#validate(call);
+    if (outcome === 'ok' && !(this.#canBreak && this.#hasEffect)) this.#noteEvidence(call);
+  }
+
+  #succeed(call: TrackedCall): void {
+    const completion = call.invocation.completion!;
+    const pair = this.#pairOf(completion);
+    const value = pair === undefined ? completion.value : pair[1];
+    const shape = this.#rules.spec.shapes?.[call.f]?.result;
+    call.status = 'known';
+    call.known = true;
+    call.result = shape?.isList === true ? (value ?? []) : value;
+    // The first write shows whether the history has versions that the spec does not expect.
+    const isFirstWrite = call.isOverwriting && !this.#hasWrite;
+    if (isFirstWrite || shape?.fits(call.result) === false) this.#validate(call);
+    this.#hasWrite ||= isFirstWrite;
+    this.#counts.ok++;
+    if (call.isRead) this.#counts.reads++;
+  }
+
+  #fail(call: TrackedCall): void {
+    this.#counts.fail++;
+    call.status = 'failed';
+    const { error } = call.invocation.completion!;
+    const checked = error === undefined ? undefined : this.#findRejection(call.f, call.argument, errorNames(error));
+    if (checked === undefined) return;
+    this.#rejected.set(checked, (this.#rejected.get(checked) ?? 0) + 1);
+    const rejection = { f: rejectedName(call.f), result: checked, known: true, isRead: true, isOverwriting: false };
+    Object.assign(call, { status: 'known', ...rejection });
+  }
+
+  /** See `evidenceIn`. */
+  #noteEvidence(call: TrackedCall): void {
+    const { spec, initial } = this.#rules;
+    const repeated = spec.repeating?.[call.f];
+    const single = repeated === undefined ? call : { ...call, f: repeated, result: [call.result].flat()[0] ?? null };
+    this.#hasEffect ||= showsEffect(spec, initial, single);
+    if (this.#canBreak) return;
+    const before = { completed: sameValue(initial, spec.initial) ? 0 : 1, needed: Infinity };
+    const evidence = this.#evidence.get(call.object) ?? before;
+    evidence.needed = Math.min(evidence.needed, spec.minCallsToFail?.(single) ?? 1);
+    this.#canBreak = evidence.needed <= ++evidence.completed;
+    if (this.#canBreak) this.#evidence.clear();
+    else this.#evidence.set(call.object, evidence);
+  }
+
+  /** Lets the offline checker throw its error for a call that does not fit the spec. */
+  #validate(call: TrackedCall): void {
+    checkSuffix(this.#rules, undefined, this.#start, [call], 0);
+  }
+}

@@ -1,0 +1,28 @@
+import type { ObjectOrder } from './certificate.ts';
+import type { FoundViolation } from './explain/counterexample.ts';
+import type { Exercised } from '../verdict.ts';
+
+/** Whether a history tests anything. */
+export interface Evidence {
+  /** Whether any result could have been wrong (see `Spec.fewestToBreak`). */
+  readonly canBreak: boolean;
+  /** Whether any update is known to have taken effect. A store that drops all updates passes other histories. */
+  readonly hasEffect: boolean;
+}
+
+/** The verdicts on the objects of a history, as plain data that can be sent to another thread. */
+export interface LinearizabilityResult extends Evidence {
+  readonly exercised: Exercised;
+  readonly orders: readonly ObjectOrder[];
+  readonly violations: readonly FoundViolation[];
+  /** Names of client operations that `fs` excludes. */
+  readonly leftOut: readonly string[];
+  /** The errors that were checked as observations. */
+  readonly rejected: readonly string[];
+  /** For a violation, options that the user may have forgotten. */
+  readonly hints: readonly string[];
+  /** The reason for each undecided object. */
+  readonly undecided: readonly string[];
+  /** Unmet preconditions of the polynomial checker, with the number of objects concerned. */
+  readonly fallbacks: ReadonlyMap<string, number>;
+}

@@ -1,0 +1,26 @@
+import type { Guarantee } from '../guarantee.ts';
+import { ATOMIC_TRANSACTIONS } from './atomic-transactions.ts';
+import { Log, type LogDialect } from './log.ts';
+import { NO_LOST_RECORD } from './no-lost-record.ts';
+import { NO_DUPLICATE_RECORD, NO_PHANTOM_RECORD, OFFSET_AGREEMENT } from './record-identity.ts';
+import { RECORD_ORDER } from './record-order.ts';
+
+/**
+ * The guarantees of the Kafka workload of Jepsen (jepsen/tests/kafka.clj) and Maelstrom, for its operations `send`,
+ * `poll`, `txn`, `assign` and `subscribe`. They are black-box, unless a dialect takes retention from the servers.
+ */
+export function logGuarantees(dialect: LogDialect = {}): readonly Guarantee[] {
+  const all = [
+    NO_LOST_RECORD,
+    NO_DUPLICATE_RECORD,
+    NO_PHANTOM_RECORD,
+    OFFSET_AGREEMENT,
+    RECORD_ORDER,
+    ATOMIC_TRANSACTIONS,
+  ];
+  return all.map(({ usesRetention, check, ...described }) => ({
+    ...described,
+    evidence: usesRetention && dialect.floorOf !== undefined ? 'white-box' : 'black-box',
+    check: (history) => check(Log.of(history, dialect)),
+  }));
+}

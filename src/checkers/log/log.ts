@@ -1,0 +1,108 @@
+import type { History, Invocation } from '../../history/history.ts';
+import { finalInvocations } from '../cluster/final-phase.ts';
+import type { Guarantee } from '../guarantee.ts';
+import type { Verdict } from '../verdict.ts';
+import { PartitionHistory, type RecordHistory, type ReportedOffset } from './partition-history.ts';
+import { type LogSteps, stepsOf } from './steps.ts';
+import { withStandardNames } from '../standard-names.ts';
+
+/** The ways in which a system's histories go beyond Jepsen's Kafka workload. */
+export interface LogDialect {
+  /** The system's names for Jepsen's operations. Default: the same. */
+  readonly names?: Readonly<Partial<Record<'send' | 'poll' | 'txn' | 'assign' | 'subscribe', string>>>;
+  /** Other names for transactions, besides `txn`. */
+  readonly transactions?: readonly string[];
+  /** Names of transactions that the client always aborts. */
+  readonly aborted?: readonly string[];
+  /** Whether a `send` is a batch with consecutive offsets. By default it is a transaction without polls, as in Jepsen. */
+  readonly batchedSends?: boolean;
+  /** The generation of the consumer group in which an operation polled. A new one resets the consumer's position. */
+  readonly generationOf?: (operation: Invocation) => unknown;
+  /** The lowest offset that retention must have kept until an index of the history. Default: 0. */
+  readonly floorOf?: (history: History, partition: string, index: number) => number;
+}
+
+/** A guarantee about a {@link Log}. */
+export interface LogGuarantee extends Omit<Guarantee, 'check' | 'evidence'> {
+  /** Whether the check exempts records that retention removed. */
+  readonly usesRetention: boolean;
+  readonly check: (log: Log) => Verdict;
+}
+
+/** An operation with the records that it sent or may have sent, and those that it polled successfully. */
+export interface LogOperation extends LogSteps {
+  readonly operation: Invocation;
+}
+
+const logsOf = (): Map<LogDialect, Log> => new Map();
+
+/** The sends and polls of a history, by operation and by partition. */
+export class Log {
+  readonly history: History;
+  readonly dialect: LogDialect;
+  /** In the order of their invocations. */
+  readonly operations: readonly LogOperation[];
+  readonly partitions: Map<string, PartitionHistory> = new Map();
+  /** For each partition, the index at which its last successful poll in the final phase began. */
+  readonly finalPolls: Map<string, number> = new Map();
+  /**
+   * Records that an operation of unknown outcome polled. If it committed, its consumer correctly continues after them,
+   * and only a read of the whole partition returns them again.
+   */
+  readonly polledInDoubt: Map<RecordHistory, ReportedOffset> = new Map();
+
+  /**
+   * Reads a history once for each dialect. O(records).
+   *
+   * @throws HistoryError if a value is not a list of steps
+   */
+  static of(history: History, dialect: LogDialect): Log {
+    const logs = history.view(logsOf);
+    if (!logs.has(dialect)) logs.set(dialect, new Log(withStandardNames(history, dialect.names ?? {}), dialect));
+    return logs.get(dialect)!;
+  }
+
+  private constructor(history: History, dialect: LogDialect) {
+    const { transactions = [], aborted = [] } = dialect;
+    this.history = history;
+    this.dialect = dialect;
+    this.operations = history.of('send', 'poll', 'txn', ...transactions, ...aborted).map((operation) => {
+      const { sends, polls } = stepsOf(operation);
+      return { operation, sends, polls: operation.outcome === 'ok' ? polls : [] };
+    });
+    const final = new Set(finalInvocations(history, 'poll'));
+    for (const { operation, sends, polls } of this.operations) {
+      for (const step of sends) this.#partition(step.partition).addSent(step, operation);
+      for (const run of polls) {
+        this.#partition(run.partition).addPolled(run, operation);
+        if (final.has(operation)) this.finalPolls.set(run.partition, operation.invoke.index);
+      }
+    }
+    for (const { operation } of this.operations)
+      if (operation.outcome === 'info' && !aborted.includes(operation.invoke.f)) this.#addInDoubt(operation);
+  }
+
+  /** The lowest offset of a partition that must still exist at an index of the history (default: at its end). */
+  floorOf(partition: string, index: number = Infinity): number {
+    return this.dialect.floorOf?.(this.history, partition, index) ?? 0;
+  }
+
+  /** Whether a poll in the final phase read the partition to its end after the operation completed. */
+  wasReadAfter(partition: string, { completion }: Invocation): boolean {
+    return (this.finalPolls.get(partition) ?? -1) > (completion?.index ?? Infinity);
+  }
+
+  #partition(name: string): PartitionHistory {
+    if (!this.partitions.has(name)) this.partitions.set(name, new PartitionHistory());
+    return this.partitions.get(name)!;
+  }
+
+  #addInDoubt(operation: Invocation): void {
+    for (const { partition, records } of stepsOf(operation).polls)
+      for (const [offset, value] of records) {
+        const record = this.partitions.get(partition)?.recordOf(value);
+        if (record?.sends.some((sent) => (sent.offset ?? offset) === offset))
+          this.polledInDoubt.set(record, { offset, operation });
+      }
+  }
+}

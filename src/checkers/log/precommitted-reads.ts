@@ -1,0 +1,72 @@
+import type { Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import type { Findings } from '../findings.ts';
+import { buildGraph, EdgeList, findComponents } from '../graph/graph.ts';
+import { PathFinder } from '../graph/path.ts';
+import type { Log, LogOperation } from './log.ts';
+import { stepsOf } from './steps.ts';
+
+/** A record that a transaction polled. */
+interface Polled {
+  readonly partition: string;
+  readonly value: unknown;
+}
+
+/**
+ * A record can be polled only after its transaction has committed, so polls order transactions. Reports a transaction
+ * that polled its own record (Jepsen: precommitted-read), and one cycle in each group of transactions that polled each
+ * other's (G1c). Polls count even if the outcome of their transaction is unknown. The order of sends does not: Kafka
+ * interleaves the records of concurrent transactions. Returns the number of transactions that polled a record. O(records).
+ */
+export function findPrecommittedReads(log: Log, transactions: readonly LogOperation[], findings: Findings): number {
+  const readers = transactions
+    .map(({ operation, polls }) => ({
+      operation,
+      polls: operation.outcome === 'ok' ? polls : stepsOf(operation).polls,
+    }))
+    .filter(({ polls }) => polls.some(({ records }) => records.length > 0));
+  const numbers = new Map<Invocation | undefined, number>(readers.map(({ operation }, i) => [operation, i]));
+  const edges = new EdgeList(readers.length);
+  /** For each reader, one record of each transaction that it polled. */
+  const sources = readers.map(({ operation, polls }, reader) => {
+    const polled = new Map<number, Polled>();
+    for (const { partition, records } of polls)
+      for (const [, value] of records) {
+        const writer = numbers.get(senderOf(log, { partition, value }));
+        if (writer === undefined || polled.has(writer)) continue;
+        polled.set(writer, { partition, value });
+        if (writer !== reader) edges.add(reader, writer, 1);
+        else
+          findings.add('precommitted-read', () => {
+            return sentence`${operation} polled its own record ${cite.value(value)} from ${cite.key(partition)} before it committed.`;
+          });
+      }
+    return polled;
+  });
+  if (edges.size === 0) return readers.length;
+  const graph = buildGraph(readers.length, edges);
+  const { of: component } = findComponents(graph);
+  const reported = new Set<number>();
+  for (let edge = 0; edge < edges.size; edge++) {
+    const [reader, writer] = [edges.from[edge]!, edges.to[edge]!];
+    if (component[reader] !== component[writer] || reported.has(component[reader]!)) continue;
+    reported.add(component[reader]!);
+    findings.add('G1c', () => {
+      const back = new PathFinder(graph).find(writer, reader, 1, { stepsLeft: Infinity }, { within: component })!;
+      const cycle = [reader, writer, ...back.map((step) => graph.targets[step]!)];
+      const reads = cycle.slice(1).map((to, i) => {
+        const { partition, value } = sources[cycle[i]!]!.get(to)!;
+        return sentence`polled ${cite.value(value)} from ${cite.key(partition)}, sent by ${readers[to]!.operation}`;
+      });
+      return sentence`${readers[reader]!.operation} ${cite.join(reads, ', which ')}. None of them can have committed first.`;
+    });
+  }
+  return readers.length;
+}
+
+/** The only operation that can have sent a record. */
+function senderOf({ partitions }: Log, { partition, value }: Polled): Invocation | undefined {
+  const sends = partitions.get(partition)?.recordOf(value)?.sends ?? [];
+  const possible = sends.filter(({ operation }) => operation.outcome !== 'fail');
+  return possible.length === 1 ? possible[0]!.operation : undefined;
+}

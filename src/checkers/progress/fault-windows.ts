@@ -1,0 +1,115 @@
+import { groupBy } from '../../group-by.ts';
+import { declarationsIn, type OperationClass } from '../../history/declarations.ts';
+import { errorName } from '../../history/error-names.ts';
+import { faultEventOf } from '../../history/fault-event.ts';
+import { type FaultInterval, pairFaults } from '../../history/fault-intervals.ts';
+import { isMarker, readFaultNames } from '../../history/fault-names.ts';
+import type { Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+
+/** Selects the operations that count for progress, and the failures that are answers. */
+export interface ProgressOptions {
+  /** Names of the operations to consider. Default: all that are not declared `local`. */
+  readonly fs?: readonly string[];
+  /** Errors with which a healthy system rejects a request, such as `insufficient funds`. They count as recovery. */
+  readonly expectedErrors?: readonly string[];
+  /** Declarations of the operations, for a history without its own. Their `rejections` are expected errors. */
+  readonly operations?: Readonly<Record<string, Pick<OperationClass, 'access' | 'rejections'>>>;
+}
+
+/** The operations that were invoked in some consecutive phases (see `Attempt`). */
+export interface Window {
+  readonly attempts: readonly Attempt[];
+  /** The last phase. An operation that completed later did not succeed within the window. */
+  readonly last: number;
+  readonly fromNanos: number;
+  readonly toNanos: number;
+}
+
+/** A fault with the operations during and after it. */
+export interface FaultWindows {
+  readonly fault: FaultInterval;
+  readonly during: Window;
+  /** Until the nemesis acts again. Undefined if the fault does not end, or another one is still active then. */
+  readonly after: Window | undefined;
+}
+
+/** The operations of a history, arranged by its faults. */
+export interface Windows {
+  readonly attempts: readonly Attempt[];
+  readonly faults: readonly FaultWindows[];
+  /** Names of nemesis entries whose effect is unknown. */
+  readonly unrecognized: readonly string[];
+  /** Whether an operation succeeded, or failed with an expected error. */
+  readonly isAnswered: (attempt: Attempt) => boolean;
+}
+
+/** Arranges the operations of a history by its faults. */
+export function windowsOf(log: OutcomeLog, options: ProgressOptions): Windows {
+  const { entries, endNanos } = log;
+  const declared = new Map(Object.entries({ ...options.operations, ...(log.first && declarationsIn(log.first)) }));
+  const attempts = log
+    .attempts()
+    .filter(({ f }) => options.fs?.includes(f) !== false && declared.get(f)?.access !== 'local');
+  const byPhase = groupBy(attempts, ({ from }) => from);
+  /** The window between two entries, by their positions. */
+  const between = (first: number, last: number, fromNanos: number): Window => ({
+    attempts: Array.from({ length: Math.max(0, last - first) }, (_, i) => byPhase.get(first + 1 + i) ?? []).flat(),
+    last,
+    fromNanos,
+    toNanos: entries[last]?.time ?? endNanos,
+  });
+
+  const positions = new Map(entries.map((entry, position) => [entry, position]));
+  const spans = pairFaults(entries, endNanos).map((fault) => ({
+    fault,
+    start: positions.get(fault.start)!,
+    stop: fault.stop === undefined ? entries.length : positions.get(fault.stop)!,
+  }));
+  const known = readFaultNames(entries.map(({ f }) => f));
+  const isUnknown = entries.map((entry) => !known.has(entry.f) && !isMarker(entry.f) && !faultEventOf(entry));
+  const starts = new Set(spans.map(({ start }) => start));
+
+  const faults = spans.map(({ fault, start, stop }): FaultWindows => {
+    // Jepsen writes an entry before and after it acts. Only the second one shows that the action is complete.
+    const completed = (position: number): number =>
+      fault.id === undefined && entries[position + 1]?.f === entries[position]!.f ? position + 1 : position;
+    const during = between(completed(start), stop, entries[completed(start)]!.time);
+    const isQuiet = fault.stop !== undefined && !spans.some((other) => other.start < stop && other.stop > stop);
+    if (!isQuiet) return { fault, during, after: undefined };
+    let next = stop + 1;
+    while (next < entries.length && !starts.has(next) && !isUnknown[next]) next++;
+    return { fault, during, after: between(stop, next, entries[completed(stop)]!.time) };
+  });
+
+  const expected = new Set(options.expectedErrors?.map(errorName));
+  return {
+    attempts,
+    faults,
+    unrecognized: [...new Set(entries.filter((_, position) => isUnknown[position]).map(({ f }) => f))],
+    isAnswered: ({ f, outcome, errors }) =>
+      outcome === 'ok' ||
+      errors.some((name) => expected.has(name) || declared.get(f)?.rejections?.map(errorName).includes(name) === true),
+  };
+}
+
+/** The attempts by operation, sorted by name. */
+export function byOperation(attempts: readonly Attempt[]): readonly (readonly [f: string, readonly Attempt[]])[] {
+  return [...groupBy(attempts, ({ f }) => f)].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+/** The time of the first answer in a window; undefined if there is none. */
+export function firstAnswerNanos({ attempts, last }: Window, { isAnswered }: Windows): number | undefined {
+  const first = attempts.reduce(
+    (min, attempt) => (attempt.to <= last && isAnswered(attempt) ? Math.min(min, attempt.toNanos) : min),
+    Infinity,
+  );
+  return first === Infinity ? undefined : first;
+}
+
+/** For each operation that was invoked under a fault, the last phase of the faults that were active then. */
+export function underFaults({ faults }: Windows): ReadonlyMap<Attempt, number> {
+  const lasts = new Map<Attempt, number>();
+  for (const { during } of faults)
+    for (const attempt of during.attempts) lasts.set(attempt, Math.max(lasts.get(attempt) ?? 0, during.last));
+  return lasts;
+}

@@ -1,0 +1,123 @@
+import type { History } from '../../history/history.ts';
+import { type Attempt, OutcomeLog } from '../../history/outcome-log.ts';
+import {
+  byOperation,
+  type FaultWindows,
+  firstAnswerNanos,
+  type ProgressOptions,
+  underFaults,
+  type Window,
+  type Windows,
+  windowsOf,
+} from './fault-windows.ts';
+
+/** Numbers of operations by outcome. An operation without a completion is an `info`. */
+export interface OutcomeCounts {
+  readonly invoked: number;
+  readonly ok: number;
+  readonly fail: number;
+  readonly info: number;
+  /** Invoked under a fault, and succeeded only after its end. Not included in `ok`. */
+  readonly late: number;
+}
+
+/** The outcomes of one kind of operation. */
+export interface OperationProgress {
+  readonly f: string;
+  readonly total: OutcomeCounts;
+  readonly underFaults: OutcomeCounts;
+}
+
+/** The operations between the end of a fault and the next action of the nemesis. */
+export interface Recovery {
+  readonly invoked: number;
+  /** Whether any succeeded, or failed with an expected error. */
+  readonly isRecovered: boolean;
+  /** From the end of the fault to the first such completion; absent without one, or without times. */
+  readonly nanos?: number;
+}
+
+/** The operations during and after one fault. */
+export interface FaultProgress {
+  /** From 1, in the order of the starts. */
+  readonly number: number;
+  readonly kind: string;
+  /** Indices of the entries that start and end it; `stop` is absent if it lasts until the end of the history. */
+  readonly start: number;
+  readonly stop?: number;
+  /** Absent in a history without times. */
+  readonly fromNanos?: number;
+  readonly toNanos?: number;
+  readonly during: OutcomeCounts;
+  /** Absent if the fault does not end, or another one is still active then. */
+  readonly recovery?: Recovery & { readonly byOperation: readonly (Recovery & { readonly f: string })[] };
+}
+
+/** Which operations succeeded, and how the system recovered from each fault. */
+export interface Progress {
+  readonly operations: readonly OperationProgress[];
+  readonly faults: readonly FaultProgress[];
+  /** Names of nemesis entries that are neither the start nor the end of a known kind of fault. */
+  readonly unrecognized: readonly string[];
+}
+
+/**
+ * Measures the progress of any history, like Jepsen's `stats` checker, but also for each fault. It needs no
+ * declarations and no topology.
+ */
+export function measureProgress(history: History, options: ProgressOptions = {}): Progress {
+  return progressOf(history.view(OutcomeLog.of), options);
+}
+
+/** {@link measureProgress} for a history that was not kept in memory. */
+export function progressOf(log: OutcomeLog, options: ProgressOptions): Progress {
+  const windows = windowsOf(log, options);
+  const lasts = underFaults(windows);
+  return {
+    operations: byOperation(windows.attempts).map(([f, attempts]) => ({
+      f,
+      total: countOutcomes(attempts, () => Infinity),
+      underFaults: countOutcomes(
+        attempts.filter((attempt) => lasts.has(attempt)),
+        (attempt) => lasts.get(attempt)!,
+      ),
+    })),
+    faults: windows.faults.map((fault) => faultProgress(fault, windows, log.hasTimes)),
+    unrecognized: windows.unrecognized,
+  };
+}
+
+/** @param lastOf the last phase in which an operation counts as `ok` */
+export function countOutcomes(attempts: readonly Attempt[], lastOf: (attempt: Attempt) => number): OutcomeCounts {
+  const counts = { invoked: 0, ok: 0, fail: 0, info: 0, late: 0 };
+  for (const attempt of attempts) {
+    counts.invoked += attempt.count;
+    counts[attempt.outcome === 'ok' && attempt.to > lastOf(attempt) ? 'late' : attempt.outcome] += attempt.count;
+  }
+  return counts;
+}
+
+function faultProgress({ fault, during, after }: FaultWindows, windows: Windows, hasTimes: boolean): FaultProgress {
+  const recoveryIn = (window: Window): Recovery => {
+    const first = firstAnswerNanos(window, windows);
+    return {
+      invoked: window.attempts.reduce((sum, { count }) => sum + count, 0),
+      isRecovered: first !== undefined,
+      ...(hasTimes && first !== undefined && { nanos: Math.max(0, first - window.fromNanos) }),
+    };
+  };
+  return {
+    number: fault.number,
+    kind: fault.kind,
+    start: fault.start.index,
+    ...(fault.stop && { stop: fault.stop.index }),
+    ...(hasTimes && { fromNanos: fault.fromNanos, toNanos: fault.toNanos }),
+    during: countOutcomes(during.attempts, () => during.last),
+    ...(after && {
+      recovery: {
+        ...recoveryIn(after),
+        byOperation: byOperation(after.attempts).map(([f, attempts]) => ({ f, ...recoveryIn({ ...after, attempts }) })),
+      },
+    }),
+  };
+}

@@ -1,0 +1,75 @@
+import type { History, Invocation } from '../../history/history.ts';
+import type { Process } from '../../history/operation.generated.ts';
+import { isFields } from '../../text/values.ts';
+import { finalReads } from '../final-reads.ts';
+import { invalidValue, listOf, resultOf } from '../values.ts';
+
+/** The position before the first item of a stream. */
+export const START: unique symbol = Symbol('start');
+
+/** A successful fetch. */
+export interface Fetch {
+  readonly by: Invocation;
+  readonly items: readonly unknown[];
+}
+
+/** Consecutive fetches of one consumer, which must return a contiguous part of the stream. */
+export interface Subscription {
+  /** `START`, or the item after which it resumed; undefined if the position is unknown. */
+  readonly after: unknown;
+  /** Whether it began at the end of the stream. */
+  readonly isFromEnd: boolean;
+  readonly fetches: readonly Fetch[];
+  /** The last fetch, if it is a final read that returned nothing: the consumer had reached the end. */
+  readonly end: Invocation | undefined;
+}
+
+/**
+ * Splits the fetches of a history into subscriptions. A consumer is a process, and begins at the start of the stream.
+ * A process that appears after a consumer's operation of unknown outcome may be that consumer, so its position is unknown.
+ *
+ * @throws HistoryError for a fetch with an invalid position or result
+ */
+export function subscriptionsOf(history: History): readonly Subscription[] {
+  const fetches = history.of('fetch');
+  const finals = new Set(finalReads(fetches, history.of('publish')));
+  const subscriptions: Omit<Subscription, 'end'>[] = [];
+  const current = new Map<Process, Fetch[]>();
+  const consumers = new Set<Process>();
+  let firstUnknown = Infinity;
+  const subscribe = (process: Process, after: unknown, isFromEnd = false): void => {
+    const subscription = { after, isFromEnd, fetches: [] };
+    subscriptions.push(subscription);
+    current.set(process, subscription.fetches);
+  };
+  for (const by of history.invocations) {
+    const { invoke, completion, outcome } = by;
+    if (!current.has(invoke.process)) subscribe(invoke.process, invoke.index < firstUnknown ? START : undefined);
+    if (invoke.f === 'fetch') consumers.add(invoke.process);
+    if (outcome === 'info' && consumers.has(invoke.process))
+      firstUnknown = Math.min(firstUnknown, completion?.index ?? Infinity);
+    if (invoke.f !== 'fetch') continue;
+    if ((invoke.value ?? null) !== null) {
+      const position = positionOf(by);
+      // A client may or may not keep the requested position when the fetch fails.
+      if (outcome === 'ok') subscribe(invoke.process, position, position === undefined);
+      else subscribe(invoke.process, undefined);
+    }
+    if (outcome === 'ok') current.get(invoke.process)!.push({ by, items: listOf(resultOf(by)) });
+  }
+  return subscriptions.flatMap((subscription) => {
+    const last = subscription.fetches.at(-1);
+    if (last === undefined) return [];
+    return { ...subscription, end: last.items.length === 0 && finals.has(last.by) ? last.by : undefined };
+  });
+}
+
+function positionOf({ invoke }: Invocation): unknown {
+  const { value } = invoke;
+  if (isFields(value)) {
+    if ('after' in value) return value['after'] ?? START;
+    if (value['from'] === 'start') return START;
+    if (value['from'] === 'end') return undefined;
+  }
+  throw invalidValue(invoke, 'null, {"from": "start"}, {"from": "end"} or {"after": item}');
+}

@@ -1,0 +1,113 @@
+import { overallVerdict, type Verdict } from '../checkers/verdict.ts';
+import type { Guarantee } from '../checkers/guarantee.ts';
+import { HistoryError, show } from '../history/history-error.ts';
+import { History } from '../history/history.ts';
+import type { Operation } from '../history/operation.generated.ts';
+import type { GuaranteeResult, ClaimResult } from './claim-result.ts';
+import { labelSentence, labelSource, labelVerdict } from './labels.ts';
+import { computeAvailabilityCost } from './availability-cost.ts';
+import type { Claim } from './vocabulary.ts';
+import { declarationsFor } from './declare.ts';
+import { declarationsOf, withDeclarations } from '../history/declarations.ts';
+import { withInvariants } from '../checkers/invariants.ts';
+
+/**
+ * Checks a history against each guarantee of a claim, and measures each trade-off and the availability.
+ *
+ * @throws HistoryError for an operation that neither the history nor the claim declares
+ */
+export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 'tradeoffs'>): ClaimResult {
+  const history = declared(recorded, claim);
+  const labels = labelSource(history, claim);
+  const availabilityCost = computeAvailabilityCost(history);
+  const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
+    resultOf(guarantee, labelVerdict(guarantee.check(history), labels)),
+  );
+  const caveats = history
+    .nemesis()
+    .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));
+  return {
+    verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)),
+    guarantees,
+    tradeoffs: claim.tradeoffs.map(({ name, rate, measure }) => {
+      const { example, ...counts } = measure(history);
+      return {
+        name,
+        ...(rate && { rate }),
+        ...counts,
+        example: example && labelSentence(example, labels).message,
+      };
+    }),
+    availabilityCost,
+    ...(caveats.length > 0 && { caveats }),
+  };
+}
+
+/** The part of a claim that decides verdicts. `operations` may be omitted if the history or no guarantee needs them. */
+export type CheckedClaim = Pick<Claim, 'guarantees'> & Partial<Pick<Claim, 'cap' | 'operations' | 'observations'>>;
+
+function declared(history: History, { cap = 'CP', operations }: CheckedClaim): History {
+  const known = declarationsOf(history) ?? {};
+  if (operations === undefined || Object.keys(operations).every((f) => Object.hasOwn(known, f))) return history;
+  const { hasRealTime } = history;
+  const entries = withDeclarations(history.operations, declarationsFor({ cap, operations }));
+  return new History(entries, { hasRealTime, approximateTime: true });
+}
+
+/** The result of a guarantee in a claim's report. */
+export function resultOf({ name, evidence, parameters }: Guarantee, verdict: Verdict): GuaranteeResult {
+  return {
+    name,
+    evidence,
+    ...(parameters && { parameters }),
+    verdict: withoutCertificate(verdict),
+  };
+}
+
+/**
+ * Checks a history from another source against the guarantees of a claim. Checkers do not validate all values that a
+ * system's own servers report, so a malformed file can make them throw a TypeError.
+ *
+ * @throws HistoryError for an operation whose value a checker cannot read
+ */
+export function checkGuarantees(recorded: History, claim: CheckedClaim): readonly GuaranteeResult[] {
+  const history = declared(recorded, claim);
+  const labels = labelSource(history, claim);
+  return withInvariants(claim.guarantees, history).map((guarantee) => {
+    const { name, check } = guarantee;
+    try {
+      return resultOf(guarantee, labelVerdict(check(history), labels));
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error;
+      const operation = findUnreadable(history.operations, check);
+      const value = show(history.operations[operation]?.value);
+      throw new HistoryError(`invalid value for guarantee ${name}: ${value}`, { operation, field: 'value' });
+    }
+  });
+}
+
+/**
+ * Finds an operation that a checker cannot read, by binary search for a readable prefix that becomes unreadable with
+ * it.
+ */
+function findUnreadable(operations: readonly Operation[], check: Guarantee['check']): number {
+  let readable = 0;
+  let unreadable = operations.length;
+  while (unreadable - readable > 1) {
+    const middle = (readable + unreadable) >> 1;
+    try {
+      check(new History(operations.slice(0, middle), { approximateTime: true }));
+      readable = middle;
+    } catch {
+      unreadable = middle;
+    }
+  }
+  return unreadable - 1;
+}
+
+/** Drops the certificate, which is as long as the history. Direct callers of a checker get it. */
+function withoutCertificate(verdict: Verdict): Verdict {
+  if (!('certificate' in verdict)) return verdict;
+  const { certificate: _, ...rest } = verdict;
+  return rest;
+}

@@ -1,0 +1,63 @@
+import { overallVerdict, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
+import type { Guarantee, Rate } from '../checkers/guarantee.ts';
+import { countText } from '../text/plain-text.ts';
+
+/** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
+export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'parameters'>> {
+  readonly name: string;
+  readonly verdict: Verdict;
+}
+
+/** The frequency of a documented trade-off: `observed` of `of` opportunities. */
+export interface TradeoffMeasure {
+  readonly name: string;
+  readonly observed: number;
+  readonly of: number;
+  readonly rate?: Rate;
+  /** An example in words, if the trade-off was observed. */
+  readonly example: string | undefined;
+}
+
+/**
+ * The cost of the CAP choice in one run. Counts client operations that sent a request to a server; times are in
+ * microseconds.
+ */
+export interface AvailabilityCost {
+  readonly operations: number;
+  /** Answered with success, or with a decision to reject: `sold out`, `card declined`. */
+  readonly answered: number;
+  /** Refused because the system could not serve them. */
+  readonly refused: number;
+  readonly unknown: number;
+  /**
+   * Operations invoked while their client's side of a partition had no majority of voters, and the number of those that
+   * were answered.
+   */
+  readonly minorityOperations: number;
+  readonly minorityAnswered: number;
+  /** The longest time from the end of a client's isolation, or its first request after that, to its first success. */
+  readonly serveAgainMicros: number | undefined;
+}
+
+/** The verdicts and measurements of one run. */
+export interface ClaimResult {
+  /** The worst verdict, in the order violated, unknown, holds, vacuous. */
+  readonly verdict: VerdictKind;
+  readonly guarantees: readonly GuaranteeResult[];
+  readonly tradeoffs: readonly TradeoffMeasure[];
+  readonly availabilityCost: AvailabilityCost;
+  /** Things that the run could not test, as sentences. */
+  readonly caveats?: readonly string[];
+}
+
+/** Restricts a result to some guarantees, and recomputes the verdict. */
+export function narrowResult(claimResult: ClaimResult, names: readonly string[]): ClaimResult {
+  const guarantees = claimResult.guarantees.filter(({ name }) => names.includes(name));
+  return { ...claimResult, guarantees, verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)) };
+}
+
+/** A measure with its unit, such as `12 per hour`; undefined if it is a share or was never exercised. */
+export function rateText({ observed, of, rate }: Omit<TradeoffMeasure, 'example'>): string | undefined {
+  if (rate === undefined || of === 0) return undefined;
+  return `${countText(Math.round((observed / of) * rate.factor))} ${rate.unit}`;
+}

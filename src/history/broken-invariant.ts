@@ -1,0 +1,8 @@
+/** The `f` of the observation that `host.always` records. */
+export const BROKEN_INVARIANT = 'broken-invariant';
+
+/** The `value` of that observation. */
+export interface BrokenInvariant {
+  readonly invariant: string;
+  readonly details?: object;
+}

@@ -1,0 +1,84 @@
+import { HistoryError, show } from './history-error.ts';
+import type { History, Invocation } from './history.ts';
+import type { Operation } from './operation.generated.ts';
+
+/** The properties of one kind of client operation that general checkers use. Plain data. */
+export interface OperationClass {
+  /** Whether the operation reads or changes state. A `local` one runs in the client and sends no request. */
+  readonly access: 'read' | 'write' | 'local';
+  /**
+   * The servers that must be reachable for the operation to succeed. By default that follows from the claim: a `quorum`
+   * for CP, `any-server` for AP.
+   *
+   * - `quorum`: a majority of the voters.
+   * - `quorum-to-write`: a majority, unless the operation completes with only `readSteps`.
+   * - `any-server`: one live server.
+   * - `dependency`: a particular server, region or service, so neither success nor refusal is guaranteed.
+   */
+  readonly requires?: 'quorum' | 'quorum-to-write' | 'any-server' | 'dependency';
+  /** The `error` values of a `fail` that are answers, such as `sold out`. Any other failure is unavailability. */
+  readonly rejections?: readonly string[];
+  /** For a transaction, whose value is a list of steps `[name, …]`: the names of the steps that only read. */
+  readonly readSteps?: readonly string[];
+  /** The field of the value that holds an idempotency key. A repeated request may only read the stored reply. */
+  readonly idempotencyKey?: string;
+}
+
+/** The classes of a history's client operations by name (`f`), with the defaults applied. */
+export type Declarations = Readonly<Record<string, OperationClass & Required<Pick<OperationClass, 'requires'>>>>;
+
+const ACCESSES: readonly unknown[] = ['read', 'write', 'local'];
+const REQUIREMENTS: readonly unknown[] = ['quorum', 'quorum-to-write', 'any-server', 'dependency'];
+
+/**
+ * Adds declarations to the header of a history, which is the field `declarations` of its first entry. Those that the
+ * history already has take precedence, so that a recorded history keeps its verdict.
+ */
+export function withDeclarations(operations: readonly Operation[], declarations: Declarations): readonly Operation[] {
+  const [first] = operations;
+  if (first === undefined) return operations;
+  return operations.with(0, Object.freeze({ ...first, declarations: { ...declarations, ...declarationsIn(first) } }));
+}
+
+/**
+ * The declarations in the header of a history; undefined if it has none.
+ *
+ * @throws HistoryError if they are malformed
+ */
+export function declarationsOf(history: History): Declarations | undefined {
+  return history.view(readDeclarations);
+}
+
+/** @throws HistoryError if the history does not declare the operation */
+export function classOf(history: History, { invoke: { f, index } }: Invocation): Declarations[string] {
+  const declarations = declarationsOf(history) ?? {};
+  if (Object.hasOwn(declarations, f)) return declarations[f]!;
+  const declared = Object.keys(declarations).join(', ') || 'none';
+  throw new HistoryError(
+    `undeclared operation ${show(f)} (declared: ${declared}). Add it to the claim's \`operations\`, as in { ${show(f)}: { access: 'write' } }`,
+    { operation: index, field: 'f' },
+  );
+}
+
+function readDeclarations({ operations: [first] }: History): Declarations | undefined {
+  return first && declarationsIn(first);
+}
+
+/**
+ * The declarations in the first operation of a history.
+ *
+ * @throws HistoryError if they are malformed
+ */
+export function declarationsIn({ index, declarations }: Operation): Declarations | undefined {
+  if (declarations === undefined) return undefined;
+  for (const [f, declared] of Object.entries(Object(declarations) as object)) {
+    const { access, requires, rejections = [], readSteps = [] } = Object(declared) as Record<string, unknown>;
+    if (ACCESSES.includes(access) && REQUIREMENTS.includes(requires) && [rejections, readSteps].every(Array.isArray))
+      continue;
+    throw new HistoryError(
+      `invalid declaration of ${show(f)}: ${show(declared)}; expected { access: ${ACCESSES.join(' | ')}, requires: ${REQUIREMENTS.join(' | ')}, rejections?: […], readSteps?: […] }`,
+      { operation: index, field: 'declarations' },
+    );
+  }
+  return Object(declarations) as Declarations;
+}

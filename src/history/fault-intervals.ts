@@ -1,0 +1,78 @@
+import { faultEventOf } from './fault-event.ts';
+import { type FaultName, isEndOf, isNemesis, readFaultNames } from './fault-names.ts';
+import type { History } from './history.ts';
+import type { Operation } from './operation.generated.ts';
+
+/** A recorded fault. Times are nanoseconds since the start of the run. */
+export interface FaultInterval {
+  /** From 1, in the order of the starts. */
+  readonly number: number;
+  /** Id in the plan; undefined for a fault of another tool. */
+  readonly id: number | undefined;
+  /** Such as `partition` or `crash`. */
+  readonly kind: string;
+  readonly start: Operation;
+  /** Undefined if the fault lasts until the end of the history. */
+  readonly stop: Operation | undefined;
+  readonly fromNanos: number;
+  readonly toNanos: number;
+  /** The value that the nemesis recorded. For capcheck's own faults, an object with targets, links and amounts. */
+  readonly value: unknown;
+}
+
+/** All faults of a run, numbered by their start. A fault without an end lasts until the last entry. */
+export function faultIntervals({ operations }: History): readonly FaultInterval[] {
+  const entries = operations.filter(({ process }) => isNemesis(process));
+  return pairFaults(entries, operations.at(-1)?.time ?? 0);
+}
+
+interface OpenFault {
+  readonly kind: string;
+  readonly start: Operation;
+  /** Undefined for a fault of a plan, which only the stop with its id ends. */
+  readonly name: FaultName | undefined;
+  value: unknown;
+  stop?: Operation;
+}
+
+/**
+ * Pairs each start with the next end of its kind of fault. A repeated start continues the fault: Jepsen writes each entry
+ * twice, and only the second one has the result.
+ *
+ * @param entries those of the nemesis
+ */
+export function pairFaults(entries: readonly Operation[], endNanos: number): readonly FaultInterval[] {
+  const names = readFaultNames(entries.filter(({ value }) => idOf(value) === undefined).map(({ f }) => f));
+  const allNames = [...names.values()];
+  const open = new Map<string, OpenFault>();
+  const faults: OpenFault[] = [];
+  for (const entry of entries) {
+    const planned = idOf(entry.value) === undefined ? undefined : faultEventOf(entry);
+    const name = planned === undefined ? names.get(entry.f) : undefined;
+    const event = planned ?? (name && { ...name, key: name.kind });
+    if (event === undefined) continue;
+    if (event.isStart) {
+      const fault = open.get(event.key) ?? { kind: event.kind, start: entry, name, value: entry.value };
+      fault.value = entry.value ?? fault.value;
+      if (!open.has(event.key)) faults.push(fault);
+      open.set(event.key, fault);
+      continue;
+    }
+    for (const [key, fault] of open) {
+      const isEnded = fault.name && name ? isEndOf(fault.name, name, allNames) : key === event.key;
+      if (!isEnded) continue;
+      fault.stop = entry;
+      open.delete(key);
+    }
+  }
+  return faults.map(({ start, stop, value, kind }, i) => {
+    const toNanos = stop?.time ?? endNanos;
+    return { number: i + 1, id: idOf(value), kind, start, stop, value, fromNanos: start.time, toNanos };
+  });
+}
+
+/** The id of a fault in its plan, from the value of its entries; undefined for a fault of another tool. */
+export function idOf(value: unknown): number | undefined {
+  const { fault }: { readonly fault?: unknown } = value ?? {};
+  return typeof fault === 'number' ? fault : undefined;
+}

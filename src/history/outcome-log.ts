@@ -1,0 +1,131 @@
+import { errorNames } from './error-names.ts';
+import { isNemesis } from './fault-names.ts';
+import type { History, Outcome } from './history.ts';
+import type { Operation } from './operation.generated.ts';
+import { codeOfType, FAIL, INFO, INVOKE, OK } from './operation.ts';
+
+/** A client operation without its values. The entries of the nemesis divide a history into phases, numbered from 0. */
+export interface Attempt {
+  readonly f: string;
+  /** Index and process of the invocation. */
+  readonly index: number;
+  readonly process: number;
+  readonly outcome: Outcome;
+  /** The names of a `fail`'s error (see `errorNames`). */
+  readonly errors: readonly string[];
+  /** The phases of invocation and completion. Without a completion, `to` and `toNanos` are infinite. */
+  readonly from: number;
+  readonly to: number;
+  readonly fromNanos: number;
+  readonly toNanos: number;
+  /** The number of operations that it stands for. */
+  count: number;
+}
+
+interface Pending {
+  f: string | undefined;
+  index: number;
+  from: number;
+  fromNanos: number;
+}
+
+/** The operations of one kind that began and ended in the current phase. */
+interface PhaseTally {
+  firstOkNanos: number;
+  /** The attempts that stand for later ones: the `ok` ones, and the others by outcome and error. */
+  ok?: Attempt;
+  readonly others: Map<string, Attempt>;
+}
+
+/**
+ * The outcomes of a history's operations, and the entries of its nemesis. It stays small while a large file is read:
+ * before the first entry, and after the first success of a kind of operation in a phase, operations are only counted.
+ */
+export class OutcomeLog {
+  readonly entries: Operation[] = [];
+  /** The first operation, which has the header of the history. */
+  first: Operation | undefined;
+  /** See `History.hasTimes`. */
+  hasTimes = false;
+  endNanos = 0;
+  readonly #attempts: Attempt[] = [];
+  /** By process number, so it may be sparse. */
+  readonly #pending: Record<number, Pending> = {};
+  readonly #tallies = new Map<string, PhaseTally>();
+
+  static of(this: void, { operations }: History): OutcomeLog {
+    const log = new OutcomeLog();
+    for (const operation of operations) log.push(operation);
+    return log;
+  }
+
+  push(operation: Operation): void {
+    const { index, time, process, type, f } = operation;
+    this.first ??= operation;
+    if (typeof process === 'number') this.pushRow(index, time, process, codeOfType(type), f, operation['error']);
+    else this.#advance(index, time);
+    if (!isNemesis(process)) return;
+    this.entries.push(operation);
+    this.#tallies.clear();
+  }
+
+  /** `push` for an operation of a client that is not an object. `type` is the code of a type. */
+  pushRow(index: number, time: number, process: number, type: number, f: string, error?: unknown): void {
+    this.#advance(index, time);
+    const pending = (this.#pending[process] ??= { f: undefined, index, from: 0, fromNanos: time });
+    if (type === INVOKE) {
+      pending.f = f;
+      pending.index = index;
+      pending.from = this.entries.length;
+      pending.fromNanos = time;
+    } else if (pending.f !== undefined) {
+      this.#complete(pending, pending.f, process, type, time, error);
+      pending.f = undefined;
+    }
+  }
+
+  /** All attempts so far; those without a completion have the outcome `info`. */
+  attempts(): readonly Attempt[] {
+    const open = Object.entries(this.#pending).flatMap(([process, pending]) =>
+      pending.f === undefined
+        ? []
+        : [{ ...this.#attemptOf(pending, Number(process), INFO, Infinity, []), to: Infinity }],
+    );
+    return [...this.#attempts, ...open];
+  }
+
+  #advance(index: number, time: number): void {
+    if (time !== index) this.hasTimes = true;
+    if (time > this.endNanos) this.endNanos = time;
+  }
+
+  #complete(pending: Pending, f: string, process: number, type: number, time: number, error: unknown): void {
+    const phase = this.entries.length;
+    let tally = this.#tallies.get(f);
+    if (tally === undefined)
+      this.#tallies.set(f, (tally = { firstOkNanos: phase === 0 ? -Infinity : Infinity, others: new Map() }));
+    const isCounted = pending.from === phase && pending.fromNanos >= tally.firstOkNanos;
+    if (isCounted && type === OK && tally.ok !== undefined) {
+      tally.ok.count++;
+      return;
+    }
+    const errors = type === FAIL ? errorNames(error) : [];
+    const key = `${type} ${errors.join()}`;
+    const alike = isCounted ? tally.others.get(key) : undefined;
+    if (alike !== undefined) {
+      alike.count++;
+      return;
+    }
+    const attempt = this.#attemptOf(pending, process, type, time, errors);
+    this.#attempts.push(attempt);
+    if (type === OK && pending.from === phase) tally.firstOkNanos = Math.min(tally.firstOkNanos, time);
+    if (isCounted && type === OK) tally.ok = attempt;
+    else if (isCounted) tally.others.set(key, attempt);
+  }
+
+  #attemptOf(pending: Pending, process: number, type: number, toNanos: number, errors: readonly string[]): Attempt {
+    const { f, index, from, fromNanos } = pending;
+    const outcome = type === OK ? 'ok' : type === FAIL ? 'fail' : 'info';
+    return { f: f!, index, process, outcome, errors, from, to: this.entries.length, fromNanos, toNanos, count: 1 };
+  }
+}

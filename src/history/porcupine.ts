@@ -1,0 +1,57 @@
+import { isPlainObject } from './canonical.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Fields of Porcupine's struct `Operation`, as Go writes it. */
+export const PORCUPINE_FIELDS: ReadonlyMap<string, string> = new Map([
+  ['ClientId', 'process'],
+  ['Input.op', 'f'],
+  ['Input.Op', 'f'],
+  ['Input.key', 'key'],
+  ['Input.Key', 'key'],
+  ['Input.value', 'value'],
+  ['Input.Value', 'value'],
+  ['Call', 'call'],
+  ['Return', 'return'],
+  ['Output', 'result'],
+]);
+
+const VERSIONED_OPERATIONS: ReadonlyMap<string, string> = new Map([
+  ...['0', 'get', 'read'].map((name) => [name, 'get'] as const),
+  ...['1', 'put', 'write'].map((name) => [name, 'put-if-version'] as const),
+]);
+
+const NO_ERROR: readonly unknown[] = [undefined, null, '', 'OK'];
+const DEFINITE_ERRORS: readonly unknown[] = ['ErrVersion', 'ErrNoKey'];
+
+/**
+ * Interprets the `Version` and `Err` fields of the key-value models of MIT 6.5840. An input with a version makes the
+ * record an operation of the spec `versioned-key-value`. Its put has a name of its own, so that no spec can take it for
+ * an unconditional one. Errors other than `ErrVersion` and `ErrNoKey`, such as `ErrMaybe`, are unknown outcomes.
+ *
+ * @param record a Porcupine operation whose fields are already renamed
+ */
+export function interpretKeyValue(record: Fields): Fields {
+  const { Input: input, result: output, f } = record;
+  const expected = fieldOf(input, 'Version');
+  const error = fieldOf(output, 'Err');
+  const value = fieldOf(output, 'Value') ?? null;
+  const name = VERSIONED_OPERATIONS.get(String(f).toLowerCase());
+  const failure = NO_ERROR.includes(error) ? {} : { error, type: DEFINITE_ERRORS.includes(error) ? 'fail' : 'info' };
+  if (expected === undefined || name === undefined) {
+    const isValueAndError = error !== undefined && Object.keys(Object(output) as object).length === 2;
+    return isValueAndError && value !== null ? { ...record, ...failure, result: value } : { ...record, ...failure };
+  }
+  if (name !== 'get') return { ...record, ...failure, f: name, value: [expected, record['value']], result: null };
+  const get = { ...record, f: name, value: null };
+  if (error === 'ErrNoKey') return { ...get, result: [0, null] };
+  if (!NO_ERROR.includes(error) || !isPlainObject(output)) return { ...get, ...failure, type: 'info', result: null };
+  const version = fieldOf(output, 'Version');
+  // Go has no null string.
+  return { ...get, result: [version, version === 0 && value === '' ? null : value] };
+}
+
+/** A field of a struct by its Go name, or by the lower-case one of a JSON tag. */
+function fieldOf(struct: unknown, name: string): unknown {
+  return isPlainObject(struct) ? (struct[name] ?? struct[name.toLowerCase()]) : undefined;
+}

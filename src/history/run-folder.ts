@@ -1,0 +1,61 @@
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
+import { HistoryError } from './history-error.ts';
+
+/** The history files of a Jepsen or Maelstrom run, the simplest format first. A crashed run has only the last two. */
+export const JEPSEN_FILES: readonly string[] = ['history.edn', 'history.txt', 'test.jepsen', 'jepsen.log'].flatMap(
+  (name) => [name, `${name}.gz`],
+);
+
+/** Jepsen names the folder of a run after its start time. */
+const RUN_NAME = /^\d{8}T\d/;
+
+const ETCD_CLIENT = /^client-\d+$/;
+const ETCD_FILE = 'operations.json';
+
+function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
+}
+
+/**
+ * The path to read for a path that a user gave. For a Jepsen run it is the history file, and for a folder of runs that
+ * of the latest. For one client of an etcd robustness report it is the report, since the client has read what the others
+ * wrote. Any other path is returned unchanged.
+ */
+export function resolveHistoryPath(path: string): string {
+  const client = basename(path) === ETCD_FILE ? dirname(path) : path;
+  if (ETCD_CLIENT.test(basename(client)) && existsSync(path) && isEtcdReport(dirname(client))) return dirname(client);
+  if (!isFolder(path)) return path;
+  const file = JEPSEN_FILES.map((name) => join(path, name)).find((one) => existsSync(one) && statSync(one).size > 0);
+  if (file !== undefined) return file;
+  const runs = readdirSync(path).filter((name) => name === 'latest' || RUN_NAME.test(name));
+  const latest = runs.sort().at(-1);
+  return latest === undefined ? path : resolveHistoryPath(join(path, latest));
+}
+
+/** The files of an etcd robustness report that together are its history; none for any other path. */
+export function etcdReportFiles(path: string): readonly string[] {
+  if (!isFolder(path)) return [];
+  const clients = readdirSync(path).filter((name) => ETCD_CLIENT.test(name));
+  const files = clients.sort().map((name) => join(path, name, ETCD_FILE));
+  return files.filter((file) => existsSync(file));
+}
+
+export function isEtcdReport(path: string): boolean {
+  return etcdReportFiles(path).length > 0;
+}
+
+/**
+ * Translates the line of an error in an etcd robustness report, whose files are read as one text with a newline after
+ * each, to a file and its line. Returns any other error unchanged.
+ */
+export function locateInReport(error: unknown, path: string): unknown {
+  if (!(error instanceof HistoryError) || error.place.line === undefined) return error;
+  let { line } = error.place;
+  for (const file of etcdReportFiles(path)) {
+    const lines = readFileSync(file, 'latin1').split('\n').length;
+    if (line <= lines) return new HistoryError(error.problem, { ...error.place, file, line });
+    line -= lines;
+  }
+  return error;
+}

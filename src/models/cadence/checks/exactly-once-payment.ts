@@ -1,0 +1,50 @@
+import {
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  type Operation,
+  readFields,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { readFinalWorkflows } from './workflow-history.ts';
+
+export const EXACTLY_ONCE_PAYMENT: Guarantee = {
+  name: 'exactly-once-payment',
+  promise:
+    'A trip is paid at most once, however often the payment is retried, and a trip marked as paid has a payment.',
+  evidence: 'white-box',
+  anomalies: {
+    'double-payment': 'A trip was paid more than once.',
+    'missing-payment': 'A trip is marked as paid, but the provider moved no money for it.',
+  },
+  check: checkPayments,
+};
+
+const PAID = 'paid';
+
+/** Compares the payment provider's ledger with the workflow histories. O(payments + events). */
+export function checkPayments(history: History): Verdict {
+  const findings = new Findings();
+  const entries = new Set<string>();
+  const payments = new Map<string, Operation>();
+  for (const report of history.observations('payment')) {
+    const { entry, workflow } = readFields(report, { entry: 'unknown', workflow: 'string' });
+    // After a crash the provider may report an entry again, under the same number.
+    if (entries.has(String(entry))) continue;
+    entries.add(String(entry));
+    const first = payments.get(workflow);
+    if (first === undefined) payments.set(workflow, report);
+    else findings.add('double-payment', () => sentence`Trip ${workflow} was paid twice${cite.entries(first, report)}.`);
+  }
+  for (const { workflow, read, events } of readFinalWorkflows(history).values())
+    if (events.some(({ result }) => result === PAID) && !payments.has(workflow))
+      findings.add(
+        'missing-payment',
+        () => sentence`${read} found ${workflow} marked as paid, but the provider has no payment for it.`,
+      );
+  const exercised = { payments: payments.size };
+  return verdictOf(findings.all(), exercised, payments.size === 0 ? 'nothing was paid' : undefined);
+}

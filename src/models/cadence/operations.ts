@@ -1,0 +1,36 @@
+import { countOf, type Fields, phrase, type Vocabulary } from 'capcheck/checkers';
+import { LEASE } from 'capcheck/parts';
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    'start-workflow': {
+      access: 'write',
+      describe: ({ workflow }: Fields) => phrase`start of ${workflow}`,
+      keyFields: ['workflow'],
+    },
+    'signal-workflow': {
+      access: 'write',
+      rejections: ['no such workflow', 'workflow is over'],
+      describe: ({ workflow, signal }: Fields) => phrase`signal ${signal} to ${workflow}`,
+      keyFields: ['workflow'],
+    },
+    'cancel-workflow': {
+      access: 'write',
+      rejections: ['no such workflow', 'workflow is over', 'cancelled before'],
+      describe: ({ workflow }: Fields) => phrase`cancellation of ${workflow}`,
+      keyFields: ['workflow'],
+    },
+    'read-history': {
+      access: 'read',
+      rejections: ['no such workflow'],
+      describe: ({ workflow }: Fields) => phrase`read of the history of ${workflow}`,
+      describeResult: ({ events }: { events: readonly unknown[] }) => countOf(events.length, 'event'),
+      keyFields: ['workflow'],
+    },
+  },
+  observations: {
+    lease: LEASE,
+    payment: { describe: ({ workflow }: Fields) => phrase`takes the payment for ${workflow}` },
+    replayed: { describe: ({ workflow }: Fields) => phrase`replays the code of ${workflow}` },
+  },
+};

@@ -1,0 +1,29 @@
+import { entry, type Guarantee, noPhantomValues, siblingsOf } from 'capcheck/checkers';
+import { replicaAgreement, replicaConvergence } from 'capcheck/parts';
+import { cartItemsOf } from './updates.ts';
+
+const IGNORED = ['join', 'leave'];
+
+/** A read returns the whole set of siblings or items. */
+export const CONVERGENCE: Guarantee = replicaConvergence('replica-state', {
+  reads: { get: entry.plain, cart: entry.fields('cart', 'items') },
+  writes: { put: entry.plain, delete: entry.deletion, add: entry.fields('cart', 'item'), remove: entry.fields('cart') },
+  ignore: IGNORED,
+});
+
+export const REPLICA_AGREEMENT: Guarantee = replicaAgreement('replica-state');
+
+export const NO_PHANTOM_VALUES: Guarantee = noPhantomValues({
+  reads: {
+    get(operation) {
+      const [key, siblings] = siblingsOf(operation);
+      return siblings.map((value) => ({ key, value }));
+    },
+    cart(operation) {
+      const { cart, items } = cartItemsOf(operation);
+      return items.map((value) => ({ key: cart, value }));
+    },
+  },
+  writes: { put: entry.plain, add: entry.fields('cart', 'item') },
+  ignore: [...IGNORED, 'delete', 'remove'],
+});

@@ -1,0 +1,162 @@
+import {
+  type Anomaly,
+  cite,
+  finalInvocations,
+  groupBy,
+  type Guarantee,
+  type History,
+  type Invocation,
+  reachesCore,
+  resultOf,
+  type Sentence,
+  sentence,
+  siblingsOf,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { restedOnLostDisk } from './single-copies.ts';
+import { type Put, readPuts, readSiblings, type SiblingsRead } from './updates.ts';
+
+export const BOUNDED_SIBLINGS: Guarantee = {
+  name: 'bounded-siblings',
+  promise:
+    'Siblings are the values of concurrent writes: a write replaces exactly what its writer had seen, and a read returns each value once.',
+  evidence: 'black-box',
+  anomalies: {
+    'sibling-explosion': 'A read returned the same value more than once, as if it had been written several times.',
+    'false-sibling': 'A read returned a value together with the value that replaced it.',
+    'lost-sibling': 'A value was lost, although no client that had seen it overwrote it.',
+    'resurrected-value': 'A value that was deleted or replaced came back permanently.',
+  },
+  check: checkBoundedSiblings,
+};
+
+/**
+ * Checks that siblings are the values that no writer has merged yet. A read must not return a value twice, nor more
+ * siblings than writes had begun: version clocks that report a value as concurrent with itself make siblings grow
+ * without bound. A write replaces the values that its client had last read or written, with everything that those had
+ * replaced. Replaced values must not be siblings of it, nor be in the final reads; all others must be there. O(values), and
+ * O(writes since the oldest sibling) for each read of several.
+ */
+export function checkBoundedSiblings(history: History): Verdict {
+  const puts = new Map([...readPuts(history)].map(([key, all]) => [key, new Map(all.map((put) => [put.value, put]))]));
+  const reads = readSiblings(history.of('get'));
+  const anomalies: Anomaly[] = [];
+  let contested = 0;
+  let withSiblings = 0;
+  let max = 0;
+  for (const read of reads) {
+    const written = puts.get(read.key) ?? new Map<string, Put>();
+    const end = read.operation.completion?.index ?? Infinity;
+    const begun = [...written.values()].filter(
+      ({ operation, isDeletion }) => !isDeletion && operation.invoke.index < end,
+    ).length;
+    if (begun > 1) contested++;
+    if (read.siblings.length > 1) withSiblings++;
+    max = Math.max(max, read.siblings.length);
+    const twice = read.siblings.find((value, at) => read.siblings.indexOf(value) !== at);
+    if (twice !== undefined || read.siblings.length > begun) anomalies.push(describeExplosion(read, twice, begun));
+    const replaced = findReplaced(read.siblings, written);
+    if (replaced !== undefined) anomalies.push(describeReplaced(read, replaced));
+  }
+  const last = checkFinalReads(history, puts);
+  const exercised = {
+    reads: reads.length,
+    readsAfterSeveralWrites: contested,
+    readsWithSiblings: withSiblings,
+    maxSiblings: max,
+    lastValues: last.values,
+  };
+  anomalies.push(...last.anomalies);
+  return verdictOf(anomalies, exercised, contested === 0 ? 'no register was read after two writes' : undefined);
+}
+
+/**
+ * A sibling that the writer of another sibling had seen, directly or through other writers; undefined if there is none.
+ */
+function findReplaced(siblings: readonly string[], written: ReadonlyMap<string, Put>): Put | undefined {
+  if (siblings.length < 2) return undefined;
+  const stored = siblings.flatMap((value) => written.get(value) ?? []);
+  const oldest = Math.min(...stored.map(({ operation }) => operation.invoke.index));
+  const met = new Set<string>();
+  const open = stored.flatMap(({ seen }) => seen);
+  for (let value = open.pop(); value !== undefined; value = open.pop()) {
+    const put = written.get(value);
+    if (put === undefined || met.has(value) || put.operation.invoke.index < oldest) continue;
+    if (siblings.includes(value)) return put;
+    met.add(value);
+    open.push(...put.seen);
+  }
+  return undefined;
+}
+
+/** Looks in the final reads for every acknowledged value that no writer had seen, and for those that one had. */
+function checkFinalReads(
+  history: History,
+  puts: ReadonlyMap<string, ReadonlyMap<string, Put>>,
+): { readonly values: number; readonly anomalies: readonly Anomaly[] } {
+  const [isInCore, isOnLostDisk] = [reachesCore(history), restedOnLostDisk(history)];
+  const anomalies: Anomaly[] = [];
+  let values = 0;
+  const reads = groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
+  for (const [key, written] of puts) {
+    const all = [...written.values()];
+    const replaced = new Set(all.flatMap(({ seen }) => seen));
+    const due = all.filter(
+      ({ operation }) => operation.outcome === 'ok' && isInCore(operation) && !isOnLostDisk(operation),
+    );
+    for (const read of reads.get(key) ?? []) {
+      const before = due.filter(
+        ({ operation }) => (operation.completion?.index ?? Infinity) < read.operation.invoke.index,
+      );
+      const last = before.filter(({ value, isDeletion }) => !isDeletion && !replaced.has(value));
+      values += last.length;
+      for (const put of last) if (!read.siblings.includes(put.value)) anomalies.push(describeLost(read, put));
+      const undone = before.find(({ seen }) => seen.some((value) => read.siblings.includes(value)));
+      if (undone !== undefined) anomalies.push(describeResurrected(read, undone));
+    }
+  }
+  return { values, anomalies };
+}
+
+function describeExplosion({ operation, siblings }: SiblingsRead, twice: string | undefined, begun: number): Anomaly {
+  const why =
+    twice === undefined
+      ? sentence`although only ${cite.count(begun, 'write')} had begun`
+      : sentence`including ${citeSibling(operation, siblings, twice)} more than once`;
+  return {
+    kind: 'sibling-explosion',
+    ...sentence`${operation} returned ${cite.count(siblings.length, 'sibling')}, ${why}.`,
+  };
+}
+
+function describeReplaced({ operation }: SiblingsRead, replaced: Put): Anomaly {
+  return {
+    kind: 'false-sibling',
+    ...sentence`${operation} returned the value of ${replaced.operation} as a sibling of a value that had replaced it.`,
+  };
+}
+
+function describeLost({ operation }: SiblingsRead, lost: Put): Anomaly {
+  return {
+    kind: 'lost-sibling',
+    ...sentence`${lost.operation} was acknowledged, and no client that had seen the value overwrote it, but ${operation} did not return it.`,
+  };
+}
+
+function describeResurrected({ operation, siblings }: SiblingsRead, undone: Put): Anomaly {
+  const value = citeSibling(
+    operation,
+    siblings,
+    undone.seen.find((seen) => siblings.includes(seen))!,
+  );
+  return {
+    kind: 'resurrected-value',
+    ...sentence`${undone.operation} replaced ${value} and was acknowledged, but ${operation} still returned that value after the recovery.`,
+  };
+}
+
+/** Cites the value that a read returned, given its canonical text. */
+function citeSibling(read: Invocation, siblings: readonly string[], text: string): Sentence {
+  return cite.value(siblingsOf(resultOf(read))[1][siblings.indexOf(text)]);
+}

@@ -1,0 +1,28 @@
+import type { History, Invocation, Operation } from 'capcheck/checkers';
+
+/** Faults that can destroy durable data. */
+const DAMAGES = ['disk-loss', 'bit-rot', 'misdirected-write', 'read-error', 'snapshot-rollback', 'lying-fsync'];
+
+/**
+ * The only server that had an update on disk when it was acknowledged, from the field `durableOn`. Undefined if there
+ * were more, or if the field is missing.
+ */
+export function soleHolder({ outcome, completion }: Invocation): string | undefined {
+  const holders = completion?.['durableOn'];
+  return outcome === 'ok' && Array.isArray(holders) && holders.length === 1 ? String(holders[0]) : undefined;
+}
+
+/** Whether an acknowledged update was on a single disk that was lost or damaged later. */
+export function restedOnLostDisk(history: History): (update: Invocation) => boolean {
+  const damages = history.nemesis().filter(({ f }) => DAMAGES.some((kind) => f === `stop-${kind}`));
+  return (update) => {
+    const holder = soleHolder(update);
+    if (holder === undefined) return false;
+    return damages.some((damage) => damage.index > update.invoke.index && targetsOf(damage).includes(holder));
+  };
+}
+
+function targetsOf({ value }: Operation): readonly unknown[] {
+  const { targets }: { targets?: unknown } = value ?? {};
+  return Array.isArray(targets) ? targets : [];
+}

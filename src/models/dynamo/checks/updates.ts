@@ -1,0 +1,144 @@
+import {
+  canonicalText,
+  clientOf,
+  fieldsOf,
+  type History,
+  invalidValue,
+  type Invocation,
+  isAcknowledgedBefore,
+  mayPrecede,
+  type Operation,
+  pairOf,
+  readTopology,
+  resultOf,
+  siblingsOf,
+} from 'capcheck/checkers';
+
+/** @throws HistoryError if the value is not `{ cart, item }` */
+function cartItemOf(operation: Operation): { readonly cart: string; readonly item: string | number } {
+  const { cart, item } = fieldsOf(operation, '{ cart, item }');
+  if (typeof cart !== 'string' || (typeof item !== 'string' && typeof item !== 'number'))
+    throw invalidValue(operation, '{ cart, item }');
+  return { cart, item };
+}
+
+/** @throws HistoryError if the value is not `{ cart, items }` */
+export function cartItemsOf(operation: Operation): { readonly cart: string; readonly items: readonly unknown[] } {
+  const { cart, items } = fieldsOf(operation, '{ cart, items: [item, …] }');
+  if (typeof cart !== 'string' || !Array.isArray(items)) throw invalidValue(operation, '{ cart, items: [item, …] }');
+  return { cart, items };
+}
+
+/** An item that was added to a cart, with all operations that may have removed it. Items are unique. */
+export interface CartItem {
+  readonly cart: string;
+  readonly item: string | number;
+  readonly add: Invocation;
+  readonly removes: Invocation[];
+}
+
+/** The contents of a cart, as one read returned them. */
+export interface CartView {
+  readonly cart: string;
+  readonly items: readonly unknown[];
+  readonly read: Invocation;
+}
+
+/**
+ * All additions, by `cart/item`, with the removals that may have taken them out. A removal counts unless it completed
+ * before the addition began.
+ */
+export function readCartItems(history: History): ReadonlyMap<string, CartItem> {
+  const items = new Map<string, CartItem>();
+  for (const add of history.of('add')) {
+    const { cart, item } = cartItemOf(add.invoke);
+    items.set(itemName(cart, item), { cart, item, add, removes: [] });
+  }
+  for (const remove of history.of('remove')) {
+    const { cart, item } = cartItemOf(remove.invoke);
+    const added = items.get(itemName(cart, item));
+    if (added !== undefined && remove.outcome !== 'fail' && !isAcknowledgedBefore(remove, added.add))
+      added.removes.push(remove);
+  }
+  return items;
+}
+
+function itemName(cart: string, item: string | number): string {
+  return JSON.stringify([cart, item]);
+}
+
+/** The results of successful cart reads, in the order of their invocations. */
+export function readCartViews(reads: readonly Invocation[]): readonly CartView[] {
+  return reads
+    .filter(({ invoke, outcome }) => invoke.f === 'cart' && outcome === 'ok')
+    .map((read) => ({ ...cartItemsOf(resultOf(read)), read }));
+}
+
+/** A write to a register that keeps siblings. Values are unique; that of a deletion is one that no read returns. */
+export interface Put {
+  readonly key: string;
+  readonly value: string;
+  readonly isDeletion: boolean;
+  /**
+   * The values that the client had last read or written there. The put replaces them, and everything that they had
+   * replaced.
+   */
+  readonly seen: readonly string[];
+  readonly operation: Invocation;
+}
+
+/** The result of a successful read: the siblings as canonical texts. */
+export interface SiblingsRead {
+  readonly key: string;
+  readonly siblings: readonly string[];
+  readonly operation: Invocation;
+}
+
+/** A client's session continues when its process changes; without a topology, each process is a session. */
+export function sessionsIn(history: History): (operation: Invocation) => number | string {
+  const topology = readTopology(history);
+  return ({ invoke }) => (topology === undefined ? invoke.process : clientOf(topology, invoke.process));
+}
+
+/** Puts and deletions that did not fail, by key, in invocation order. */
+export function readPuts(history: History): ReadonlyMap<string, readonly Put[]> {
+  const sessionOf = sessionsIn(history);
+  const puts = new Map<string, Put[]>();
+  const seenBy = new Map<string, readonly string[]>();
+  for (const operation of history.of('put', 'delete', 'get')) {
+    const { invoke, outcome } = operation;
+    const key = canonicalText(pairOf(invoke)[0]);
+    const session = `${sessionOf(operation)} ${key}`;
+    if (invoke.f === 'get') {
+      for (const { siblings } of readSiblings([operation])) seenBy.set(session, siblings);
+      continue;
+    }
+    if (outcome === 'fail') continue;
+    const isDeletion = invoke.f === 'delete';
+    const value = isDeletion ? `tombstone ${invoke.index}` : canonicalText(pairOf(invoke)[1]);
+    const put: Put = { key, value, isDeletion, seen: seenBy.get(session) ?? [], operation };
+    if (outcome === 'ok') seenBy.set(session, [put.value]);
+    const known = puts.get(key);
+    if (known === undefined) puts.set(key, [put]);
+    else known.push(put);
+  }
+  return puts;
+}
+
+/** The results of the successful reads among these operations. */
+export function readSiblings(operations: readonly Invocation[]): readonly SiblingsRead[] {
+  return operations
+    .filter(({ invoke, outcome }) => invoke.f === 'get' && outcome === 'ok')
+    .map((operation) => {
+      const [key, siblings] = siblingsOf(resultOf(operation));
+      return { key: canonicalText(key), siblings: siblings.map((value) => canonicalText(value)), operation };
+    });
+}
+
+/**
+ * Whether another put can have replaced this one. Its writer must have seen this one, so it must not have completed
+ * before this one began.
+ */
+export function mayBeReplaced(put: Put, puts: readonly Put[]): boolean {
+  return puts.some((other) => other !== put && mayPrecede(put.operation, other.operation));
+}

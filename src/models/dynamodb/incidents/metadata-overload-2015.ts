@@ -1,0 +1,13 @@
+import type { Scenario } from 'capcheck/simulation';
+
+/**
+ * A short network disruption delays all messages. Afterwards, all storage servers query the metadata service for their
+ * partitions at once, and a server that times out leaves service and retries.
+ */
+export const METADATA_OVERLOAD_2015: Scenario = {
+  format: 'capcheck-scenario/1',
+  name: 'metadata-overload-2015',
+  description: 'after a brief disruption, all servers query the metadata service at once',
+  source: 'AWS, "Summary of the Amazon DynamoDB Service Disruption and Related Impacts in the US-East Region", 2015',
+  steps: [{ at: '3s', for: '1.5s', fault: 'clog', target: 'all' }],
+};

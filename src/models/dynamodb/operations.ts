@@ -1,0 +1,41 @@
+import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/checkers';
+import { LEASE, REPLICA_STATE } from 'capcheck/parts';
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    get: { access: 'read' },
+    query: {
+      access: 'read',
+      requires: 'dependency',
+
+      describe: ({ group }: Fields) => phrase`index query for group ${group}`,
+      describeResult: ({ items }: { items: readonly (readonly [string, unknown])[] }) =>
+        listText(items.map(([key, value]) => phrase`${key} = ${value}`)) || 'nothing',
+    },
+    read: { access: 'read', requires: 'quorum' },
+    write: { access: 'write', requires: 'quorum', rejections: ['throttled'] },
+    delete: { access: 'write', requires: 'quorum', rejections: ['throttled'] },
+    cas: { access: 'write', requires: 'quorum', rejections: ['condition failed', 'throttled'] },
+    txn: { access: 'write', requires: 'quorum', rejections: ['transaction cancelled', 'throttled'], readSteps: ['r'] },
+    'put-session': {
+      access: 'write',
+      requires: 'quorum',
+      rejections: ['throttled'],
+      describe: ({ session, token }: Fields) => phrase`renewal of ${session} with ${token}`,
+      keyFields: ['session'],
+    },
+    'get-session': {
+      access: 'read',
+      requires: 'quorum',
+      describe: ({ session }: Fields) => phrase`read of ${session}`,
+      describeResult: ({ token }: Fields) => found(token),
+      keyFields: ['session'],
+    },
+  },
+  observations: {
+    lease: LEASE,
+    'replica-state': REPLICA_STATE,
+    'partition-split': { describe: ({ at }: Fields) => phrase`splits a partition at ${at}` },
+    capacity: {},
+  },
+};

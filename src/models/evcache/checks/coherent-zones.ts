@@ -1,0 +1,35 @@
+import {
+  checkConvergence,
+  type Entry,
+  fieldsOf,
+  type Guarantee,
+  invalidValue,
+  isFields,
+  type Operation,
+} from 'capcheck/checkers';
+
+/** Convergence of the servers' final entries. A missing entry is always correct; a deleted one has the value null. */
+export const COHERENT_ZONES: Guarantee = {
+  name: 'coherent-zones',
+  promise: 'After the recovery, no two copies of a cache have different values for a key, although some may have none.',
+  evidence: 'white-box',
+  anomalies: { 'incoherent-copies': 'Two copies of a cache still had different values for a key after the recovery.' },
+  check: (history) =>
+    checkConvergence(history, {
+      operations: false,
+      replicas: { observation: 'cached', entries: cachedEntries, allowMissing: true },
+      kind: 'incoherent-copies',
+    }),
+};
+
+const SHAPE = '{ entries: { key: { value } } }';
+
+/** The entries of an observation `cached`. */
+export function cachedEntries(observation: Operation): readonly Entry[] {
+  const { entries } = fieldsOf(observation, SHAPE);
+  if (!isFields(entries)) throw invalidValue(observation, SHAPE);
+  return Object.entries(entries).map(([key, cached]) => {
+    if (!isFields(cached) || !('value' in cached)) throw invalidValue(observation, SHAPE);
+    return { key, value: cached['value'] };
+  });
+}

@@ -1,0 +1,226 @@
+import {
+  cite,
+  Cluster,
+  fieldsOf,
+  Findings,
+  groupBy,
+  type Guarantee,
+  type History,
+  type Invocation,
+  isUndisturbed,
+  pairOf,
+  partitionPoint,
+  readCore,
+  readFaultIntervals,
+  resultOf,
+  sameValue,
+  sentence,
+  serversInReach,
+  siblingsOf,
+  statesDuring,
+  type Verdict,
+  verdictOf,
+  withEvidence,
+} from 'capcheck/checkers';
+import { cachedEntries } from './coherent-zones.ts';
+
+export type MissTolerances = {
+  /** Margin for the clocks of writers, which order the updates of a key and expire its entry. */
+  readonly clockErrorMicros: number;
+  /** How long a fault may still have effects: messages are queued, and a restarted server distrusts its entries. */
+  readonly aftermathMicros: number;
+};
+
+export function noNeedlessMiss(tolerances: MissTolerances): Guarantee {
+  return {
+    name: 'no-needless-miss',
+    promise:
+      'The failure of one zone causes no misses: readers fall back to other zones, and the zone gets its entries back.',
+    evidence: 'white-box',
+    parameters: tolerances,
+    anomalies: {
+      'needless-miss': 'A read found nothing, although a reachable server had the entry.',
+      'single-copy':
+        'A write was acknowledged although at most one zone could have stored it, so a failure of that zone would lose it.',
+      'cold-zone': 'A zone still lacked an entry after the recovery.',
+    },
+    check: (history) => check(history, tolerances),
+  };
+}
+
+/** Faults that `Cluster` accounts for, or that delay no answer. Under any other, a server may answer too late. */
+const PLAIN_FAULTS = [
+  'partition',
+  'crash',
+  'power-loss',
+  'mid-write-power-loss',
+  'pause',
+  'clock-offset',
+  'clock-drift',
+  'hot-key',
+];
+
+/** The put whose entry is certainly the newest of a key, and not expired, at a time in nanoseconds. */
+type CurrentPut = (key: string, nanos: number) => Invocation | undefined;
+
+/**
+ * Checks the hit rate of a cache with room for all keys. Servers report `entry-life` { micros, capacity }; a `get` that
+ * found an entry names its `node`. Sound but incomplete. O(reads × servers × faults).
+ */
+function check(history: History, { clockErrorMicros, aftermathMicros }: MissTolerances): Verdict {
+  const cluster = Cluster.of(history);
+  const [settings] = history.observations('entry-life');
+  const { micros, capacity = 0 } = settings === undefined ? {} : fieldsOf(settings, '{ micros, capacity }');
+  const updates = groupBy(history.of('put', 'delete'), ({ invoke }) => String(pairOf(invoke)[0]));
+  if (cluster === undefined || updates.size > Number(capacity))
+    return { verdict: 'vacuous', exercised: {}, reason: 'any entry may have been evicted' };
+  const currentPut: CurrentPut = (key, nanos) => {
+    const all = updates.get(key) ?? [];
+    const begun = partitionPoint(0, all.length, (i) => all[i]!.invoke.time <= nanos);
+    const last = all[begun - 1];
+    if (last?.invoke.f !== 'put') return undefined;
+    const earliest = last.invoke.time - clockErrorMicros * 1000;
+    const isNewest = (all[begun - 2]?.invoke.time ?? -Infinity) < earliest;
+    return isNewest && nanos < earliest + Number(micros) * 1000 ? last : undefined;
+  };
+  const findings = new Findings();
+  checkWrites(history, cluster, findings);
+  const dueHits = checkReads(history, cluster, currentPut, aftermathMicros, findings);
+  const dueCopies = checkZones(history, cluster, [...updates.keys()], currentPut, findings);
+  return verdictOf(
+    findings.all(),
+    { dueHits, dueCopies },
+    dueHits + dueCopies === 0 ? 'no read or zone was required to have an entry' : undefined,
+  );
+}
+
+/** An acknowledged update must have been able to reach two zones of its region, not counting those in `refusedBy`. */
+function checkWrites(history: History, cluster: Cluster, findings: Findings): void {
+  const { servers, homes } = cluster.topology;
+  for (const update of history.of('put', 'delete').filter(({ outcome }) => outcome === 'ok')) {
+    const home = homes[cluster.clientOf(update)] ?? '';
+    const region = servers.find(({ name }) => name === home)?.region;
+    const reached = serversInReach(cluster.topology, cluster.statesDuring(update), home).map(
+      (server) => servers[server]!,
+    );
+    const { refusedBy } = resultOf(update);
+    const refusing = servers.filter(({ name }) => Array.isArray(refusedBy) && refusedBy.includes(name));
+    const zones = new Set(reached.filter((server) => server.region === region).map(({ zone }) => zone));
+    for (const { zone } of refusing) zones.delete(zone);
+    if (zones.size > 1) continue;
+    const why =
+      refusing.length === 0
+        ? sentence`its client could reach only one zone`
+        : sentence`${cite.list(refusing.map(({ name }) => cite.node(name)))} had refused it, and fewer than two other zones were reachable`;
+    findings.add('single-copy', () => sentence`${update} was acknowledged, although ${why}.`);
+  }
+}
+
+/**
+ * A read must hit if a reachable server has the current entry: one that has served it before, or one of the two that
+ * have acknowledged it, unless a fault made them drop it. Returns the number of such reads.
+ */
+function checkReads(
+  history: History,
+  cluster: Cluster,
+  currentPut: CurrentPut,
+  aftermathMicros: number,
+  findings: Findings,
+): number {
+  const disturbed = readFaultIntervals(history, PLAIN_FAULTS);
+  const isFaultFree = isUndisturbed(history, aftermathMicros * 1000);
+  const isPlain = isUndisturbed(history, aftermathMicros * 1000, PLAIN_FAULTS);
+  /** For each put, the last read that each server has answered with it. */
+  const hits = new Map<Invocation, Map<unknown, Invocation>>();
+  let due = 0;
+  for (const read of history.of('get').filter(({ outcome }) => outcome === 'ok')) {
+    const result = resultOf(read);
+    const [key, [value]] = siblingsOf(result);
+    const put = currentPut(String(key), result.time);
+    if (put === undefined) continue;
+    const byServer = hits.get(put) ?? new Map<unknown, Invocation>();
+    const hit = [...byServer.values()].find((earlier) => couldServe(cluster, resultOf(earlier)['node'], earlier, read));
+    if (sameValue(value, pairOf(put.invoke)[1])) hits.set(put, byServer.set(result['node'], read));
+    if (disturbed.some(({ from, until }) => from <= result.time && until >= read.invoke.time)) continue;
+    if (hit === undefined && !(isFaultFree(put) && isPlain(read) && hasCopyInReach(cluster, put, read))) continue;
+    due++;
+    if (result['node'] !== undefined) continue;
+    findings.add('needless-miss', () =>
+      hit === undefined
+        ? sentence`${read} found nothing, although ${put} was acknowledged in the same region, and at most one zone had failed since or was unreachable.`
+        : withEvidence(
+            sentence`${read} found nothing, although ${cite.node(String(resultOf(hit)['node']))} was reachable and had served the entry to ${hit}.`,
+            put,
+          ),
+    );
+  }
+  return due;
+}
+
+/**
+ * Whether a put was acknowledged in the reader's region before the read, and all zones there but one could answer with
+ * it. Two zones have an acknowledged entry, so one of these does.
+ */
+function hasCopyInReach(cluster: Cluster, put: Invocation, read: Invocation): boolean {
+  const { servers, homes } = cluster.topology;
+  const [writer, reader] = [put, read].map((each) =>
+    servers.find(({ name }) => name === homes[cluster.clientOf(each)]),
+  );
+  if (put.outcome !== 'ok' || resultOf(put).index > read.invoke.index) return false;
+  if (reader === undefined || reader.region !== writer?.region) return false;
+  const lost = servers.filter(({ name, region }) => region === reader.region && !couldServe(cluster, name, put, read));
+  return new Set(lost.map(({ zone }) => zone)).size <= 1;
+}
+
+/** Whether a server has run since an earlier operation, is in the reader's region, and was linked to it throughout. */
+function couldServe(cluster: Cluster, node: unknown, earlier: Invocation, read: Invocation): boolean {
+  const { servers, homes } = cluster.topology;
+  const server = servers.findIndex(({ name }) => name === node);
+  const home = servers.findIndex(({ name }) => name === homes[cluster.clientOf(read)]);
+  return (
+    resultOf(earlier).index < read.invoke.index &&
+    servers[server]?.region === servers[home]?.region &&
+    statesDuring(cluster.states, earlier.invoke, read.completion).every(({ live }) => live[server] === 1) &&
+    cluster
+      .statesDuring(read)
+      .every(({ links }) => links[home * servers.length + server] === 1 && links[server * servers.length + home] === 1)
+  );
+}
+
+/**
+ * In the end, each zone must have every current entry, if at most one zone has failed; with several regions none, since a
+ * value may be gone before another region reads it. Returns the number of such copies.
+ */
+function checkZones(
+  history: History,
+  cluster: Cluster,
+  keys: readonly string[],
+  currentPut: CurrentPut,
+  findings: Findings,
+): number {
+  const { servers } = cluster.topology;
+  const failed = servers.filter((_, server) => cluster.states.some(({ live }) => live[server] === 0));
+  const tolerated = new Set(servers.map(({ region }) => region)).size === 1 ? 1 : 0;
+  if (readCore(history) !== undefined || new Set(failed.map(({ zone }) => zone)).size > tolerated) return 0;
+  const zones = groupBy(
+    history.observations('cached'),
+    ({ process }) => servers.find(({ name }) => name === process)?.zone,
+  );
+  let due = 0;
+  for (const [zone, reports] of zones) {
+    const cached = new Set(reports.flatMap((report) => cachedEntries(report).map(({ key }) => key)));
+    for (const key of keys) {
+      const put = currentPut(key, reports[0]!.time);
+      // A server that fails during a put may confirm it, and then copy from zones that don't have it yet.
+      if (put?.outcome !== 'ok' || cluster.statesDuring(put).length > 1) continue;
+      due++;
+      if (cached.has(key)) continue;
+      findings.add(
+        'cold-zone',
+        () =>
+          sentence`Zone ${String(zone)} had no entry for ${cite.key(key)} after the recovery${cite.entries(...reports)}, although ${put} was acknowledged.`,
+      );
+    }
+  }
+  return due;
+}

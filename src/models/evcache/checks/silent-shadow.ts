@@ -1,0 +1,27 @@
+import { type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+
+export const SILENT_SHADOW: Guarantee = {
+  name: 'silent-shadow',
+  promise: 'A shadow cluster receives a copy of the traffic, but its responses never reach a client.',
+  evidence: 'white-box',
+  anomalies: { 'shadow-leak': 'A client received a response from a cluster that only mirrors traffic.' },
+  check: checkSilentShadow,
+};
+
+/** Checks that no completion names as its `node` a server that has reported `shadow`. O(operations). */
+export function checkSilentShadow(history: History): Verdict {
+  const shadows = new Set<unknown>(history.observations('shadow').map(({ process }) => process));
+  const answered = history.invocations.filter(({ completion }) => completion?.['node'] !== undefined);
+  const anomalies = answered
+    .filter(({ completion }) => shadows.has(completion?.['node']))
+    .map((read) => ({
+      kind: 'shadow-leak',
+      ...sentence`${read} was answered by the shadow cluster.`,
+    }));
+  const isIdle = shadows.size === 0 || answered.length === 0;
+  return verdictOf(
+    anomalies,
+    { answers: answered.length },
+    isIdle ? 'no shadow cluster ran, or no server answered' : undefined,
+  );
+}

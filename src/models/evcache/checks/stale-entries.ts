@@ -1,0 +1,47 @@
+import {
+  checkStaleness,
+  entry,
+  fieldsOf,
+  type Guarantee,
+  ignoringMisses,
+  type KeyOperations,
+  measureStaleness,
+  type Tradeoff,
+  verdictOf,
+} from 'capcheck/checkers';
+
+/** A miss is never stale, since a cache may drop any entry. */
+export const CACHE_OPERATIONS: KeyOperations = ignoringMisses({
+  reads: { get: entry.optional },
+  writes: { put: entry.plain, delete: entry.deletion },
+});
+
+/**
+ * The bound is the lifetime of an entry, which differs from run to run and which servers report in `entry-life`.
+ *
+ * @param parameters the margin for clock errors and message delays
+ */
+export function staleWithinLifetime(parameters: { readonly marginMicros: number }): Guarantee {
+  return {
+    name: 'bounded-staleness',
+    promise: 'A value that was replaced or deleted is served for no longer than the lifetime of an entry.',
+    evidence: 'white-box',
+    parameters,
+    anomalies: {
+      'stale-beyond-bound':
+        'A read returned a value that had been replaced or deleted more than one entry lifetime earlier.',
+    },
+    check(history) {
+      const [life] = history.observations('entry-life');
+      if (life === undefined) return verdictOf([], {}, 'no server reported the lifetime of entries');
+      const micros = Number(fieldsOf(life, '{ micros }')['micros']) + parameters.marginMicros;
+      return checkStaleness(history, { operations: CACHE_OPERATIONS, bound: { micros } });
+    },
+  };
+}
+
+export const STALE_HITS: Tradeoff = {
+  name: 'stale-hits',
+  meaning: 'cache hits on a value that was replaced or deleted before the read began, out of all hits',
+  measure: (history) => measureStaleness(history, { operations: CACHE_OPERATIONS }, 'reads'),
+};

@@ -1,0 +1,21 @@
+import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/checkers';
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    get: { access: 'read' },
+    put: { access: 'write' },
+    delete: { access: 'write' },
+  },
+  observations: {
+    cached: { describe: describeCache },
+    'entry-life': {},
+    shadow: {},
+  },
+};
+
+function describeCache({ entries }: { entries: Record<string, Fields> }, isCited: IsCited): string | undefined {
+  if (Object.keys(entries).length === 0) return 'has an empty cache';
+  const cited = Object.entries(entries).filter(([key]) => isCited(key));
+  if (cited.length === 0) return undefined;
+  return `caches ${listText(cited.map(([key, { value }]) => phrase`${value} for ${key}`))}`;
+}

@@ -1,0 +1,76 @@
+import {
+  checkStaleness,
+  entry,
+  type EntryAccessor,
+  groupBy,
+  type Guarantee,
+  type History,
+  isUndisturbed,
+  type Verdict,
+  visibility,
+} from 'capcheck/checkers';
+import { findNearbyDrivers } from 'capcheck/parts';
+import { readLookups } from './index-answers.ts';
+
+export type FreshnessBounds = {
+  /** Maximum time from the acknowledgement of a report until every index has it. */
+  readonly staleMicros: number;
+  /** Additional time for an answer that is marked as stale, which a server repeats under load. */
+  readonly repeatMicros: number;
+};
+
+export function freshLocations(bounds: FreshnessBounds): Guarantee {
+  return {
+    name: 'fresh-locations',
+    promise: "In the absence of faults, a driver's location reaches every index within a fixed time.",
+    evidence: 'black-box',
+    parameters: bounds,
+    anomalies: {
+      'late-location': "An index lacked a driver's report for longer than the bound, although there was no fault.",
+    },
+    check: (history) => check(history, bounds),
+  };
+}
+
+/** Faults that only add requests. The bounds hold under them. */
+const LOAD = ['hot-key', 'retry-storm'];
+
+/**
+ * Checks bounded staleness of the lookups that follow a fault-free interval as long as the bound: they return no older
+ * version of a driver, and miss no driver who has stayed in the cell.
+ */
+function check(history: History, { staleMicros, repeatMicros }: FreshnessBounds): Verdict {
+  const [isFaultFree, wasFaultFree] = [staleMicros, staleMicros + repeatMicros].map((micros) =>
+    isUndisturbed(history, micros * 1000, LOAD),
+  );
+  const lookups = new Map(
+    history
+      .view(readLookups)
+      .filter(({ invocation, isStale }) => (isStale ? wasFaultFree : isFaultFree)!(invocation))
+      .map((lookup) => [lookup.invocation, lookup]),
+  );
+  const staying = groupBy(
+    findNearbyDrivers(history, { report: 'locate', lookup: 'nearby' }, Infinity),
+    ({ request }) => request,
+  );
+  const versionOf = entry.fields('driver', 'version');
+  const nearby: EntryAccessor = (_, read) => {
+    const drivers = lookups.get(read)?.drivers;
+    if (drivers === undefined) return [];
+    const missing = (staying.get(read) ?? []).filter(({ driver }) => drivers.every(([name]) => name !== driver));
+    return [
+      ...drivers.map(([key, value]) => ({ key, value })),
+      ...missing.map(({ report }) => visibility(report, false)),
+    ];
+  };
+  return checkStaleness(history, {
+    bound: { micros: (read) => staleMicros + (lookups.get(read)?.isStale === true ? repeatMicros : 0) },
+    versioned: true,
+    operations: {
+      reads: { nearby },
+      writes: { locate: (invoke, report) => [versionOf(invoke), visibility(report)] },
+      ignore: ['ride', 'travel', 'publish-map'],
+    },
+    kind: 'late-location',
+  });
+}

@@ -1,0 +1,76 @@
+import {
+  checkLinearizability,
+  fieldsOf,
+  type Guarantee,
+  History,
+  type Operation,
+  type Verdict,
+} from 'capcheck/checkers';
+import { earliestEndNanos, indexAtTime } from './moments.ts';
+import { type Booking, readStockHistory, type StockHistory } from './stock-history.ts';
+import { stockedItem } from './stocked-item.ts';
+
+export const LINEARIZABLE_STOCK: Guarantee = {
+  name: 'linearizable-stock',
+  promise:
+    'Each item behaves as if one server handled its requests one at a time, in an order that agrees with real time.',
+  evidence: 'white-box',
+  anomalies: {
+    'non-linearizable': 'No order of the operations explains what they returned.',
+  },
+  check: checkLinearizableStock,
+};
+
+/** An operation with its position in the constructed history. */
+interface Placed {
+  readonly at: number;
+  readonly operation: Operation;
+}
+
+/**
+ * Checks that each item is linearizable. The expiry of a reservation is modelled as an operation without a client. It
+ * takes effect between the earliest possible expiry and the server's report of it; without a report, at any later time
+ * or never. Each item is searched separately by the general linearizability checker.
+ */
+export function checkLinearizableStock(history: History): Verdict {
+  const read = history.view(readStockHistory);
+  const names = ['reserve', 'confirm', 'cancel', 'stock'];
+  const clients = history.operations
+    .filter(({ f, process }) => names.includes(f) && typeof process === 'number')
+    .map((operation): Placed => ({ at: operation.index, operation: keyed(operation, read) }));
+  let process = clients.reduce((max, { operation }) => Math.max(max, Number(operation.process)), 0);
+  const ends = [...read.bookings.values()].flatMap((booking) => placeExpiry(history, booking, ++process));
+  const placed = [...clients, ...ends].toSorted((a, b) => a.at - b.at).map(({ operation }) => operation);
+  return checkLinearizability(new History(placed, { approximateTime: true }), {
+    spec: stockedItem,
+    independent: true,
+    requireConcurrency: true,
+  });
+}
+
+/** Keys the operation by item and adds the arguments that the specification `stocked-item` needs. */
+function keyed(operation: Operation, { stock }: StockHistory): Operation {
+  const { item, request, reservation = request, units = 0 } = fieldsOf(operation, '{ item, … }');
+  const { f, type, value } = operation;
+  const max = stock.get(String(item)) ?? 0;
+  if (f === 'stock') return { ...operation, value: [item, type === 'ok' ? value : null] };
+  return { ...operation, value: [item, { reservation, request, units, stock: max }] };
+}
+
+function placeExpiry(history: History, booking: Booking, process: number): readonly Placed[] {
+  const { reservation, item, attempts, confirms, cancels, expiries } = booking;
+  const [report] = expiries;
+  const isEnded = [...confirms, ...cancels].some(({ outcome }) => outcome === 'ok');
+  const mayBeMade = attempts.some(({ outcome }) => outcome !== 'fail');
+  if (!mayBeMade || (report === undefined && isEnded)) return [];
+  const possible = indexAtTime(history, earliestEndNanos(booking));
+  const from = Math.min(possible, report?.index ?? Infinity);
+  const next = history.operations[from];
+  if (next === undefined) return [];
+  const event = { process, f: 'expire', value: [item, { reservation }] };
+  const { index, time } = report ?? next;
+  // Half a position earlier, so that the invocation precedes the report at the same index.
+  const begun: Placed = { at: from - 0.5, operation: { ...event, index, time: next.time, type: 'invoke' } };
+  if (report === undefined) return [begun];
+  return [begun, { at: index, operation: { ...event, index, time, type: 'ok' } }];
+}

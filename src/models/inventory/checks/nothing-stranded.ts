@@ -1,0 +1,69 @@
+import {
+  cite,
+  finalInvocations,
+  Findings,
+  type Guarantee,
+  type History,
+  resultOf,
+  sentence,
+  type Verdict,
+  verdictOf,
+  withEvidence,
+} from 'capcheck/checkers';
+import { latestEndNanos, latestEndIfMadeNanos } from './moments.ts';
+import { readingOf } from './readings.ts';
+import { type Booking, readStockHistory } from './stock-history.ts';
+
+type ReturnLimit = {
+  /** The time that a server may need, without faults, to notice an expired reservation and return its units. */
+  readonly returnMicros: number;
+};
+
+export function nothingStranded(limit: ReturnLimit): Guarantee {
+  return {
+    name: 'nothing-stranded',
+    promise: 'Once the faults have ended, the units of expired reservations are available again.',
+    evidence: 'white-box',
+    parameters: limit,
+    anomalies: {
+      'stranded-units': 'Units are still reserved although their reservation has expired.',
+    },
+    check: (history) => checkNothingStranded(history, limit),
+  };
+}
+
+/**
+ * Checks that expired reservations return their units. Once faults are over, no final stock read may show a reservation
+ * that expired before it. O(reads + reservations in them).
+ */
+function checkNothingStranded(history: History, limit: ReturnLimit): Verdict {
+  const { bookings, clockErrorMicros } = history.view(readStockHistory);
+  const final = finalInvocations(history);
+  const [first] = final;
+  const findings = new Findings();
+  const endOf = (booking: Booking): number =>
+    latestEndNanos(booking, clockErrorMicros) ?? latestEndIfMadeNanos(booking, first, clockErrorMicros);
+  const ends = new Map([...bookings].map(([reservation, booking]) => [reservation, endOf(booking)]));
+  const lapsed = [...bookings.values()].filter(({ expiries }) => expiries.length > 0).length;
+  let readings = 0;
+  for (const read of final.filter(({ invoke, outcome }) => invoke.f === 'stock' && outcome === 'ok')) {
+    const { item, reserved } = readingOf(resultOf(read));
+    readings++;
+    for (const [reservation, units] of reserved) {
+      const end = ends.get(reservation) ?? Infinity;
+      if (read.invoke.time <= end + limit.returnMicros * 1000) continue;
+      findings.add('stranded-units', () =>
+        withEvidence(
+          sentence`${read} still shows ${cite.count(units, 'unit')} of ${cite.key(item)} reserved by ${reservation}, at least ${cite.duration((read.invoke.time - end) / 1000)} after that reservation expired.`,
+          ...(bookings.get(reservation)?.attempts ?? []),
+        ),
+      );
+    }
+  }
+  const exercised = { finalReadings: readings, lapsed };
+  return verdictOf(
+    findings.all(),
+    exercised,
+    readings === 0 || lapsed === 0 ? 'no reservation expired, or no stock was read in the final phase' : undefined,
+  );
+}

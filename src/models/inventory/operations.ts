@@ -1,0 +1,86 @@
+import { countOf, type Fields, type IsCited, phrase, shown, type Vocabulary } from 'capcheck/checkers';
+import { LEASE } from 'capcheck/parts';
+
+const REFUSALS = [
+  'no such reservation',
+  'its time is over',
+  'reservation is cancelled',
+  'reservation is expired',
+  'reservation is refused',
+  'reservation is sold',
+  'parameters differ from those first used',
+];
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    reserve: {
+      access: 'write',
+      rejections: ['sold out', 'withdrawn before it came', 'parameters differ from those first used'],
+      describe: ({ request, units, item }: Fields) =>
+        `reservation ${shown(request)} of ${unitsText(units)} of ${shown(item)}`,
+      keyFields: ['item'],
+    },
+    confirm: {
+      access: 'write',
+      rejections: REFUSALS,
+      describe: ({ reservation }: Fields) => phrase`confirmation of ${reservation}`,
+      keyFields: ['item'],
+    },
+    cancel: {
+      access: 'write',
+      rejections: REFUSALS,
+      describe: ({ reservation }: Fields) => phrase`cancellation of ${reservation}`,
+      keyFields: ['item'],
+    },
+    stock: {
+      access: 'read',
+      describe: ({ item }: Fields) => phrase`stock check of ${item}`,
+      describeResult: levelText,
+      keyFields: ['item'],
+    },
+  },
+  observations: {
+    lease: LEASE,
+    expired: {
+      describe: ({ reservation, units, item }: Fields) =>
+        `releases ${unitsText(units)} of ${shown(item)} from expired reservation ${shown(reservation)}`,
+    },
+    'stock-levels': { describe: describeLevels },
+    catalog: {},
+  },
+};
+
+const MAX_HOLDERS = 8;
+
+type Holders = readonly (readonly [reservation: string, units: number])[];
+
+interface Level {
+  readonly item: string;
+  readonly stock: number;
+  readonly available: number;
+  readonly reserved: Holders;
+  readonly sold: Holders;
+}
+
+function describeLevels({ levels }: { levels: readonly Level[] }, isCited: IsCited): string {
+  const cited = levels.filter(({ item }) => isCited(item));
+  return (cited.length > 0 ? cited : levels)
+    .map((level) => `reports the stock of ${level.item}: ${levelText(level)}`)
+    .join('; ');
+}
+
+/** Such as `18 units available, 5 reserved (r4: 3, r11: 2) and 0 sold (stock: 20)`. */
+function levelText({ stock, available, reserved, sold }: Level): string {
+  return `${unitsText(available)} available, ${heldText(reserved, 'reserved')} and ${heldText(sold, 'sold')} (stock: ${stock})`;
+}
+
+function heldText(holders: Holders, state: string): string {
+  const total = holders.reduce((sum, [, units]) => sum + units, 0);
+  const listed = holders.slice(0, MAX_HOLDERS).map(([reservation, units]) => `${reservation}: ${units}`);
+  const more = holders.length > MAX_HOLDERS ? ' …' : '';
+  return holders.length === 0 ? `0 ${state}` : `${total} ${state} (${listed.join(', ')}${more})`;
+}
+
+function unitsText(units: unknown): string {
+  return countOf(Number(units), 'unit');
+}

@@ -1,0 +1,57 @@
+import {
+  type Anomaly,
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  type LogDialect,
+  logGuarantees,
+  readCore,
+  sentence,
+  verdictOf,
+} from 'capcheck/checkers';
+import { endOf, readReportedLogs } from './reported-logs.ts';
+import { floorOf, readLogStarts } from './retention.ts';
+
+export const DIALECT: LogDialect = {
+  names: { send: 'send', poll: 'poll', txn: 'txn', assign: 'assign' },
+  transactions: ['process'],
+  aborted: ['abort'],
+  batchedSends: true,
+  generationOf: ({ completion }) => completion?.['generation'],
+  floorOf,
+};
+
+/** The guarantees of Jepsen's Kafka workload. They exempt removed records, so `no-lost-record` also checks retention. */
+export const LOG_GUARANTEES: readonly Guarantee[] = logGuarantees(DIALECT).map((guarantee) =>
+  guarantee.name === 'no-lost-record' ? withRetention(guarantee) : guarantee,
+);
+
+function withRetention(guarantee: Guarantee): Guarantee {
+  return {
+    ...guarantee,
+    anomalies: { ...guarantee.anomalies, 'removed-early': 'A server deleted records that it had to retain.' },
+    check(history) {
+      const verdict = guarantee.check(history);
+      const early = findRemovedEarly(history);
+      if (early.length === 0) return verdict;
+      return verdictOf([...(verdict.verdict === 'violated' ? verdict.anomalies : []), ...early], verdict.exercised);
+    },
+  };
+}
+
+/** Logs that end before the records that had to be retained. Checked only if all servers healed and report their logs. */
+function findRemovedEarly(history: History): readonly Anomaly[] {
+  const starts = history.view(readLogStarts);
+  if (starts.length === 0 || readCore(history) !== undefined) return [];
+  const logs = history.view(readReportedLogs);
+  const findings = new Findings();
+  for (const { report, partition, start, retained } of starts) {
+    const end = Math.max(...(logs.get(partition)?.map(endOf) ?? [Infinity]));
+    if (end >= start + retained) continue;
+    findings.add('removed-early', () => {
+      return sentence`${cite.node(report.process)} removed the records before offset ${start} of ${cite.key(partition)}${cite.entries(report)} and had to retain ${cite.count(retained, 'committed record')}, but the longest final log ends at offset ${end}.`;
+    });
+  }
+  return findings.all();
+}

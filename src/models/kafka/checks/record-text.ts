@@ -1,0 +1,11 @@
+import { isFields, phrase, shown } from 'capcheck/checkers';
+
+/** A record of a partition's log, as a noun phrase. What a client sent is quoted; the brokers' own records are named. */
+export function recordText(record: unknown): string {
+  if (record === null || record === undefined) return 'an empty record';
+  if (record === 'commit' || record === 'abort') return `the ${record} marker of a transaction`;
+  if (!isFields(record)) return shown(record);
+  const { transactionalId, status, epoch, partition, next } = record;
+  if (transactionalId !== undefined) return phrase`the state of ${transactionalId} (${status}, epoch ${epoch})`;
+  return next === undefined ? shown(record) : phrase`the consumer offset ${next} of ${partition}`;
+}

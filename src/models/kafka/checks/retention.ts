@@ -1,0 +1,37 @@
+import { type History, type Operation, readFields } from 'capcheck/checkers';
+
+/** A server's report that its log of a partition now starts at an offset and retains this many committed records. */
+interface LogStart {
+  readonly report: Operation;
+  readonly partition: string;
+  readonly start: number;
+  readonly retained: number;
+}
+
+/** Servers report `log-start` before they remove anything. */
+export function readLogStarts(history: History): readonly LogStart[] {
+  return history.observations('log-start').map((report) => {
+    const { partition, start, retained } = readFields(report, {
+      partition: 'string',
+      start: 'number',
+      retained: 'number',
+    });
+    return { report, partition, start, retained };
+  });
+}
+
+/** The highest start of a partition's log that was reported before an index. Records from there on must exist. */
+export function floorOf(history: History, partition: string, index: number): number {
+  const floors = history.view(readFloors).get(partition);
+  return floors?.findLast(({ report }) => report.index < index)?.start ?? 0;
+}
+
+function readFloors(history: History): ReadonlyMap<string, readonly LogStart[]> {
+  const floors = new Map<string, LogStart[]>();
+  for (const floor of history.view(readLogStarts)) {
+    const earlier = floors.get(floor.partition);
+    if (earlier === undefined) floors.set(floor.partition, [floor]);
+    else if (floor.start > earlier.at(-1)!.start) earlier.push(floor);
+  }
+  return floors;
+}

@@ -1,0 +1,33 @@
+import type { Scenario } from 'capcheck/simulation';
+
+/**
+ * The controller is paused for longer than its session timeout, is replaced, and then continues. Later, a partition
+ * does the same to the next controller. Without epochs, brokers obey both. The step finds the current controller when
+ * it begins.
+ */
+export const SPLIT_BRAIN_2013: Scenario = {
+  format: 'capcheck-scenario/1',
+  name: 'split-brain-2013',
+  description: 'controllers are paused or cut off, are replaced, and come back',
+  source:
+    'K. Kingsbury, "Jepsen: Kafka", 2013 (leaders that ZooKeeper has replaced); KIP-500, 2019 (controllers ' +
+    'whose state has diverged from ZooKeeper)',
+  steps: [
+    {
+      at: '1.5s',
+      for: '1.6s',
+      fault: 'pause',
+      target: 'primaries',
+      every: '4s',
+      times: 2,
+    },
+    {
+      at: '3.5s',
+      for: '2.4s',
+      fault: 'partition',
+      shape: 'primaries',
+      every: '4s',
+      times: 2,
+    },
+  ],
+};

@@ -1,0 +1,118 @@
+import type { Task } from 'capcheck/simulation';
+import { ORDERS } from './config.ts';
+import type {
+  Redirect,
+  Fetch,
+  FetchReply,
+  Produce,
+  ProduceReply,
+  Refused,
+  ReplicaFetch,
+  ReplicaFetchReply,
+} from './messages.ts';
+import type { Replica } from './replica.ts';
+import type { BrokerContext } from './mechanisms.ts';
+
+const RECORDS_A_FETCH = 200;
+
+/** Handles a produce request: appends records, and answers once they are committed. */
+export function* produce(context: BrokerContext, replica: Replica, request: Produce): Task<ProduceReply> {
+  const { config, mechanisms } = context;
+  const { leadership } = replica;
+  if (leadership === undefined) return redirect(replica);
+  if (mechanisms.acks === 'all' && !leadership.hasEnoughInsyncReplicas()) {
+    context.host.reachable('kafka: send rejected below the minimum of in-sync replicas');
+    return { status: 'refused', why: 'not enough in-sync replicas', mayRetry: true };
+  }
+  const offsets = appendAll(context, replica, request, leadership.epoch);
+  if ('status' in offsets) return offsets;
+  const last = Math.max(...offsets);
+  if (mechanisms.acks === 'leader' || (yield* replica.awaitCommit(last, config.commitTimeoutMicros)))
+    return { status: 'ok', offsets, leader: context.host.name };
+  return { status: 'unsure', why: 'appended, but not known to be replicated' };
+}
+
+/** Appends new records. Repeated ones keep their offsets (idempotent producer). */
+function appendAll(
+  { host, mechanisms }: BrokerContext,
+  replica: Replica,
+  { records, isTransactional }: Produce,
+  leaderEpoch: number,
+): readonly number[] | Refused {
+  const offsets: number[] = [];
+  for (const { producer, value } of records) {
+    const verdict = mechanisms.applyStampVerdict(replica.producers.evaluate(producer));
+    host.sometimes('kafka: a retried record was deduplicated', verdict.is === 'repeated');
+    if (verdict.is === 'repeated') offsets.push(verdict.offset);
+    else if (verdict.is === 'next')
+      offsets.push(replica.append({ type: 'data', leaderEpoch, producer, isTransactional, value }));
+    else return { status: 'refused', why: `${verdict.is} sequence number`, mayRetry: false };
+  }
+  return offsets;
+}
+
+/**
+ * Handles a follower's fetch: returns new records, after a short wait if there are none, or the point at which the logs
+ * diverge.
+ */
+export function* replicate(
+  context: BrokerContext,
+  replica: Replica,
+  follower: string,
+  request: ReplicaFetch,
+): Task<ReplicaFetchReply> {
+  const { mechanisms, metadata, config } = context;
+  const { leadership, log } = replica;
+  const { offset, lastEpoch, leaderEpoch, brokerEpoch } = request;
+  if (leadership?.epoch !== leaderEpoch || metadata.broker(follower)?.epoch !== brokerEpoch)
+    return { status: 'fenced' };
+  if (offset < log.start.offset) return { status: 'out-of-range', start: log.start };
+  const divergence = mechanisms.divergence(log, offset, lastEpoch);
+  if (divergence !== undefined) return { status: 'diverging', ...divergence };
+  leadership.fetched(follower, brokerEpoch, offset);
+  replica.advance();
+  if (offset >= log.end) yield* replica.changed.wait(config.fetchWaitMicros);
+  if (replica.leadership !== leadership) return { status: 'fenced' };
+  const records = log.slice(offset, offset + RECORDS_A_FETCH);
+  return { status: 'ok', records, highWatermark: replica.highWatermark, start: log.start.offset };
+}
+
+/**
+ * Handles a consumer's fetch: committed records, without those of aborted transactions. An offset that retention has removed is
+ * reset to the start (auto.offset.reset=earliest).
+ */
+export function read({ host }: BrokerContext, replica: Replica, { offset }: Fetch): FetchReply {
+  if (replica.leadership === undefined) return redirect(replica);
+  const { log, producers, lastStableOffset, highWatermark } = replica;
+  const from = Math.max(offset, log.start.offset);
+  host.sometimes('kafka: a consumer fetches records that retention has removed', from > offset);
+  const next = Math.max(from, Math.min(lastStableOffset, from + RECORDS_A_FETCH));
+  const records: (readonly [number, unknown])[] = [];
+  log.slice(from, next).forEach(({ type, value }, i) => {
+    if (type === 'data' && !producers.isAborted(from + i)) records.push([from + i, value]);
+  });
+  return { status: 'ok', records, next, isAtEnd: next >= highWatermark };
+}
+
+function redirect({ state }: Replica): Redirect {
+  return { status: 'not-leader', leader: state.leader };
+}
+
+/** Number of records in a segment, the unit of removal. */
+const SEGMENT_RECORDS = 4;
+
+/**
+ * Retention (log.retention.bytes): removes the oldest committed segments, except for the retained records. Followers
+ * adopt their leader's start offset. The observation precedes the removal, so that checkers know which records may be
+ * missing.
+ */
+export function retain({ host, config }: BrokerContext, replica: Replica): void {
+  const { partition, log, leadership, lastStableOffset } = replica;
+  if (leadership === undefined || !ORDERS.includes(partition)) return;
+  const removable = lastStableOffset - config.retainedRecords;
+  const start = removable - (removable % SEGMENT_RECORDS);
+  if (start <= log.start.offset) return;
+  host.reachable('kafka: retention removes records');
+  host.observe('log-start', { partition, start, retained: config.retainedRecords });
+  replica.removeBefore(start);
+}

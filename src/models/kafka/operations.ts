@@ -1,0 +1,60 @@
+import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/checkers';
+import { LEASE } from 'capcheck/parts';
+import { recordText } from './checks/record-text.ts';
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    send: { access: 'write' },
+    txn: { access: 'write' },
+    abort: {
+      access: 'write',
+      requires: 'dependency',
+      rejections: ['aborted on purpose'],
+      describe: () => 'aborted transaction',
+    },
+    process: {
+      access: 'write',
+      requires: 'quorum-to-write',
+      rejections: ['no partition is its own'],
+      readSteps: ['poll'],
+      describe: () => 'processing round',
+    },
+    poll: { access: 'read', requires: 'dependency' },
+    assign: { access: 'local', describe: (partitions) => phrase`assignment of ${partitions}` },
+  },
+  observations: {
+    lease: LEASE,
+    'in-sync-replicas': {
+      describe: ({ partition, inSync }: Fields) => phrase`counts ${inSync} as in sync for ${partition}`,
+      leadership: { group: 'partition', label: 'inSync' },
+    },
+    'replica-log': { describe: describeLogs },
+    'log-start': { describe: ({ partition, start }: Fields) => phrase`truncates ${partition} before offset ${start}` },
+    'restarted-replica': {
+      describe: ({ partition, end }: Fields) => phrase`restarts with ${partition} ending at offset ${end}`,
+    },
+  },
+};
+
+/** Number of records shown on each side of a cited offset. */
+const CONTEXT = 2;
+
+interface Logs {
+  readonly partitions: Readonly<Record<string, readonly unknown[]>>;
+  /** The first offset of each log that no longer begins at 0. */
+  readonly starts?: Readonly<Record<string, number>>;
+}
+
+/** The records around the cited offset, or else the last ones, of each cited partition. */
+function describeLogs({ partitions, starts = {} }: Logs, isCited: IsCited): string | undefined {
+  const logs = Object.entries(partitions).filter(([partition]) => isCited(partition));
+  const excerpts = logs.map(([partition, records]) => {
+    if (records.length === 0) return `no record of ${partition}`;
+    const start = starts[partition] ?? 0;
+    const cited = records.findIndex((_, i) => isCited(start + i));
+    const from = Math.max(0, (cited < 0 ? records.length - 1 : cited) - CONTEXT);
+    const excerpt = records.slice(from, from + 2 * CONTEXT + 1).map(recordText);
+    return `[${excerpt.join(', ')}] from offset ${start + from} of ${partition}`;
+  });
+  return excerpts.length === 0 ? undefined : `holds ${listText(excerpts)}`;
+}

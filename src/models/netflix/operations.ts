@@ -1,0 +1,48 @@
+import { type Fields, found, phrase, shown, type Vocabulary } from 'capcheck/checkers';
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    browse: {
+      access: 'read',
+      describe: ({ profile }: Fields) => phrase`request for the home page of ${profile}`,
+      describeResult: ({ titles }: Fields) => found(titles),
+      keyFields: ['profile'],
+    },
+    play: {
+      access: 'write',
+      describe: ({ profile, title, view }: Fields) => phrase`view ${view} of "${title}" by ${profile}`,
+      keyFields: ['profile'],
+    },
+    activity: {
+      access: 'read',
+      requires: 'dependency',
+      describe: ({ profile }: Fields) => phrase`read of the viewing history of ${profile}`,
+      describeResult: ({ views }: Fields) => found(views),
+      keyFields: ['profile'],
+    },
+    'get-user': {
+      access: 'read',
+      requires: 'dependency',
+      describe: ({ user }: Fields) => phrase`read of user ${user}`,
+      describeResult: ({ version }: Fields) => phrase`version ${version}`,
+      keyFields: ['user'],
+    },
+    'set-user': {
+      access: 'write',
+      requires: 'dependency',
+      describe: ({ user, version }: Fields) => phrase`update of user ${user} to version ${version}`,
+      keyFields: ['user'],
+    },
+  },
+  observations: {
+    'dependency-call': { describe: describeCall },
+    dependency: {},
+  },
+};
+
+function describeCall({ dependency, call, what, attempts }: Fields): string {
+  const name = phrase`call ${call} to ${dependency}`;
+  if (what === 'refused') return `rejects ${name}: the circuit breaker is open`;
+  if (what === 'admitted') return `makes ${name}`;
+  return `records that ${name} ${shown(what)}${Number(attempts) > 1 ? phrase` after ${attempts} attempts` : ''}`;
+}

@@ -1,0 +1,57 @@
+import { fieldsOf, type History, type Invocation } from 'capcheck/checkers';
+
+/** How long a location report must be remembered, from a user's point of view. */
+export const RECENT_MICROS = 5_000_000;
+
+/** The names of the operations that report a driver's location (`{ driver, cell }`) and that look into a cell. */
+export interface LocationNames {
+  readonly report: string;
+  readonly lookup: string;
+}
+
+/** An operation about a cell, and the last report of a driver who was in that cell. */
+export interface NearbyDriver {
+  readonly request: Invocation;
+  readonly driver: unknown;
+  readonly report: Invocation;
+}
+
+/**
+ * Successful lookups, each with the drivers whom it should find: those whose last report, of all that can have taken
+ * effect before the lookup completed, placed them in the cell, and was acknowledged at most `recentMicros` before it.
+ */
+export function findNearbyDrivers(
+  history: History,
+  names: LocationNames,
+  recentMicros: number,
+): readonly NearbyDriver[] {
+  const recentNanos = recentMicros * 1000;
+  const cellOf = new Map<unknown, unknown>();
+  const latest = new Map<unknown, Map<unknown, Invocation>>();
+  const found: NearbyDriver[] = [];
+  const momentOf = ({ invoke, completion }: Invocation): number =>
+    invoke.f === names.report ? invoke.index : (completion?.index ?? Infinity);
+  for (const invocation of history.of(names.report, names.lookup).toSorted((a, b) => momentOf(a) - momentOf(b))) {
+    if (invocation.outcome === 'fail') continue;
+    const { driver, cell } = fieldsOf(invocation.invoke, '{ cell }');
+    const there = latest.get(cell) ?? new Map<unknown, Invocation>();
+    if (invocation.invoke.f === names.report) {
+      latest.get(cellOf.get(driver))?.delete(driver);
+      cellOf.set(driver, cell);
+      latest.set(cell, there.set(driver, invocation));
+    } else if (invocation.outcome === 'ok') found.push(...driversNear(invocation, there, recentNanos));
+  }
+  return found;
+}
+
+function driversNear(
+  request: Invocation,
+  there: ReadonlyMap<unknown, Invocation>,
+  recentNanos: number,
+): readonly NearbyDriver[] {
+  return [...there].flatMap(([driver, report]) => {
+    const { completion, outcome } = report;
+    const isKnown = outcome === 'ok' && completion !== undefined && completion.index < request.invoke.index;
+    return isKnown && request.invoke.time - completion.time < recentNanos ? [{ request, driver, report }] : [];
+  });
+}

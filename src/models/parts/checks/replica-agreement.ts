@@ -1,0 +1,57 @@
+import {
+  checkConvergence,
+  cite,
+  type Copy,
+  type Guarantee,
+  type Operation,
+  readCore,
+  sameValue,
+  type Sentence,
+  sentence,
+  sourceOf,
+} from 'capcheck/checkers';
+import { statesIn } from './replica-states.ts';
+
+/** Convergence of the placement and the version of each key. `convergence` compares the values. */
+export function replicaAgreement(observation: string): Guarantee {
+  return {
+    name: 'replica-agreement',
+    promise: 'After the recovery, all servers agree on who owns each key, and all owners have the same version of it.',
+    evidence: 'white-box',
+    anomalies: {
+      'ownership-dispute': 'Two servers disagree about who owns a key.',
+      'missing-replica': 'An owner of a key does not have it.',
+      'version-dispute': 'Replicas of a key have different versions.',
+    },
+    check(history) {
+      const core = readCore(history);
+      const entries = (source: Operation) =>
+        statesIn(source).map(({ key, owners, clock }) => ({
+          key,
+          value: [owners.filter((owner) => core?.has(owner) !== false).sort(), clock],
+          // A copy on a server that does not own the key must agree, too.
+          owners: [...owners, String(source.process)],
+        }));
+      return checkConvergence(history, { operations: false, replicas: { observation, entries }, kind, describe });
+    },
+  };
+}
+
+function placementOf({ value }: Copy): readonly [owners: readonly string[], clock: string] {
+  return value as [string[], string];
+}
+
+function kind(first: Copy, other: Copy): string {
+  if (other.value === undefined) return 'missing-replica';
+  return sameValue(placementOf(first)[0], placementOf(other)[0]) ? 'version-dispute' : 'ownership-dispute';
+}
+
+function describe(first: Copy, other: Copy): Sentence {
+  const [key, a, b] = [cite.key(first.key), sourceOf(first), sourceOf(other)];
+  const ownersIn = (copy: Copy): Sentence => cite.list(placementOf(copy)[0].map(cite.node));
+  if (other.value === undefined)
+    return sentence`${a} assigns key ${key} to ${ownersIn(first)}, but ${b} does not have it.`;
+  if (kind(first, other) === 'ownership-dispute')
+    return sentence`${a} assigns key ${key} to ${ownersIn(first)}, but ${b} assigns it to ${ownersIn(other)}.`;
+  return sentence`${a} has key ${key} at version ${placementOf(first)[1]}, but ${b} has version ${placementOf(other)[1]}.`;
+}

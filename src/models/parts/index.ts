@@ -1,0 +1,59 @@
+// The entry `capcheck/parts`: building blocks of the bundled systems, such as a replicated log, leases and a hash ring.
+export { AuditLog } from './audit-log.ts';
+export { backOffMicros } from './back-off.ts';
+export { BroadcastLog } from './broadcast-log.ts';
+export { indexAgreement } from './checks/index-agreement.ts';
+export { latestWrites } from './checks/latest-write.ts';
+export { lostUpdates } from './checks/lost-updates.ts';
+export { missedDrivers } from './checks/missed-drivers.ts';
+export { findNearbyDrivers, RECENT_MICROS } from './checks/nearby-drivers.ts';
+export { replicaAgreement } from './checks/replica-agreement.ts';
+export { readReplicaStates, replicaConvergence, type ReplicaState } from './checks/replica-states.ts';
+export { resurrectedEntries } from './checks/resurrected-entries.ts';
+export { type Connection, Connections, Connector, type Reconnect } from './connections.ts';
+export { DurableLog } from './durable-log.ts';
+export { Failover, serversToTry } from './failover.ts';
+export { FailureDetector, hasLaterStatus, type Member, MemberTable } from './gossip.ts';
+export { HashRing, type RingHash, type RingMember } from './hash-ring.ts';
+export { HINTS, HintStore, type Journal } from './hint-store.ts';
+export { NEW_YEARS_EVE_2016 } from './incidents/new-years-eve-2016.ts';
+export { PARTITION_2016 } from './incidents/partition-2016.ts';
+export {
+  askLeader,
+  isNotLeading,
+  isServed,
+  LeaderSession,
+  type NotLeading,
+  type Served,
+  type UnderLease,
+} from './leader-session.ts';
+export { Mutex } from './mutex.ts';
+export { OutboxRelay } from './outbox-relay.ts';
+export type { PrimaryBackupMessage } from './primary-backup-log.ts';
+export { ProcedureStore } from './procedure-store.ts';
+export { Processor } from './processor.ts';
+export { Acceptor } from './replicated-log/acceptor.ts';
+export {
+  type AcceptedEntry,
+  type AcceptReply,
+  type Ballot,
+  ballotAbove,
+  CORRECT_LOG,
+  type LogMechanisms,
+  type LogMessage,
+  type PrepareReply,
+} from './replicated-log/messages.ts';
+export { ReplicatedLog } from './replicated-log/replicated-log.ts';
+export { type LogOptions, type LogOwner } from './replicated-log/options.ts';
+export { ReplicatedRowStore, type ReplicatedRowStoreOwner, RowStore, type RowWrite } from './row-store.ts';
+export { everySmallWorld, smallTopology } from './small-scope.ts';
+export { TokenBucket } from './token-bucket.ts';
+export {
+  boundedClock,
+  type IntervalClock,
+  type TimeInterval,
+  TimeMaster,
+  type TimeRequest,
+  TrueTime,
+} from './true-time.ts';
+export { BACKLOG, LEASE, REPLICA_STATE } from './observations.ts';

@@ -1,0 +1,43 @@
+import {
+  countOf,
+  type Fields,
+  found,
+  listText,
+  type ObservationDeclaration,
+  phrase,
+  shown,
+  stampText,
+} from 'capcheck/checkers';
+
+/** `{ group, ballot, from, until, released? }`, as recorded by the replicated log and the fenced lease. */
+export const LEASE: ObservationDeclaration = {
+  describe({ group, ballot, from, until, released }: Fields) {
+    const interval = `from ${stampText(Number(from))} to ${stampText(Number(until))}`;
+    const verb = released === true ? 'releases' : 'claims';
+    return `${verb} the lease of ${shown(group)} ${interval}, with ballot ${shown(ballot)}`;
+  },
+};
+
+/** `{ queue, pending }`: the number of items that a server has yet to process. */
+export const BACKLOG: ObservationDeclaration = {
+  describe: ({ queue, pending }: Fields) => `has ${countOf(Number(pending), 'item')} pending in its ${shown(queue)}`,
+};
+
+interface HeldKey {
+  readonly owners: readonly string[];
+  readonly siblings: readonly unknown[];
+}
+
+/** `{ keys: { [key]: { owners, siblings } } }`: what a replica holds at the end of a run. */
+export const REPLICA_STATE: ObservationDeclaration = {
+  describe({ keys }: { keys: Readonly<Record<string, HeldKey>> }, isCited) {
+    const cited = Object.entries(keys).filter(([key]) => isCited(key));
+    if (Object.keys(keys).length === 0) return 'holds no keys';
+    // A sibling can be a list itself, so commas would be ambiguous.
+    const held = cited.map(
+      ([key, { owners, siblings }]) =>
+        `${siblings.map(found).join(' | ') || 'nothing'} ${phrase`for ${key} (owners: ${owners})`}`,
+    );
+    return held.length === 0 ? undefined : `holds ${listText(held)}`;
+  },
+};

@@ -1,0 +1,27 @@
+import type { Condition, Host, Task } from 'capcheck/simulation';
+import type { IntervalClock } from '../true-time.ts';
+import type { Acceptor } from './acceptor.ts';
+import type { AcceptReply, Ballot, Configuration, Heartbeat, LogMessage } from './messages.ts';
+import type { LogOptions, LogOwner } from './options.ts';
+
+/** The part of a `ReplicatedLog` that its campaigns and its leadership use. */
+export interface LogReplica {
+  readonly host: Host<LogMessage>;
+  readonly options: LogOptions;
+  readonly clock: IntervalClock;
+  readonly owner: LogOwner;
+  readonly acceptor: Acceptor;
+  readonly progress: Condition;
+  readonly wanted: Condition;
+  readonly barrier: Ballot;
+  /** The current leadership, for comparisons by identity. */
+  readonly leadership: object | undefined;
+  readonly configuration: Configuration;
+  readonly majority: number;
+  readonly chosenUpTo: number;
+  choose(command: unknown): void;
+  answerHeartbeat(message: Heartbeat, leader: string): AcceptReply;
+  catchUpFrom(replica: string, ballot: Ballot): Task<void>;
+  yieldTo(ballot: Ballot): void;
+  stepDown(): void;
+}

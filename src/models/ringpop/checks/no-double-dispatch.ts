@@ -1,0 +1,87 @@
+import {
+  type Anomaly,
+  type Guarantee,
+  type History,
+  type Invocation,
+  sentence,
+  type Verdict,
+  verdictOf,
+  withEvidence,
+} from 'capcheck/checkers';
+import { readTrips, answeredAt } from './trips.ts';
+
+export const NO_DOUBLE_DISPATCH: Guarantee = {
+  name: 'no-double-dispatch',
+  promise: 'A driver is never assigned to two riders at once.',
+  evidence: 'black-box',
+  anomalies: {
+    'double-dispatch': 'A driver was assigned to a rider while still on another rider’s trip.',
+  },
+  check: checkNoDoubleDispatch,
+};
+
+/**
+ * The interval in which a driver was certainly on a trip: from the first answer that confirms it to the first request
+ * to end it.
+ */
+interface Ride {
+  readonly trip: string;
+  readonly from: number;
+  readonly until: number;
+  readonly assignment: Invocation;
+}
+
+/**
+ * Checks that no driver has two trips at once. The trip holds the driver like a lock. Each interval is the shortest one
+ * that the answers allow, so a valid order of the store's decisions exists if and only if no two intervals of a driver
+ * overlap. O(n log n).
+ */
+export function checkNoDoubleDispatch(history: History): Verdict {
+  const rides = collectRides(history);
+  const anomalies: Anomaly[] = [];
+  let changes = 0;
+  for (const [driver, own] of rides) {
+    let latest: Ride | undefined;
+    for (const ride of own.toSorted((a, b) => a.from - b.from)) {
+      if (latest !== undefined) changes++;
+      if (latest !== undefined && latest.until > ride.from) anomalies.push(describeOverlap(driver, latest, ride));
+      if (latest === undefined || ride.until > latest.until) latest = ride;
+    }
+  }
+  const exercised = { drivers: rides.size, nextTrips: changes };
+  return verdictOf(anomalies, exercised, changes === 0 ? 'no driver was assigned to a second rider' : undefined);
+}
+
+function collectRides(history: History): ReadonlyMap<string, readonly Ride[]> {
+  const ends = new Map<unknown, number>();
+  for (const { invoke } of history.of('end-trip')) {
+    const { trip } = invoke.value as { readonly trip: unknown };
+    if (!ends.has(trip)) ends.set(trip, invoke.index);
+  }
+  const rides = new Map<string, Ride[]>();
+  for (const [trip, reports] of history.view(readTrips)) {
+    const first = reports.find(({ driver, status }) => driver !== null && status === 'under-way');
+    if (first === undefined || first.driver === null) continue;
+    const ride = {
+      trip,
+      from: answeredAt(first.invocation),
+      until: ends.get(trip) ?? Infinity,
+      assignment: first.invocation,
+    };
+    if (ride.from >= ride.until) continue;
+    const known = rides.get(first.driver);
+    if (known === undefined) rides.set(first.driver, [ride]);
+    else known.push(ride);
+  }
+  return rides;
+}
+
+function describeOverlap(driver: string, first: Ride, second: Ride): Anomaly {
+  return {
+    kind: 'double-dispatch',
+    ...withEvidence(
+      sentence`${second.assignment} assigned driver ${driver} to trip ${second.trip}, although ${first.assignment} had assigned that driver to trip ${first.trip}, which no client had asked to end.`,
+      first.assignment,
+    ),
+  };
+}

@@ -1,0 +1,54 @@
+import {
+  cite,
+  Findings,
+  groupBy,
+  type Guarantee,
+  type History,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { type Evidence, readCellWrites, readEvidence } from './cell-history.ts';
+
+export const IMMUTABLE_CELLS: Guarantee = {
+  name: 'immutable-cells',
+  promise: 'A cell is written once: every reader, on any server, sees the content of the same write.',
+  evidence: 'white-box',
+  anomalies: {
+    'changed-cell': 'The content of a cell changed after it had been seen.',
+    'phantom-cell': 'A cell had content that was never written to it, or whose write had failed.',
+  },
+  check: checkImmutableCells,
+};
+
+/** Checks that all evidence of a cell agrees with the first. O(writes + cells seen). */
+export function checkImmutableCells(history: History): Verdict {
+  const writes = groupBy(history.view(readCellWrites), ({ name, body }) => `${name} ${body}`);
+  const first = new Map<string, Evidence>();
+  const findings = new Findings();
+  let sightings = 0;
+  for (const sighting of history.view(readEvidence)) {
+    const { cell, source } = sighting;
+    const known = first.get(cell.name);
+    if (known !== undefined) sightings++;
+    if (known !== undefined && known.cell.body !== cell.body)
+      findings.add(
+        'changed-cell',
+        () =>
+          sentence`Cell ${cell.name} contained ${cite.literal(known.cell.content)}${cite.entries(known.source)}, and later ${cite.literal(cell.content)}${cite.entries(source)}.`,
+      );
+    if (known !== undefined) continue;
+    first.set(cell.name, sighting);
+    const isWritten = writes
+      .get(`${cell.name} ${cell.body}`)
+      ?.some(({ operation }) => operation.outcome !== 'fail' && operation.invoke.index < source.index);
+    if (isWritten !== true)
+      findings.add(
+        'phantom-cell',
+        () =>
+          sentence`Cell ${cell.name} contained ${cite.literal(cell.content)}${cite.entries(source)}, but no write that could have taken effect had that content.`,
+      );
+  }
+  const exercised = { cells: first.size, seenAgain: sightings };
+  return verdictOf(findings.all(), exercised, sightings === 0 ? 'no cell was seen twice' : undefined);
+}

@@ -1,0 +1,69 @@
+import {
+  cite,
+  finalPhaseStart,
+  Findings,
+  type Guarantee,
+  type History,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { readCellReadings, readTriggers, type Trigger } from './cell-history.ts';
+
+export const TRIGGER_DELIVERY: Guarantee = {
+  name: 'trigger-delivery',
+  promise: 'A trigger runs at least once for every cell, in order within each shard.',
+  evidence: 'white-box',
+  anomalies: {
+    'skipped-trigger': 'The triggers of a shard skipped a cell.',
+    'reordered-trigger': 'Two different cells had the same position in a shard.',
+    'missed-trigger': 'A cell exists, but no trigger ever ran for it.',
+  },
+  check: checkTriggerDelivery,
+};
+
+/**
+ * Checks that triggers run at least once and in order. They may restart at an earlier cell, but must not skip one, and
+ * every cell that is read at the end must have had its trigger. O(triggers + cells read).
+ */
+export function checkTriggerDelivery(history: History): Verdict {
+  const findings = new Findings();
+  const shards = new Map<number, Trigger[]>();
+  const triggered = new Set<string>();
+  let again = 0;
+  for (const trigger of history.view(readTriggers)) {
+    const { shard, position, cell, source } = trigger;
+    const past = shards.get(shard) ?? [];
+    shards.set(shard, past);
+    triggered.add(cell.name);
+    const known = past[position];
+    if (known !== undefined) {
+      again++;
+      if (known.cell.name !== cell.name)
+        findings.add(
+          'reordered-trigger',
+          () =>
+            sentence`Position ${position} of shard ${shard} was cell ${known.cell.name}${cite.entries(known.source)}, and later ${cell.name}${cite.entries(source)}.`,
+        );
+      continue;
+    }
+    if (position > past.length)
+      findings.add(
+        'skipped-trigger',
+        () =>
+          sentence`A trigger ran for cell ${cell.name} at position ${position} of shard ${shard}${cite.entries(source)}, although none had run for position ${past.length}.`,
+      );
+    past[position] = trigger;
+  }
+  // Without a server that runs triggers, none are due.
+  const isRunning = history.observations('trigger-offsets').length > 0;
+  const start = isRunning ? (finalPhaseStart(history) ?? Infinity) : Infinity;
+  for (const { read, cells } of history.view(readCellReadings)) {
+    if (read.invoke.index < start) continue;
+    const missed = cells.find(({ name }) => !triggered.has(name));
+    if (missed !== undefined)
+      findings.add('missed-trigger', () => sentence`${read} found cell ${missed.name}, for which no trigger ever ran.`);
+  }
+  const exercised = { cells: triggered.size, repeated: again };
+  return verdictOf(findings.all(), exercised, triggered.size === 0 ? 'no trigger ran' : undefined);
+}

@@ -1,0 +1,144 @@
+import { Condition, type Host, type Task } from 'capcheck/simulation';
+
+export type LockMode = 'shared' | 'exclusive';
+
+/** A transaction that requests locks. A smaller priority is older and wins. */
+export interface LockOwner {
+  readonly id: string;
+  readonly priority: number;
+}
+
+/**
+ * Compatibility of lock modes: `conflicts` compares locks of different owners; `suffices` compares a lock that the
+ * owner holds with the wanted one.
+ */
+export interface LockRules {
+  conflicts(held: LockMode, wanted: LockMode): boolean;
+  suffices(held: LockMode, wanted: LockMode): boolean;
+  /** Whether an owner that lost or released its locks can't acquire more. */
+  readonly isReleaseFinal: boolean;
+}
+
+/** Shared locks are compatible, all other pairs conflict. An exclusive lock includes a shared one. */
+export const CORRECT_LOCK_RULES: LockRules = {
+  conflicts: (held, wanted) => held === 'exclusive' || wanted === 'exclusive',
+  suffices: (held, wanted) => held === 'exclusive' || wanted === 'shared',
+  isReleaseFinal: true,
+};
+
+interface Holder {
+  readonly priority: number;
+  readonly locks: Map<string, LockMode>;
+  /** Whether it is prepared or committing, so that it can no longer be wounded. */
+  isProtected: boolean;
+  touchedAt: number;
+}
+
+/**
+ * Two-phase locking with wound-wait, which prevents deadlocks: an older transaction aborts a younger one that blocks
+ * it; a younger one waits for an older (Rosenkrantz, Stearns, Lewis, TODS 1978). Volatile, as in Spanner.
+ */
+export class LockTable {
+  readonly #host: Host;
+  readonly #rules: LockRules;
+  readonly #released: Condition;
+  readonly #holders = new Map<string, Holder>();
+  /** Transactions that lost or released their locks. */
+  readonly #gone = new Set<string>();
+
+  constructor(host: Host, rules: LockRules) {
+    this.#host = host;
+    this.#rules = rules;
+    this.#released = new Condition(host, 'a lock');
+  }
+
+  /**
+   * Waits for a lock. Returns false after the timeout, or if the owner has released or lost its locks: two-phase
+   * locking allows it no others. Otherwise a late request would hide that its locks were missing for a while.
+   */
+  *acquire(owner: LockOwner, key: string, mode: LockMode, timeoutMicros: number): Task<boolean> {
+    const deadline = this.#host.now() + timeoutMicros;
+    this.enter(owner);
+    for (;;) {
+      const own = this.#holders.get(owner.id);
+      if (own === undefined) return false;
+      own.touchedAt = this.#host.now();
+      const held = own.locks.get(key);
+      if (held !== undefined && this.#rules.suffices(held, mode)) return true;
+      if (this.#woundBlockers(owner, key, mode)) {
+        own.locks.set(key, mode);
+        return true;
+      }
+      const timeout = deadline - this.#host.now();
+      if (timeout <= 0) return false;
+      this.#host.reachable('locks: transaction waits');
+      yield* this.#released.wait(timeout);
+    }
+  }
+
+  /** Registers a transaction, so that it can hold locks. */
+  enter({ id, priority }: LockOwner): void {
+    if (this.#holders.has(id) || this.#gone.has(id)) return;
+    this.#holders.set(id, { priority, locks: new Map(), isProtected: false, touchedAt: this.#host.now() });
+  }
+
+  /** Grants a lock that a replicated record proves, without a conflict check. */
+  restore(owner: LockOwner, key: string, mode: LockMode): void {
+    this.enter(owner);
+    this.#holders.get(owner.id)?.locks.set(key, mode);
+  }
+
+  holds(id: string, key: string): boolean {
+    return this.#holders.get(id)?.locks.has(key) === true;
+  }
+
+  /** Protects a prepared or committing transaction from being wounded. */
+  protect(id: string): void {
+    const holder = this.#holders.get(id);
+    if (holder !== undefined) holder.isProtected = true;
+  }
+
+  /** Releases all locks of a transaction permanently: its later requests get no lock. */
+  release(id: string): void {
+    if (this.#rules.isReleaseFinal) this.#gone.add(id);
+    if (this.#holders.delete(id)) this.#released.notify();
+  }
+
+  /** Whether any transaction holds a lock on a key that satisfies the condition. */
+  isAnyHeld(isAffected: (key: string) => boolean): boolean {
+    for (const { locks } of this.#holders.values()) for (const key of locks.keys()) if (isAffected(key)) return true;
+    return false;
+  }
+
+  /** Aborts unprotected transactions that hold locks on keys that satisfy the condition. */
+  releaseUnprotected(isAffected: (key: string) => boolean): void {
+    for (const [id, holder] of [...this.#holders])
+      if (!holder.isProtected && [...holder.locks.keys()].some(isAffected)) this.release(id);
+  }
+
+  /** Aborts unprotected transactions that were idle for this long. */
+  releaseIdle(idleMicros: number): void {
+    const now = this.#host.now();
+    for (const [id, holder] of [...this.#holders])
+      if (!holder.isProtected && now - holder.touchedAt > idleMicros) this.release(id);
+  }
+
+  /** Wounds younger transactions that block a lock. Returns whether none is left. */
+  #woundBlockers(owner: LockOwner, key: string, mode: LockMode): boolean {
+    let isClear = true;
+    for (const [id, holder] of [...this.#holders]) {
+      const held = holder.locks.get(key);
+      if (id === owner.id || held === undefined || !this.#rules.conflicts(held, mode)) continue;
+      if (holder.isProtected || !isOlder(owner, { id, priority: holder.priority })) isClear = false;
+      else {
+        this.#host.reachable('locks: younger transaction wounded');
+        this.release(id);
+      }
+    }
+    return isClear;
+  }
+}
+
+function isOlder(a: LockOwner, b: LockOwner): boolean {
+  return a.priority < b.priority || (a.priority === b.priority && a.id < b.id);
+}

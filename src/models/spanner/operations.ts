@@ -1,0 +1,32 @@
+import { type Fields, phrase, type Vocabulary } from 'capcheck/checkers';
+import { LEASE } from 'capcheck/parts';
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    read: { access: 'read' },
+    write: { access: 'write' },
+    txn: { access: 'write', readSteps: ['r'] },
+    snapshot: { access: 'read', requires: 'dependency', describe: () => 'snapshot read' },
+    transfer: { access: 'write', rejections: ['insufficient funds'], keyFields: ['from', 'to'] },
+    balances: {
+      access: 'read',
+      describe: () => 'read of all balances',
+      describeResult: (balances: Record<string, number>) =>
+        `a total of ${Object.values(balances).reduce((sum, one) => sum + one, 0)}`,
+    },
+    split: { access: 'write', requires: 'dependency', describe: ({ at }: Fields) => phrase`split at key ${at}` },
+    merge: { access: 'write', requires: 'dependency', describe: ({ at }: Fields) => phrase`merge at key ${at}` },
+    move: {
+      access: 'write',
+      requires: 'dependency',
+      describe: ({ at, from }: Fields) => phrase`move of the replica of key ${at} away from ${from}`,
+    },
+  },
+  observations: {
+    lease: LEASE,
+    voters: { describe: ({ group, voters }: Fields) => phrase`leads ${group} with voters ${voters}` },
+    'commit-step': {
+      describe: ({ group, id, step }: Fields) => phrase`applies the ${step} step of transaction ${id} in ${group}`,
+    },
+  },
+};

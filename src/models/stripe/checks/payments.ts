@@ -1,0 +1,74 @@
+import {
+  type Attempt,
+  groupBy,
+  type History,
+  type Invocation,
+  oneOf,
+  type Operation,
+  readFields,
+} from 'capcheck/checkers';
+
+/** Operations about money, each under an idempotency key. */
+export const PAYMENTS: readonly string[] = ['charge', 'authorize', 'capture', 'void', 'refund'];
+
+/** Those that move money, and so have an entry in the ledger. */
+export const MOVING: readonly string[] = ['charge', 'capture', 'refund'];
+
+/** The final error of a charge or authorization. */
+export const DECLINED = 'card declined';
+
+/** An entry of the card network's ledger. */
+export interface NetworkEntry {
+  readonly type: 'authorization' | 'capture' | 'void' | 'refund' | 'reversal';
+  /** The idempotency key of the request. */
+  readonly reference: string;
+  /** The key of the charge or authorization that the entry is about. */
+  readonly order: string;
+  readonly merchant: string;
+  readonly amount: number;
+  /** The network's first report of the entry. */
+  readonly report: Operation;
+}
+
+const NETWORK_ENTRY = {
+  entry: 'number',
+  type: oneOf('authorization', 'capture', 'void', 'refund', 'reversal'),
+  reference: 'string',
+  order: (order: unknown): order is string | undefined => order === undefined || typeof order === 'string',
+  merchant: 'string',
+  amount: 'number',
+} as const;
+
+/** The attempts of payments, with their idempotency keys as ids. */
+export function attemptsOf(history: History, operations: readonly string[]): readonly Attempt[] {
+  return history.of(...operations).map((operation) => {
+    const { key, merchant, amount } = readFields(operation.invoke, {
+      key: 'string',
+      merchant: 'unknown',
+      amount: 'unknown',
+    });
+    return { operation, id: key, content: { amount, merchant } };
+  });
+}
+
+/** The attempts of each payment by idempotency key, in the order of their invocations. */
+export type PaymentKeys = ReadonlyMap<string, readonly Invocation[]>;
+
+export function readPaymentKeys(history: History): PaymentKeys {
+  return groupBy(history.of(...PAYMENTS), ({ invoke }) => readFields(invoke, { key: 'string' }).key);
+}
+
+/** The entries of the card network's ledger. After a crash, the network may report one again under the same number. */
+export function readNetworkEntries(history: History): readonly NetworkEntry[] {
+  const entries = new Map<number, NetworkEntry>();
+  for (const report of history.observations('network-entry')) {
+    const { entry, type, reference, order = reference, merchant, amount } = readFields(report, NETWORK_ENTRY);
+    if (!entries.has(entry)) entries.set(entry, { type, reference, order, merchant, amount, report });
+  }
+  return [...entries.values()];
+}
+
+/** The entries that moved money: captures and refunds. */
+export function readMovements(history: History): readonly NetworkEntry[] {
+  return history.view(readNetworkEntries).filter(({ type }) => type === 'capture' || type === 'refund');
+}

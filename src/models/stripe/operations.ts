@@ -1,0 +1,88 @@
+import { countOf, type Fields, type OperationDeclaration, phrase, type Vocabulary } from 'capcheck/checkers';
+import { BACKLOG, LEASE } from 'capcheck/parts';
+
+export const VOCABULARY: Vocabulary = {
+  operations: {
+    charge: {
+      access: 'write',
+      rejections: ['card declined', 'parameters differ from those first used with the key'],
+      idempotencyKey: 'key',
+      ...payment('charge'),
+    },
+    authorize: {
+      access: 'write',
+      rejections: ['card declined', 'parameters differ from those first used with the key'],
+      idempotencyKey: 'key',
+      ...payment('authorization'),
+    },
+    capture: {
+      access: 'write',
+      rejections: ['no open authorization', 'parameters differ from those first used with the key'],
+      idempotencyKey: 'key',
+      ...payment('capture'),
+    },
+    void: {
+      access: 'write',
+      rejections: ['no open authorization', 'parameters differ from those first used with the key'],
+      idempotencyKey: 'key',
+      ...payment('void'),
+    },
+    refund: {
+      access: 'write',
+      rejections: [
+        'no such charge',
+        'more than is left of the charge',
+        'parameters differ from those first used with the key',
+      ],
+      idempotencyKey: 'key',
+      ...payment('refund'),
+    },
+    balances: {
+      access: 'read',
+      describe: () => 'read of all balances',
+      describeResult: (balances) => phrase`${balances}`,
+    },
+    journal: {
+      access: 'read',
+      describe: () => 'read of the ledger',
+      describeResult: ({ entries }: { entries: readonly Fields[] }) =>
+        entries.length === 0 ? 'no entries' : phrase`entries for ${entries.map(({ reference }) => reference)}`,
+    },
+    read: { access: 'read' },
+    write: { access: 'write' },
+    txn: { access: 'write', readSteps: ['r'] },
+  },
+  observations: {
+    lease: LEASE,
+    backlog: BACKLOG,
+    'network-entry': { describe: describeNetworkEntry },
+    'event-applied': {
+      describe: ({ type, reference, sequence }: Fields) => phrase`applies event ${sequence} (${type}) of ${reference}`,
+    },
+  },
+};
+
+function payment(noun: string): Pick<OperationDeclaration, 'describe' | 'keyFields'> {
+  return {
+    describe: ({ key, order, amount, card = 'good' }: Fields) =>
+      [
+        noun,
+        amount === undefined ? '' : ` of ${cents(amount)}`,
+        order === undefined ? '' : phrase` for ${order}`,
+        phrase` with key ${key}`,
+        card === 'good' ? '' : phrase` (${card} card)`,
+      ].join(''),
+    keyFields: ['key', 'order'],
+  };
+}
+
+function cents(amount: unknown): string {
+  return countOf(Number(amount), 'cent');
+}
+
+function describeNetworkEntry({ type, amount, reference, merchant }: Fields): string {
+  const purpose = phrase`for ${reference} of merchant ${merchant}`;
+  if (type === 'authorization') return `places a hold of ${cents(amount)} on the card ${purpose}`;
+  if (type === 'void' || type === 'reversal') return `releases the hold on the card ${purpose}`;
+  return `${type === 'refund' ? 'refunds' : 'charges'} ${cents(amount)} to the card ${purpose}`;
+}

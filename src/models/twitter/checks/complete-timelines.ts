@@ -1,0 +1,152 @@
+import {
+  fieldsOf,
+  finalInvocations,
+  finalPhaseStart,
+  Findings,
+  groupBy,
+  type Guarantee,
+  type History,
+  type Invocation,
+  reachesCore,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { Relations } from './relations.ts';
+import {
+  endOf,
+  type IdBound,
+  readMaxLength,
+  readTweets,
+  type ShownTimeline,
+  timelineOf,
+  type Tweeted,
+} from './timeline-history.ts';
+
+export function completeTimelines(parameters: IdBound): Guarantee {
+  return {
+    name: 'complete-timelines',
+    promise:
+      'Once the system has recovered, a timeline shows the newest tweets of the authors that its user follows, and nothing else.',
+    evidence: 'white-box',
+    parameters,
+    anomalies: {
+      'missing-tweet': "An acknowledged tweet is missing from a follower's timeline.",
+      'stranger-in-timeline': 'A timeline shows a tweet by an author who is not followed or is blocked.',
+      'deleted-tweet': 'A timeline shows a tweet that its author had deleted.',
+    },
+    check: (history) => check(history, parameters.idBoundMicros * 1000),
+  };
+}
+
+/**
+ * Compares each final timeline with the tweets that it must contain: every acknowledged tweet of the authors whom the
+ * user certainly follows, up to the timeline's length. A tweet may have been displaced by any tweet that is not
+ * certainly older. After the tweets are sorted, a timeline costs its length for each followed author.
+ */
+function check(history: History, idBoundNanos: number): Verdict {
+  const start = finalPhaseStart(history) ?? Infinity;
+  const hasReached = reachesCore(history);
+  const timelines = finalInvocations(history, 'timeline')
+    .filter((reading) => reading.outcome === 'ok' && hasReached(reading))
+    .map(timelineOf);
+  const comparison = new FinalTimelines(history, start, idBoundNanos);
+  for (const timeline of timelines) comparison.compare(timeline);
+  const { findings, expected } = comparison;
+  const exercised = { finalTimelines: timelines.length, expected };
+  return verdictOf(
+    findings.all(),
+    exercised,
+    expected === 0 ? 'no final timeline was expected to contain a tweet' : undefined,
+  );
+}
+
+class FinalTimelines {
+  readonly findings = new Findings();
+  expected = 0;
+  readonly #length: number;
+  readonly #idBoundNanos: number;
+  readonly #relations: Relations;
+  readonly #tweets: ReadonlyMap<string, Tweeted>;
+  /** The tweets of each author, the last to complete first. */
+  readonly #written: ReadonlyMap<string, readonly Tweeted[]>;
+  readonly #deletions = new Map<string, Invocation>();
+  readonly #hasReached: (operation: Invocation) => boolean;
+  readonly #isSure: (operation: Invocation) => boolean;
+
+  constructor(history: History, start: number, idBoundNanos: number) {
+    const hasReached = reachesCore(history);
+    this.#hasReached = hasReached;
+    this.#length = readMaxLength(history);
+    this.#idBoundNanos = idBoundNanos;
+    this.#relations = new Relations(history, start);
+    this.#tweets = readTweets(history);
+    this.#written = groupBy([...this.#tweets.values()].sort(lastFirst), ({ author }) => author);
+    this.#isSure = (operation) =>
+      operation.outcome === 'ok' && (operation.completion?.index ?? Infinity) < start && hasReached(operation);
+    for (const deletion of history.of('delete-tweet')) {
+      const text = String(fieldsOf(deletion.invoke, '{ user, text }')['text']);
+      const earlier = this.#deletions.get(text);
+      if (deletion.outcome !== 'fail' && (earlier === undefined || !this.#isSure(earlier)))
+        this.#deletions.set(text, deletion);
+    }
+  }
+
+  compare(timeline: ShownTimeline): void {
+    const { user, tweets, operation } = timeline;
+    const shown = new Set(tweets.map(([text]) => text));
+    for (const text of shown) this.#checkShown(timeline, text);
+    for (const tweet of this.#expectedBy(user)) {
+      this.expected++;
+      if (shown.has(tweet.text)) continue;
+      this.findings.add(
+        'missing-tweet',
+        () =>
+          sentence`${operation} missed ${tweet.operation}, although that tweet was acknowledged and ${user} follows ${tweet.author}.`,
+      );
+    }
+  }
+
+  #checkShown({ user, operation }: ShownTimeline, text: string): void {
+    const tweet = this.#tweets.get(text);
+    // A server that never got the tweet can't take it away from an app that still shows it.
+    const author = tweet !== undefined && this.#hasReached(tweet.operation) ? tweet.author : undefined;
+    if (author !== undefined && this.#relations.between(user, author) === 'stranger')
+      this.findings.add(
+        'stranger-in-timeline',
+        () =>
+          sentence`${operation} shows ${text} by ${author}, although ${user} does not follow that author, or one of them has blocked the other.`,
+      );
+    const deletion = this.#deletions.get(text);
+    if (deletion !== undefined && this.#isSure(deletion))
+      this.findings.add(
+        'deleted-tweet',
+        () => sentence`${operation} still shows ${text} after the recovery, although ${deletion} was acknowledged.`,
+      );
+  }
+
+  #expectedBy(user: string): readonly Tweeted[] {
+    const length = this.#length;
+    const possible = this.#relations
+      .authorsOf(user)
+      .flatMap((author) => this.#written.get(author)?.slice(0, length + 1) ?? [])
+      .sort(lastFirst);
+    const rival = possible[length];
+    return possible
+      .slice(0, length)
+      .reverse()
+      .filter(({ text, author, operation }) => {
+        if (
+          !this.#isSure(operation) ||
+          this.#deletions.has(text) ||
+          this.#relations.between(user, author) !== 'follows'
+        )
+          return false;
+        return rival === undefined || endOf(rival) < operation.invoke.time - this.#idBoundNanos;
+      });
+  }
+}
+
+function lastFirst(a: Tweeted, b: Tweeted): number {
+  return endOf(b) - endOf(a);
+}

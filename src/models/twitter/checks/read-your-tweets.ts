@@ -1,0 +1,96 @@
+import {
+  fieldsOf,
+  Findings,
+  type Guarantee,
+  type History,
+  type Invocation,
+  isAcknowledgedBefore,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import {
+  endOf,
+  type IdBound,
+  readDeletions,
+  readMaxLength,
+  readTweets,
+  timelineOf,
+  type Tweeted,
+} from './timeline-history.ts';
+
+export function readYourTweets(parameters: IdBound): Guarantee {
+  return {
+    name: 'read-your-tweets',
+    promise: 'Users always see their own tweets on the device that posted them.',
+    evidence: 'white-box',
+    parameters,
+    anomalies: {
+      'missing-own-tweet': 'A timeline lacked a tweet that its user had posted from the same device.',
+    },
+    check: (history) => check(history, parameters.idBoundMicros * 1000),
+  };
+}
+
+/**
+ * Read your writes (Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994), a device being a session: a timeline has
+ * every tweet that was acknowledged on its device before, unless its deletion has begun. A full timeline needs only
+ * those that are certainly newer than its last one. Linear in the tweets and in what was shown.
+ */
+function check(history: History, idBoundNanos: number): Verdict {
+  const length = readMaxLength(history);
+  const written = readTweets(history);
+  const deletions = readDeletions(history);
+  const isKept = ({ text }: Tweeted, until: number): boolean => (deletions.get(text)?.invoke.index ?? Infinity) > until;
+  const own = new Map<string, Tweeted[]>();
+  const findings = new Findings();
+  let expected = 0;
+  for (const operation of history.of('tweet', 'timeline')) {
+    if (operation.outcome !== 'ok') continue;
+    const session = sessionOf(operation);
+    const before = own.get(session) ?? [];
+    own.set(session, before);
+    if (operation.invoke.f === 'tweet') {
+      const tweet = written.get(String(fieldsOf(operation.invoke, '{ user, device, text }')['text']));
+      if (tweet !== undefined) before.push(tweet);
+      continue;
+    }
+    const { tweets } = timelineOf(operation);
+    const since = tweets.length < length ? -Infinity : madeBy(written, tweets.at(-1)) + idBoundNanos;
+    const recent = before.splice(before.findLastIndex((tweet) => tweet.operation.invoke.time <= since) + 1);
+    const shown = new Set(tweets.map(([text]) => text));
+    let missing: Tweeted | undefined;
+    // Deleted and missing tweets are not put back, so that no later timeline looks at them.
+    for (const tweet of recent.filter((it) => isKept(it, operation.completion?.index ?? Infinity))) {
+      const isExpected = isAcknowledgedBefore(tweet.operation, operation);
+      if (isExpected) expected++;
+      if (isExpected && !shown.has(tweet.text)) missing ??= tweet;
+      else before.push(tweet);
+    }
+    if (missing !== undefined)
+      findings.add(
+        'missing-own-tweet',
+        () => sentence`${operation} missed ${missing.operation}, which was posted from the same device.`,
+      );
+  }
+  const exercised = { ownTweetsExpected: expected };
+  return verdictOf(
+    findings.all(),
+    exercised,
+    expected === 0 ? 'no device read its timeline after it had tweeted' : undefined,
+  );
+}
+
+/**
+ * The time by which the id of a shown tweet had certainly been made. Ids alone don't show which tweets are newer: a tweet
+ * that was sent to two servers has two, and its author knows one.
+ */
+function madeBy(written: ReadonlyMap<string, Tweeted>, shown: readonly [string, bigint] | undefined): number {
+  const tweet = shown && written.get(shown[0]);
+  return shown !== undefined && tweet?.id !== undefined && shown[1] <= tweet.id ? endOf(tweet) : Infinity;
+}
+
+function sessionOf({ invoke }: Invocation): string {
+  const { user, device } = fieldsOf(invoke, '{ user, device }');
+  return JSON.stringify([user, device]);
+}

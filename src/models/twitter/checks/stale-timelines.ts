@@ -1,0 +1,234 @@
+import {
+  checkStaleness,
+  countPreceding,
+  type Entry,
+  type EntryAccessor,
+  fieldsOf,
+  groupBy,
+  type Guarantee,
+  type History,
+  type Invocation,
+  isAcknowledgedBefore,
+  isUndisturbed,
+  mayPrecede,
+  type Measure,
+  measureStaleness,
+  partitionPoint,
+  resultOf,
+  type Sentence,
+  sentence,
+  type Tradeoff,
+  type Verdict,
+  type VersionOptions,
+  visibility,
+} from 'capcheck/checkers';
+import {
+  endOf,
+  type IdBound,
+  readDeletions,
+  readMaxLength,
+  readTimelines,
+  readTweets,
+  type ShownTimeline,
+  type Tweeted,
+} from './timeline-history.ts';
+
+/** The cost of acknowledging a tweet before its fan-out. */
+export const STALE_TIMELINES: Tradeoff = {
+  name: 'stale-timelines',
+  meaning: 'timelines that miss an acknowledged tweet of a followed author, out of all that should show one',
+  measure: (history) =>
+    measureStaleness(
+      history,
+      timelineOperations(history, (timeline) => newerThanLast(history, timeline)),
+    ),
+};
+
+/** The cost of acknowledging a deletion before every server has it. */
+export const RESURRECTED_TWEETS: Tradeoff = {
+  name: 'resurrected-tweets',
+  meaning: 'deleted tweets that a later timeline shows, out of all tweets with an acknowledged deletion',
+  measure: measureResurrectedTweets,
+};
+
+export type FreshnessBounds = IdBound & {
+  /** Maximum time from the acknowledgement of a tweet, deletion or follow until timelines reflect it. */
+  readonly staleMicros: number;
+};
+
+export function freshTimelines(bounds: FreshnessBounds): Guarantee {
+  return {
+    name: 'fresh-timelines',
+    promise: 'In the absence of faults, tweets and deletions reach the timelines of followers within a fixed time.',
+    evidence: 'white-box',
+    parameters: bounds,
+    anomalies: {
+      'late-tweet': 'A timeline lacked a tweet for longer than the bound, although there was no fault.',
+      'late-deletion': 'A timeline showed a deleted tweet for longer than the bound, although there was no fault.',
+    },
+    check: (history) => checkFreshTimelines(history, bounds),
+  };
+}
+
+/** The tweets of an author in the order of their invocations, the highest id up to each, and their sorted ends. */
+interface Written {
+  readonly tweets: readonly Tweeted[];
+  readonly highest: readonly bigint[];
+  readonly ends: readonly number[];
+}
+
+/**
+ * A user's relation to one author: the user's follows and unfollows, and the first block by either, which is permanent.
+ */
+interface Source extends Written {
+  readonly decisions: { readonly operation: Invocation }[];
+  block?: Invocation;
+}
+
+/** By user and author. Users are their own sources, without decisions. */
+function readSources(history: History): ReadonlyMap<string, ReadonlyMap<string, Source>> {
+  const written = new Map<string, Written>();
+  const sources = new Map<string, Map<string, Source>>();
+  const sourceOf = (user: string, author: string): Source => {
+    const own = sources.get(user) ?? new Map<string, Source>();
+    const source = own.get(author) ?? { tweets: [], highest: [], ends: [], ...written.get(author), decisions: [] };
+    sources.set(user, own.set(author, source));
+    return source;
+  };
+  for (const [author, tweets] of groupBy(readTweets(history).values(), (tweet) => tweet.author)) {
+    let max = 0n;
+    const highest = tweets.map(({ id = 0n }) => (max = id > max ? id : max));
+    written.set(author, { tweets, highest, ends: tweets.map(endOf).sort((a, b) => a - b) });
+    sourceOf(author, author);
+  }
+  for (const operation of history.of('follow', 'unfollow', 'block').filter(({ outcome }) => outcome !== 'fail')) {
+    const { user, author } = fieldsOf(operation.invoke, '{ user, author }');
+    const source = sourceOf(String(user), String(author));
+    if (operation.invoke.f !== 'block') source.decisions.push({ operation });
+    else for (const each of [source, sourceOf(String(author), String(user))]) each.block ??= operation;
+  }
+  return sources;
+}
+
+function sourcesOf(history: History, { user }: ShownTimeline): readonly Source[] {
+  return [...(history.view(readSources).get(user)?.values() ?? [])];
+}
+
+/** Whether the user followed an author throughout a read, by a decision that the read must know. */
+function isFollowed({ decisions, block }: Source, read: Invocation, isDue: (update: Invocation) => boolean): boolean {
+  if (block !== undefined && mayPrecede(block, read)) return false;
+  for (let i = countPreceding(decisions, read) - 1; decisions[i]?.operation.invoke.f === 'follow'; i--)
+    if (isDue(decisions[i]!.operation)) return true;
+  return false;
+}
+
+function isKept(history: History, { text }: Tweeted, read: Invocation): boolean {
+  const deletion = history.view(readDeletions).get(text);
+  return deletion === undefined || !mayPrecede(deletion, read);
+}
+
+/** @param updatesIn the visibility of the tweets and deletions that a timeline should reflect */
+function timelineOperations(
+  history: History,
+  updatesIn: (timeline: ShownTimeline) => readonly Entry[],
+): VersionOptions {
+  const timelines = new Map(readTimelines(history).map((timeline) => [timeline.operation, timeline]));
+  const update: EntryAccessor = (_, operation) => visibility(operation);
+  return {
+    versioned: true,
+    operations: {
+      reads: { timeline: (_, read) => updatesIn(timelines.get(read)!) },
+      writes: { tweet: update, 'delete-tweet': update },
+      ignore: ['follow', 'unfollow', 'block'],
+    },
+  };
+}
+
+/**
+ * Checks bounded staleness of the timelines that follow a fault-free interval as long as the bound. A timeline costs
+ * its length for each pair of authors whom its user has followed.
+ */
+function checkFreshTimelines(history: History, { staleMicros, idBoundMicros }: FreshnessBounds): Verdict {
+  const isFaultFree = isUndisturbed(history, staleMicros * 1000);
+  const updatesIn = (timeline: ShownTimeline): readonly Entry[] => {
+    if (!isFaultFree(timeline.operation)) return [];
+    const deadline = timeline.operation.invoke.time - staleMicros * 1000;
+    const isDue = (follow: Invocation): boolean => follow.outcome === 'ok' && resultOf(follow).time < deadline;
+    const shown = new Set(timeline.tweets.map(([text]) => text));
+    return [
+      ...[...shown]
+        .flatMap((text) => history.view(readDeletions).get(text) ?? [])
+        .map((deletion) => visibility(deletion, false)),
+      ...undisplaced(history, timeline, isDue, idBoundMicros * 1000).map(({ text, operation }) =>
+        visibility(operation, shown.has(text)),
+      ),
+    ];
+  };
+  return checkStaleness(history, {
+    ...timelineOperations(history, updatesIn),
+    bound: { micros: staleMicros },
+    kind: ({ missed }) => (missed.invoke.f === 'tweet' ? 'late-tweet' : 'late-deletion'),
+  });
+}
+
+/** The tweets for which a timeline has room, even if all that are not certainly older come first. */
+function undisplaced(
+  history: History,
+  timeline: ShownTimeline,
+  isDue: (follow: Invocation) => boolean,
+  idBoundNanos: number,
+): readonly Tweeted[] {
+  const length = history.view(readMaxLength);
+  const read = timeline.operation;
+  const sources = sourcesOf(history, timeline);
+  const begun = sources.reduce((sum, { tweets }) => sum + countPreceding(tweets, read), 0);
+  const olderThan = ({ operation: { invoke } }: Tweeted): number =>
+    sources.reduce(
+      (sum, { ends }) => sum + partitionPoint(0, ends.length, (i) => ends[i]! < invoke.time - idBoundNanos),
+      0,
+    );
+  const expected: Tweeted[] = [];
+  for (const { tweets } of sources.filter((source) => isFollowed(source, read, isDue)))
+    for (let i = countPreceding(tweets, read) - 1; i >= 0; i--) {
+      const tweet = tweets[i]!;
+      if (begun > length && begun - olderThan(tweet) > length) break;
+      if (isKept(history, tweet, read)) expected.push(tweet);
+    }
+  return expected;
+}
+
+/** A full timeline needs no tweet older than its last one, so the search goes back only that far, or to a miss. */
+function newerThanLast(history: History, timeline: ShownTimeline): readonly Entry[] {
+  const read = timeline.operation;
+  const oldest = timeline.tweets[history.view(readMaxLength) - 1]?.[1] ?? 0n;
+  const shown = new Set(timeline.tweets.map(([text]) => text));
+  const isDue = (update: Invocation): boolean => isAcknowledgedBefore(update, read);
+  let seen: Tweeted | undefined;
+  for (const { tweets, highest } of sourcesOf(history, timeline).filter((source) => isFollowed(source, read, isDue)))
+    for (let i = countPreceding(tweets, read) - 1; i >= 0 && highest[i]! >= oldest; i--) {
+      const tweet = tweets[i]!;
+      if (!isDue(tweet.operation) || (tweet.id ?? 0n) < oldest || !isKept(history, tweet, read)) continue;
+      if (!shown.has(tweet.text)) return [visibility(tweet.operation, false)];
+      seen = tweet;
+    }
+  return seen === undefined ? [] : [visibility(seen.operation)];
+}
+
+function measureResurrectedTweets(history: History): Measure {
+  const lastShown = new Map<string, Invocation>();
+  for (const { tweets, operation } of readTimelines(history))
+    for (const [text] of tweets) lastShown.set(text, operation);
+  const deleted = groupBy(
+    history.of('delete-tweet').filter(({ outcome }) => outcome === 'ok'),
+    ({ invoke }) => String(fieldsOf(invoke, '{ user, text }')['text']),
+  );
+  let observed = 0;
+  let example: Sentence | undefined;
+  for (const [text, deletions] of deleted) {
+    const read = lastShown.get(text);
+    if (read === undefined || !deletions.some((deletion) => isAcknowledgedBefore(deletion, read))) continue;
+    observed++;
+    example ??= sentence`${read} shows ${text}, whose deletion was acknowledged before the read began`;
+  }
+  return { observed, of: deleted.size, example };
+}

@@ -1,0 +1,98 @@
+import { fieldsOf, type History, invalidValue, type Invocation, resultOf } from 'capcheck/checkers';
+
+/** An attempt to write a tweet. An author never writes the same text twice. */
+export interface Tweeted {
+  readonly text: string;
+  readonly author: string;
+  readonly operation: Invocation;
+  /** Undefined if the write was not acknowledged. */
+  readonly id: bigint | undefined;
+}
+
+/** A timeline as a device showed it, newest tweet first. */
+export interface ShownTimeline {
+  readonly user: string;
+  readonly device: unknown;
+  readonly tweets: readonly (readonly [text: string, id: bigint])[];
+  readonly operation: Invocation;
+}
+
+/** The tolerance of the checks that depend on the order of ids. */
+export type IdBound = {
+  /** Maximum time between two tweets whose ids are out of order. */
+  readonly idBoundMicros: number;
+};
+
+const TIMELINE = '{ user, device, tweets: [[text, id], …] }';
+
+/** The maximum length of a timeline, which differs from run to run. Unbounded if no server reports it. */
+export function readMaxLength(history: History): number {
+  const lengths = history.observations('timeline-terms').map((observation) => {
+    const { length } = fieldsOf(observation, '{ length }');
+    if (typeof length !== 'number') throw invalidValue(observation, '{ length }');
+    return length;
+  });
+  return Math.max(...lengths, 0) || Infinity;
+}
+
+/**
+ * All tweets by text, in the order of their invocations.
+ *
+ * @throws HistoryError if an id is not a string of digits
+ */
+export function readTweets(history: History): ReadonlyMap<string, Tweeted> {
+  return history.view(parseTweets);
+}
+
+function parseTweets(history: History): ReadonlyMap<string, Tweeted> {
+  return new Map(
+    history.of('tweet').map((operation) => {
+      const { user, text } = fieldsOf(operation.invoke, '{ user, text }');
+      const name = String(text);
+      const isKnown = operation.outcome === 'ok';
+      const id = isKnown ? idOf(fieldsOf(resultOf(operation), '{ user, text, id }')['id'], operation) : undefined;
+      return [name, { text: name, author: String(user), operation, id }];
+    }),
+  );
+}
+
+/** The time of a tweet's completion; later than all others if it has none. */
+export function endOf({ operation }: Tweeted): number {
+  return operation.completion?.time ?? Number.MAX_VALUE;
+}
+
+/** The first attempt to delete each tweet, by its text. */
+export function readDeletions(history: History): ReadonlyMap<string, Invocation> {
+  const deletions = new Map<string, Invocation>();
+  for (const deletion of history.of('delete-tweet')) {
+    const text = String(fieldsOf(deletion.invoke, '{ user, text }')['text']);
+    if (deletion.outcome !== 'fail' && !deletions.has(text)) deletions.set(text, deletion);
+  }
+  return deletions;
+}
+
+/** Successful timeline reads, in the order of their invocations. */
+export function readTimelines(history: History): readonly ShownTimeline[] {
+  return history.view(parseTimelines);
+}
+
+function parseTimelines(history: History): readonly ShownTimeline[] {
+  return history.of('timeline').flatMap((operation) => (operation.outcome === 'ok' ? [timelineOf(operation)] : []));
+}
+
+export function timelineOf(operation: Invocation): ShownTimeline {
+  const result = resultOf(operation);
+  const { user, device, tweets } = fieldsOf(result, TIMELINE);
+  const isShown = (tweet: unknown): boolean => Array.isArray(tweet) && typeof tweet[0] === 'string';
+  if (!Array.isArray(tweets) || !tweets.every(isShown)) throw invalidValue(result, TIMELINE);
+  const shown = (tweets as readonly (readonly [string, unknown])[]).map(
+    ([text, id]) => [text, idOf(id, operation)] as const,
+  );
+  return { user: String(user), device, tweets: shown, operation };
+}
+
+/** Parses an id. Ids are strings of digits, because they exceed the exact range of JavaScript numbers. */
+function idOf(id: unknown, operation: Invocation): bigint {
+  if (typeof id === 'string' && /^\d+$/.test(id)) return BigInt(id);
+  throw invalidValue(resultOf(operation), 'ids that are strings of digits');
+}

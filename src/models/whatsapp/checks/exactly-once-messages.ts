@@ -1,0 +1,106 @@
+import {
+  type Anomaly,
+  compareEffects,
+  type EffectCounts,
+  type Exercised,
+  Findings,
+  type Guarantee,
+  type History,
+  sentence,
+  verdictOf,
+} from 'capcheck/checkers';
+import { readDisplays, readMessages } from './messages.ts';
+
+const NONE_SHOWN = 'no message was shown';
+
+export const NO_DUPLICATE_MESSAGE: Guarantee = aboutDisplays(
+  'no-duplicate-message',
+  'No device shows a message twice, however often it was retransmitted.',
+  { 'duplicate-message': 'A device showed the same message more than once.' },
+  ({ effects }) => [{ shown: effects }, effects === 0 ? NONE_SHOWN : undefined],
+);
+
+export const NO_MISDELIVERY: Guarantee = aboutDisplays(
+  'no-misdelivery',
+  'A message is shown only to its recipient.',
+  { 'misdelivered-message': 'A user was shown a message that was addressed to someone else.' },
+  ({ effects, recipients }) => [
+    { shown: effects, recipients },
+    effects === 0 ? NONE_SHOWN : recipients < 2 ? 'all messages had the same recipient' : undefined,
+  ],
+);
+
+export const NO_PHANTOM_MESSAGE: Guarantee = aboutDisplays(
+  'no-phantom-message',
+  'Every message that is shown was written by its displayed sender, and its send did not fail.',
+  {
+    'phantom-message': 'A user was shown a message that nobody had written.',
+    'forged-message': 'A message was shown under the name of someone who had not written it.',
+    'failed-message': 'A message was shown although its send had been reported as failed.',
+  },
+  ({ effects, failed }) => [{ shown: effects, failed }, effects === 0 ? NONE_SHOWN : undefined],
+);
+
+export const MESSAGE_ORDER: Guarantee = aboutDisplays(
+  'message-order',
+  "A user sees each sender's messages in the order in which they were written, with no acknowledged message missing in between.",
+  {
+    'reordered-message': 'The messages of one sender were shown out of order.',
+    'missing-message': 'An acknowledged message was never shown, although a later one from the same sender was.',
+  },
+  ({ ordered }) => [{ pairs: ordered }, ordered === 0 ? 'no user was shown two messages of one sender' : undefined],
+);
+
+interface Comparison extends EffectCounts {
+  readonly anomalies: readonly Anomaly[];
+  readonly recipients: number;
+  readonly failed: number;
+}
+
+/** A guarantee that reports its share of the anomalies of one comparison. */
+function aboutDisplays(
+  name: string,
+  promise: string,
+  anomalies: Guarantee['anomalies'],
+  coverage: (comparison: Comparison) => readonly [exercised: Exercised, whyVacuous: string | undefined],
+): Guarantee {
+  const check: Guarantee['check'] = (history) => {
+    const comparison = history.view(compareDisplays);
+    return verdictOf(
+      comparison.anomalies.filter(({ kind }) => kind in anomalies),
+      ...coverage(comparison),
+    );
+  };
+  return { name, promise, evidence: 'white-box', anomalies, check };
+}
+
+/** Deadlines are left to `no-lost-message`, so a message is missing here only if a later one was shown. */
+function compareDisplays(history: History): Comparison {
+  const messages = [...history.view(readMessages).values()];
+  const findings = new Findings();
+  const counts = compareEffects(
+    {
+      attempts: messages.map(({ operation, body, from, to, acknowledged = null }) => {
+        return { operation, id: body, scope: to, content: from, sender: from, acknowledged };
+      }),
+      deliveries: history.view(readDisplays).map(({ report, user, body, from }) => {
+        return { by: report, scope: user, ids: [body], contents: [from] };
+      }),
+      due: 'drained',
+      order: 'per-sender',
+      words: { noun: sentence`message`, verb: sentence`shown`, content: sentence`sender` },
+      kinds: {
+        duplicate: 'duplicate-message',
+        misplaced: 'misdelivered-message',
+        phantom: 'phantom-message',
+        altered: 'forged-message',
+        failed: 'failed-message',
+        reordered: 'reordered-message',
+        lost: 'missing-message',
+      },
+    },
+    findings,
+  );
+  const failed = messages.filter(({ operation }) => operation.outcome === 'fail').length;
+  return { ...counts, anomalies: findings.all(), recipients: new Set(messages.map(({ to }) => to)).size, failed };
+}

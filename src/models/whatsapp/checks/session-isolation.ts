@@ -1,0 +1,138 @@
+import {
+  cite,
+  fieldsOf,
+  Findings,
+  type Guarantee,
+  type History,
+  type Operation,
+  readFields,
+  resultOf,
+  type Sentence,
+  sentence,
+  type Verdict,
+  verdictOf,
+  withEvidence,
+} from 'capcheck/checkers';
+
+export const SESSION_ISOLATION: Guarantee = {
+  name: 'session-isolation',
+  promise: 'When one session crashes or is closed, the others continue.',
+  evidence: 'white-box',
+  anomalies: {
+    'disturbed-session': 'A session ended because another one had crashed.',
+    'dropped-session': 'A session was ended while its device was still using it.',
+  },
+  check: checkSessionIsolation,
+};
+
+const SHAPE = { session: 'string', user: 'string', incarnation: 'number', event: 'string' } as const;
+
+/** An event of a session, as its server reports it. */
+interface SessionEvent {
+  readonly server: string;
+  readonly session: string;
+  readonly user: string;
+  /** Number of restarts of the server before the event. Sessions do not survive a restart. */
+  readonly incarnation: number;
+  /** `started`, `closed`, `timed-out`, `crashed` or `terminated`. */
+  readonly event: string;
+  readonly report: Operation;
+}
+
+/**
+ * Checks that a crashing session affects no other. Each crash must follow a malformed frame that the user sent on that
+ * session, and no session may be ended by its supervisor. O(session events + frames).
+ */
+export function checkSessionIsolation(history: History): Verdict {
+  const garbled = readGarbled(history);
+  const findings = new Findings();
+  const live = new Map<string, Map<string, SessionEvent>>();
+  const exercised = { sessions: 0, crashes: 0, othersLive: 0 };
+  let crash: SessionEvent | undefined;
+  const events = readEvents(history);
+  for (const event of events) {
+    const others = liveOf(live, event);
+    others.delete(event.session);
+    if (event.event === 'started') {
+      exercised.sessions++;
+      others.set(event.session, event);
+    } else if (event.event === 'crashed') {
+      exercised.crashes++;
+      exercised.othersLive += others.size;
+      const isOwn = (garbled.get(event.session) ?? Infinity) < event.report.index;
+      if (isOwn) crash = event;
+      else addDisturbed(event, sentence`crashed`, crash, findings);
+    } else if (event.event === 'terminated')
+      addDisturbed(event, sentence`was terminated by its supervisor`, crash, findings);
+  }
+  findDropped(history, events, findings);
+  return verdictOf(
+    findings.all(),
+    exercised,
+    exercised.othersLive === 0 ? 'no session crashed while another was open on its server' : undefined,
+  );
+}
+
+/** A session ends in order: its device hangs up, unless it times out; its server closes it; its shard signs it off. */
+function findDropped(history: History, events: readonly SessionEvent[], findings: Findings): void {
+  const last = new Map<unknown, SessionEvent>(events.map((event) => [event.session, event]));
+  const add = ({ session, user, report }: SessionEvent, other: Operation, problem: Sentence): void =>
+    findings.add('dropped-session', () =>
+      withEvidence(sentence`Session ${session} of ${user} ${problem}.`, report, other),
+    );
+  for (const hangUp of history.observations('hung-up')) {
+    const end = last.get(fieldsOf(hangUp, '{ session }')['session']);
+    if (end?.event === 'closed' && end.report.index < hangUp.index)
+      add(
+        end,
+        hangUp,
+        sentence`was closed${cite.entries(end.report)} before its device hung up${cite.entries(hangUp)}`,
+      );
+  }
+  for (const signOff of history.observations('signed-off')) {
+    const end = last.get(fieldsOf(signOff, '{ session }')['session']);
+    if (end !== undefined && (end.event === 'started' || end.report.index > signOff.index))
+      add(
+        end,
+        signOff,
+        sentence`was signed off by ${cite.node(signOff.process)}${cite.entries(signOff)} before it had ended`,
+      );
+  }
+}
+
+/** Index at which the first malformed frame was sent on each session. */
+function readGarbled(history: History): ReadonlyMap<unknown, number> {
+  const first = new Map<unknown, number>();
+  for (const garble of history.of('garble')) {
+    const { session } = fieldsOf(resultOf(garble), '{ user, isHello, session }');
+    if (!first.has(session)) first.set(session, garble.invoke.index);
+  }
+  return first;
+}
+
+function readEvents(history: History): readonly SessionEvent[] {
+  return history.observations('session').map((report) => {
+    const { session, user, incarnation, event } = readFields(report, SHAPE);
+    return { server: String(report.process), session, user, incarnation, event, report };
+  });
+}
+
+function liveOf(
+  live: Map<string, Map<string, SessionEvent>>,
+  { server, incarnation }: SessionEvent,
+): Map<string, SessionEvent> {
+  const key = `${server} ${incarnation}`;
+  let sessions = live.get(key);
+  if (sessions === undefined) live.set(key, (sessions = new Map()));
+  return sessions;
+}
+
+function addDisturbed(event: SessionEvent, ended: Sentence, crash: SessionEvent | undefined, findings: Findings): void {
+  const isNear = crash !== undefined && crash.server === event.server && crash.incarnation === event.incarnation;
+  findings.add('disturbed-session', () => {
+    const cause = isNear
+      ? sentence` after session ${crash.session} of ${crash.user} had crashed on the same server${cite.entries(crash.report)}`
+      : sentence``;
+    return sentence`Session ${event.session} of ${event.user} ${ended}${cite.entries(event.report)}${cause}, although it had received no malformed frame.`;
+  });
+}

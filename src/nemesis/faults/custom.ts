@@ -1,0 +1,91 @@
+import type { Node } from '../../simulation/node.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { Random } from '../../workloads/random.ts';
+import type { Draw, FaultDefinition, FaultFields, Interval } from '../fault-definition.ts';
+import { type Effect, namesOf, nodesOf, type Targets } from '../targets.ts';
+
+const PREFIX = 'custom-';
+
+/** The prefix keeps a system's faults apart from built-in ones, including those of later versions. */
+export type CustomKind = `custom-${string}`;
+
+/** A custom fault in a plan. Plain data. */
+export interface CustomFault extends Interval {
+  readonly kind: CustomKind;
+  readonly targets: Targets;
+  readonly amounts: Readonly<Record<string, number>>;
+}
+
+/** A kind of fault that a system adds. The nemesis chooses its times and targets as for built-in faults. */
+export interface CustomFaultDefinition {
+  /** `custom-` and a noun, such as `custom-cache-flush`. Reports call the fault by that noun. */
+  readonly kind: CustomKind;
+  /**
+   * Set if the targets are down or paused from the beginning of the fault to its end. Availability checks then expect no
+   * answers from them, and pages draw the gap.
+   */
+  readonly serverState?: 'down' | 'paused';
+  /** Draws integer parameters. Shrinking moves them towards 0, and removes targets. */
+  drawAmounts?(random: Random): CustomFault['amounts'];
+  /**
+   * Begins the fault on one target. `node.program` is undefined while the node is down.
+   *
+   * @returns a function that ends the fault, if it lasts
+   */
+  begin(node: Node, amounts: CustomFault['amounts'], simulation: Simulation): (() => void) | undefined;
+  /** One sentence for reports, without the time. Default: the name of the fault, its targets and its amounts. */
+  describe?(targets: readonly string[], amounts: CustomFault['amounts']): string;
+}
+
+export function isCustomKind(kind: string): kind is CustomKind {
+  return kind.startsWith(PREFIX);
+}
+
+/** The properties of a fault that don't depend on the code of a system. */
+export type FaultFacts = Omit<FaultDefinition<string, FaultFields>, 'draw' | 'begin' | 'effect' | 'end'>;
+
+/** Derives them from the name and the history alone, so that a page needs no definition. */
+export function factsOfCustom(kind: CustomKind): FaultFacts {
+  const noun = nounOf(kind);
+  return {
+    kind,
+    nouns: [noun, `${noun} faults`],
+    frequency: 'common',
+    group: 'process',
+    fields: { targets: 'targets' },
+    describe: ({ who, resolved: { description } }) =>
+      typeof description === 'string' ? description : `Fault on ${who}: ${noun}.`,
+  };
+}
+
+function nounOf(kind: CustomKind): string {
+  return kind.slice(PREFIX.length).replaceAll('-', ' ');
+}
+
+export function drawCustom(definition: CustomFaultDefinition, draw: Draw): Pick<CustomFault, 'targets' | 'amounts'> {
+  return { targets: draw.targets(), amounts: definition.drawAmounts?.(draw.random) ?? {} };
+}
+
+export function beginCustom(definition: CustomFaultDefinition, simulation: Simulation, fault: CustomFault): Effect {
+  const { kind, amounts } = fault;
+  const nodes = nodesOf(simulation, fault.targets);
+  const targets = namesOf(nodes);
+  const { serverState } = definition;
+  const ends = nodes.map((node) => {
+    const wasRunning = node.program !== undefined;
+    const end = definition.begin(node, amounts, simulation);
+    // Otherwise availability checks would blame the system for the silence of this server.
+    if (wasRunning && node.program === undefined && serverState !== 'down')
+      throw new TypeError(`fault ${kind} stopped ${node.name}; add \`serverState: 'down'\` to its definition`);
+    return end;
+  });
+  const details = [nounOf(kind), ...Object.entries(amounts).map(([name, amount]) => `${name} ${amount}`)];
+  const description =
+    definition.describe?.(targets, amounts) ?? `Fault on ${targets.join(', ')}: ${details.join(', ')}.`;
+  return {
+    resolved: { targets, amounts, description, ...(serverState && { serverState }) },
+    heal: () => {
+      for (const end of ends) end?.();
+    },
+  };
+}

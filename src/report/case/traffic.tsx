@@ -1,0 +1,141 @@
+import type { VNode } from 'preact';
+import type { TracedMessage } from '../../simulation/trace.ts';
+import { outputOf } from '../../text/output-lines.ts';
+import { countOf, durationText, millisText, printable } from '../../text/plain-text.ts';
+import { valueText } from '../../text/values.ts';
+import { NANOS_PER_MICRO } from '../../units.ts';
+import { ScrollTable } from '../document.tsx';
+import { faultText } from '../faults.ts';
+import type { CaseView } from './case-view.ts';
+
+/** With more messages than this, only those of the cited operations are listed. */
+const MAX_MESSAGES = 300;
+const MAX_OUTPUT_LINES = 2000;
+/** Shorter transit times are usual, and not mentioned. */
+const LATE_MICROS = 20_000;
+
+interface Row {
+  readonly nanos: number;
+  readonly where: string;
+  readonly kind: 'message' | 'stdout' | 'stderr' | 'event';
+  readonly text: string;
+  readonly note?: string | undefined;
+  readonly source?: string | undefined;
+  /** Index of the invocation that caused it. */
+  readonly operation?: number;
+}
+
+/** The messages of services, their output, exits and the faults in one table by time; nothing for other systems. */
+export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
+  if (view.trace === undefined) return null;
+  const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
+  const all = view.trace.messages.filter(isListed);
+  const isComplete = all.length <= MAX_MESSAGES;
+  const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation));
+  const output = outputOf(view.trace);
+  if (!all.some(({ text }) => text !== undefined) && output.length === 0) return null;
+  const rows = [
+    ...eventsOf(view),
+    ...output.slice(0, MAX_OUTPUT_LINES).map(({ micros, node, stream, text, operation }): Row => {
+      return { nanos: micros * NANOS_PER_MICRO, where: node, kind: stream, text, operation };
+    }),
+    ...messages.map(rowOf),
+  ].sort((a, b) => a.nanos - b.nanos);
+  const caption = [
+    isComplete
+      ? 'All requests and responses'
+      : `The messages of the cited operations, of ${countOf(all.length, 'message')} (a shrunk case shows all)`,
+    output.length > MAX_OUTPUT_LINES
+      ? `the first ${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output`
+      : 'the output of each process',
+  ].join(', and ');
+  return (
+    <section aria-labelledby="traffic">
+      <h2 id="traffic">Requests and output</h2>
+      <p class="quiet">
+        To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
+      </p>
+      <ScrollTable caption={caption} class="operations traffic">
+        <thead>
+          <tr>
+            <th scope="col" class="number">
+              time (ms)
+            </th>
+            <th scope="col">node</th>
+            <th scope="col">message or output</th>
+            <th scope="col">sent by</th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row, i) => (
+            <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
+          ))}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}
+
+function TrafficRow({ row, letter }: { readonly row: Row; readonly letter: string | undefined }): VNode {
+  const { nanos, where, kind, text, note, source } = row;
+  return (
+    <tr class={kind === 'event' ? 'nemesis' : letter === undefined ? undefined : 'cited'}>
+      <td class="number">
+        {letter !== undefined && <span class="letter">{letter}</span>}
+        {millisText(nanos)}
+      </td>
+      <th scope="row">{where}</th>
+      <td>
+        {(kind === 'stdout' || kind === 'stderr') && <span class="quiet">{kind} </span>}
+        {kind === 'event' ? text : <code>{printable(text)}</code>}
+        {note !== undefined && <b> {note}</b>}
+      </td>
+      <td class="quiet">{source}</td>
+    </tr>
+  );
+}
+
+function isListed({ kind, text, arrivals }: TracedMessage): boolean {
+  if (kind === 'retransmission') return arrivals.some(({ isLost }) => !isLost);
+  return text !== undefined || kind === 'reset';
+}
+
+function rowOf({
+  sentMicros,
+  from,
+  to,
+  kind,
+  text = 'connection reset',
+  source,
+  operation,
+  arrivals,
+}: TracedMessage): Row {
+  const arrival = arrivals.find(({ isLost }) => !isLost);
+  const transitMicros = (arrival?.micros ?? 0) - sentMicros;
+  const notes = [
+    ...(kind === 'retransmission' ? ['retransmitted'] : []),
+    ...(arrival === undefined ? ['lost'] : []),
+    ...(transitMicros > LATE_MICROS ? [`received after ${durationText(transitMicros)}`] : []),
+  ];
+  const note = notes.length === 0 ? undefined : notes.join(', ');
+  return {
+    nanos: sentMicros * NANOS_PER_MICRO,
+    where: `${from} → ${to}`,
+    kind: 'message',
+    text,
+    note,
+    source,
+    operation,
+  };
+}
+
+function eventsOf({ faults, history, topology }: CaseView): readonly Row[] {
+  const exits = history.observations('exit').map(({ time, process, value }): Row => {
+    return { nanos: time, where: String(process), kind: 'event', text: `The process exits: ${valueText(value)}` };
+  });
+  const bounds = faults.flatMap((fault): readonly Row[] => [
+    { nanos: fault.fromNanos, where: `fault ${fault.number}`, kind: 'event', text: faultText(fault, topology) },
+    { nanos: fault.toNanos, where: `fault ${fault.number}`, kind: 'event', text: 'The fault ends.' },
+  ]);
+  return [...bounds, ...exits];
+}

@@ -1,0 +1,18 @@
+import { Piscina } from 'piscina';
+
+type PoolOptions = NonNullable<ConstructorParameters<typeof Piscina>[0]>;
+
+/** Starts a fixed number of threads, which pass each task to the default export of `worker`. */
+export function startThreads<Task, Result>(
+  worker: URL,
+  threads: number,
+  options: PoolOptions = {},
+): Piscina<Task, Result> {
+  return new Piscina<Task, Result>({
+    filename: worker.href,
+    minThreads: threads,
+    maxThreads: threads,
+    execArgv: ['--enable-source-maps'],
+    ...options,
+  });
+}

@@ -1,0 +1,67 @@
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { entryFile, packageFile, publicEntries } from '../package-files.ts';
+
+/** A user module cannot be loaded, or lacks a required export. */
+export class ModuleError extends Error {
+  override readonly name = 'ModuleError';
+}
+
+const userFiles = new Set<string>();
+
+/** An extra message line with the location at which the user's module threw; empty if it was thrown elsewhere. */
+export function placeInUserCode(error: unknown): string {
+  return firstFrameIn(error, [...userFiles]);
+}
+
+/** Like `placeInUserCode`, for an error of any model: the user's or a reference system. */
+export function placeInModel(error: unknown): string {
+  return firstFrameIn(error, [...userFiles, fileURLToPath(packageFile('src/models/'))]);
+}
+
+function firstFrameIn(error: unknown, paths: readonly string[]): string {
+  const frames = error instanceof Error ? (error.stack ?? '').replace(error.message, '').split('\n') : [];
+  const frame = frames.find((line) => paths.some((path) => line.includes(path)));
+  return frame === undefined ? '' : `\n  ${frame.trim()}`;
+}
+
+/**
+ * The exports of a JavaScript or TypeScript file.
+ *
+ * @throws ModuleError if it is missing, or fails while it is loaded
+ */
+export async function importFile(path: string): Promise<Readonly<Record<string, unknown>>> {
+  if (!existsSync(path)) throw new ModuleError(`file not found: "${path}".`);
+  userFiles.add(resolve(path));
+  const { createJiti } = await import('jiti');
+  // Lets the module import this package without installing it.
+  const alias = Object.fromEntries(
+    Object.entries(publicEntries()).map(([specifier, entry]) => [specifier, fileURLToPath(entryFile(entry))]),
+  );
+  try {
+    return await createJiti(import.meta.url, { alias, interopDefault: false }).import(resolve(path));
+  } catch (error) {
+    throw new ModuleError(`cannot load ${path}: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+/**
+ * Checks that an export of a file has these fields.
+ *
+ * @param types by field: `array`, or a result of `typeof`
+ * @throws ModuleError for the first one that is missing or of another type
+ */
+export function requireFields(
+  path: string,
+  what: string,
+  value: unknown,
+  types: Readonly<Record<string, string>>,
+): void {
+  for (const [field, type] of Object.entries(types)) {
+    const given: unknown = Reflect.get(Object(value), field);
+    const found = Array.isArray(given) ? 'array' : typeof given;
+    if (found !== type)
+      throw new ModuleError(`${path}: field "${field}" of the ${what} must be of type ${type}, but is ${found}.`);
+  }
+}

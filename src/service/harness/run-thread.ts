@@ -1,0 +1,80 @@
+import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import { History } from '../../history/history.ts';
+import { entryFile, PROGRAMS } from '../../package-files.ts';
+import type { Plan } from '../../search/plan.ts';
+import type { Run, SimulateOptions } from '../../search/simulate.ts';
+import { ModuleError } from '../../search/user-code.ts';
+import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+
+/** Interval at which the waiting thread checks for progress. */
+const CHECK_MILLIS = 120_000;
+/**
+ * Without progress, the thread is stuck if the process has used this much CPU time, or has been idle for an interval.
+ * Real time alone would not do: on a busy machine, compiling a service in its first event can take minutes.
+ */
+const STUCK_CPU_MICROS = 60_000_000;
+const IDLE_CPU_MICROS = 100_000;
+
+/**
+ * A thread that runs the plans of one test file, while the caller blocks. Services need a thread of their own: their
+ * promises cannot be drained from inside one of the caller's, and the platform replaces globals. The thread does not
+ * keep the process alive.
+ */
+export class RunThread {
+  readonly #worker: Worker;
+  readonly #port: MessagePort;
+  readonly #counters = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+  #isAlive = true;
+
+  constructor(file: string) {
+    const { port1, port2 } = new MessageChannel();
+    const workerData: ThreadData = { file, port: port2, counters: this.#counters };
+    this.#port = port1;
+    this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), { workerData, transferList: [port2], execArgv: [] });
+    // `simulate` reports the end of the thread, since this event cannot arrive while it blocks.
+    this.#worker.on('error', () => (this.#isAlive = false));
+    this.#worker.unref();
+  }
+
+  get isAlive(): boolean {
+    return this.#isAlive;
+  }
+
+  /** @throws ModuleError for an invalid test; Error if the run failed or made no progress */
+  simulate(plan: Plan, { log, ...options }: SimulateOptions): Run {
+    const reply = this.#exchange({ plan, options, isLogged: log !== undefined });
+    for (const entry of reply.log) log?.entries.push(entry);
+    if ('error' in reply) throw reply.isInvalidTest ? new ModuleError(reply.error) : new Error(reply.error);
+    const { operations, ...run } = reply.run;
+    return { ...run, plan, history: new History(operations) };
+  }
+
+  #exchange(request: RunRequest): RunReply {
+    const counters = this.#counters;
+    const replies = Atomics.load(counters, REPLIES);
+    const checkMillis = request.options.breakpoint === undefined ? CHECK_MILLIS : Infinity;
+    let progress = Atomics.load(counters, PROGRESS);
+    let checkedAt = cpuMicros();
+    let progressAt = checkedAt;
+    this.#port.postMessage(request, []);
+    while (Atomics.wait(counters, REPLIES, replies, checkMillis) === 'timed-out') {
+      const now = cpuMicros();
+      if (progress !== Atomics.load(counters, PROGRESS))
+        [progress, progressAt] = [Atomics.load(counters, PROGRESS), now];
+      else if (now - progressAt > STUCK_CPU_MICROS || now - checkedAt < IDLE_CPU_MICROS) this.#abandon();
+      checkedAt = now;
+    }
+    return receiveMessageOnPort(this.#port)!.message as RunReply;
+  }
+
+  #abandon(): never {
+    this.#isAlive = false;
+    void this.#worker.terminate();
+    throw new Error('the run makes no progress: it is in an endless loop, is blocked, or has run out of memory.');
+  }
+}
+
+function cpuMicros(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
+}

@@ -1,0 +1,32 @@
+// Entry point of the thread that runs a test. See `RunThread`.
+import { workerData } from 'node:worker_threads';
+import { EventLog } from '../../simulation/digest.ts';
+import { ServiceError } from '../service-error.ts';
+import { prepareTest } from './prepared-test.ts';
+import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+
+const { file, port, counters } = workerData as ThreadData;
+const [prepared] = await Promise.allSettled([prepareTest(file)]);
+
+function run({ plan, options, isLogged }: RunRequest): RunReply {
+  const log = new EventLog();
+  try {
+    if (prepared.status === 'rejected') throw prepared.reason;
+    const onEvent = (): void => void Atomics.add(counters, PROGRESS, 1);
+    return { run: prepared.value.run(plan, { ...options, ...(isLogged && { log }), onEvent }), log: log.entries };
+  } catch (thrown) {
+    const cause = thrown instanceof Error ? thrown.cause : undefined;
+    const error = cause instanceof ServiceError ? cause : thrown;
+    const isInvalidTest = error instanceof ServiceError || prepared.status === 'rejected';
+    return { error: error instanceof Error ? error.message : String(error), isInvalidTest, log: log.entries };
+  }
+}
+
+port.on('message', (request: RunRequest) => {
+  // Promises can be drained only in a callback of the event loop itself.
+  setImmediate(() => {
+    port.postMessage(run(request), []);
+    Atomics.add(counters, REPLIES, 1);
+    Atomics.notify(counters, REPLIES);
+  });
+});

@@ -1,0 +1,39 @@
+import type { MessagePort } from 'node:worker_threads';
+import type { Operation } from '../../history/operation.generated.ts';
+import type { Plan } from '../../search/plan.ts';
+import type { Run, SimulateOptions } from '../../search/simulate.ts';
+import type { LoggedEvent } from '../../simulation/digest.ts';
+
+/** The `workerData` of a thread that runs a test. */
+export interface ThreadData {
+  /** Absolute path of the test file. */
+  readonly file: string;
+  readonly port: MessagePort;
+  /** Two counters in shared memory, at `REPLIES` and `PROGRESS`. */
+  readonly counters: Int32Array;
+}
+
+/** Index of the number of replies that the thread has posted. */
+export const REPLIES = 0;
+/** Index of a number that changes whenever the thread makes progress. */
+export const PROGRESS = 1;
+
+export interface RunRequest {
+  readonly plan: Plan;
+  readonly options: Omit<SimulateOptions, 'log'>;
+  readonly isLogged: boolean;
+}
+
+/** A run as plain data. */
+export interface PlainRun extends Omit<Run, 'plan' | 'history'> {
+  readonly operations: readonly Operation[];
+}
+
+export type RunReply = { readonly log: readonly LoggedEvent[] } & (
+  | { readonly run: PlainRun }
+  | {
+      readonly error: string;
+      /** Whether the test file or a service is at fault, as opposed to this package. */
+      readonly isInvalidTest: boolean;
+    }
+);

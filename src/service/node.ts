@@ -1,0 +1,40 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { UnknownNameError } from '../unknown-name-error.ts';
+import type { NodeDefinition } from './node-definition.ts';
+import { ServiceError } from './service-error.ts';
+
+export interface NodeOptions {
+  /** Number of hosts that run the program. Default: 1. */
+  readonly count?: number;
+  /** The whole environment, beside `HOSTNAME` and `NODE_ENV=production`. Nothing is inherited. */
+  readonly env?: Readonly<Record<string, string>>;
+  /** Command-line arguments after the entry file. */
+  readonly args?: readonly string[];
+}
+
+/**
+ * A Node program, unmodified. Its working directory is the folder of the test file. It restarts half a second after it
+ * exits.
+ *
+ * @param entry the main module, relative to the test file: CommonJS, ESM or TypeScript
+ * @throws RangeError if `count` is not a positive integer; UnknownNameError for an unknown option
+ */
+export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
+  const { count = 1, env = {}, args = [], ...others } = options;
+  const [unknown] = Object.keys(others);
+  if (unknown !== undefined) throw new UnknownNameError('node() option', unknown, ['count', 'env', 'args']);
+  if (!Number.isInteger(count) || count < 1)
+    throw new RangeError(`node("${entry}"): count must be a positive integer, not ${count}`);
+  return {
+    count,
+    async prepare({ role, directory }) {
+      const file = resolve(directory, entry);
+      if (!existsSync(file))
+        throw new ServiceError(`${role}: file not found: ${file}. The path of node() is relative to the test file.`);
+      return {
+        boot: (machine) => void machine.spawn({ entry: realpathSync(file), env, args, cwd: directory }),
+      };
+    },
+  };
+}

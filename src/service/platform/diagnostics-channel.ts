@@ -1,0 +1,26 @@
+import { channel, type ChannelListener } from 'node:diagnostics_channel';
+import { currentProcess, outside } from '../process/context.ts';
+import { type Patch, patchMethod } from './patch.ts';
+
+const subscribed = new WeakMap<ChannelListener, ChannelListener>();
+
+/** Node has one channel for each name. A subscriber must hear only its own process, and end with it. */
+export function diagnosticsChannelPatches(): readonly Patch[] {
+  const sample = channel(Symbol('sample'));
+  // A channel has another prototype while it has subscribers.
+  sample.subscribe(() => undefined);
+  const active = Object.getPrototypeOf(sample) as typeof sample;
+  return [
+    patchMethod(active, 'subscribe', function (process, real, [given]) {
+      const listener = given as ChannelListener;
+      const own: ChannelListener =
+        subscribed.get(listener) ?? ((message, name) => void (currentProcess() === process && listener(message, name)));
+      subscribed.set(listener, own);
+      process.onEnd(() => outside(() => this.unsubscribe(own)));
+      return real.call(this, own);
+    }),
+    patchMethod(active, 'unsubscribe', function (_process, real, [listener]) {
+      return real.call(this, subscribed.get(listener as ChannelListener));
+    }),
+  ];
+}

@@ -1,0 +1,108 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { EventEmitter } from 'node:events';
+import http from 'node:http';
+import realProcess from 'node:process';
+import type { ProcessContext } from '../process/context.ts';
+import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
+import { randomFraction } from './crypto.ts';
+import { diagnosticsChannelPatches } from './diagnostics-channel.ts';
+import { forgetOverlays } from './globals.ts';
+import { HTTP_PATCHES } from './http.ts';
+import { NET_PATCHES } from './net.ts';
+import { invalidCallback, type Patch, patchMethod } from './patch.ts';
+import { realResourceHook } from './real-resources.ts';
+import { threadPoolPatches } from './thread-pool.ts';
+import { TIME_PATCHES } from './time.ts';
+
+type Callback = (...args: unknown[]) => void;
+
+/** Shared objects that programs and polyfills often change. Restoring them keeps a run from affecting the next. */
+const OFTEN_CHANGED: readonly object[] = [
+  globalThis,
+  JSON,
+  ...[Object, Array, String, Number, BigInt, Function, Error, Promise, Map, Set, EventEmitter].flatMap((type) => [
+    type,
+    type.prototype as object,
+  ]),
+  ...[http.IncomingMessage, http.ServerResponse, http.Server].map(({ prototype }) => prototype as object),
+];
+
+function jobOf(process: ProcessContext, callback: unknown, args?: readonly unknown[]): () => void {
+  if (typeof callback !== 'function') throw invalidCallback();
+  step(JOB_STEPS);
+  return () => process.invoke(callback as Callback, args);
+}
+
+const usedStorages = new Set<AsyncLocalStorage<unknown>>();
+
+const SCHEDULING_PATCHES: readonly Patch[] = [
+  // An error in a job must end the simulated process, and a job of a process that has exited must not run.
+  patchMethod(realProcess, 'nextTick', (process, real, [callback, ...args]) => real(jobOf(process, callback, args))),
+  patchMethod(globalThis, 'queueMicrotask', (process, real, [callback]) => real(jobOf(process, callback))),
+  patchMethod(realProcess, 'emit', function (process, real, args) {
+    if (this !== realProcess) return EventEmitter.prototype.emit.apply(this, args as [string]);
+    if (args[0] === 'unhandledRejection') process.uncaught(args[1], 'unhandledRejection');
+    return (
+      args[0] === 'unhandledRejection' ||
+      args[0] === 'rejectionHandled' ||
+      args[0] === 'warning' ||
+      real.apply(this, args)
+    );
+  }),
+  // `path.resolve` asks the real process.
+  patchMethod(realProcess, 'cwd', (process) => process.cwd),
+  patchMethod(Math, 'random', randomFraction),
+  // Before Node 24, each storage that was ever used slows down every later promise.
+  ...['run', 'enterWith'].map((name) =>
+    patchMethod(AsyncLocalStorage.prototype as AsyncLocalStorage<unknown>, name, function (_process, real, args) {
+      usedStorages.add(this);
+      return real.apply(this, args);
+    }),
+  ),
+];
+
+let patches: readonly Patch[] | undefined;
+
+/**
+ * Patches the objects that all processes share. Returns a function that restores them. Outside a simulated process, they
+ * behave as before.
+ */
+export function installPlatform(): () => void {
+  patches ??= [
+    ...SCHEDULING_PATCHES,
+    ...TIME_PATCHES,
+    ...NET_PATCHES,
+    ...HTTP_PATCHES,
+    ...threadPoolPatches(),
+    ...diagnosticsChannelPatches(),
+  ];
+  const restores = [...new Set([...OFTEN_CHANGED, ...patches.map(({ owner }) => owner)])].map(snapshot);
+  for (const patch of patches) patch.apply();
+  Reflect.set(globalThis, STEP_FUNCTION, step);
+  // Stacks get into messages, so they must not depend on the test runner's settings.
+  Object.assign(Error, { stackTraceLimit: 10, prepareStackTrace: undefined });
+  realResourceHook.enable();
+  return () => {
+    realResourceHook.disable();
+    for (const storage of usedStorages) storage.disable();
+    usedStorages.clear();
+    for (const restore of restores) restore();
+    forgetOverlays();
+  };
+}
+
+/** Returns a function that gives an object its present properties back. */
+function snapshot(owner: object): () => void {
+  // The real process also has state of its own, such as its exit code and its listeners.
+  const keysOf = (): readonly PropertyKey[] =>
+    owner === realProcess ? ['nextTick', 'emit', 'cwd'] : Reflect.ownKeys(owner);
+  const saved = new Map(keysOf().map((key) => [key, Reflect.getOwnPropertyDescriptor(owner, key)]));
+  return () => {
+    for (const key of keysOf()) if (saved.get(key) === undefined) Reflect.deleteProperty(owner, key);
+    for (const [key, before] of saved) {
+      const now = Reflect.getOwnPropertyDescriptor(owner, key);
+      if (before !== undefined && (now === undefined || !Object.is(now.value, before.value) || now.get !== before.get))
+        Reflect.defineProperty(owner, key, before);
+    }
+  };
+}

@@ -1,0 +1,114 @@
+import { currentProcess, outside, type ProcessContext } from '../process/context.ts';
+
+export type AnyFunction = (...args: never[]) => unknown;
+type Replacement<This> = (
+  this: This,
+  process: ProcessContext,
+  real: (...args: unknown[]) => unknown,
+  args: unknown[],
+) => unknown;
+
+/** A change to an object that all processes share. It is applied at the start of each run and undone at its end. */
+export interface Patch {
+  readonly owner: object;
+  apply(): void;
+}
+
+/** Replaces a method for simulated processes. All other callers get the real one. */
+export function patchMethod<This extends object>(owner: This, name: string, replacement: Replacement<This>): Patch {
+  let real: (...args: unknown[]) => unknown;
+  function patched(this: This, ...args: unknown[]): unknown {
+    const process = currentProcess();
+    return process === undefined ? real.apply(this, args) : replacement.call(this, process, real, args);
+  }
+  return {
+    owner,
+    apply() {
+      real = Reflect.get(owner, name) as typeof real;
+      Reflect.set(owner, name, patched);
+    },
+  };
+}
+
+const descriptors = new Map<object, PropertyDescriptorMap>();
+
+/** A copy of a built-in module with some exports replaced. A process can change its copy without affecting others. */
+export function copyModule<T extends object>(real: T, changes: object): T {
+  let shared = descriptors.get(real);
+  if (shared === undefined) {
+    shared = Object.fromEntries(Object.keys(real).map((key) => [key, copyOfExport(real, key)]));
+    descriptors.set(real, shared);
+  }
+  return Object.defineProperties({}, { ...shared, ...Object.getOwnPropertyDescriptors(changes) }) as T;
+}
+
+function copyOfExport(real: object, key: string): PropertyDescriptor {
+  const { get, value } = Object.getOwnPropertyDescriptor(real, key) as { get?: unknown; value?: unknown };
+  if (get === undefined) return variable(value);
+  // Getters load further modules or print deprecation warnings, so they must stay lazy.
+  return {
+    get: () => outside(() => Reflect.get(real, key) as unknown),
+    set(this: object, replacement: unknown) {
+      Object.defineProperty(this, key, variable(replacement));
+    },
+    enumerable: true,
+    configurable: true,
+  };
+}
+
+export function variable(value: unknown): PropertyDescriptor {
+  return { value, writable: true, enumerable: true, configurable: true };
+}
+
+/** Defines a property that is computed at its first use. */
+export function defineLazily(owner: object, key: string, compute: () => unknown): void {
+  const set = (value: unknown): unknown => Reflect.get(Object.defineProperty(owner, key, variable(value)), key);
+  Object.defineProperty(owner, key, { get: () => set(compute()), set, enumerable: true, configurable: true });
+}
+
+/** Functions and constructors with these names, each of which aborts the run with the advice. */
+export function refusals(
+  process: ProcessContext,
+  module: string,
+  names: readonly string[],
+  advice: string,
+): Record<string, AnyFunction> {
+  const refuse = (name: string): AnyFunction =>
+    function refused() {
+      process.abort(`${module}.${name} cannot be simulated. ${advice}`);
+    };
+  return Object.fromEntries(names.map((name) => [name, refuse(name)]));
+}
+
+/** Time that work takes which Node does in its thread pool. */
+export const THREAD_POOL_MICROS = 50;
+
+/** The callback form of a synchronous function: it works at once, and calls back in a later event. */
+export function withCallback(process: ProcessContext, work: AnyFunction): (...args: unknown[]) => void {
+  return (...args) => {
+    const callback = args.pop() as (error: unknown, result?: unknown) => void;
+    if (typeof callback !== 'function') throw invalidCallback();
+    let outcome: [error: unknown, result?: unknown];
+    try {
+      outcome = [null, work(...(args as never[]))];
+    } catch (error) {
+      outcome = [error];
+    }
+    process.after(THREAD_POOL_MICROS, () => callback(...outcome));
+  };
+}
+
+/** The promise form of a synchronous function; see `withCallback`. */
+export function withPromise(process: ProcessContext, work: AnyFunction): (...args: unknown[]) => Promise<unknown> {
+  const start = withCallback(process, work);
+  return (...args) =>
+    new Promise((resolve, reject) =>
+      start(...args, (error: Error | null, result: unknown) => (error ? reject(error) : resolve(result))),
+    );
+}
+
+export function invalidCallback(): TypeError {
+  return Object.assign(new TypeError('The "callback" argument must be of type function'), {
+    code: 'ERR_INVALID_ARG_TYPE',
+  });
+}

@@ -1,0 +1,73 @@
+// Work that Node does in other threads, or after a garbage collection, made part of the simulation.
+import zlib from 'node:zlib';
+import { type Patch, patchMethod, THREAD_POOL_MICROS } from './patch.ts';
+
+/** The part of WebAssembly that is patched. The types of Node lack it. */
+interface Wasm {
+  readonly Module: new (bytes: unknown) => object;
+  readonly Instance: new (module: object, imports: unknown) => object;
+}
+
+const wasm = Reflect.get(globalThis, 'WebAssembly') as Wasm;
+const RealModule = wasm.Module;
+const compiled = new Map<string, object>();
+
+/** Every boot compiles the same bytes again, such as the HTTP parser of `fetch`. */
+function compileOnce(bytes: ArrayBufferView | ArrayBuffer): object {
+  const buffer = ArrayBuffer.isView(bytes)
+    ? Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+    : Buffer.from(bytes);
+  const key = buffer.toString('latin1');
+  if (!compiled.has(key)) compiled.set(key, new RealModule(bytes));
+  return compiled.get(key)!;
+}
+
+const CachedModule = new Proxy(RealModule, { construct: (_, [bytes]) => compileOnce(bytes as ArrayBuffer) });
+
+/** The C++ object behind a zlib stream. */
+interface ZlibHandle {
+  writeSync(...args: unknown[]): void;
+  onWritten(): void;
+}
+
+function zlibPatches(create: () => zlib.Gzip): readonly Patch[] {
+  const stream = create();
+  const prototype = Object.getPrototypeOf(Reflect.get(stream, '_handle')) as ZlibHandle;
+  stream.close();
+  return [
+    patchMethod(prototype, 'init', function (_process, real, args) {
+      this.onWritten = args.find((arg) => typeof arg === 'function') as () => void;
+      return real.apply(this, args);
+    }),
+    patchMethod(prototype, 'write', function (process, _real, args) {
+      this.writeSync(...args);
+      process.after(THREAD_POOL_MICROS, () => this.onWritten());
+    }),
+  ];
+}
+
+export function threadPoolPatches(): readonly Patch[] {
+  const streams = ['Gzip', 'BrotliCompress', 'BrotliDecompress', 'ZstdCompress', 'ZstdDecompress']
+    .map((name) => Reflect.get(zlib, `create${name}`) as (() => zlib.Gzip) | undefined)
+    .filter((create) => create !== undefined);
+  return [
+    ...streams.flatMap(zlibPatches),
+    { owner: wasm, apply: () => Reflect.set(wasm, 'Module', CachedModule) },
+    patchMethod(wasm, 'compile', async (_process, _real, [bytes]) => compileOnce(bytes as ArrayBuffer)),
+    patchMethod(wasm, 'instantiate', async (_process, _real, [source, imports]) => {
+      const module = source instanceof RealModule ? source : compileOnce(source as ArrayBuffer);
+      const instance = new wasm.Instance(module, imports);
+      return module === source ? instance : { module, instance };
+    }),
+    // The sources of a combined signal hold it weakly, so a collection could otherwise drop its listeners.
+    patchMethod(AbortSignal, 'any', function (process, real, args) {
+      const signal = real.apply(this, args);
+      process.onEnd(() => signal);
+      return signal;
+    }),
+    patchMethod(FinalizationRegistry.prototype, 'register', () => undefined),
+    ...['wait', 'waitAsync'].map((name) =>
+      patchMethod(Atomics, name, (process) => process.abort(`Atomics.${name} cannot be simulated. Wait with a timer`)),
+    ),
+  ];
+}

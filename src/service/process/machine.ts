@@ -1,0 +1,140 @@
+import { CLOCK_START_MICROS } from '../../simulation/clock.ts';
+import type { Disk } from '../../simulation/disk.ts';
+import { mix } from '../../simulation/hash.ts';
+import type { Host } from '../../simulation/host.ts';
+import type { Kernel } from '../../simulation/kernel.ts';
+import type { Node } from '../../simulation/node.ts';
+import type {
+  Connection,
+  ConnectionHandler,
+  OutputStream,
+  ProcessOptions,
+  SimulatedProcess,
+  StopReason,
+} from '../node-definition.ts';
+import type { TcpStack } from '../tcp/stack.ts';
+import type { Cancellable, Hardware } from './context.ts';
+import { drain } from './drain.ts';
+import type { Supervisor } from './supervisor.ts';
+
+/** The wall clock at the start of a run: 1 January 2030, UTC. */
+export const EPOCH_MICROS: number = Date.UTC(2030, 0, 1) * 1000;
+
+/** The parts of a host that outlast a boot. */
+export interface Chassis {
+  readonly kernel: Kernel;
+  readonly node: Node;
+  readonly tcp: TcpStack;
+  readonly supervisor: Supervisor;
+  /** Keys of the events of the run that have drawn random numbers. Shared by all hosts. */
+  readonly usedKeys: Set<number>;
+  readonly onOutput: ((host: string, stream: OutputStream, text: string) => void) | undefined;
+}
+
+/** One boot of a host. It runs each callback as an event: the callback, its ticks and promise jobs, then its writes. */
+export class BootedMachine implements Hardware {
+  readonly host: Host;
+  readonly tcp: TcpStack;
+  readonly disk: Disk;
+  readonly isTraced: boolean;
+  readonly #chassis: Chassis;
+  /** Notifications of the TCP stack that wait for a paused or busy program. */
+  readonly #inbox: (() => void)[] = [];
+  readonly #stopListeners: ((reason: StopReason) => void)[] = [];
+  #failure: Error | undefined = undefined;
+  #isInEvent = false;
+  // Timers and random numbers have separate counts, so that a library's extra timer changes no other decision.
+  #eventLabel = 0;
+  readonly #timersByDelay = new Map<number, number>();
+  #randomKey = 0;
+  #draws = 0;
+
+  constructor(host: Host, chassis: Chassis) {
+    this.host = host;
+    this.tcp = chassis.tcp;
+    this.disk = chassis.node.disk;
+    this.isTraced = chassis.kernel.trace !== undefined;
+    this.#chassis = chassis;
+    this.tcp.boot((action) => this.#notify(action));
+  }
+
+  /** Runs an action as the rest of the kernel's current event. */
+  runEvent(action: () => void): void {
+    this.#eventLabel = this.#chassis.kernel.nextLabel();
+    this.#timersByDelay.clear();
+    this.#draws = 0;
+    this.#isInEvent = true;
+    this.tcp.batch(() => {
+      action();
+      drain();
+    });
+    this.#isInEvent = false;
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  wallClockMicros(): number {
+    return EPOCH_MICROS + this.host.now() - CLOCK_START_MICROS;
+  }
+
+  monotonicMicros(): number {
+    return this.#chassis.node.clock.readMonotonic(this.#chassis.kernel.nowMicros);
+  }
+
+  after(micros: number, action: () => void): Cancellable {
+    const { kernel, node } = this.#chassis;
+    const earlier = this.#timersByDelay.get(micros) ?? 0;
+    this.#timersByDelay.set(micros, earlier + 1);
+    const label = this.#isInEvent ? mix(mix(this.#eventLabel, micros), earlier) : kernel.nextLabel();
+    return kernel.scheduleTimer(node, Math.max(0, Math.ceil(micros)), label, () => this.runEvent(action));
+  }
+
+  randomBits(): number {
+    const { kernel, usedKeys } = this.#chassis;
+    if (this.#draws === 0) {
+      // Labels have 32 bits. If two events of a run shared one, they would generate the same UUID.
+      this.#randomKey = this.#eventLabel;
+      while (usedKeys.has(this.#randomKey)) this.#randomKey = (this.#randomKey + 1) | 0;
+      usedKeys.add(this.#randomKey);
+    }
+    return kernel.random.bits(this.#randomKey, ++this.#draws);
+  }
+
+  listen(port: number, accept: (connection: Connection) => ConnectionHandler): () => void {
+    return this.tcp.listen(port, accept);
+  }
+
+  connect(host: string, port: number, handler: ConnectionHandler): Connection {
+    return this.tcp.connect(host, port, handler);
+  }
+
+  log(stream: OutputStream, text: string): void {
+    this.host.annotate('log', () => ({ stream, text }));
+    this.#chassis.supervisor.recordOutput(text);
+    this.#chassis.onOutput?.(this.host.name, stream, text);
+  }
+
+  spawn(options: ProcessOptions): SimulatedProcess {
+    return this.#chassis.supervisor.spawn(this, options);
+  }
+
+  fail(error: Error): void {
+    this.#failure ??= error;
+  }
+
+  onStop(listener: (reason: StopReason) => void): void {
+    this.#stopListeners.push(listener);
+  }
+
+  /** Ends this boot. Further calls have no effect. */
+  stop(reason: StopReason): void {
+    // A listener may add another.
+    for (let listener; (listener = this.#stopListeners.shift()) !== undefined;) listener(reason);
+  }
+
+  #notify(action: () => void): void {
+    const { kernel, node } = this.#chassis;
+    if (node.delayingFaults === 0 && this.#inbox.length === 0 && !this.#isInEvent) return this.runEvent(action);
+    this.#inbox.push(action);
+    kernel.scheduleTimer(node, 0, kernel.nextLabel(), () => this.runEvent(this.#inbox.shift()!));
+  }
+}

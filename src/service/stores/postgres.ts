@@ -1,0 +1,67 @@
+import { checkOptions, UnknownNameError } from '../../unknown-name-error.ts';
+import type { NodeDefinition } from '../node-definition.ts';
+import { decodePostgres } from './postgres/decoder.ts';
+import type { Query } from './postgres/engine.ts';
+import { embeddedPostgres } from './postgres/pglite.ts';
+import { applySchema, readSchema } from './postgres/schema.ts';
+import { hasRealPostgres, realPostgres } from './postgres/server.ts';
+import { Startup } from './postgres/startup.ts';
+import { handlerFor } from './session.ts';
+
+const PORT = 5432;
+const ENGINES = ['server', 'embedded'];
+const ENGINE_VARIABLE = 'CAPCHECK_POSTGRES';
+
+export interface PostgresOptions {
+  /**
+   * SQL files, or folders of migrations, relative to the test file. They are applied once, in order, each in one
+   * transaction. Each run begins with the result.
+   */
+  readonly schema?: string | readonly string[];
+  /**
+   * `server` is the installed PostgreSQL, on Linux. `embedded` is the package PGlite, which runs one transaction at a
+   * time and so hides races between them. Default: the variable `CAPCHECK_POSTGRES`, or `server` if it is available.
+   */
+  readonly engine?: 'server' | 'embedded';
+}
+
+/**
+ * A PostgreSQL server on port 5432, which accepts any user, password and database name. A crash aborts open
+ * transactions and keeps committed ones. See docs/service-stores.md.
+ *
+ * @throws UnknownNameError for an unknown option or engine
+ */
+export function postgres(options: PostgresOptions = {}): NodeDefinition {
+  checkOptions('postgres', options, { schema: undefined, engine: ENGINES });
+  return {
+    count: 1,
+    isStore: true,
+    async prepare({ directory }) {
+      const files = readSchema([options.schema ?? []].flat(), directory);
+      const roles = new Set<string>();
+      const setUp = (query: Query): void => {
+        applySchema(files, query);
+        for (const [name] of query('select rolname from pg_roles')) roles.add(String(name));
+      };
+      const isReal = (options.engine ?? defaultEngine()) === 'server';
+      const engine = isReal ? realPostgres(setUp) : await embeddedPostgres(directory, setUp);
+      return {
+        engine: engine.name,
+        caveats: engine.caveats,
+        decoder: decodePostgres,
+        reset: () => engine.reset(),
+        boot(machine) {
+          const startup = new Startup(engine.start(machine), roles);
+          machine.listen(PORT, (connection) => handlerFor(connection, startup.accept(connection)));
+        },
+        close: () => engine.close?.(),
+      };
+    },
+  };
+}
+
+function defaultEngine(): string {
+  const name = process.env[ENGINE_VARIABLE] || (hasRealPostgres() ? 'server' : 'embedded');
+  if (!ENGINES.includes(name)) throw new UnknownNameError(`engine in ${ENGINE_VARIABLE}`, name, ENGINES);
+  return name;
+}

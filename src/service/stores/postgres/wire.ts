@@ -1,0 +1,96 @@
+// The frontend's half of the PostgreSQL protocol, and framing. pg-protocol parses only the backend's half.
+import { DatabaseError } from 'pg-protocol';
+import { BufferReader } from 'pg-protocol/dist/buffer-reader.js';
+import type { BackendMessage, DataRowMessage } from 'pg-protocol/dist/messages.js';
+import { Parser } from 'pg-protocol/dist/parser.js';
+
+export interface Message {
+  /** One letter; empty for the messages that open a connection. */
+  readonly type: string;
+  /** The bytes after the length. */
+  readonly body: Buffer;
+}
+
+/** The first four bytes of a message that opens a connection, unless they are a protocol version. */
+export const REQUEST = { cancel: 80_877_102, ssl: 80_877_103, gss: 80_877_104 } as const;
+
+export function asksForEncryption({ type, body }: Message): boolean {
+  return type === '' && body.length === 4 && [REQUEST.ssl, REQUEST.gss].some((code) => code === body.readInt32BE());
+}
+
+/**
+ * Returns a function that takes the bytes of one direction of a connection, and returns the completed messages.
+ *
+ * @param fromStartup whether the bytes begin with a client's first message
+ */
+export function messageReader({ fromStartup = false }: { fromStartup?: boolean } = {}): (
+  bytes: Uint8Array,
+) => Message[] {
+  let rest: Buffer = Buffer.alloc(0);
+  let typeLength = fromStartup ? 0 : 1;
+  return (bytes) => {
+    const messages: Message[] = [];
+    rest = Buffer.concat([rest, bytes]);
+    while (rest.length >= typeLength + 4) {
+      const end = typeLength + Math.max(4, rest.readInt32BE(typeLength));
+      if (rest.length < end) break;
+      const message = { type: rest.toString('latin1', 0, typeLength), body: rest.subarray(typeLength + 4, end) };
+      messages.push(message);
+      rest = rest.subarray(end);
+      if (!asksForEncryption(message)) typeLength = 1;
+    }
+    return messages;
+  };
+}
+
+export function encode(...messages: readonly Message[]): Buffer {
+  return Buffer.concat(
+    messages.flatMap(({ type, body }) => {
+      const head = Buffer.alloc(type.length + 4, type);
+      head.writeInt32BE(body.length + 4, type.length);
+      return [head, body];
+    }),
+  );
+}
+
+export function readerOf({ body }: Message): BufferReader {
+  const reader = new BufferReader();
+  reader.setBuffer(0, body);
+  return reader;
+}
+
+/** The strings of a message that begins with some, each ended by a zero byte. */
+export function stringsOf({ body }: Message, count: number): string[] {
+  return body.toString().split('\0', count);
+}
+
+/** The SQL text of a Query or Parse message. */
+export function sqlOf(message: Message): string | undefined {
+  if (message.type === 'Q') return stringsOf(message, 1)[0];
+  return message.type === 'P' ? stringsOf(message, 2)[1] : undefined;
+}
+
+/** The parameters of a startup message, such as `user` and `database`. */
+export function parametersOf({ body }: Message): Record<string, string> {
+  const pairs = body.toString('utf8', 4).matchAll(/([^\0]+)\0([^\0]*)\0/g);
+  return Object.fromEntries([...pairs].map(([, name = '', value = '']) => [name, value]));
+}
+
+export function fatalError(code: string, text: string): Buffer {
+  return encode({ type: 'E', body: Buffer.from(`SFATAL\0VFATAL\0C${code}\0M${text}\0\0`) });
+}
+
+export type Rows = readonly (readonly (string | null)[])[];
+
+/**
+ * The rows in the whole reply to a query.
+ *
+ * @throws DatabaseError if the reply has one
+ */
+export function rowsOf(reply: Buffer): Rows {
+  const messages: BackendMessage[] = [];
+  new Parser().parse(reply, (message) => messages.push(message));
+  const error = messages.find((message) => message instanceof DatabaseError);
+  if (error !== undefined) throw error;
+  return messages.flatMap((message) => (message.name === 'dataRow' ? [(message as DataRowMessage).fields] : []));
+}

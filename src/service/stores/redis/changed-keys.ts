@@ -1,0 +1,91 @@
+import type { createAuthPolicy, RedisDataValue, RedisServerState } from 'js-redis-server/core';
+
+/** The new state of a key, which is deleted if it has no value. Without a key, the database was flushed. */
+interface Change {
+  readonly database: number;
+  readonly key?: Buffer;
+  readonly value?: RedisDataValue | undefined;
+  readonly expiresAt?: number | undefined;
+}
+
+/** Makes records for js-redis-server, which has no append-only file: each has the new state of the changed keys. */
+export class ChangedKeys {
+  readonly #state: RedisServerState;
+  readonly #onRecord: (record: string) => void;
+  readonly #changed = new Map<string, Change>();
+
+  /** Sees the commands that change a consumer group, for which the server emits no event. */
+  readonly policy: ReturnType<typeof createAuthPolicy> = {
+    name: 'changed keys',
+    afterExecute: ({ flags, keys }, { db }, result) => {
+      if (flags.includes('write')) for (const key of keys) this.#add({ database: db.id, key });
+      return result;
+    },
+  };
+
+  constructor(state: RedisServerState, onRecord: (record: string) => void) {
+    this.#state = state;
+    this.#onRecord = onRecord;
+    for (const database of state.databases)
+      database.subscribe((event) => this.#add({ database: database.id, ...('key' in event && { key: event.key }) }));
+  }
+
+  /** Emits a record if keys have changed since the last one. */
+  flush(): void {
+    if (this.#changed.size === 0) return;
+    const changes = [...this.#changed.values()].map((change) => this.#read(change));
+    this.#changed.clear();
+    this.#onRecord(JSON.stringify(changes, encode));
+  }
+
+  #add(change: Change): void {
+    const id = `${change.database} ${change.key?.toString('hex') ?? 'all'}`;
+    // The order matters around a flush.
+    this.#changed.delete(id);
+    this.#changed.set(id, change);
+  }
+
+  #read(change: Change): Change {
+    if (change.key === undefined) return change;
+    const database = this.#state.getDatabase(change.database);
+    const expiration = database.getExpiration(change.key);
+    const expiresAt = expiration.kind === 'expires' ? expiration.expiresAt : undefined;
+    return { ...change, value: database.get(change.key) ?? undefined, expiresAt };
+  }
+}
+
+/** Applies the records of `ChangedKeys` to a server. */
+export function restoreRecords(state: RedisServerState, records: readonly string[]): void {
+  for (const { database, key, value, expiresAt } of records.flatMap((text) => JSON.parse(text, decode) as Change[])) {
+    const target = state.getDatabase(database);
+    if (key === undefined) target.flush();
+    else if (value === undefined) target.delete(key);
+    else target.set(key, value, expiresAt === undefined ? {} : { expiresAt });
+  }
+}
+
+/** Values that JSON lacks. The format of `v8.serialize` would differ between versions of Node. */
+interface Tagged {
+  readonly $bytes?: string;
+  readonly $map?: [unknown, unknown][];
+  readonly $bigint?: string;
+  readonly $number?: string;
+}
+
+function encode(this: Readonly<Record<string, unknown>>, name: string): unknown {
+  // The second parameter of a replacer has been through `toJSON` already.
+  const value = this[name];
+  if (Buffer.isBuffer(value)) return { $bytes: value.toString('base64') };
+  if (value instanceof Map) return { $map: [...value] };
+  if (typeof value === 'bigint') return { $bigint: String(value) };
+  if (typeof value === 'number' && !Number.isFinite(value)) return { $number: String(value) };
+  return value;
+}
+
+function decode(_name: string, value: Tagged | null): unknown {
+  if (value?.$bytes !== undefined) return Buffer.from(value.$bytes, 'base64');
+  if (value?.$map !== undefined) return new Map(value.$map);
+  if (value?.$bigint !== undefined) return BigInt(value.$bigint);
+  if (value?.$number !== undefined) return Number(value.$number);
+  return value;
+}

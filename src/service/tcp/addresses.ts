@@ -1,0 +1,20 @@
+import type { Node } from '../../simulation/node.ts';
+
+const LOOPBACK = /^(localhost|127(\.\d+){3}|0\.0\.0\.0|::1?)$/;
+export const LOOPBACK_ADDRESS = '127.0.0.1';
+
+/** The IPv4 address of a host: 10.0.0.1 for the first. */
+export function addressOf({ id }: Node): string {
+  return `10.0.${(id + 1) >> 8}.${(id + 1) & 255}`;
+}
+
+export function isLoopback(nameOrAddress: string): boolean {
+  return LOOPBACK.test(nameOrAddress);
+}
+
+/** The host that a name or address means on `from`. Names ignore case, as in DNS. */
+export function findHost(nodes: readonly Node[], from: Node, nameOrAddress: string): Node | undefined {
+  const wanted = nameOrAddress.toLowerCase();
+  if (isLoopback(wanted)) return from;
+  return nodes.find((node) => node.name.toLowerCase() === wanted || addressOf(node) === wanted);
+}

@@ -1,0 +1,190 @@
+import { mix } from '../../simulation/hash.ts';
+import { purposeOf } from '../../simulation/keyed-random.ts';
+import type { Node } from '../../simulation/node.ts';
+import type { Segment } from '../../simulation/operating-system.ts';
+import type { Simulation } from '../../simulation/simulation.ts';
+import type { Timer } from '../../simulation/timer.ts';
+import type { ConnectionHandler } from '../node-definition.ts';
+import { addressOf, findHost, isLoopback, LOOPBACK_ADDRESS } from './addresses.ts';
+import { Endpoint, type EndpointAddress, type EndpointOwner } from './endpoint.ts';
+
+const FIRST_EPHEMERAL_PORT = 32_768;
+const LOOKUP_MICROS = 100;
+const TCP_TIMER = purposeOf('TCP timer');
+
+export type Acceptor = (endpoint: Endpoint) => ConnectionHandler;
+
+/**
+ * The TCP stack of a host, over the kernel's datagrams. It lasts for the whole run, like an operating system: it
+ * completes handshakes while the program is paused, and closes or refuses connections when the program is dead.
+ *
+ * Acknowledgements and keep-alive probes are not messages. They take effect at once, unless their link is cut.
+ */
+export class TcpStack implements EndpointOwner {
+  readonly #simulation: Simulation;
+  readonly #node: Node;
+  readonly #stacks: ReadonlyMap<string, TcpStack>;
+  /** Closed endpoints stay, so that a late duplicate never opens its connection again. */
+  readonly #endpoints = new Map<string, Endpoint>();
+  readonly #listeners = new Map<number, Acceptor>();
+  readonly #unflushed = new Set<Endpoint>();
+  #program: ((action: () => void) => void) | undefined = undefined;
+  #nextPort = FIRST_EPHEMERAL_PORT;
+  #isPowered = true;
+  #isBatching = false;
+  #hasAccepted = false;
+
+  /** @param stacks the stacks of all hosts, by name */
+  constructor(simulation: Simulation, node: Node, stacks: ReadonlyMap<string, TcpStack>) {
+    this.#simulation = simulation;
+    this.#node = node;
+    this.#stacks = stacks;
+  }
+
+  /** Whether any boot has accepted a connection. */
+  get hasAccepted(): boolean {
+    return this.#hasAccepted;
+  }
+
+  /** Attaches a new boot of the program. `schedule` runs an action as one of its events. */
+  boot(schedule: (action: () => void) => void): void {
+    this.#program = schedule;
+    this.#isPowered = true;
+  }
+
+  /** Closes the sockets of a killed program. Data that it has written is still delivered. */
+  kill(): void {
+    this.#program = undefined;
+    this.#listeners.clear();
+    for (const endpoint of this.#endpoints.values()) endpoint.close();
+  }
+
+  /** Forgets all connections without a message, which leaves their peers half-open. */
+  losePower(): void {
+    this.#isPowered = false;
+    for (const endpoint of this.#endpoints.values()) endpoint.abort();
+  }
+
+  /** Breaks the connections to some hosts at this end. */
+  reset(isAffected: (peer: string) => boolean): void {
+    for (const endpoint of [...this.#endpoints.values()]) if (isAffected(endpoint.peer)) endpoint.abort('ECONNRESET');
+  }
+
+  /** The address of a host; undefined for an unknown name. */
+  lookup(name: string): string | undefined {
+    const host = findHost(this.#simulation.nodes, this.#node, name);
+    return isLoopback(name) ? LOOPBACK_ADDRESS : host && addressOf(host);
+  }
+
+  allocatePort(): number {
+    return this.#nextPort++;
+  }
+
+  listen(port: number, accept: Acceptor): () => void {
+    if (this.#listeners.has(port)) {
+      const details = { code: 'EADDRINUSE', syscall: 'listen', port };
+      throw Object.assign(new Error(`listen EADDRINUSE: address already in use :::${port}`), details);
+    }
+    this.#listeners.set(port, accept);
+    return () => void (this.#listeners.get(port) === accept && this.#listeners.delete(port));
+  }
+
+  connect(host: string, port: number, handler: ConnectionHandler): Endpoint {
+    const peer = findHost(this.#simulation.nodes, this.#node, host)?.name;
+    const connection = `${this.#node.name}:${this.allocatePort()}`;
+    const endpoint = this.#add({ connection, peer: peer ?? host, port, isServer: false });
+    endpoint.handler = handler;
+    if (peer === undefined) this.after(LOOKUP_MICROS, () => endpoint.abort('ENOTFOUND'));
+    else endpoint.open();
+    return endpoint;
+  }
+
+  /** Runs an event of the program, and sends its writes afterwards. */
+  batch(event: () => void): void {
+    this.#isBatching = true;
+    event();
+    this.#isBatching = false;
+    for (const endpoint of this.#unflushed) this.#flush(endpoint);
+    this.#unflushed.clear();
+  }
+
+  receive(from: string, segment: Segment): void {
+    if (!this.#isPowered) return;
+    const { connection, port, isFromServer } = segment;
+    const endpoint = this.#endpoints.get(keyOf(connection, !isFromServer));
+    if (endpoint !== undefined) endpoint.receive(segment);
+    else this.#answerSyn({ connection, peer: from, port, isServer: true }, segment);
+    const receiver = this.#endpoints.get(keyOf(connection, !isFromServer));
+    if (receiver !== undefined && !receiver.isAborted && !this.#isCut(this.#node.name, from))
+      this.#peerOf(receiver)?.acknowledge(receiver.received);
+  }
+
+  send(to: string, segment: Segment): void {
+    this.#simulation.kernel.network.send(this.#node, this.#simulation.nodeNamed(to), segment);
+  }
+
+  dropsReply(to: string): boolean {
+    return this.#simulation.kernel.network.dropsReply(this.#node, this.#simulation.nodeNamed(to));
+  }
+
+  after(micros: number, action: () => void): Timer {
+    const { kernel } = this.#simulation;
+    return kernel.scheduleTimer(undefined, micros, mix(kernel.nextLabel(), TCP_TIMER), action);
+  }
+
+  notify(action: () => void): void {
+    this.#program?.(action);
+  }
+
+  flushLater(endpoint: Endpoint): void {
+    if (this.#isBatching) this.#unflushed.add(endpoint);
+    else this.#flush(endpoint);
+  }
+
+  probe(endpoint: Endpoint): 'alive' | 'reset' | 'silent' {
+    const { peer } = endpoint;
+    const { name } = this.#node;
+    const stack = this.#stacks.get(peer);
+    if (stack === undefined || !stack.#isPowered || this.#isCut(name, peer) || this.#isCut(peer, name)) return 'silent';
+    return this.#peerOf(endpoint)?.isAborted === false ? 'alive' : 'reset';
+  }
+
+  #flush(endpoint: Endpoint): void {
+    // The program dies of a failed disk write, so nothing that it has written since may leave the host.
+    if (this.#node.isFailing) endpoint.abort();
+    else endpoint.flush();
+  }
+
+  #answerSyn(address: EndpointAddress, segment: Segment): void {
+    const endpoint = this.#add(address);
+    const accept = this.#listeners.get(address.port);
+    if (accept === undefined || segment.kind !== 'syn') return endpoint.reset();
+    this.#hasAccepted = true;
+    endpoint.receive(segment);
+    endpoint.open();
+    this.notify(() => {
+      if (this.#listeners.get(address.port) === accept) endpoint.handler = accept(endpoint);
+      else endpoint.reset();
+    });
+  }
+
+  #add(address: EndpointAddress): Endpoint {
+    const endpoint = new Endpoint(this, address);
+    this.#endpoints.set(keyOf(address.connection, address.isServer), endpoint);
+    return endpoint;
+  }
+
+  #peerOf({ address: { peer, connection, isServer } }: Endpoint): Endpoint | undefined {
+    const stack = this.#stacks.get(peer);
+    return stack && stack.#endpoints.get(keyOf(connection, !isServer));
+  }
+
+  #isCut(from: string, to: string): boolean {
+    return this.#simulation.kernel.network.isCut(from, to);
+  }
+}
+
+/** Both ends of a loopback connection are in one stack. */
+function keyOf(connection: string, isServer: boolean): string {
+  return isServer ? `${connection} server` : connection;
+}

@@ -1,0 +1,172 @@
+import { INVARIANTS } from '../checkers/invariants.ts';
+import type { Claim, Contract } from '../claims/vocabulary.ts';
+import { FAULTS } from '../nemesis/faults/catalogue.ts';
+import { isCustomKind } from '../nemesis/faults/custom.ts';
+import { type Preset, PRESETS } from '../nemesis/preset.ts';
+import type { Simulation } from '../simulation/simulation.ts';
+import { buildTopology, serverRow } from '../simulation/topology.ts';
+import { UnknownNameError } from '../unknown-name-error.ts';
+import { addClients, type Phases, phasesOf } from '../workloads/client-program.ts';
+import type { PlannedOperation } from '../workloads/planned-operation.ts';
+import { stagger } from '../workloads/stagger.ts';
+import type { OperationGenerator, Workload } from '../workloads/workload.ts';
+import type { ClaimDefinition, DefinedSystem, PresetDefinition, SystemDefinition } from './definition.ts';
+import { findNamed, presetNamed } from './look-up.ts';
+import type { System, SystemPlan } from './system.ts';
+
+const DEFAULT_CONTRACT: Contract = {
+  faults: ['partition', 'crash', 'power-loss', 'pause', 'loss', 'duplication', 'reordering', 'delay'],
+  clockOffsetMicros: 0,
+  clockDriftPpm: 0,
+  disksLost: 0,
+  settleMicros: 0,
+};
+
+/** Names become parts of file names and command lines. */
+const NAME = /^[a-z0-9]+(?:-[a-z0-9]+)*$/;
+
+/**
+ * Creates a system from a definition, with defaults for omitted fields. Nothing is registered: pass the result to
+ * `drawPlan` and `simulate`, or export it in a list named `systems` for `--module`.
+ *
+ * @throws TypeError for an invalid or duplicate name; UnknownNameError for a reference to an unknown guarantee, preset
+ *   or fault
+ */
+export function defineSystem<Mechanisms extends object = object>(
+  definition: SystemDefinition<Mechanisms>,
+): DefinedSystem<Mechanisms> {
+  const { name, variants = [], presets = [] } = definition;
+  const claim = claimOf(definition);
+  const phases = {
+    ...(definition.phases ?? phasesOf({ loadAfterHealMicros: 500_000, recoveryMicros: claim.recoveryMicros })),
+    ...('workload' in definition && { marksFinal: true }),
+  };
+  const mechanismsOf = (variant: string | null): Mechanisms => {
+    const replaced = variant === null ? {} : findNamed(`${name} variant`, variants, variant).mechanisms;
+    return { ...definition.mechanisms, ...replaced } as Mechanisms;
+  };
+  const system: DefinedSystem<Mechanisms> = {
+    title: claim.statement,
+    drawTopology: () => buildTopology(serverRow('n', 3), { clients: 5 }),
+    drawSettings: () => ({}),
+    ...definition,
+    claim,
+    phases,
+    variants: variants.map(({ mechanisms, ...variant }) => {
+      const { guarantee = (claim.guarantees[0] ?? INVARIANTS).name } = variant;
+      const bug = `Changes ${Object.keys(mechanisms).join(' and ')}.`;
+      return { bug, anomaly: `a violation of ${guarantee}`, preset: 'everything', ...variant, guarantee };
+    }),
+    presets: presets.map(withPresetDefaults),
+    drawOperations: operationsOf(definition, phases),
+    definition,
+    mechanismsOf,
+    build: (simulation, plan) => addNodes(definition, simulation, plan, phases, mechanismsOf(plan.variant)),
+  };
+  checkNames(system);
+  checkReferences(system);
+  return system;
+}
+
+function claimOf<Mechanisms>(definition: SystemDefinition<Mechanisms>): Claim {
+  const { faults = [] } = definition;
+  const claim = 'workload' in definition ? withWorkload(definition.claim, definition.workload) : definition.claim;
+  const contract = { ...DEFAULT_CONTRACT, ...claim.contract };
+  return {
+    statement: claim.guarantees.map(({ promise }) => promise).join(' '),
+    tradeoffs: [],
+    pastContract: [],
+    recoveryMicros: 1_000_000,
+    ...claim,
+    contract: { ...contract, faults: [...new Set([...contract.faults, ...faults.map(({ kind }) => kind)])] },
+  };
+}
+
+function withWorkload(claim: Partial<ClaimDefinition>, workload: Workload): ClaimDefinition {
+  return {
+    ...claim,
+    guarantees: [...new Set([...workload.guarantees, ...(claim.guarantees ?? [])])],
+    operations: { ...workload.operations, ...claim.operations },
+    observations: { ...workload.observations, ...claim.observations },
+  };
+}
+
+function withPresetDefaults(preset: PresetDefinition): Preset {
+  const targets = { scopes: ['node'], shapes: ['random-node'] } as const;
+  const description = preset.kinds.join(', ');
+  return { description, rareKinds: [], ...targets, isSwarm: false, gapMicros: 1_500_000, ...preset };
+}
+
+function operationsOf<Mechanisms>(definition: SystemDefinition<Mechanisms>, phases: Phases): System['drawOperations'] {
+  if ('drawOperations' in definition) return definition.drawOperations;
+  return (random, { clients }, _settings, count) => {
+    const generator: OperationGenerator =
+      'workload' in definition
+        ? definition.workload.generator(random)
+        : { next: (id) => definition.generate(random, id), final: () => definition.finalOperations ?? [] };
+    const rounds = Math.ceil(count / clients.length);
+    // All clients pause together, so that their bursts overlap. A quarter of the pauses are long, and fill the phase.
+    const pace = {
+      burstPercent: 75,
+      burstMicros: 1,
+      spreadMicros: Math.ceil((8 * phases.healMicros) / Math.max(1, rounds)),
+    };
+    const pauses = Array.from({ length: rounds }, () => stagger(random, pace));
+    const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
+      const [f, value] = generator.next(id, id % clients.length);
+      const thinkMicros = pauses[Math.floor(id / clients.length)]! + random.below(1_000);
+      return { id, client: clients[id % clients.length]!.name, phase: 'chaos', thinkMicros, f, value };
+    });
+    const final = clients
+      .flatMap(({ name: client }, i) => generator.final(i).map(([f, value]) => ({ client, f, value })))
+      .map((operation, i): PlannedOperation => ({ id: count + i, phase: 'final', thinkMicros: 0, ...operation }));
+    return [...chaos, ...final];
+  };
+}
+
+function addNodes<Mechanisms>(
+  definition: SystemDefinition<Mechanisms>,
+  simulation: Simulation,
+  plan: SystemPlan,
+  phases: Phases,
+  mechanisms: Mechanisms,
+): void {
+  if ('build' in definition) return definition.build(simulation, plan, mechanisms);
+  const { topology, settings } = plan;
+  const servers = topology.servers.map(({ name }) => name);
+  const context = { topology, settings, servers, mechanisms };
+  for (const server of topology.servers)
+    simulation.addNode(server.name, server, 'server', (host) => definition.server(host, context));
+  addClients(simulation, plan, phases, (host, { home }) =>
+    definition.client(host, { ...context, servers: [home, ...servers.filter((name) => name !== home)] }),
+  );
+}
+
+function checkNames({ name: system, variants, presets = [], incidents = [], faults = [] }: System): void {
+  const groups = {
+    system: [system],
+    variant: variants.map(({ name }) => name),
+    preset: [...PRESETS, ...presets, ...incidents].map(({ name }) => name),
+    fault: faults.map(({ kind }) => kind),
+  };
+  for (const [what, names] of Object.entries<readonly string[]>(groups))
+    for (const [i, name] of names.entries()) {
+      if (!NAME.test(name))
+        throw new TypeError(`invalid ${what} name "${name}": use lowercase letters, digits and hyphens`);
+      if (names.indexOf(name) < i) throw new TypeError(`duplicate ${what} name "${name}" in system ${system}`);
+    }
+  const unmarked = groups.fault.find((kind: string): boolean => !isCustomKind(kind));
+  if (unmarked !== undefined) throw new TypeError(`invalid fault name "${unmarked}": use "custom-${unmarked}"`);
+}
+
+function checkReferences(system: System): void {
+  const { name, claim, variants, presets = [], faults = [] } = system;
+  for (const { guarantee, preset } of variants) {
+    findNamed(`${name} guarantee`, [...claim.guarantees, INVARIANTS], guarantee);
+    presetNamed(system, preset);
+  }
+  const known = [...FAULTS, ...faults].map(({ kind }) => kind);
+  const used = [...claim.contract.faults, ...presets.flatMap(({ kinds, rareKinds }) => [...kinds, ...rareKinds])];
+  const unknown = used.find((kind) => !known.includes(kind));
+  if (unknown !== undefined) throw new UnknownNameError('fault', unknown, known);
+}

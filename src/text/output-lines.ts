@@ -1,0 +1,23 @@
+/** A line that a process wrote. */
+export interface OutputLine {
+  readonly micros: number;
+  readonly node: string;
+  readonly stream: 'stdout' | 'stderr';
+  readonly text: string;
+  /** Index of the invocation that caused it; -1 for none. */
+  readonly operation: number;
+}
+
+interface Annotation extends Pick<OutputLine, 'micros' | 'node' | 'operation'> {
+  readonly name: string;
+  readonly value: string;
+}
+
+/** The lines of output in a trace, in time order, without empty ones. */
+export function outputOf({ annotations }: { readonly annotations: readonly Annotation[] }): readonly OutputLine[] {
+  return annotations.flatMap(({ name, value, micros, node, operation }) => {
+    if (name !== 'log') return [];
+    const { stream, text } = JSON.parse(value) as Pick<OutputLine, 'stream' | 'text'>;
+    return text.split('\n').flatMap((line) => (line === '' ? [] : [{ micros, node, stream, text: line, operation }]));
+  });
+}

@@ -1,0 +1,77 @@
+import { clipped, countOf, durationText, instantText, listText } from './plain-text.ts';
+import { found, isFields, plainValue, shown } from './values.ts';
+
+/** One piece of a sentence: fixed text, or a typed fact from the history. Plain data. */
+export type Part =
+  | { readonly kind: 'text'; readonly text: string }
+  | {
+      readonly kind: 'operation';
+      /** Index of the invocation or the completion in the history. */
+      readonly index: number;
+      readonly process: number | string;
+      /** Name of the client that runs the process. */
+      readonly client: string;
+      /** The operation as a noun phrase: `write of 1 to x`. */
+      readonly description: string;
+    }
+  /** A transaction, named `T15` after the index of the entry that records its outcome. */
+  | { readonly kind: 'transaction'; readonly index: number }
+  | { readonly kind: 'entries'; readonly indices: readonly number[]; readonly noun: 'operation' | 'observation' }
+  | { readonly kind: 'client'; readonly process: number | string; readonly name: string }
+  | { readonly kind: 'node' | 'name'; readonly name: string }
+  | { readonly kind: 'key'; readonly key: unknown }
+  | { readonly kind: 'value'; readonly value: unknown }
+  /** A value whose exact form matters. A long list is shortened to the elements around position `focus`, or to its end. */
+  | { readonly kind: 'literal'; readonly value: unknown; readonly focus?: number }
+  | { readonly kind: 'count'; readonly count: number; readonly noun: string }
+  | { readonly kind: 'time'; readonly nanos: number }
+  | { readonly kind: 'duration' | 'timestamp'; readonly micros: number };
+
+const MAX_VALUE_LENGTH = 80;
+const MAX_ELEMENTS = 10;
+const ELEMENTS_AFTER_FOCUS = 2;
+
+/** Renders parts as plain text, in which history entries are cited by their index. */
+export function formatParts(parts: readonly Part[]): string {
+  return parts.map(formatPart).join('');
+}
+
+/** Renders one part as plain text. Long values are truncated. */
+export function formatPart(part: Part): string {
+  switch (part.kind) {
+    case 'text':
+      return part.text;
+    case 'operation':
+      return `${part.client}'s ${clipped(part.description, MAX_VALUE_LENGTH)} (operation ${part.index})`;
+    case 'transaction':
+      return `T${part.index}`;
+    case 'literal':
+      return literalText(part.value, part.focus);
+    case 'entries':
+      return ` (${part.noun}${part.indices.length === 1 ? '' : 's'} ${listText(part.indices.map(String))})`;
+    case 'client':
+    case 'node':
+    case 'name':
+      return part.name;
+    case 'key':
+      return Array.isArray(part.key) ? part.key.map(shown).join('/') : shown(part.key);
+    case 'value':
+      return clipped(isFields(part.value) ? plainValue(part.value) : found(part.value), MAX_VALUE_LENGTH);
+    case 'count':
+      return countOf(part.count, part.noun);
+    case 'time':
+      return instantText(part.nanos);
+    case 'duration':
+      return durationText(Math.round(part.micros));
+    case 'timestamp':
+      return `${part.micros} µs`;
+  }
+}
+
+function literalText(value: unknown, focus?: number): string {
+  if (!Array.isArray(value)) return (value ?? null) === null ? 'null' : clipped(shown(value), MAX_VALUE_LENGTH);
+  const end = Math.max(MAX_ELEMENTS, focus === undefined ? value.length : focus + 1 + ELEMENTS_AFTER_FOCUS);
+  const start = value.length <= MAX_ELEMENTS ? 0 : end - MAX_ELEMENTS;
+  const elements = value.slice(start, end).map((element) => literalText(element));
+  return `[${[...(start > 0 ? ['…'] : []), ...elements, ...(end < value.length ? ['…'] : [])].join(' ')}]`;
+}

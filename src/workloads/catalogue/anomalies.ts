@@ -1,0 +1,156 @@
+// Transactional workloads that each search for one anomaly.
+import { toBalances } from '../../checkers/bank/bank-history.ts';
+import { checkBank } from '../../checkers/bank/check-bank.ts';
+import { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
+import type { Guarantee } from '../../checkers/guarantee.ts';
+import { IsolationError, parseLevel } from '../../checkers/isolation/level.ts';
+import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
+import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
+import type { Workload } from '../workload.ts';
+
+export interface LevelOptions {
+  /** The isolation level, which must forbid the anomaly. Default: `strict-serializable`; for `g2`, `serializable`. */
+  readonly isolation?: string;
+}
+
+export interface BankWorkloadOptions extends LevelOptions {
+  /**
+   * The opening balances by account, as integers. Default: the generator uses the accounts 0 to 4, and the balances are
+   * those of a read that precedes all transfers. Without either, only totals and overdrafts are checked.
+   */
+  readonly initial?: unknown;
+  /** Whether accounts may be overdrawn. Default: false. */
+  readonly negativeBalances?: boolean;
+}
+
+const BAD_READS: Guarantee['anomalies'] = {
+  'thin-air': 'A read returned a value that nobody wrote.',
+  'aborted-read': 'A read returned the value of a write that had failed.',
+};
+
+/**
+ * Jepsen's bank: `transfer` of `{ from, to, amount }`, which may fail with `insufficient funds`, and `read` (or
+ * `balances`), which returns `{ account: balance, … }`.
+ *
+ * @throws IsolationError for an unknown level or invalid balances
+ */
+export function bank({ isolation, initial, negativeBalances = false }: BankWorkloadOptions = {}): Workload {
+  const level = parseLevel(isolation ?? 'strict-serializable');
+  const opening = toBalances(initial);
+  if (opening === undefined && initial !== undefined)
+    throw new IsolationError(`invalid initial balances ${stringifyJson(initial)}; expected {"account": integer, …}`);
+  const accounts: readonly unknown[] = opening === undefined ? [0, 1, 2, 3, 4] : [...opening.keys()];
+  return {
+    name: 'bank',
+    operations: {
+      transfer: { access: 'write', rejections: ['insufficient funds'], keyFields: ['from', 'to'] },
+      read: { access: 'read' },
+      balances: { access: 'read' },
+    },
+    guarantees: [
+      {
+        name: 'bank',
+        promise: 'Transfers neither create nor destroy money, and every read sees a consistent set of balances.',
+        evidence: 'black-box',
+        parameters: { negativeBalances },
+        anomalies: {
+          'wrong-total': 'The balances did not add up to the total.',
+          'other-accounts': 'A read of all balances returned a different set of accounts.',
+          'unexplained-balance': 'A read returned a balance that no order of the transfers explains.',
+          'negative-balance': 'An account was overdrawn.',
+        },
+        check: (history) => checkBank(history, { level, negativeBalances, ...(opening && { opening }) }),
+      },
+    ],
+    generator: (random) => ({
+      next() {
+        if (random.percent(40)) return ['read', null];
+        const [from, to = from] = random.shuffle(accounts);
+        return ['transfer', { from, to, amount: random.between(1, 5) }];
+      },
+      final: () => [['read', null]],
+    }),
+  };
+}
+
+/** Jepsen's long-fork: a `txn` either writes one key, once, or reads both keys of a pair. */
+export function longFork({ isolation = 'strict-serializable' }: LevelOptions = {}): Workload {
+  const level = parseLevel(isolation);
+  return {
+    name: 'long-fork',
+    operations: {
+      txn: { access: 'write', readSteps: ['r'] },
+      read: { access: 'read' },
+      write: { access: 'write' },
+    },
+    guarantees: [
+      {
+        name: 'long-fork',
+        promise: 'All reads agree on the order of writes to different keys.',
+        evidence: 'black-box',
+        anomalies: {
+          'long-fork': 'Two reads disagree about which of two writes came first (long fork).',
+          ...BAD_READS,
+        },
+        check: (history) => checkLongFork(history, level),
+      },
+    ],
+    generator(random) {
+      let written = 0;
+      const readLatest = (): unknown =>
+        [0, 1].map((i) => ['r', 2 * Math.floor(Math.max(0, written - 1) / 2) + i, null]);
+      return { next: () => ['txn', random.percent(35) ? [['w', written++, 1]] : readLatest()], final: () => [] };
+    },
+  };
+}
+
+/** Jepsen's causal-reverse: `write` inserts a row with a unique value, and `read` returns the values of all rows. */
+export function causalReverse({ isolation = 'strict-serializable' }: LevelOptions = {}): Workload {
+  const level = parseLevel(isolation);
+  return {
+    name: 'causal-reverse',
+    operations: { write: { access: 'write' }, read: { access: 'read' } },
+    guarantees: [
+      {
+        name: 'causal-reverse',
+        promise: 'A read that sees a write also sees every write that was acknowledged before that one began.',
+        evidence: 'black-box',
+        anomalies: {
+          'causal-reverse': 'A read saw a write, but not another one that was acknowledged before that write began.',
+          ...BAD_READS,
+        },
+        check: (history) => checkCausalReverse(history, level),
+      },
+    ],
+    generator: (random) => ({
+      next: (id) => (random.percent(50) ? ['write', id] : ['read', null]),
+      final: () => [['read', null]],
+    }),
+  };
+}
+
+/**
+ * Jepsen's adya workload: `insert` of `[key, [id, null]]` or `[key, [null, id]]` adds a row to the first or the second
+ * of two tables, and fails with `already exists` if a predicate query finds the key in either.
+ */
+export function g2({ isolation = 'serializable' }: LevelOptions = {}): Workload {
+  const level = parseLevel(isolation);
+  return {
+    name: 'g2',
+    operations: { insert: { access: 'write', rejections: ['already exists'] } },
+    guarantees: [
+      {
+        name: 'g2',
+        promise: "Of two transactions that each insert a row unless the other's exists, at most one succeeds.",
+        evidence: 'black-box',
+        anomalies: { G2: "Two transactions each inserted a row because neither saw the other's row." },
+        check: (history) => checkPredicateG2(history, level),
+      },
+    ],
+    generator: () => ({
+      next: (id) => ['insert', [Math.floor(id / 2), id % 2 === 0 ? [id, null] : [null, id]]],
+      final: () => [],
+    }),
+  };
+}

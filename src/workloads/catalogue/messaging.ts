@@ -1,0 +1,105 @@
+import { logGuarantees } from '../../checkers/log/guarantees.ts';
+import { STREAM_DELIVERY } from '../../checkers/stream/stream-delivery.ts';
+import { STREAM_ORDER } from '../../checkers/stream/stream-order.ts';
+import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
+import { mix } from '../mix.ts';
+import type { DrawnOperation } from '../planned-operation.ts';
+import type { Workload } from '../workload.ts';
+
+export interface QueueOptions {
+  /** Whether an item may be delivered more than once. Default: false. */
+  readonly atLeastOnce?: boolean;
+}
+
+/**
+ * A work queue without an order: `enqueue` of an item, `dequeue`, which returns an item or `null`, and `drain`, which
+ * removes all remaining items and returns them as a list.
+ */
+export function queue(
+  options: QueueOptions = {},
+): Workload<{ enqueue(item: number): unknown; dequeue(): number | null; drain(): readonly number[] }> {
+  checkOptions('queue', options, { atLeastOnce: undefined });
+  return {
+    name: 'queue',
+    operations: {
+      enqueue: { access: 'write' },
+      dequeue: { access: 'write', hasResult: true },
+      drain: { access: 'write', hasResult: true },
+    },
+    guarantees: [totalQueue(options)],
+    generator: (random) => ({
+      next: (id) => (random.percent(55) ? ['enqueue', id] : ['dequeue', null]),
+      final: () => [['drain', null]],
+    }),
+  };
+}
+
+/** Number of final fetches or polls of each client, since one may return only part of the backlog. */
+const FINAL_FETCHES = 4;
+
+/**
+ * A stream or watch that every consumer reads in full: `publish` of a unique item, and `fetch`, which returns a list of
+ * the next items. A fetch of `null` continues at the consumer's position; `{ from: 'start' }`, `{ from: 'end' }` and `{
+ * after: item }` move it first. The last fails with `unknown item` if the stream does not have that item.
+ */
+export function stream(): Workload {
+  return {
+    name: 'stream',
+    operations: { publish: { access: 'write' }, fetch: { access: 'read', rejections: ['unknown item'] } },
+    guarantees: [STREAM_DELIVERY, STREAM_ORDER],
+    generator(random) {
+      const published: number[] = [];
+      const publish = (id: number): DrawnOperation => {
+        published.push(id);
+        return ['publish', id];
+      };
+      return {
+        next: (id) =>
+          mix<DrawnOperation>(random, [
+            [10, () => publish(id)],
+            [7, () => ['fetch', null]],
+            [published.length === 0 ? 0 : 2, () => ['fetch', { after: random.pick(published) }]],
+            [1, () => ['fetch', { from: 'end' }]],
+          ]),
+        final: () => Array.from({ length: FINAL_FETCHES }, (_, i) => ['fetch', i === 0 ? { from: 'start' } : null]),
+      };
+    },
+  };
+}
+
+/**
+ * The Kafka workload of Jepsen and Maelstrom. `assign` takes a list of partitions. `send` of `[["send", partition,
+ * value]]` returns `[["send", partition, [offset, value]]]`, and `poll` of `[["poll"]]` returns `[["poll", { partition:
+ * [[offset, value], …] }]]`. Recorded histories may also have `txn`, `subscribe` and Jepsen's client-side operations.
+ *
+ * @param options.partitions default: 2
+ */
+export function kafka({ partitions = 2 }: { readonly partitions?: number } = {}): Workload {
+  const names = Array.from({ length: partitions }, (_, i) => String(i));
+  const poll: DrawnOperation = ['poll', [['poll']]];
+  return {
+    name: 'kafka',
+    operations: {
+      send: { access: 'write' },
+      poll: { access: 'read' },
+      txn: { access: 'write' },
+      assign: { access: 'local' },
+      subscribe: { access: 'local' },
+      crash: { access: 'local' },
+      'debug-topic-partitions': { access: 'local' },
+    },
+    guarantees: logGuarantees(),
+    generator(random) {
+      const assigned = new Set<number>();
+      return {
+        next(id, client) {
+          if (assigned.has(client)) return random.percent(60) ? ['send', [['send', random.pick(names), id]]] : poll;
+          assigned.add(client);
+          return ['assign', names];
+        },
+        final: () => [['assign', names], ...Array.from({ length: FINAL_FETCHES }, () => poll)],
+      };
+    },
+  };
+}

@@ -1,0 +1,81 @@
+import { counterBounds } from '../../checkers/counter/check-counter.ts';
+import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
+import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
+import type { Workload } from '../workload.ts';
+
+/** A set whose reads may be stale until the end: `add` (or `broadcast`) of an element, and `read` of all as a list. */
+export function set(): Workload<{ add(element: number): unknown; read(): readonly number[] }> {
+  return {
+    name: 'set',
+    operations: { add: { access: 'write' }, broadcast: { access: 'write' }, read: { access: 'read' } },
+    guarantees: [SET_FULL],
+    generator: (random) => ({
+      next: (id) => (random.percent(80) ? ['add', id] : ['read', null]),
+      final: () => [['read', null]],
+    }),
+  };
+}
+
+export interface CounterOptions {
+  /** Whether replicas may lag, so that only final reads are checked. Default: false. */
+  readonly eventual?: boolean;
+  /** Whether negative amounts are generated too. Default: false. */
+  readonly decrements?: boolean;
+}
+
+/** A counter, initially 0: `add` of an integer, and `read`. */
+export function counter(options: CounterOptions = {}): Workload<{
+  add(amount: number): unknown;
+  read(): number;
+}> {
+  checkOptions('counter', options, { eventual: undefined, decrements: undefined });
+  const { eventual = false, decrements = false } = options;
+  return {
+    name: 'counter',
+    operations: { add: { access: 'write' }, read: { access: 'read' } },
+    guarantees: [counterBounds({ eventual })],
+    generator: (random) => ({
+      next: () => (random.percent(60) ? ['add', random.between(decrements ? -5 : 1, 5)] : ['read', null]),
+      final: () => [['read', null]],
+    }),
+  };
+}
+
+/** A source of ids: `generate` returns a value that it never returned before. */
+export function uniqueIds(): Workload<{ generate(): string | number }> {
+  return {
+    name: 'unique-ids',
+    operations: { generate: { access: 'write', hasResult: true } },
+    guarantees: [UNIQUE_IDS],
+    generator: () => ({ next: () => ['generate', null], final: () => [['generate', null]] }),
+  };
+}
+
+/**
+ * A lock that does not expire and is not reentrant: `acquire` and `release`, each with the name of the owner. An
+ * acquire fails with `held` unless the lock is free, and a release with `not held` unless that owner holds it.
+ */
+export function lock(): Workload<{ acquire(owner: string): unknown; release(owner: string): unknown }> {
+  return {
+    name: 'lock',
+    operations: {
+      acquire: { access: 'write', rejections: ['held'] },
+      release: { access: 'write', rejections: ['not held'] },
+    },
+    guarantees: [linearizable({ spec: 'owner-mutex' })],
+    generator() {
+      const acquiring = new Set<number>();
+      const owner = (client: number): string => `owner-${client}`;
+      return {
+        next(_id, client) {
+          if (acquiring.delete(client)) return ['release', owner(client)];
+          acquiring.add(client);
+          return ['acquire', owner(client)];
+        },
+        final: (client) => ['release', 'acquire', 'release'].map((f) => [f, owner(client)]),
+      };
+    },
+  };
+}

@@ -1,0 +1,79 @@
+import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
+import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
+import type { Workload } from '../workload.ts';
+
+/** The value of a `charge`. */
+export interface Charge {
+  readonly idempotencyKey: string;
+  readonly account: string;
+  /** A positive integer, in cents. */
+  readonly amount: number;
+}
+
+export interface PaymentsOptions {
+  /** The number of accounts. Default: 3. */
+  readonly accounts?: number;
+  /** The percentage of charges that repeat a recent one, often from another client and concurrently. Default: 40. */
+  readonly retryPercent?: number;
+  /** The percentage of retries with a different amount, which must fail with `idempotency key reused`. Default: 0. */
+  readonly conflictPercent?: number;
+}
+
+interface PaymentCalls {
+  charge(charge: Charge): unknown;
+  listCharges(query: Pick<Charge, 'account'>): readonly Pick<Charge, 'idempotencyKey' | 'amount'>[];
+}
+
+const DECLINED = 'card declined';
+const MAX_CENTS = 10_000;
+
+/** Retries repeat one of this many latest charges. */
+const RETRY_WINDOW = 4;
+
+/**
+ * Exactly-once charging with idempotency keys. `charge` takes a {@link Charge}, and returns the same reply for every
+ * retry, or fails permanently with `card declined`. `list-charges` takes `{ account }`, and returns a list with the
+ * `idempotencyKey` and `amount` of each charge.
+ */
+export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> {
+  checkOptions('payments', options, { accounts: undefined, retryPercent: undefined, conflictPercent: undefined });
+  const { accounts = 3, retryPercent = 40, conflictPercent = 0 } = options;
+  const names = Array.from({ length: accounts }, (_, i) => `account-${i}`);
+  const fields = { id: 'idempotencyKey', content: 'amount', scope: 'account' };
+  return {
+    name: 'payments',
+    operations: {
+      charge: {
+        access: 'write',
+        idempotencyKey: fields.id,
+        rejections: [DECLINED, 'idempotency key reused'],
+        keyFields: [fields.scope],
+      },
+      'list-charges': { access: 'read', keyFields: [fields.scope] },
+    },
+    guarantees: [
+      exactlyOnce({ requests: { f: 'charge', ...fields }, reads: { f: 'list-charges', ...fields } }),
+      idempotentReplies({ f: 'charge', key: fields.id, finalErrors: [DECLINED] }),
+    ],
+    generator(random) {
+      const charges: Charge[] = [];
+      return {
+        next(id) {
+          if (charges.length > 0 && random.percent(retryPercent)) {
+            const charge = random.pick(charges.slice(-RETRY_WINDOW));
+            return ['charge', random.percent(conflictPercent) ? { ...charge, amount: charge.amount + 1 } : charge];
+          }
+          const charge = {
+            idempotencyKey: `key-${id}`,
+            account: random.pick(names),
+            amount: random.between(1, MAX_CENTS),
+          };
+          charges.push(charge);
+          return ['charge', charge];
+        },
+        final: () => names.map((account) => ['list-charges', { account }]),
+      };
+    },
+  };
+}

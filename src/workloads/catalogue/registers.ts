@@ -1,0 +1,111 @@
+import { ignoringMisses, type KeyOperations, REGISTER_OPERATIONS } from '../../checkers/accesses.ts';
+import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import { SESSION_GUARANTEES, type SessionGuarantee } from '../../checkers/sessions/check-session-guarantees.ts';
+import { sessionGuarantees } from '../../checkers/sessions/session-guarantees.ts';
+import { boundedStaleness } from '../../checkers/staleness/check-staleness.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
+import type { DrawnOperation } from '../planned-operation.ts';
+import type { Workload } from '../workload.ts';
+
+const KEYS: readonly string[] = ['x', 'y', 'z'];
+
+const OPERATIONS: Workload['operations'] = { read: { access: 'read' }, write: { access: 'write' } };
+
+/** The `error` of a compare-and-set that found another value. */
+export const PRECONDITION_FAILED = 'precondition failed';
+
+const WITH_CAS: Workload['operations'] = { ...OPERATIONS, cas: { access: 'write', rejections: [PRECONDITION_FAILED] } };
+
+const WITH_SYNONYMS: Workload['operations'] = {
+  ...WITH_CAS,
+  get: { access: 'read' },
+  put: { access: 'write' },
+  delete: { access: 'write' },
+};
+
+export interface RegisterOptions {
+  /** Whether there are several registers, so that each value is a pair `[key, value]`. Default: false. */
+  readonly independent?: boolean;
+}
+
+/** A linearizable register, initially `null`: `read`, and `write` of a unique value. */
+export function register(options: RegisterOptions = {}): Workload {
+  checkOptions('register', options, { independent: undefined });
+  const { independent = false } = options;
+  return {
+    name: 'register',
+    operations: OPERATIONS,
+    guarantees: [linearizable({ spec: 'register', independent })],
+    generator: registerGenerator(independent, 0),
+  };
+}
+
+/** {@link register} with `cas` of `[expected, value]`, which fails with `precondition failed` if it finds another value. */
+export function casRegister(options: RegisterOptions = {}): Workload {
+  checkOptions('casRegister', options, { independent: undefined });
+  const { independent = false } = options;
+  return {
+    name: 'cas-register',
+    operations: WITH_CAS,
+    guarantees: [linearizable({ spec: 'cas-register', independent })],
+    generator: registerGenerator(independent, 40),
+  };
+}
+
+export interface ReplicaReadOptions {
+  /** Whether entries may be evicted, so that misses are not checked. Default: false. */
+  readonly cache?: boolean;
+}
+
+/** Registers with the session guarantees (default: all four): `read` and `write` of `[key, value]`. */
+export function sessions(
+  options: ReplicaReadOptions & { readonly guarantees?: readonly SessionGuarantee[] } = {},
+): Workload {
+  const { guarantees = SESSION_GUARANTEES } = options;
+  return {
+    name: guarantees.length === 1 ? guarantees[0]! : 'session-guarantees',
+    operations: WITH_SYNONYMS,
+    guarantees: sessionGuarantees(accessesOf(options)).filter(({ name }) => guarantees.some((one) => one === name)),
+    generator: registerGenerator(true, 0),
+  };
+}
+
+export interface StalenessWorkloadOptions extends ReplicaReadOptions {
+  /** How far a read may lag: a time in microseconds, or a number of versions. */
+  readonly maxStaleness: { readonly micros: number } | { readonly versions: number };
+}
+
+/** Registers whose reads may lag by a bound: `read` and `write` of `[key, value]`. */
+export function staleness(options: StalenessWorkloadOptions): Workload {
+  return {
+    name: 'bounded-staleness',
+    operations: WITH_SYNONYMS,
+    guarantees: [boundedStaleness({ bound: options.maxStaleness, operations: accessesOf(options) })],
+    generator: registerGenerator(true, 0),
+  };
+}
+
+function accessesOf({ cache = false }: ReplicaReadOptions): KeyOperations {
+  return cache ? ignoringMisses(REGISTER_OPERATIONS) : REGISTER_OPERATIONS;
+}
+
+/** Half of the operations are reads, and `casPercent` of the others expect the value of the key's previous update. */
+function registerGenerator(independent: boolean, casPercent: number): Workload['generator'] {
+  const keys = independent ? KEYS : KEYS.slice(0, 1);
+  const on = (key: string, f: string, value: unknown): DrawnOperation => [f, independent ? [key, value] : value];
+  return (random) => {
+    const latest = new Map<string, number>();
+    return {
+      next(id) {
+        const key = random.pick(keys);
+        if (random.percent(50)) return on(key, 'read', null);
+        const expected = latest.get(key);
+        latest.set(key, id);
+        return expected !== undefined && random.percent(casPercent)
+          ? on(key, 'cas', [expected, id])
+          : on(key, 'write', id);
+      },
+      final: () => keys.map((key) => on(key, 'read', null)),
+    };
+  };
+}

@@ -1,0 +1,14 @@
+import type { PlannedOperation } from './planned-operation.ts';
+
+/**
+ * Whether an operation has a short client timeout. Three in four have one in the fault phase, so that some begin and
+ * end during a partition.
+ */
+export function hasShortTimeout({ id, phase }: Pick<PlannedOperation, 'id' | 'phase'>): boolean {
+  return phase === 'chaos' && id % 4 !== 0;
+}
+
+/** The client timeout of an operation, in microseconds. */
+export function timeoutOf(operation: PlannedOperation, usualMicros: number, shortMicros: number): number {
+  return hasShortTimeout(operation) ? shortMicros : usualMicros;
+}

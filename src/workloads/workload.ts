@@ -1,0 +1,35 @@
+import type { Guarantee } from '../checkers/guarantee.ts';
+import type { Vocabulary } from '../text/vocabulary.ts';
+import type { DrawnOperation } from './planned-operation.ts';
+import type { Random } from './random.ts';
+
+/**
+ * Client operations and the guarantees on their history, independent of where it runs (Jepsen's workload). An operation that
+ * `operations` does not declare is an error. See docs/workloads.md.
+ */
+export interface Workload<Calls = UntypedCalls> extends Vocabulary {
+  /** Kebab-case. */
+  readonly name: string;
+  readonly guarantees: readonly Guarantee[];
+  /** Creates the generator of one run, which draws all its decisions from `random`. */
+  generator(random: Random): OperationGenerator;
+  /**
+   * Never set. Its type has the argument and the result of each operation, by its name in camel case, as in
+   * `{ add(amount: number): unknown; read(): number }`. It types the client functions of `defineTest`.
+   */
+  readonly calls?: Calls;
+}
+
+/** The operations of a workload that declares no types. */
+export type UntypedCalls = object;
+
+/**
+ * Draws the operations of one run. It never sees results, and shrinking removes operations, so every subsequence of its
+ * output must be a valid test. Clients are numbered from 0.
+ */
+export interface OperationGenerator {
+  /** The client's next operation. `id` is unique in the run, so writing it makes a value traceable to its write. */
+  next(id: number, client: number): DrawnOperation;
+  /** The operations that the client performs after recovery, such as a read of everything. Called after the last `next`. */
+  final(client: number): readonly DrawnOperation[];
+}

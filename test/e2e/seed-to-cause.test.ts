@@ -1,0 +1,41 @@
+import { expect, test } from 'vitest';
+import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { runCliIn } from '../helpers/run-cli-here.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const EFFORT: Readonly<Record<string, readonly string[]>> = {
+  shrink: ['--workers', '1'],
+  explain: ['--futures', '2', '--steps', '3', '--workers', '1'],
+};
+
+test('from a seed to its cause, each command printed by the one before', async () => {
+  const cwd = temporaryFolder();
+  const first = [
+    'replay',
+    'dynamo',
+    '--seed',
+    '1',
+    '--faults',
+    'split-brain',
+    '--variant',
+    'strict-quorum',
+    '--ops',
+    '60',
+  ];
+  const printed: string[] = [];
+  let words: readonly string[] = [...first, '--case', 'found case.json'];
+  for (const next of ['shrink', 'explain', undefined]) {
+    const effort = EFFORT[words[0]!] ?? [];
+    const { code, out } = await runBuiltCli([...words, ...effort], { cwd });
+    expect(code).toBe(1);
+    printed.push(out);
+    if (next === undefined) break;
+    const [, path = ''] = new RegExp(`^${next}: npx capcheck ${next} '(.*)'$`, 'm').exec(out) ?? [];
+    words = [next, path];
+  }
+  expect(words).toEqual(['explain', 'found case.shrunk.json']);
+  expect(printed[2]).toMatch(/^Required \(the run passes without it\):\n {2}Fault 1: Partition /m);
+  const again = await runCliIn(cwd, ['replay', 'found case.shrunk.json']);
+  expect(again.out).toContain("\nexplain: npx capcheck explain 'found case.shrunk.json'\n");
+  expect((await runCliIn(cwd, ['report', '.', '--out', 'pages'])).code).toBe(0);
+});

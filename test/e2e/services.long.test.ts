@@ -1,0 +1,154 @@
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, readFileSync, symlinkSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { WebSocket } from 'undici';
+import { expect, test } from 'vitest';
+import type { CaseFile } from '../../src/search/case-file.ts';
+import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const FIXTURES = resolve('test/fixtures/services');
+
+/** A folder with the service, and a test whose `client` returns these functions. */
+function project(functions: string): string {
+  const cwd = temporaryFolder();
+  copyFileSync(join(FIXTURES, 'ids.js'), join(cwd, 'server.mjs'));
+  writeFileSync(
+    join(cwd, 'test.ts'),
+    `import { defineTest, node, post, uniqueIds } from 'capcheck/service';
+    export default defineTest({
+      nodes: { api: node('./server.mjs') },
+      workload: uniqueIds(),
+      faults: ['crash'],
+      clients: 1,
+      operations: 8,
+      client: () => ({ ${functions} }),
+    });`,
+  );
+  return cwd;
+}
+
+const GENERATE = "generate: () => post('http://api:3000/ids')";
+
+test('a test that does not work without faults is reported once, as bad input', async () => {
+  const cwd = project("generate: () => post('http://api:3000/id')");
+  const { code, err } = await runBuiltCli(['run', 'test.ts'], { cwd });
+  expect(err).toMatch(/^capcheck: .* without faults:\n  generate never succeeded; .*: POST \/id returned 404\n$/);
+  expect(code).toBe(254);
+});
+
+test('a pass names the stores to which nothing connected', async () => {
+  const cwd = project(GENERATE);
+  const edit = (file: string, from: string, to: string): void =>
+    writeFileSync(join(cwd, file), readFileSync(join(cwd, file), 'utf8').replace(from, to));
+  edit('test.ts', 'post, ', 'post, redis, ');
+  edit('test.ts', 'nodes: {', 'nodes: { used: redis(), unused: redis(),');
+  edit('server.mjs', 'import ', "import { connect } from 'node:net';\nconnect(6379, 'used');\nimport ");
+  const { code, out } = await runBuiltCli(['run', 'test.ts', '--seed', '1', '--faults', 'none'], { cwd });
+  expect(out.match(/note: Nothing connected to "\w+"/g)).toEqual(['note: Nothing connected to "unused"']);
+  expect(code).toBe(0);
+});
+
+test('a case shrinks, is explained, and holds once the service is fixed', async () => {
+  const cwd = project(GENERATE);
+  const capcheck = (...args: readonly string[]): Promise<Finished> =>
+    runBuiltCli([...args, '--module', 'test.ts'], { cwd });
+  const campaign = await capcheck('campaign', '--seeds', '1..4', '--workers', '1', '--json');
+  const [{ caseFile }] = (JSON.parse(campaign.out) as { failures: [{ caseFile: string }] }).failures;
+
+  expect(await capcheck('shrink', caseFile, '--out', 'small.json', '--workers', '1')).toMatchObject({ code: 1 });
+  const { plan } = JSON.parse(readFileSync(join(cwd, 'small.json'), 'utf8')) as CaseFile;
+  expect([plan.faults.length, plan.operations.length]).toEqual([1, 2]);
+  const explained = await capcheck('explain', 'small.json', '--futures', '2', '--steps', '2', '--workers', '1');
+  expect(explained.out).toContain('POST /ids');
+
+  const server = join(cwd, 'server.mjs');
+  writeFileSync(server, readFileSync(server, 'utf8').replace('++last', 'randomUUID()'));
+  expect(await capcheck('replay', 'small.json')).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('probably changed'),
+  });
+});
+
+test('init writes a test for the service of package.json, runs it, and never overwrites it', async () => {
+  const cwd = project(GENERATE);
+  writeFileSync(
+    join(cwd, 'package.json'),
+    JSON.stringify({ name: '@acme/ids', scripts: { start: 'node server.mjs' } }),
+  );
+  const first = await runBuiltCli(['init', '--seeds', '1..1'], { cwd });
+  expect(first).toMatchObject({ code: 0, out: expect.stringMatching(/^acme-ids: .*\n +recovery +holds +1 holds/) });
+  expect(await runBuiltCli(['init'], { cwd })).toMatchObject({
+    code: 254,
+    err: expect.stringContaining('already exists'),
+  });
+});
+
+test('init does not pass if the chosen path is not found', async () => {
+  expect(await runBuiltCli(['init', '--path', '/helth'], { cwd: project(GENERATE) })).toMatchObject({
+    code: 254,
+    err: expect.stringMatching(/check never succeeded; .*: status 404/),
+  });
+});
+
+interface DebuggerEvent {
+  readonly method?: string;
+  readonly params: { readonly callFrames: readonly [{ readonly callFrameId: string }] };
+  readonly result?: { readonly result?: { readonly value?: unknown } };
+}
+
+/** At the first stop, sets a breakpoint in the service; at the second, reads its counter. */
+function debug(url: string, onCounter: (value: unknown) => void): void {
+  const socket = new WebSocket(url);
+  let [id, stops] = [0, 0];
+  const send = (method: string, params = {}): void => socket.send(JSON.stringify({ id: ++id, method, params }));
+  socket.addEventListener('open', () =>
+    ['Debugger.enable', 'Runtime.runIfWaitingForDebugger'].forEach((method) => send(method)),
+  );
+  socket.addEventListener('message', ({ data }) => {
+    const { method, params, result } = JSON.parse(String(data)) as DebuggerEvent;
+    if (result?.result !== undefined) {
+      onCounter(result.result.value);
+      socket.close();
+    } else if (method === 'Debugger.paused' && ++stops === 1) {
+      send('Debugger.setBreakpointByUrl', { urlRegex: 'server\\.mjs', lineNumber: 9 });
+      send('Debugger.resume');
+    } else if (method === 'Debugger.paused')
+      send('Debugger.evaluateOnCallFrame', { callFrameId: params.callFrames[0].callFrameId, expression: 'last' });
+  });
+}
+
+test('replay --inspect stops at the chosen time, and breakpoints in the service work', async () => {
+  const seen: unknown[] = [];
+  let isAttached = false;
+  // At 20 s, the next request is the final one.
+  const args = ['replay', 'test.ts', '--seed', '1', '--faults', 'none', '--inspect', '20,000'];
+  const finished = await runBuiltCli(args, {
+    cwd: project(GENERATE),
+    env: { NODE_OPTIONS: '--inspect-port=0' },
+    onError(err) {
+      const [url] = /ws:\S+(?=\s)/.exec(err) ?? [];
+      if (url === undefined || isAttached) return;
+      isAttached = true;
+      debug(url, (value) => seen.push(value));
+    },
+  });
+  expect(finished).toMatchObject({ code: 0, out: expect.stringContaining('identical to the previous run') });
+  expect(finished.out).toContain(`${String(seen[0])} generated`);
+  expect(seen[0]).toBeGreaterThan(1);
+});
+
+test('testService fails for a bug, with a command, and passes for its fix', () => {
+  const cwd = temporaryFolder();
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(resolve('node_modules/vitest'), join(cwd, 'node_modules/vitest'));
+  const calls = ['ids', 'ids-fixed'].map((name) => `testService('${FIXTURES}/${name}.ts', { seeds: [1, 3] });`);
+  const source = [`import { testService } from '${resolve('dist/vitest/index.js')}';`, ...calls].join('\n');
+  writeFileSync(join(cwd, 'ids.test.mjs'), source);
+  const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json'];
+  const { stdout } = spawnSync(process.execPath, vitest, { cwd, encoding: 'utf8' });
+  const failureMessages = [expect.stringMatching(/repeated-id.*reproduce: npx capcheck run \S+ids.ts --seed \d/s)];
+  expect(JSON.parse(stdout)).toMatchObject({
+    testResults: [{ assertionResults: [{ status: 'failed', failureMessages }, { status: 'passed' }] }],
+  });
+});

@@ -1,0 +1,31 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { expect, test } from 'vitest';
+import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const BUGGY = resolve('test/fixtures/services/ids.ts');
+
+test('run finds the bug of a service, and the printed command replays it in a new process', async () => {
+  const cwd = temporaryFolder();
+  const found = await runBuiltCli(['run', BUGGY, '--seeds', '1..3', '--workers', '1'], { cwd });
+  expect(found).toMatchObject({ code: 1, out: expect.stringMatching(/unique-ids +violated/) });
+
+  const [, command = ''] = /^reproduce: npx capcheck (.*)$/m.exec(found.out) ?? [];
+  const [, caseFile = '', ...module] = command.split(' ');
+  expect(module).toEqual(['--module', BUGGY]);
+  expect(readFileSync(join(cwd, caseFile), 'utf8')).not.toContain('fixtures');
+  const replayed = await runBuiltCli(command.split(' '), { cwd });
+  expect(replayed).toMatchObject({ code: 1, out: expect.stringContaining('identical to the previous run') });
+
+  const page = readFileSync(
+    join(
+      cwd,
+      'reports',
+      readdirSync(join(cwd, 'reports')).find((name) => name.startsWith('case-'))!,
+    ),
+    'utf8',
+  );
+  for (const part of ['<code>POST /ids</code>', '<code>200 OK 1</code>', '<code>issued 1</code>', '>ids.js:11<'])
+    expect(page).toContain(part);
+});

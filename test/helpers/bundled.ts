@@ -1,0 +1,41 @@
+// The search API for the bundled systems, which it finds by the name in a request or a plan.
+import { systems } from '../../src/models/index.ts';
+import * as cases from '../../src/search/case-file.ts';
+import * as draw from '../../src/search/draw-plan.ts';
+import type { Plan } from '../../src/search/plan.ts';
+import * as checked from '../../src/search/run-plan.ts';
+import * as run from '../../src/search/simulate.ts';
+import * as lookUp from '../../src/system/look-up.ts';
+import type { System } from '../../src/system/system.ts';
+import { type Preset, presetOf, PRESETS } from '../../src/nemesis/preset.ts';
+import type { Catalog } from '../../src/search/catalog.ts';
+
+export const BUNDLED_MODULE = new URL('../../src/models/index.ts', import.meta.url);
+export const ALL_SYSTEMS = systems;
+export const SYSTEMS = systems.filter(({ runsByDefault }) => runsByDefault !== false);
+export const CATALOG: Catalog = { systems, defaults: SYSTEMS, modules: [BUNDLED_MODULE.href] };
+export const SCENARIOS = [...new Set(systems.flatMap(({ incidents = [] }) => incidents))];
+
+export function systemNamed(name: string): System {
+  return lookUp.systemNamed(systems, name);
+}
+
+export function drawPlan(request: draw.DrawOptions & { readonly system: string }): Plan {
+  return draw.drawPlan(systemNamed(request.system), request);
+}
+
+export function simulate(plan: Plan, options?: run.SimulateOptions): run.Run {
+  return run.simulate(systemNamed(plan.system), plan, options);
+}
+
+export function runPlan(plan: Plan, options?: Pick<run.SimulateOptions, 'trace'>): checked.CheckedRun {
+  return checked.runPlan(systemNamed(plan.system), plan, options);
+}
+
+export function readCase(path: string): cases.CaseFile {
+  return cases.readCase(systems, path);
+}
+
+export function presetNamed(name: string): Preset {
+  return lookUp.findNamed('preset', [...PRESETS, ...SCENARIOS.map(presetOf)], name);
+}

@@ -1,0 +1,37 @@
+import { readFileSync } from 'node:fs';
+import { linearizable } from '../../../src/checkers/linearizability/linearizable.ts';
+import type { SpecName } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import type { VerdictKind } from '../../../src/checkers/verdict.ts';
+import { readHistory } from '../../../src/history/read.ts';
+import { findCorpus } from '../corpora.ts';
+import { monitorAll } from '../online.ts';
+
+/** A history of Knossos's or Porcupine's corpus. */
+export interface LabelledHistory {
+  readonly file: string;
+  readonly spec: SpecName | 'string-kv-append';
+  readonly initial?: unknown;
+  readonly linearizable: boolean;
+}
+
+/** The histories of both corpora, as far as they are present. */
+export function labelledHistories(): readonly LabelledHistory[] {
+  return ['knossos', 'porcupine'].flatMap((name) => {
+    const { path, missing } = findCorpus(name);
+    if (missing !== undefined) return [];
+    const { histories } = JSON.parse(readFileSync(`${path}/manifest.json`, 'utf8')) as { histories: LabelledHistory[] };
+    return histories.map((history) => ({ ...history, file: `${path}/${history.file}` }));
+  });
+}
+
+/** The verdict of an online check that releases operations early, and the one that the label implies. */
+export async function checkLabelledOnline(
+  labelled: LabelledHistory,
+): Promise<{ readonly found: VerdictKind; readonly expected: VerdictKind }> {
+  const { operations, invocations } = await readHistory(labelled.file);
+  const spec = labelled.spec === 'string-kv-append' ? 'key-value' : labelled.spec;
+  const initial = spec === 'multi-register' ? { x: 0, y: 0 } : labelled.initial;
+  const { verdict } = monitorAll(linearizable({ spec, initial }), operations, { window: 16, checkEvery: 100 });
+  const isExercised = invocations.some(({ outcome }) => outcome === 'ok');
+  return { found: verdict.verdict, expected: !labelled.linearizable ? 'violated' : isExercised ? 'holds' : 'vacuous' };
+}

@@ -1,0 +1,170 @@
+import type * as Pg from 'pg';
+import { expect, it } from 'vitest';
+import type { PreparedNode } from '../../../src/service/node-definition.ts';
+import { postgres } from '../../../src/service/stores/postgres.ts';
+import { on } from '../service-run.ts';
+import { type Load, prepare, runClient, START_MILLIS, until } from './run-client.ts';
+
+/** A node with the table `accounts`, whose rows 1 and 2 have the balance 0. */
+export function prepareAccounts(engine: 'embedded' | 'server'): Promise<PreparedNode> {
+  return prepare(postgres({ engine, schema: 'test/fixtures/services/migrations' }));
+}
+
+export interface Sql {
+  /** The first column of the first row, or the SQLSTATE of the error. */
+  (query: string | Pg.QueryConfig): Promise<unknown>;
+  readonly client: Pg.Client;
+}
+
+export async function connectPostgres(load: Load, url = 'postgres://shop:secret@db/shop'): Promise<Sql> {
+  const { Client } = await load<typeof Pg>('pg');
+  const client = new Client(url).on('error', () => undefined);
+  await client.connect();
+  const sql = (query: string | Pg.QueryConfig): Promise<unknown> =>
+    client.query<Record<string, unknown>>(query).then(
+      (results) => Object.values([results].flat().at(-1)?.rows[0] ?? {})[0],
+      (error: Pg.DatabaseError) => error.code ?? error.message,
+    );
+  return Object.assign(sql, { client });
+}
+
+/** Three clients each add 1 three times, by a read and a write. Returns the balance and the results of the writes. */
+export async function increment(load: Load, begin: string, lock = ''): Promise<[unknown, unknown[]]> {
+  const clients = [await connectPostgres(load), await connectPostgres(load), await connectPostgres(load)];
+  const writes: unknown[] = [];
+  await Promise.all(
+    clients.map(async (sql) => {
+      for (let i = 0; i < 3; i++) {
+        await sql(begin);
+        const balance = await sql(`select balance from accounts where id = 1 ${lock}`);
+        writes.push(await sql(`update accounts set balance = ${Number(balance) + 1} where id = 1 returning 'ok'`));
+        await sql('commit');
+      }
+    }),
+  );
+  return [await clients[0]!('select balance from accounts where id = 1'), writes];
+}
+
+/** Declares the tests that both engines of `postgres()` must pass, for the node of `prepareAccounts`. */
+export function testPostgres(db: () => PreparedNode): void {
+  it('repeats time, random values and ids for a seed, whatever ran before', async () => {
+    const run = (seed: number): Promise<{ readonly result: unknown[] }> =>
+      runClient(
+        { db: db() },
+        async (load) => {
+          const sql = await connectPostgres(load);
+          await until(5000);
+          const results = [await sql('select floor(extract(epoch from now()))::int')];
+          for (const value of ['random()', 'gen_random_uuid()', 'uuid_generate_v4()', 'gen_random_bytes(8)'])
+            results.push(await sql(`select ${value}::text`));
+          await sql('create table orders (id serial); insert into orders default values');
+          return [
+            ...results,
+            await sql("select concat_ws(' ', txid_current(), 'orders'::regclass::oid, pg_backend_pid())"),
+          ];
+        },
+        { seed },
+      );
+    const [first, other, again] = [await run(1), await run(2), await run(1)];
+    expect(again).toEqual(first);
+    expect(first.result[0]).toBe(START_MILLIS / 1000 + 5);
+    for (const i of [1, 2, 3, 4]) expect(other.result[i]).not.toEqual(first.result[i]);
+  });
+
+  it('begins each run with the tables of the schema, also after one has dropped them', async () => {
+    for (const seed of [1, 2]) {
+      const { result } = await runClient(
+        { db: db() },
+        async (load) => {
+          const sql = await connectPostgres(load);
+          return [
+            await sql('select count(*)::int from accounts'),
+            await sql('vacuum full accounts'),
+            await sql('drop table accounts'),
+          ];
+        },
+        { seed },
+      );
+      expect(result).toEqual([2, undefined, undefined]);
+    }
+  });
+
+  it('keeps committed transactions over a crash, and aborts open ones', async () => {
+    const { result } = await runClient(
+      { db: db() },
+      async (load) => {
+        const before = await connectPostgres(load);
+        await before('update accounts set balance = 10 where id = 1');
+        await before('begin; update accounts set balance = 20 where id = 2');
+        await until(3000);
+        const after = await connectPostgres(load);
+        return [await before('commit'), await after('select array_agg(balance order by id) from accounts')];
+      },
+      { at: { 1000: on('db', 'crash'), 2000: on('db', 'restart') } },
+    );
+    expect(result).toEqual([expect.stringContaining('not queryable'), [10, 0]]);
+  });
+
+  it('rolls back the transaction of a client that disconnects, and lets the next one continue', async () => {
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const [first, second] = [await connectPostgres(load), await connectPostgres(load)];
+      await first('begin; update accounts set balance = 10 where id = 1');
+      const waiting = second('update accounts set balance = balance + 1 where id = 1 returning balance');
+      await until(500);
+      first.client.connection.stream.destroy();
+      return waiting;
+    });
+    expect(result).toBe(1);
+  });
+
+  it('notifies exactly the listeners of a channel, at the commit', async () => {
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const clients = [await connectPostgres(load), await connectPostgres(load), await connectPostgres(load)] as const;
+      const [listener, former, sender] = clients;
+      const heard = clients.map((): unknown[] => []);
+      clients.forEach(({ client }, i) => client.on('notification', ({ payload }) => heard[i]!.push(payload)));
+      await listener('listen "Jobs"');
+      await former('listen "Jobs"');
+      await former('unlisten *');
+      await sender(`begin; notify "Jobs", 'aborted'; rollback`);
+      await sender(`select pg_notify('Jobs', 'committed')`);
+      await until(1000);
+      return heard;
+    });
+    expect(result).toEqual([['committed'], [], []]);
+  });
+
+  it('keeps settings, roles and prepared statements apart for each connection', async () => {
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const owner = await connectPostgres(load, 'postgres://shop@db/shop?application_name=owner');
+      const reader = await connectPostgres(load, 'postgres://reader@db/shop?options=-c%20timezone%3DAsia/Tokyo');
+      await owner("set app.tenant = 'a'; set search_path = pg_catalog, public");
+      const state = `concat_ws('/', current_user, ${['app.tenant', 'application_name', 'timezone', 'search_path'].map((name) => `nullif(current_setting('${name}', true), '')`).join()})`;
+      const results = [];
+      for (const sql of [reader, owner, reader]) results.push(await sql({ name: 'state', text: `select ${state}` }));
+      return [
+        ...results,
+        await reader({ text: 'delete from accounts where id = $1', values: [1] }),
+        await reader('select 1'),
+      ];
+    });
+    const reader = 'reader/Asia/Tokyo/"$user", public';
+    expect(result).toEqual([reader, 'postgres/a/owner/UTC/pg_catalog, public', reader, '42501', 1]);
+  });
+
+  it('transfers values that are larger than a socket buffer', async () => {
+    const value = 'x'.repeat(1_500_000);
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const sql = await connectPostgres(load);
+      return (await sql({ text: 'select $1::text', values: [value] })) === value;
+    });
+    expect(result).toBe(true);
+  });
+
+  it('refuses a second database name', async () => {
+    const run = runClient({ db: db() }, async (load) => {
+      for (const name of ['shop', 'postgres', 'billing']) await connectPostgres(load, `postgres://app@db/${name}`);
+    });
+    await expect(run).rejects.toThrow('clients connect to "shop" and "billing"');
+  });
+}

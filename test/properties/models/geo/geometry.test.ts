@@ -1,0 +1,113 @@
+import fc from 'fast-check';
+import { cellToLatLng, getPentagons, greatCircleDistance, latLngToCell } from 'h3-js';
+import { expect, test } from 'vitest';
+import { exactGeometry } from '../../../../src/models/geo/checks/exact-geometry.ts';
+import { CELL_RESOLUTION, CellIndex } from '../../../../src/models/geo/cell-index.ts';
+import type { Host } from '../../../../src/simulation/host.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
+import { expectSameAnomaly } from '../../../helpers/expect-agreement.ts';
+import { Recording } from '../../../helpers/recording.ts';
+import { scaled } from '../../../helpers/scale.ts';
+import { CORRECT } from '../../../../src/models/geo/variants.ts';
+
+const checkExactGeometry = exactGeometry({ toleranceMeters: 1 }).check;
+
+type Point = [latitude: number, longitude: number];
+
+/** San Francisco, Tromsø, the equator, and a pentagon, around which cells are smallest. */
+const TOWNS: readonly Point[] = [
+  [37.78, -122.42],
+  [69.65, 18.96],
+  [0, 0],
+  cellToLatLng(getPentagons(CELL_RESOLUTION)[3]!),
+];
+/** Up to a kilometre from the middle of a town, in degrees. */
+const offset = fc
+  .tuple(fc.integer({ min: -90, max: 90 }), fc.integer({ min: -90, max: 90 }))
+  .map(([north, east]): Point => [north / 1e4, east / 1e4]);
+const near = (town: Point, [north, east]: Point): Point => [town[0] + north, town[1] + east];
+
+test('the index finds in a circle whom a look at every driver finds, also while it is split', () => {
+  let found = 0;
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...TOWNS),
+      offset,
+      fc.integer({ min: 50, max: 1500 }),
+      fc.array(offset, { minLength: 40, maxLength: 40 }),
+      fc.nat(10),
+      (town, rider, radiusMeters, offsets, seconds) => {
+        const drivers = offsets.map((each, i) => {
+          const at = near(town, each);
+          return { driver: `d${i}`, version: 1, at, cell: latLngToCell(...at, CELL_RESOLUTION) };
+        });
+        let index: CellIndex | undefined;
+        const start = (host: Host): void => {
+          index = new CellIndex(host, CORRECT);
+          for (const driver of drivers) index.put(driver);
+        };
+        const simulation = clusterOf({ start }, { names: ['n1'] });
+        simulation.start();
+        simulation.kernel.runUntil(1 + seconds * 1_000_000);
+        const at = near(town, rider);
+        const within = drivers.filter((driver) => greatCircleDistance(driver.at, at, 'm') <= radiusMeters);
+        found += within.length;
+        expect(new Set(index?.within({ at, radiusMeters }))).toEqual(new Set(within));
+      },
+    ),
+    { numRuns: scaled(300) },
+  );
+  expect(found).toBeGreaterThan(scaled(300));
+});
+
+/** Reports of two drivers, and a search that shows some of them, before or after the recovery. */
+const STORIES = fc.record({
+  town: fc.constantFrom(...TOWNS),
+  radiusMeters: fc.integer({ min: 300, max: 1200 }),
+  isFinal: fc.boolean(),
+  reports: fc.array(
+    fc.record({
+      driver: fc.constantFrom('d1', 'd2'),
+      offset,
+      isValid: fc.constantFrom(true, true, true, false),
+      outcome: fc.constantFrom('ok', 'ok', 'ok', 'fail', 'info'),
+      isShown: fc.constantFrom(true, false, false),
+    }),
+    { minLength: 1, maxLength: 4 },
+  ),
+});
+type Story = typeof STORIES extends fc.Arbitrary<infer T> ? T : never;
+type Report = Story['reports'][number];
+
+const pointOf = ({ town }: Story, report: Report): Point => (report.isValid ? near(town, report.offset) : [91, 0]);
+/** Metres beyond the border of the circle, by H3's formula. */
+const beyond = (story: Story, report: Report): number =>
+  greatCircleDistance(pointOf(story, report), story.town, 'm') - story.radiusMeters;
+
+function check(story: Story): ReturnType<typeof checkExactGeometry> {
+  const { town: at, radiusMeters, isFinal, reports } = story;
+  const recording = new Recording();
+  for (const [version, report] of reports.entries())
+    recording
+      .invoke(version, 'locate', { driver: report.driver, version, at: pointOf(story, report), cell: 'x' })
+      .complete(version, report.outcome, undefined, report.outcome === 'fail' ? { error: 'no such place' } : {});
+  if (isFinal) recording.heal().final();
+  const drivers = reports.flatMap(({ driver, isShown }, version) => (isShown ? [[driver, version]] : []));
+  const query = { cell: 'x', at, radiusMeters };
+  return checkExactGeometry(recording.perform(9, 'nearby', query, { ...query, index: 'i', drivers }).history());
+}
+
+const DEFINITIONS: Readonly<Record<string, (report: Report, story: Story) => boolean>> = {
+  'impossible-location': ({ isValid, outcome }) => !isValid && outcome === 'ok',
+  'refused-location': ({ isValid, outcome }) => isValid && outcome === 'fail',
+  'distant-driver': (report, story) => report.isShown && report.outcome !== 'fail' && beyond(story, report) > 1,
+  'overlooked-driver'(report, story) {
+    const own = story.reports.filter(({ driver }) => driver === report.driver);
+    const isSettled = report.outcome === 'ok' && own.findLast(({ outcome }) => outcome !== 'fail') === report;
+    return story.isFinal && isSettled && beyond(story, report) < -1 && !own.some(({ isShown }) => isShown);
+  },
+};
+
+test.each(Object.entries(DEFINITIONS))('exact-geometry agrees with the definition of %s', (kind, isWrong) => {
+  expectSameAnomaly(kind, STORIES, check, (story) => story.reports.some((report) => isWrong(report, story)));
+});

@@ -1,0 +1,51 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import {
+  DETECTION_TIME,
+  FALSE_DEATH_RATE,
+  FALSE_DEATHS,
+} from '../../../../src/models/ringpop/checks/detector-quality.ts';
+import { Recording } from '../../../helpers/recording.ts';
+import { scaled } from '../../../helpers/scale.ts';
+
+test('false deaths and detection time: from the states of the cluster as by a stopwatch for each node', () => {
+  const event = fc.record({
+    node: fc.constantFrom(2, 3),
+    isDeclared: fc.boolean(),
+    seconds: fc.integer({ min: 1, max: 5 }),
+  });
+  fc.assert(
+    fc.property(fc.array(event, { minLength: 6 }), (events) => {
+      const recording = new Recording();
+      const down = new Map<number, { readonly since: number; isDetected: boolean }>();
+      const detection = { observed: 0, of: 0 };
+      const deaths = { observed: 0, of: 0 };
+      let now = 0;
+      for (const { node, isDeclared, seconds } of events) {
+        now += seconds;
+        // The line itself takes a millisecond.
+        recording.wait(1000 * seconds - 1);
+        const failure = down.get(node);
+        if (isDeclared) {
+          recording.observe('s1', 'declared-dead', { member: `s${node}`, toleratedMicros: 1 });
+          deaths.of++;
+          if (failure === undefined) deaths.observed++;
+          else if (!failure.isDetected) {
+            failure.isDetected = true;
+            detection.of++;
+            detection.observed += 1000 * (now - failure.since);
+          }
+        } else if (down.delete(node)) recording.stop('crash', node);
+        else {
+          down.set(node, { since: now, isDetected: false });
+          recording.start('crash', node, { targets: [`s${node}`] });
+        }
+      }
+      const history = recording.heal().history();
+      expect(DETECTION_TIME.measure(history)).toMatchObject(detection);
+      expect(FALSE_DEATHS.measure(history)).toMatchObject(deaths);
+      expect(FALSE_DEATH_RATE.measure(history)).toMatchObject({ observed: deaths.observed, of: now });
+    }),
+    { numRuns: scaled(300) },
+  );
+});

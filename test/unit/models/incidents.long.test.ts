@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import { finalInvocations } from '../../../src/checkers/cluster/final-phase.ts';
+import { ATTEMPT_MICROS } from '../../../src/models/dynamodb/config.ts';
+import { renderReport } from '../../../src/report/write-report.ts';
+import type { Plan } from '../../../src/search/plan.ts';
+import { drawPlan, runPlan, SYSTEMS } from '../../helpers/bundled.ts';
+
+function planOf(system: string, variant: string | null, preset: string, seed = 1): Plan {
+  return drawPlan({ system, variant, seed, preset, pastContract: null, operations: 200 });
+}
+
+function violatedBy(plan: Plan): readonly string[] {
+  return runPlan(plan).result.claimResult.guarantees.flatMap(({ name, verdict }) =>
+    verdict.verdict === 'violated' ? name : [],
+  );
+}
+
+/** `liveness` checks requests after the quiet phase, in which a mere backlog has time to drain. */
+const STAYS_DOWN = ['goodput-recovery', 'liveness'];
+
+test.each([
+  ['metadata-overload-2015', 'dynamodb', 'leaves-without-metadata', STAYS_DOWN],
+  ['dns-race-2025', 'dynamodb', 'outdated-work', STAYS_DOWN],
+  ['world-cup-2014', 'twitter', 'unbounded-fan-out', STAYS_DOWN],
+  ['new-years-eve-2016', 'geo', 'no-load-shedding', STAYS_DOWN],
+  ['malformed-map-2019', 'geo', 'unvalidated-map-data', STAYS_DOWN],
+  ['christmas-eve-2012', 'netflix', 'no-way-out', STAYS_DOWN],
+  ['double-dispatch-2010', 'ringpop', 'ring-decides', ['no-double-dispatch']],
+  ['free-meals-2019', 'cadence', 'unknown-answer-is-success', ['exactly-once-payment']],
+] as const)('%s: %s fails, which takes both the trigger and the bug %s', (preset, system, variant, broken) => {
+  // Free meals need a lost answer to a rider without funds, which four seeds in five have.
+  const seeds = preset === 'free-meals-2019' ? [1, 2, 3, 4, 5] : [];
+  const plan = planOf(
+    system,
+    variant,
+    preset,
+    seeds.find((seed) => violatedBy(planOf(system, variant, preset, seed)).length > 0),
+  );
+  expect(violatedBy(plan)).toEqual(expect.arrayContaining([...broken]));
+  expect(violatedBy({ ...plan, faults: [] })).toEqual([]);
+  expect(violatedBy({ ...plan, variant: null })).toEqual([]);
+});
+
+test('christmas-eve-2012: only devices that can leave their region are evacuated in time', () => {
+  const plan = planOf('netflix', null, 'christmas-eve-2012');
+  const { guarantees } = runPlan(plan).result.claimResult;
+  expect(guarantees.find(({ name }) => name === 'timely-evacuation')?.verdict.verdict).toBe('holds');
+  expect(violatedBy({ ...plan, variant: 'no-way-out' })).toContain('timely-evacuation');
+});
+
+test('dns-race-2025: long after the repair of DNS, health checks leave the region without addresses', () => {
+  const { history } = runPlan(planOf('dynamodb', 'outdated-work', 'dns-race-2025')).run;
+  // The first three of the six clients are in the east.
+  const east = finalInvocations(history, 'read').find(({ invoke }) => Number(invoke.process) % 6 < 3);
+  expect(east?.outcome).toBe('fail');
+  // A host without a lease, as in the second act, would let every attempt time out.
+  expect(east!.completion!.time - east!.invoke.time).toBeLessThan(ATTEMPT_MICROS * 1000);
+});
+
+test('the index shows both runs of one plan side by side, on the same axes', () => {
+  const sectionOf = (...plans: Plan[]): string | undefined => {
+    const cases = plans.map((plan, i) => ({ caseFile: `${i}.case.json`, ...runPlan(plan) }));
+    const index = renderReport(SYSTEMS, [], cases).find(({ file }) => file === 'index.html');
+    return index?.html.match(/id="incidents".*?<\/section>/s)?.[0];
+  };
+  const plan = planOf('twitter', 'unbounded-fan-out', 'world-cup-2014');
+  const [shipped = '', mended = ''] = sectionOf(plan, { ...plan, variant: null })?.split('>Fixed<') ?? [];
+  expect(shipped).toMatch(/With the bug \(unbounded-fan-out\).*did not recover within the promised time/s);
+  expect(mended).toContain('it recovered');
+  const ticksOf = (html: string): readonly string[] => html.match(/<text.*?<\/text>/g) ?? [];
+  expect(ticksOf(shipped)).not.toEqual([]);
+  expect(ticksOf(shipped)).toEqual(ticksOf(mended));
+  expect(sectionOf(plan, planOf('twitter', null, 'world-cup-2014', 2))).toBeUndefined();
+});

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest';
+import { drawPlan, simulate } from '../../../helpers/bundled.ts';
+
+/** Marks that a handful of runs must hit; otherwise a mechanism is never exercised. */
+const MARKS = [
+  'kafka: a consumer fetches records that retention has removed',
+  'kafka: a controller takes over',
+  "kafka: a follower restarts its log at the leader's start offset",
+  'kafka: a follower truncates records that its leader never had',
+  'kafka: a partition leader changed',
+  'kafka: a leader is found by comparing logs',
+  'kafka: a partition is withheld until its worker has released it',
+  'kafka: a retried record was deduplicated',
+  'kafka: a duplicate or late request arrived',
+  'kafka: a silent broker is fenced',
+  'kafka: a transaction coordinator takes over',
+  'kafka: a worker takes over a partition from a stale worker',
+  'kafka: an abandoned transaction is aborted',
+  'kafka: an addition to the in-sync replicas is reverted',
+  'kafka: in-sync replicas grow',
+  'kafka: in-sync replicas shrink',
+  'kafka: orders were processed exactly once',
+  'kafka: the consumer group is rebalanced',
+  'kafka: send rejected below the minimum of in-sync replicas',
+  'kafka: retention removes records',
+  'log: a leader without responses resigns',
+];
+
+const MAX_SEEDS = 40;
+
+test('a few runs under everything use every mechanism of kafka', () => {
+  const missing = new Set(MARKS);
+  for (let seed = 1; seed <= MAX_SEEDS && missing.size > 0; seed++) {
+    const request = { system: 'kafka', variant: null, seed, preset: 'everything', pastContract: null } as const;
+    const { coverage } = simulate(drawPlan({ ...request, operations: 200 }));
+    for (const [name, count] of Object.entries(coverage)) if (count > 0) missing.delete(name);
+  }
+  expect([...missing]).toEqual([]);
+});

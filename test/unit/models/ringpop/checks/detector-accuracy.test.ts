@@ -1,0 +1,87 @@
+import { expect, test } from 'vitest';
+import { detectorAccuracy } from '../../../../../src/models/ringpop/checks/detector-accuracy.ts';
+import {
+  DETECTION_TIME,
+  FALSE_DEATH_RATE,
+  FALSE_DEATHS,
+} from '../../../../../src/models/ringpop/checks/detector-quality.ts';
+import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
+import { Recording } from '../../../../helpers/recording.ts';
+import { rateText } from '../../../../../src/claims/claim-result.ts';
+
+const checkDetectorAccuracy = detectorAccuracy({ lookBackTolerances: 8 }).check;
+
+const DEAD = { member: 's2', toleratedMicros: 100_000 };
+
+/** Pauses s2 for the first number of milliseconds; s1 declares it dead the second number later. */
+function paused(forMillis: number, thenMillis: number): Recording {
+  return new Recording()
+    .start('pause', 1, { targets: ['s2'] })
+    .wait(forMillis)
+    .stop('pause', 1)
+    .wait(thenMillis)
+    .observe('s1', 'declared-dead', DEAD);
+}
+
+test('a long fault justifies a declaration, a short one does not', () => {
+  expect(summaryOf(checkDetectorAccuracy(paused(150, 10).history()))).toBe('holds');
+  const verdict = checkDetectorAccuracy(paused(49, 10).history());
+  expect(summaryOf(verdict)).toBe('violated hasty-death');
+  expect(messageOf(verdict)).toBe(
+    's1 declared s2 dead (observation 3) after 50 ms of faults in the last 800 ms; its configured tolerance is 100 ms.',
+  );
+});
+
+test('faults add up, count while they last, and are eventually forgotten', () => {
+  expect(summaryOf(checkDetectorAccuracy(paused(150, 900).history()))).toBe('violated hasty-death');
+  const twice = new Recording();
+  for (const fault of [1, 2])
+    twice
+      .start('loss', fault, { targets: ['s1'] })
+      .wait(60)
+      .stop('loss', fault)
+      .wait(60);
+  expect(summaryOf(checkDetectorAccuracy(twice.observe('s1', 'declared-dead', DEAD).history()))).toBe('holds');
+  const lasting = new Recording().start('loss', 1, { targets: ['s1'] }).wait(150);
+  expect(summaryOf(checkDetectorAccuracy(lasting.observe('s1', 'declared-dead', DEAD).history()))).toBe('holds');
+});
+
+test('without a fault nothing is shown by silence', () => {
+  expect(summaryOf(checkDetectorAccuracy(new Recording().history()))).toBe('vacuous');
+});
+
+test('a declaration without any fault is the hastiest of all', () => {
+  const history = new Recording().observe('s1', 'declared-dead', DEAD).history();
+  expect(summaryOf(checkDetectorAccuracy(history))).toBe('violated hasty-death');
+});
+
+test('who was declared dead while it ran is counted', () => {
+  const recording = new Recording()
+    .start('crash', 1, { targets: ['s2'] })
+    .observe('s1', 'declared-dead', DEAD)
+    .stop('crash', 1)
+    .observe('s3', 'declared-dead', DEAD);
+  expect(FALSE_DEATHS.measure(recording.history())).toEqual({
+    observed: 1,
+    of: 2,
+    example: expect.objectContaining({ message: 's3 declared s2 dead while it was running (observation 4)' }),
+  });
+});
+
+test('a failure is detected once, by the first declaration; false ones count by the hour', () => {
+  const history = new Recording()
+    .start('crash', 1, { targets: ['s2'] })
+    .wait(2_499)
+    .observe('s1', 'declared-dead', DEAD)
+    .wait(500)
+    .observe('s3', 'declared-dead', DEAD)
+    .stop('crash', 1)
+    .observe('s3', 'declared-dead', DEAD)
+    .wait(57_000)
+    .heal()
+    .history();
+  const texts = [DETECTION_TIME, FALSE_DEATH_RATE].map(({ name, rate, measure }) =>
+    rateText({ name, rate: rate!, ...measure(history) }),
+  );
+  expect(texts).toEqual(['2,500 ms on average', '60 per hour']);
+});

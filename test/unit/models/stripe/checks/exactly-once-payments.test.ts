@@ -1,0 +1,105 @@
+import { expect, test } from 'vitest';
+import {
+  EXACTLY_ONCE_CHARGE,
+  EXACTLY_ONCE_REFUND,
+} from '../../../../../src/models/stripe/checks/exactly-once-payments.ts';
+import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
+import { answer, capture, order, refund, refunded } from '../../../../helpers/charges.ts';
+import { Recording } from '../../../../helpers/recording.ts';
+
+test('one capture between request and answer, seen by a retry too', () => {
+  const recording = capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a').complete(0, 'info');
+  const verdict = EXACTLY_ONCE_CHARGE.check(recording.perform(1, 'charge', order('a'), answer('a')).history());
+  expect(summaryOf(verdict)).toBe('holds');
+  expect(verdict.exercised).toEqual({ keys: 1, attempts: 2, captures: 1, repeatedKeys: 1, unknownOutcomes: 1 });
+});
+
+test('two captures for one order', () => {
+  const recording = capture(capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a'), 1, 'a');
+  const verdict = EXACTLY_ONCE_CHARGE.check(recording.complete(0, 'ok', answer('a')).history());
+  expect(summaryOf(verdict)).toBe('violated double-capture');
+  expect(messageOf(verdict)).toMatch(/^payment a was captured by the card network twice \(observations 2 and 3\)/);
+});
+
+test('a network entry that is reported twice is one capture', () => {
+  const recording = capture(capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a'), 0, 'a');
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(recording.complete(0, 'ok', answer('a')).history()))).toBe('holds');
+});
+
+test('a success without a capture, or before it', () => {
+  const none = new Recording().perform(0, 'charge', order('a'), answer('a'));
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(none.history()))).toBe('violated no-capture');
+  const late = capture(new Recording().perform(0, 'charge', order('a'), answer('a')), 0, 'a');
+  expect(messageOf(EXACTLY_ONCE_CHARGE.check(late.history()))).toMatch(
+    /acknowledged .* before payment a was captured by the card network \(observation 3\)/,
+  );
+});
+
+test('a capture that was not requested, or not yet', () => {
+  const alone = capture(new Recording(), 0, 'a');
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(alone.history()))).toBe('violated phantom-capture');
+  const early = capture(new Recording(), 0, 'a').perform(0, 'charge', order('a'), answer('a'));
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(early.history()))).toBe('violated phantom-capture');
+});
+
+test('every attempt was refused, and the money moved', () => {
+  const recording = capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a').complete(0, 'fail');
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(recording.history()))).toBe('violated refused-but-captured');
+  const unknown = capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a').complete(0, 'info');
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(unknown.history()))).toBe('holds');
+});
+
+test('a different amount than was requested', () => {
+  const recording = capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a', 101);
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(recording.complete(0, 'info').history()))).toBe('violated wrong-amount');
+});
+
+test('the amount of a refused attempt is wrong, too', () => {
+  const recording = new Recording().invoke(0, 'charge', order('a', 101)).complete(0, 'fail');
+  const verdict = EXACTLY_ONCE_CHARGE.check(
+    capture(recording.invoke(1, 'charge', order('a')), 0, 'a', 101)
+      .complete(1, 'info')
+      .history(),
+  );
+  expect(summaryOf(verdict)).toBe('violated wrong-amount');
+});
+
+test('the amount of an attempt with an unknown outcome is wrong if another attempt succeeded', () => {
+  const recording = capture(new Recording().invoke(0, 'charge', order('a', 101)), 0, 'a', 101).complete(0, 'info');
+  const verdict = EXACTLY_ONCE_CHARGE.check(recording.perform(1, 'charge', order('a'), answer('a')).history());
+  expect(summaryOf(verdict)).toBe('violated wrong-amount');
+  expect(messageOf(verdict)).toMatch(/with amount 101, .* but .*\(operation 4\) specified amount 100/);
+});
+
+test('without captures nothing is shown', () => {
+  const refused = new Recording().invoke(0, 'charge', order('a')).complete(0, 'fail');
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(refused.history()))).toBe('vacuous');
+});
+
+test('a statement that is none is refused', () => {
+  const recording = new Recording().observe('card-network', 'network-entry', { entry: 'one' });
+  expect(() => EXACTLY_ONCE_CHARGE.check(recording.history())).toThrow(
+    /"network-entry": field "entry" must be of type number/,
+  );
+});
+
+test('a refund is paid once, as requested', () => {
+  const paid = refunded(new Recording().invoke(0, 'refund', refund('r')), 0, 'r');
+  const verdict = EXACTLY_ONCE_REFUND.check(paid.complete(0, 'ok').history());
+  expect(summaryOf(verdict)).toBe('holds');
+  expect(verdict.exercised).toEqual({ keys: 1, attempts: 1, refunds: 1, repeatedKeys: 0, unknownOutcomes: 0 });
+  expect(summaryOf(EXACTLY_ONCE_REFUND.check(refunded(paid, 1, 'r').history()))).toBe('violated double-refund');
+  const none = new Recording().perform(0, 'refund', refund('r'));
+  expect(summaryOf(EXACTLY_ONCE_REFUND.check(none.history()))).toBe('violated no-refund');
+  const refused = refunded(new Recording().invoke(0, 'refund', refund('r')), 0, 'r').complete(0, 'fail');
+  expect(summaryOf(EXACTLY_ONCE_REFUND.check(refused.history()))).toBe('violated refused-but-refunded');
+  const more = refunded(new Recording().invoke(0, 'refund', refund('r')), 0, 'r', 101).complete(0, 'info');
+  expect(summaryOf(EXACTLY_ONCE_REFUND.check(more.history()))).toBe('violated wrong-refund');
+});
+
+test('refunds are no captures, and captures no refunds', () => {
+  const recording = capture(new Recording().invoke(0, 'charge', order('a')), 0, 'a').complete(0, 'ok', answer('a'));
+  expect(summaryOf(EXACTLY_ONCE_REFUND.check(recording.history()))).toBe('vacuous');
+  const both = refunded(recording.invoke(0, 'refund', refund('r')), 1, 'r').complete(0, 'ok');
+  expect(summaryOf(EXACTLY_ONCE_CHARGE.check(both.history()))).toBe('holds');
+});

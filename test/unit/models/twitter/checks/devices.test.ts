@@ -1,0 +1,58 @@
+import { expect, test } from 'vitest';
+import { readYourTweets } from '../../../../../src/models/twitter/checks/read-your-tweets.ts';
+import { checkNoReappearingTweet } from '../../../../../src/models/twitter/checks/no-reappearing-tweet.ts';
+import { checkOrderlyTimelines } from '../../../../../src/models/twitter/checks/orderly-timelines.ts';
+import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
+import { Recording } from '../../../../helpers/recording.ts';
+
+const checkReadYourTweets = readYourTweets({ idBoundMicros: 0 }).check;
+
+const PHONE = { user: 'u1', device: 1 };
+
+/** u1 writes a and b on one phone; `a` is deleted if wanted; then the phone shows these timelines. */
+function phone(isDeleted: boolean, ...timelines: readonly (readonly string[])[]): Recording {
+  const recording = new Recording();
+  for (const [text, id] of Object.entries({ a: '1', b: '2' }))
+    recording.perform(0, 'tweet', { ...PHONE, text }, { ...PHONE, text, id });
+  timelines.forEach((texts, i) => {
+    if (i === 1 && isDeleted) recording.perform(0, 'delete-tweet', { ...PHONE, text: 'a' });
+    const tweets = texts.map((text) => [text, text === 'a' ? '1' : '2']);
+    recording.perform(0, 'timeline', PHONE, { ...PHONE, tweets });
+  });
+  return recording;
+}
+
+test.each([
+  [['b', 'a'], 'holds', undefined],
+  [['a', 'b'], 'violated unsorted-timeline', /shows b below a, which has a lower id\.$/],
+  [['b', 'b'], 'violated doubled-tweet', /shows b twice\.$/],
+  [['b', 'c'], 'violated phantom-tweet', /shows c, which had not been posted\.$/],
+] as const)('a timeline with %j: %s', (texts, summary, message) => {
+  const verdict = checkOrderlyTimelines(phone(false, texts).history());
+  expect(summaryOf(verdict)).toBe(summary);
+  if (message !== undefined) expect(messageOf(verdict)).toMatch(message);
+});
+
+test("a user's own tweets appear immediately on the same device", () => {
+  expect(summaryOf(checkReadYourTweets(phone(false, ['b', 'a']).history()))).toBe('holds');
+  const verdict = checkReadYourTweets(phone(false, ['b']).history());
+  expect(summaryOf(verdict)).toBe('violated missing-own-tweet');
+  expect(messageOf(verdict)).toMatch(/missed .*\(operation 1\), which was posted from the same device\.$/);
+  const tablet = phone(false, ['b', 'a']).perform(
+    0,
+    'timeline',
+    { user: 'u1', device: 2 },
+    { ...PHONE, device: 2, tweets: [] },
+  );
+  expect(summaryOf(checkReadYourTweets(tablet.history()))).toBe('holds');
+});
+
+test('a deleted tweet that has gone does not come back', () => {
+  expect(summaryOf(checkNoReappearingTweet(phone(true, ['b', 'a'], ['b'], ['b']).history()))).toBe('holds');
+  expect(summaryOf(checkNoReappearingTweet(phone(true, ['b', 'a'], ['b', 'a'], ['b']).history()))).toBe('holds');
+  const verdict = checkNoReappearingTweet(phone(true, ['b', 'a'], ['b'], ['b', 'a']).history());
+  expect(summaryOf(verdict)).toBe('violated reappeared-tweet');
+  expect(messageOf(verdict)).toMatch(
+    /shows the deleted tweet a again, although it had disappeared from .*\(operation 9\)/,
+  );
+});

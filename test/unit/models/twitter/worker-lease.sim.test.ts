@@ -1,0 +1,40 @@
+import { expect, test } from 'vitest';
+import { LEASE_MICROS } from '../../../../src/models/twitter/config.ts';
+import { WorkerLease } from '../../../../src/models/twitter/worker-lease.ts';
+import { clusterOf } from '../../../helpers/cluster.ts';
+import { drawPlan, runPlan } from '../../../helpers/bundled.ts';
+import { CORRECT } from '../../../../src/models/twitter/variants.ts';
+
+// Servers claim the lowest ids only at startup, so full runs rarely show an id being granted twice.
+
+const MECHANISMS = CORRECT;
+
+test('a server remembers after a restart to whom it gave a number', () => {
+  const answers: boolean[] = [];
+  const simulation = clusterOf({
+    start(host) {
+      if (host.name !== 'n1') return;
+      const lease = new WorkerLease(host, ['n1'], LEASE_MICROS, MECHANISMS);
+      const asking = host.restarts === 0 ? 'n2' : 'n3';
+      const granted = host.spawn('grant', lease.grant({ kind: 'claim', number: 0 }, asking));
+      granted.onResolved(({ isGranted }) => answers.push(isGranted));
+    },
+  });
+  simulation.start();
+  simulation.kernel.runUntil(100_000);
+  const node = simulation.nodeNamed('n1');
+  simulation.losePower(node);
+  simulation.restart(node);
+  simulation.kernel.runUntil(200_000);
+  expect(answers).toEqual([true, false]);
+});
+
+test('lost-lease-2010: only servers that watch their leases give no id twice', () => {
+  const verdictsOf = (variant: string | null): readonly string[] =>
+    [1, 2, 3, 4, 5, 6, 7, 8].map((seed) => {
+      const request = { system: 'twitter', preset: 'lost-lease-2010', pastContract: null, operations: 200 } as const;
+      return runPlan(drawPlan({ ...request, variant, seed })).result.claimResult.verdict;
+    });
+  expect(verdictsOf('unwatched-lease')).toContain('violated');
+  expect(verdictsOf(null)).not.toContain('violated');
+});

@@ -1,0 +1,145 @@
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+import { afterAll, describe, expect, test } from 'vitest';
+import { casePage } from '../../../../src/report/case/case-page.tsx';
+import { loadFailureCase } from '../../../../src/cli/failing-case.ts';
+import { explanationPath } from '../../../../src/search/explain/explanation.ts';
+import { probe, evidenceOf } from '../../../../src/search/shrink/probe.ts';
+import { withoutFault, withoutOperation } from '../../../../src/search/explain/explain-plan.ts';
+import type { Plan } from '../../../../src/search/plan.ts';
+import { FAULTS } from '../../../../src/nemesis/faults/catalogue.ts';
+import { nounsOfFault } from '../../../../src/report/faults.ts';
+import { instantText } from '../../../../src/text/plain-text.ts';
+import { findAnomaly } from '../../../../src/search/shrink/signature.ts';
+import { between, everyMatch, markupOf, textOf as wholeTextOf } from '../../../helpers/report/html.ts';
+import { ALL_SYSTEMS, readCase, runPlan, systemNamed } from '../../../helpers/bundled.ts';
+import { scaled } from '../../../helpers/scale.ts';
+import { faultIntervals } from '../../../../src/history/fault-intervals.ts';
+
+const HISTORIES = fileURLToPath(new URL('../../../../histories/', import.meta.url));
+
+/** One case for each guarantee that golden cases break: ten and more kinds of anomalies. */
+const GOLDEN = ALL_SYSTEMS.flatMap(({ name }) => {
+  const folder = `${HISTORIES}${name}`;
+  if (!existsSync(folder)) return [];
+  const files = readdirSync(folder).filter((file) => file.endsWith('.case.json'));
+  return files.map((file) => [`${name}/${file}`] as const);
+});
+
+/**
+ * Raw data that a newcomer cannot interpret: process ids, line numbers, null values, microsecond counts, code objects.
+ */
+const RAW =
+  /\bprocess \d|\boperations? \d|\bobservations? \d|\d µs from|\bnil\b|undefined|\[object|[{}]|\b1\d{9}\b|\bafter the heal\b/;
+
+/** The text of some markup. The records that kafka's workers send are objects, which pages quote as they were sent. */
+function textOf(markup: string): string {
+  return wholeTextOf(markup).replaceAll(/\{of: \d+, by: &quot;[\w/]+&quot;\}/g, 'a bill');
+}
+
+/** The causes at the end of a headline, in the singular: `…; triggered by 2 crashes and a power loss.` */
+function causesIn(headline: string): ReadonlySet<string> {
+  const [, causes] = /; (?:no fault was required|triggered by (.*))\.$/.exec(headline) ?? ['', 'none is told'];
+  const singular = new Map(FAULTS.map(({ nouns: [one, several] }) => [several, one]));
+  const names = causes?.split(/, | and /).map((cause) => cause.replace(/^(?:an?|\d+) /, '')) ?? [];
+  return new Set(names.map((name) => singular.get(name) ?? name));
+}
+
+test('there are minimal cases of all systems', () => {
+  const minimal = GOLDEN.filter(([file]) => readCase(`${HISTORIES}${file}`).shrunk?.end === 'minimal');
+  expect(minimal.length).toBeGreaterThan(30);
+  expect(new Set(minimal.map(([file]) => file.split('/')[0]))).toEqual(new Set(ALL_SYSTEMS.map(({ name }) => name)));
+});
+
+/** Every sentence of the pages, to be read by a person: `reports/sentences.txt`. */
+const sentences = new Set<string>();
+afterAll(() => {
+  const reports = fileURLToPath(new URL('../../../../reports/', import.meta.url));
+  mkdirSync(reports, { recursive: true });
+  writeFileSync(`${reports}sentences.txt`, [...sentences].map((sentence) => `${sentence}\n`).join(''));
+});
+
+const STRIDE = Math.ceil(GOLDEN.length / scaled(GOLDEN.length));
+
+describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s', (file) => {
+  const recorded = readCase(`${HISTORIES}${file}`);
+  const { plan, shrunk } = recorded;
+  const { run, result } = runPlan(plan);
+  const { explanation } = loadFailureCase(systemNamed(plan.system), `${HISTORIES}${file}`, recorded);
+  const system = ALL_SYSTEMS.find(({ name }) => name === result.system);
+  const html = casePage(
+    {
+      caseFile: file,
+      result,
+      run,
+      ...(shrunk === undefined ? {} : { shrunk }),
+      ...(explanation === undefined ? {} : { explanation }),
+    },
+    system,
+  );
+  // Tables show the history as it was recorded.
+  const reported = markupOf(html).replace(/<table[^]*?<\/table>/g, '');
+  const said = [...reported.matchAll(/<(p|li|h1|figcaption|summary|caption)\b([^]*?)<\/\1>/g)].map(([, , text = '']) =>
+    textOf(`<p${text}`),
+  );
+  said.push(textOf(between(html, '<section aria-labelledby="verdicts"', '</section>')));
+  sentences.add(`\n${file}`);
+  for (const sentence of said) sentences.add(sentence);
+
+  test('has no sentence with an object, or with something undefined', () => {
+    expect(said.filter((sentence) => /\{|\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
+  });
+
+  test('has an explanation if one stands beside it', () => {
+    expect(explanation !== undefined).toBe(existsSync(explanationPath(`${HISTORIES}${file}`)));
+  });
+
+  test('says in its first sentences what went wrong, and for whom', () => {
+    const opening = between(html, '<h1 class="sentence">', '<p class="standing');
+    const witness = textOf(between(html, '<p class="witness">', '</p>'));
+    expect(textOf(opening)).not.toMatch(RAW);
+    expect(witness).toMatch(/^\S.*\.$/s);
+    expect(textOf(opening)).not.toContain('is violated:');
+  });
+
+  test('has a story without raw data, about what the pictures show', () => {
+    const story = between(html, '<section aria-labelledby="story"', '</section>');
+    expect(textOf(story)).not.toMatch(RAW);
+    expect(story).toContain('class="verdict-step"');
+    const named = everyMatch(between(html, '<p class="witness">', '</p>'), />(T\d+)</g);
+    expect(everyMatch(story, /\b(T\d+)\b/g)).toEqual(expect.arrayContaining([...named]));
+    // A single step states a fact, but not how it came about.
+    expect(story.split('class="when"').length).toBeGreaterThanOrEqual(1 + 2 + 1);
+    expect(story).toMatch(/class="letter" href="#near-\d+"/);
+  });
+
+  test('names exactly what the failure requires, as shown by runs without each part', ({ skip }) => {
+    skip(shrunk?.end !== 'minimal', 'the case is not known to be minimal');
+    const signature = shrunk?.signature ?? { guarantee: '', kind: '' };
+    const shows = (candidate: Plan): boolean =>
+      probe(systemNamed(candidate.system), { plan: candidate, signature, isControlled: false }).evidence !== undefined;
+    const story = between(html, '<section aria-labelledby="story"', '</section>');
+    const headline = textOf(between(html, '<h1 class="sentence">', '</h1>'));
+
+    const needed = plan.faults.filter((fault) => !shows(withoutFault(plan, fault)));
+    const reported = everyMatch(story, /href="#fault-(\d+)"/g).map(Number);
+    const ids = faultIntervals(run.history).flatMap(({ number, id }) => (reported.includes(number) ? [id] : []));
+    expect(new Set(ids)).toEqual(new Set(needed.map(({ id }) => id)));
+    const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary);
+    expect(causesIn(headline)).toEqual(
+      new Set([...needed.map(({ kind }) => nounsOfFault(kind)[0]), ...conditions.map(({ name }) => name)]),
+    );
+    const during = everyMatch(story, /during faults? (\d[\d, and]*)/g).flatMap((list) => list.match(/\d+/g));
+    expect(reported).toEqual(expect.arrayContaining(during.map(Number)));
+
+    const anomaly = findAnomaly(result.claimResult, signature);
+    if (anomaly === undefined) throw new Error('the case fails in another way');
+    const best = { plan, ...evidenceOf(run, anomaly) };
+    const times = textOf(story);
+    const asked = [...run.invokedAt].map(([id, line]) => [
+      id,
+      times.includes(instantText(run.history.operations[line]?.time ?? 0)),
+    ]);
+    expect(asked).toEqual([...run.invokedAt.keys()].map((id) => [id, !shows(withoutOperation(best, id))]));
+  });
+});

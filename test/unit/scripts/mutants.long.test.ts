@@ -1,0 +1,131 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { LISTED_BUGS, mutantOf, titleOf } from '../../../scripts/listed-bugs.ts';
+import { tallyOf, type Trial } from '../../../scripts/listed-bugs/table.ts';
+import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scripts/inject-mutants.ts';
+import { tryMutant } from '../../../scripts/try-mutant.ts';
+import type { PlanRequest } from '../../../src/search/plan.ts';
+import { systemNamed } from '../../helpers/bundled.ts';
+
+const HEAD = 'class Server { #host; constructor(host) { this.#host = host; } *run(a, b) { ';
+const TAIL = ' } }';
+
+/** The body of a task, once with each bug. */
+function bugsIn(body: string): string[] {
+  const source = HEAD + body + TAIL;
+  return injectMutants('server.ts', source).map((mutant) =>
+    applyMutant(source, mutant).slice(HEAD.length, -TAIL.length),
+  );
+}
+
+describe('injectMutants', () => {
+  test('shifts a bound, and drops either half of a condition or all of it', () => {
+    expect(new Set(bugsIn('if (a > b && b) return;'))).toEqual(
+      new Set([
+        'if (a >= b && b) return;',
+        'if (a > b) return;',
+        'if (b) return;',
+        'if (true) return;',
+        'if (false) return;',
+      ]),
+    );
+  });
+
+  test('skips a sync, does not wait for it, and delays it', () => {
+    expect(new Set(bugsIn('yield* this.#host.sync(); this.answer(a);'))).toEqual(
+      new Set([
+        '; this.answer(a);',
+        "this.#host.spawn('not awaited', (function* (task) { yield* task; })(this.#host.sync())); this.answer(a);",
+        'this.answer(a); yield* this.#host.sync();',
+        'yield* this.#host.sync(); ;',
+      ]),
+    );
+  });
+
+  test('adds one to counts and swaps min and max, but leaves times alone', () => {
+    expect(bugsIn('return Math.max(a + 1, b + 6000);')).toEqual([
+      'return Math.min(a + 1, b + 6000);',
+      'return Math.max(a + 2, b + 6000);',
+    ]);
+  });
+
+  test('ignores calls that only report to observers', () => {
+    expect(bugsIn("this.#host.observe('read', a > b);")).toEqual([]);
+  });
+});
+
+describe('sampleOf', () => {
+  const [large, small] = ['src/models/parts/log/acceptor.ts', 'src/models/geo/server.ts'];
+  const mutantsOf = (file: string, count: number): Mutant[] => injectMutants(file, `{ ${'act();'.repeat(count)} }`);
+
+  test('interleaves small and large directories', () => {
+    const sample = sampleOf([...mutantsOf(large, 50), ...mutantsOf(small, 1)], 3);
+    expect(sample.map(({ file }) => file)).toEqual([large, small, large, large]);
+  });
+
+  test('samples each directory independently, and a larger sample extends a smaller one', () => {
+    const own = mutantsOf(small, 20);
+    const among = sampleOf([...mutantsOf(large, 50), ...own], 10).filter(({ file }) => file === small);
+    expect(among.slice(0, 5)).toEqual(sampleOf(own, 5));
+  });
+});
+
+test.each(LISTED_BUGS.filter((listed) => 'file' in listed))('the edit for "$bug" still fits the source', (listed) => {
+  const mutant = mutantOf(listed);
+  const source = readFileSync(mutant.file, 'utf8');
+  expect(applyMutant(source, mutant)).toBe(source.replace(listed.right, listed.wrong));
+});
+
+test.each(LISTED_BUGS.filter((listed) => 'variant' in listed))('$system has the variant $variant', (listed) => {
+  expect(systemNamed(listed.system).variants.map(({ name }) => name)).toContain(listed.variant);
+});
+
+test('the page has a row for each listed bug', () => {
+  const page = readFileSync('docs/mutants.md', 'utf8');
+  expect(LISTED_BUGS.map(titleOf).filter((title) => !page.includes(`| ${title} `))).toEqual([]);
+});
+
+describe('the tally of listed bugs', () => {
+  const trials = (count: number, seed?: number, invisible?: string): Trial[] =>
+    Array.from({ length: count }, () => ({
+      listed: { system: 's', bug: 'm', variant: 'v', ...(invisible === undefined ? {} : { invisible }) },
+      hits: seed === undefined ? [] : [{ seed, guarantee: 'g' }],
+    }));
+
+  test('omits bugs that clients cannot observe, unless they were detected', () => {
+    const all = [
+      ...trials(9, 20),
+      ...trials(1, 1, 'masked'),
+      ...trials(9, 21),
+      ...trials(1),
+      ...trials(3, undefined, 'masked'),
+    ];
+    expect(tallyOf(all, 300)).toEqual({
+      text: expect.stringMatching(/20 of these 23 .* 19 \(95 %\) within 300 seeds, 10 \(50 %\) within 20/),
+      isMet: true,
+    });
+  });
+
+  test('misses its goal with one in ten undetected, or with most detected late', () => {
+    expect(tallyOf([...trials(9, 1), ...trials(1)], 300).isMet).toBe(false);
+    expect(tallyOf([...trials(4, 1), ...trials(5, 21)], 300).isMet).toBe(false);
+  });
+});
+
+describe('tryMutant', () => {
+  const file = 'src/models/parts/durable-log.ts';
+  const mutants = injectMutants(file, readFileSync(file, 'utf8'));
+  const requests = [1, 2, 3].map((seed): PlanRequest => {
+    return { system: 'schemaless', variant: null, seed, preset: 'chaos-monkey', pastContract: null, operations: 60 };
+  });
+
+  test('a log that is never synced breaks a guarantee, and without the bug none is broken', async () => {
+    const skipped = mutants.find(({ bug }) => bug === '`yield* this.#host.sync(this.#name)` is skipped');
+    expect(skipped).toBeDefined();
+    const outcomes = await tryMutant(skipped, requests, 'test');
+    expect(outcomes.at(-1)?.broken).toMatch(/^[a-z-]+$/);
+    const right = await tryMutant(undefined, requests, 'test');
+    expect(right.map(({ broken }) => broken)).toEqual([null, null, null]);
+    expect(right[0]?.digest).not.toBe(outcomes[0]?.digest);
+  });
+});

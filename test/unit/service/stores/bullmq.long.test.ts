@@ -1,0 +1,26 @@
+import type * as BullMq from 'bullmq';
+import { expect, it } from 'vitest';
+import { redis } from '../../../../src/service/stores/redis.ts';
+import { on } from '../../../helpers/service-run.ts';
+import { prepare, runClient, until } from '../../../helpers/stores/run-client.ts';
+
+it('BullMQ keeps its delayed jobs over a power loss of the embedded Redis with persistence', async () => {
+  const cache = await prepare(redis({ persistence: 'always' }));
+  const at = { 1000: on('cache', 'losePower'), 1500: on('cache', 'restart') };
+  const { result } = await runClient(
+    { cache },
+    async (load) => {
+      const { Queue, Worker } = await load<typeof BullMq>('bullmq');
+      const options = { connection: { host: 'cache' } };
+      const done: string[] = [];
+      new Worker('jobs', ({ name }) => Promise.resolve(done.push(name)), options).on('error', () => undefined);
+      const queue = new Queue('jobs', options).on('error', () => undefined);
+      await queue.add('after', {}, { delay: 3000 });
+      await queue.add('before', {});
+      await until(29_000);
+      return done;
+    },
+    { at, untilMs: 30_000 },
+  );
+  expect(result).toEqual(['before', 'after']);
+});

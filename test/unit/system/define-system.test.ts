@@ -1,0 +1,31 @@
+import { defineSystem, drawPlan, simulate } from 'capcheck';
+import { expect, test } from 'vitest';
+import { COUNTER } from '../../helpers/counter-system.ts';
+
+test('a variant replaces only the mechanisms that it names, and an unknown one is an error', () => {
+  const variants = [{ name: 'lazy', mechanisms: { syncs: false } }];
+  const system = defineSystem({ ...COUNTER, mechanisms: { syncs: true, retries: 3 }, variants });
+  expect(system.mechanismsOf(null)).toEqual({ syncs: true, retries: 3 });
+  expect(system.mechanismsOf('lazy')).toEqual({ syncs: false, retries: 3 });
+  expect(system.variants).toMatchObject([{ name: 'lazy', guarantee: 'answers', preset: 'everything' }]);
+  expect(() => drawPlan(system, { seed: 1, variant: 'lazzy' })).toThrow('Did you mean "lazy"?');
+});
+
+test('a plan needs only a seed; each client performs the final operations after recovery', () => {
+  const system = defineSystem({ ...COUNTER, finalOperations: [['increment', 'last']] });
+  const plan = drawPlan(system, { seed: 1 });
+  expect(plan).toMatchObject({ system: 'counter', variant: null, pastContract: null, preset: 'everything' });
+  expect(plan.topology.clients.map(({ home }) => home)).toEqual(['n1', 'n2', 'n3', 'n1', 'n2']);
+  const final = simulate(system, plan).history.invocations.filter(({ invoke }) => invoke.value === 'last');
+  expect(final.map(({ invoke }) => invoke.time > system.phases.finalMicros * 1000)).toEqual(Array(5).fill(true));
+});
+
+test.each([
+  ['invalid system name "My Store"', { name: 'My Store' }],
+  ['duplicate preset name "doctor"', { presets: [{ name: 'doctor', kinds: [] }] }],
+  ['fault "custom-rollback"', { faults: [] }],
+  ['unknown counter guarantee "answer"', { variants: [{ name: 'a', mechanisms: {}, guarantee: 'answer' }] }],
+  ['preset "rollback"', { variants: [{ name: 'a', mechanisms: {}, preset: 'rollback' }] }],
+])('rejects a definition: %s', (message, change) => {
+  expect(() => defineSystem({ ...COUNTER, ...change })).toThrow(message);
+});

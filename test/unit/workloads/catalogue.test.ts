@@ -1,0 +1,136 @@
+import {
+  bank,
+  casRegister,
+  type Charge,
+  counter,
+  defineSystem,
+  drawPlan,
+  type Host,
+  checkClaim,
+  lock,
+  type Message,
+  payments,
+  queue,
+  register,
+  type Request,
+  simulate,
+  stream,
+  type Workload,
+} from 'capcheck';
+import { expect, test } from 'vitest';
+
+type Result = { readonly type: 'ok' | 'fail'; readonly value: unknown; readonly error?: string };
+type Perform = Message<'perform', Result> & { readonly f: string; readonly value: unknown; readonly client: string };
+type Store = (f: string, value: unknown, client: string) => Result;
+
+const ok = (value: unknown): Result => ({ type: 'ok', value });
+const fail = (value: unknown, error: string): Result => ({ type: 'fail', value, error });
+
+function ledger(isBuggy: boolean): Store {
+  const charges: Charge[] = [];
+  return (f, value) => {
+    const charge = value as Charge;
+    if (f === 'list-charges') return ok(charges.filter(({ account }) => account === charge.account));
+    if (isBuggy || charges.every(({ idempotencyKey }) => idempotencyKey !== charge.idempotencyKey))
+      charges.push(charge);
+    return ok(charge);
+  };
+}
+
+function mutex(isBuggy: boolean): Store {
+  let owner: unknown = null;
+  return (f, value) => {
+    if (f === 'release' && owner !== value) return fail(value, 'not held');
+    if (f === 'acquire' && owner !== null && !isBuggy) return fail(value, 'held');
+    owner = f === 'acquire' ? value : null;
+    return ok(value);
+  };
+}
+
+function fifo(isBuggy: boolean): Store {
+  const items: unknown[] = [];
+  return (f, value) => {
+    if (f !== 'enqueue') return ok(f === 'drain' ? items.splice(0) : (items.shift() ?? null));
+    if (!isBuggy || items.length === 0) items.push(value);
+    return ok(value);
+  };
+}
+
+function accounts(isBuggy: boolean): Store {
+  const balances: Record<string, number> = { a: 10, b: 10 };
+  return (f, value) => {
+    if (f === 'read') return ok({ ...balances });
+    const { from, to, amount } = value as { from: string; to: string; amount: number };
+    if (balances[from]! < amount) return fail(value, 'insufficient funds');
+    if (!isBuggy) balances[from]! -= amount;
+    balances[to]! += amount;
+    return ok(value);
+  };
+}
+
+function log(isBuggy: boolean): Store {
+  const items: unknown[] = [];
+  const positions = new Map<string, number>();
+  return (f, value, client) => {
+    if (f === 'publish') {
+      items.push(value);
+      return ok(value);
+    }
+    const { from, after } = (value ?? {}) as { from?: string; after?: unknown };
+    if (after !== undefined && !items.includes(after)) return fail(value, 'unknown item');
+    if (after !== undefined) positions.set(client, items.indexOf(after) + (isBuggy ? 2 : 1));
+    if (from !== undefined) positions.set(client, from === 'start' ? 0 : items.length);
+    const fetched = items.slice(positions.get(client) ?? 0);
+    positions.set(client, items.length);
+    return ok(fetched);
+  };
+}
+
+function verdictsOf(workload: Workload, create: () => Store): readonly string[] {
+  const system = defineSystem({
+    name: 'tiny',
+    workload,
+    claim: { cap: 'CP' },
+    server() {
+      const store = create();
+      return {
+        receive(request: Request<Perform>) {
+          const { f, value, client } = request.message;
+          request.reply(store(f, value, client));
+        },
+      };
+    },
+    client: (host: Host<Perform>) => ({
+      *perform({ f, value }) {
+        const message = { kind: 'perform', f, value, client: host.name } as const;
+        return (yield* host.call('n1', message, 5_000_000)) ?? { type: 'info', value };
+      },
+    }),
+  });
+  const { history } = simulate(system, drawPlan(system, { seed: 1, preset: 'none' }));
+  expect(history.operations.some((operation) => operation['final?'] === true)).toBe(true);
+  return checkClaim(history, system.claim).guarantees.map(({ verdict }) => verdict.verdict);
+}
+
+test.each([
+  ['payments', payments(), ledger],
+  ['lock', lock(), mutex],
+  ['queue', queue(), fifo],
+  ['bank', bank({ initial: { a: 10, b: 10 } }), accounts],
+  ['stream', stream(), log],
+])('%s passes a correct store and detects a buggy one', (_, workload, store) => {
+  expect(verdictsOf(workload, () => store(false))).toEqual(workload.guarantees.map(() => 'holds'));
+  expect(verdictsOf(workload, () => store(true))).toContain('violated');
+});
+
+test.each<[(options: object) => Workload, string, string]>([
+  [queue, 'atleastOnce', 'atLeastOnce'],
+  [counter, 'eventually', 'eventual'],
+  [payments, 'account', 'accounts'],
+  [register, 'independant', 'independent'],
+  [casRegister, 'independant', 'independent'],
+])('%o rejects the option %s', (create, given, meant) => {
+  expect(() => create({ [given]: true })).toThrow(
+    `unknown option of ${create.name}() "${given}". Did you mean "${meant}"?`,
+  );
+});
