@@ -162,12 +162,12 @@ describe('memory', () => {
     ],
   ])('%s keeps only its state and a window', async (_, { online }, round, permanent) => {
     const monitor = new OperationMonitor(online!.start(), 8);
-    const feed = (): readonly WeakRef<Operation>[] =>
-      historyOf(...times(ROUNDS, round)).operations.map((operation) => {
-        expect(monitor.add(operation)).toBeUndefined();
-        return new WeakRef(operation);
-      });
-    const entries = feed();
+    // Only the monitor gets the copies. V8 can keep the history itself alive, while it optimizes code that has used it.
+    const entries = historyOf(...times(ROUNDS, round)).operations.map((operation) => {
+      const copy = { ...operation };
+      expect(monitor.add(copy)).toBeUndefined();
+      return new WeakRef(copy);
+    });
     await setImmediate();
     collectGarbage();
     const kept = entries.filter((entry) => entry.deref() !== undefined).length;
