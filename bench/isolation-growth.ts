@@ -1,5 +1,5 @@
 // Plots the growth of the isolation check from 10,000 to 1,000,000 list-append transactions against n log n, in
-// docs/isolation-growth.svg. Reports CPU seconds including garbage collection (the median of five rounds after a
+// docs/images/isolation-growth.svg. Reports CPU seconds including garbage collection (the median of five rounds after a
 // warm-up, more for short ones), and machine-independent step counts.
 // Run: npm run bench -- isolation-growth
 import { writeFileSync } from 'node:fs';
@@ -59,4 +59,4 @@ const series = [
   grow('strict serializable store', 'strict-serializable'),
   grow('snapshot isolation store, all cycles reported', 'snapshot-isolation'),
 ];
-writeFileSync('docs/isolation-growth.svg', plotGrowth(series));
+writeFileSync('docs/images/isolation-growth.svg', plotGrowth(series));

@@ -18,7 +18,7 @@ interface GeneratedFile {
 export const GENERATED: readonly GeneratedFile[] = [
   { path: 'histories/schema/case.schema.json', generate: generateCaseSchema },
   { path: 'histories/schema/scenario.schema.json', generate: generateScenarioSchema },
-  { path: 'docs/nemesis.md', generate: generateFaultTable },
+  { path: 'docs/reference/nemesis.md', generate: generateFaultTable },
   { path: 'src/nemesis/scenario.generated.ts', generate: () => generateTypes('scenario', false) },
   { path: 'src/history/operation.generated.ts', generate: () => generateTypes('operation', true) },
 ];
@@ -94,7 +94,7 @@ async function generateScenarioSchema(): Promise<string> {
 
 /** The page with its table of faults written again. */
 async function generateFaultTable(): Promise<string> {
-  const path = 'docs/nemesis.md';
+  const path = 'docs/reference/nemesis.md';
   const page = await readFile(locationOf(path), 'utf8');
   const rows = FAULTS.map(({ kind, effect, end }) => `| \`${kind}\` | ${effect} | ${end} |`);
   const table = ['| kind | effect | at its end |', '| --- | --- | --- |', ...rows].join('\n');

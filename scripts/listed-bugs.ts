@@ -19,7 +19,7 @@ const BY_SYSTEM = {
   whatsapp: WHATSAPP,
 };
 
-/** The bugs of real systems in docs/mutants.md. */
+/** The bugs of real systems in docs/internals/mutants.md. */
 export const LISTED_BUGS: readonly ListedBug[] = Object.entries(BY_SYSTEM).flatMap(([system, bugs]) =>
   bugs.map((bug) => ({ system, ...bug })),
 );

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { makeSampleReport } from '../test/helpers/report/sample-report.ts';
 
-// Writes docs/images: the screenshots of sample pages in README.md and docs/report.md. Needs Chromium.
+// Writes docs/images: the screenshots of sample pages in README.md and docs/reference/report.md. Needs Chromium.
 
 const IMAGES = fileURLToPath(new URL('../docs/images/', import.meta.url));
 const MAX_BYTES = 200_000;

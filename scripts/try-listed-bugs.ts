@@ -13,7 +13,7 @@ const BATCH = 100;
 /** CPU time for a batch. A single run takes many seconds if a stuck message is repeated for hours. */
 const MAX_SECONDS = 300;
 
-const PAGE = 'docs/mutants.md';
+const PAGE = 'docs/internals/mutants.md';
 const MEASURED = /(?<=<!-- measured -->).*(?=<!-- end of measured -->)/s;
 
 const { values, positionals } = parseArgs({

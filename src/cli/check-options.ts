@@ -60,7 +60,7 @@ export const CHECK_OPTIONS: readonly OptionEntry[] = [
   },
   {
     flags: '--workload <name>',
-    help: 'the operations and their guarantees: register, cas-register, lock, set, counter, pn-counter, unique-ids, queue, stream, kafka, payments, bank, list-append, rw-register, key-value and more (see docs/workloads.md); with --isolation it is inferred by default',
+    help: 'the operations and their guarantees: register, cas-register, lock, set, counter, pn-counter, unique-ids, queue, stream, kafka, payments, bank, list-append, rw-register, key-value and more (see docs/reference/workloads.md); with --isolation it is inferred by default',
   },
   {
     flags: '--assume <what>',
@@ -126,7 +126,7 @@ export const CHECK_OPTIONS: readonly OptionEntry[] = [
   { flags: '--sort', help: 'sort the operations by time, for a file of several concatenated logs' },
   {
     flags: '--follow',
-    help: 'check a file while it is written, like a pipe, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/online.md)',
+    help: 'check a file while it is written, like a pipe, until the first violation, Ctrl-C, --pid or --idle-timeout (see docs/how-to/online.md)',
   },
   { flags: '--pid <pid>', help: 'with --follow: the history ends when this process has exited' },
   {

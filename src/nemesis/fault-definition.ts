@@ -85,7 +85,7 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly kind: Kind;
   /** Singular and plural, as in `2 crashes`. */
   readonly nouns: readonly [one: string, several: string];
-  /** Text for the table in docs/nemesis.md: the effect of the fault, and of its end. */
+  /** Text for the table in docs/reference/nemesis.md: the effect of the fault, and of its end. */
   readonly effect: string;
   readonly end: string;
   readonly family?: FaultFamily;

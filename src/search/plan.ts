@@ -35,7 +35,7 @@ export interface Plan {
   readonly priorities?: PriorityPlan;
   /** From this time on, random decisions use a new seed. Planned faults and operations stay. */
   readonly reseed?: Reseed;
-  /** Deviations of single events, for the exhaustive search (see docs/exhaustive.md). */
+  /** Deviations of single events, for the exhaustive search (see docs/how-to/exhaustive.md). */
   readonly deviations?: readonly Deviation[];
 }
 

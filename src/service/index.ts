@@ -1,4 +1,4 @@
-// The entry for tests of unmodified services. See docs/services.md.
+// The entry for tests of unmodified services. See docs/tutorials/services.md.
 export { Refused } from '../live/client-errors.ts';
 export { queue } from '../workloads/catalogue/messaging.ts';
 export { counter, lock, set, uniqueIds } from '../workloads/catalogue/objects.ts';

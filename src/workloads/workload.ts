@@ -5,7 +5,7 @@ import type { Random } from './random.ts';
 
 /**
  * Client operations and the guarantees on their history, independent of where it runs (Jepsen's workload). An operation that
- * `operations` does not declare is an error. See docs/workloads.md.
+ * `operations` does not declare is an error. See docs/reference/workloads.md.
  */
 export interface Workload<Calls = UntypedCalls> extends Vocabulary {
   /** Kebab-case. */

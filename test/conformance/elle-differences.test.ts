@@ -94,7 +94,7 @@ describe.skipIf(missing !== undefined)(`anomalies told here and by Elle${reason}
     },
   );
 
-  it('the simulated databases differ exactly as docs/elle.md lists, and each difference is explained', async () => {
+  it('the simulated databases differ exactly as docs/internals/elle.md lists, and each difference is explained', async () => {
     const simulated = readLines(`${path}/simulated-verdicts.jsonl`) as { history: string; verdicts: Verdicts }[];
     expect(simulated).toHaveLength(48);
     const lines: string[] = [];
@@ -105,7 +105,7 @@ describe.skipIf(missing !== undefined)(`anomalies told here and by Elle${reason}
       if (differences.length === 0) lines.push(`- \`${name}\`: the same anomalies at all nine levels.`);
       for (const line of summarize(differences)) lines.push(`- \`${name}\` ${line}.`);
     }
-    await expect(`${INTRODUCTION}\n${lines.join('\n')}\n`).toMatchFileSnapshot('../../docs/elle.md');
+    await expect(`${INTRODUCTION}\n${lines.join('\n')}\n`).toMatchFileSnapshot('../../docs/internals/elle.md');
   });
 
   it("Elle's remarks do not count as anomalies", () => {

@@ -1,15 +1,12 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
 import { publicEntries } from '../../src/package-files.ts';
+import { DOCS_PAGES } from '../helpers/docs-pages.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-const PAGES = [
-  'README.md',
-  'vendor/porcupine-ts/README.md',
-  ...readdirSync(`${ROOT}docs`).map((name) => `docs/${name}`),
-].filter((page) => page.endsWith('.md'));
+const PAGES = ['README.md', 'vendor/porcupine-ts/README.md', ...DOCS_PAGES];
 
 /** The code of a page as one module: later blocks continue where earlier ones ended. */
 function codeOf(page: string): string {

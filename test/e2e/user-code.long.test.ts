@@ -36,7 +36,7 @@ describe('--module, with the system of the docs', () => {
 });
 
 describe('--spec FILE, with the spec of the docs', () => {
-  write('max.ts', `${codeOf('writing-a-spec.md', 'const verdict')}\nexport default maxRegister;`);
+  write('max.ts', `${codeOf('how-to/writing-a-spec.md', 'const verdict')}\nexport default maxRegister;`);
   for (const read of [2, 1]) {
     const calls = [
       { f: 'write', value: 2 },

@@ -5,7 +5,7 @@ import { hasProgram } from '../../src/live/machine.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const PAGE = readFileSync(new URL('../../docs/live.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../docs/how-to/live.md', import.meta.url), 'utf8');
 /** The store that the page shows. */
 const STORE = /^```ts\n(.*?defineStore.*?)^```$/ms.exec(PAGE)?.[1] ?? '';
 

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { runCliHere } from '../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const PAGE = readFileSync(new URL('../../docs/recording.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../docs/how-to/recording.md', import.meta.url), 'utf8');
 
 function example(language: string): string {
   return new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'ms').exec(PAGE)![1]!;

@@ -16,7 +16,7 @@ const ANOMALIES: Readonly<Record<EffectAnomaly, string>> = {
 
 /**
  * The guarantee that every acknowledged request takes effect exactly once, that a request of unknown outcome takes
- * effect at most once, and that nothing else does. See docs/exactly-once.md.
+ * effect at most once, and that nothing else does. See docs/reference/exactly-once.md.
  *
  * ```ts
  * const chargedOnce = exactlyOnce({

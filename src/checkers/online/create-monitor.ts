@@ -8,7 +8,7 @@ import { type Monitor, OperationMonitor } from './monitor.ts';
 
 /**
  * Creates a monitor, which checks a history while it is recorded and does not keep it. As in a file, an entry needs
- * only `process`, `type` and `f`, and clients may have names. See docs/online.md.
+ * only `process`, `type` and `f`, and clients may have names. See docs/how-to/online.md.
  *
  * ```ts
  * const monitor = createMonitor({ spec: 'cas-register', independent: true });

@@ -20,7 +20,7 @@ const OPTIONS: readonly OptionEntry[] = [
     help: 'number of operations planned during faults; blocked clients perform fewer',
     byDefault: '200',
   },
-  { flags: '--markdown', help: 'print the tables of docs/boundary.md' },
+  { flags: '--markdown', help: 'print the tables of docs/systems/boundary.md' },
   { flags: '--json', help: 'print the result as JSON' },
 ];
 

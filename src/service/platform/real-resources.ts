@@ -34,7 +34,7 @@ export const realResourceHook: AsyncHook = createHook({
     machine.fail(
       new ServiceError(
         `${machine.host.name}: real asynchronous work (${type}) cannot complete in a simulation. ` +
-          `docs/service-platform.md lists what is simulated.${applicationFrames()}`,
+          `docs/reference/service-platform.md lists what is simulated.${applicationFrames()}`,
       ),
     );
   },

@@ -27,7 +27,7 @@ export interface PostgresOptions {
 
 /**
  * A PostgreSQL server on port 5432, which accepts any user, password and database name. A crash aborts open
- * transactions and keeps committed ones. See docs/service-stores.md.
+ * transactions and keeps committed ones. See docs/reference/service-stores.md.
  *
  * @throws UnknownNameError for an unknown option or engine
  */

@@ -28,7 +28,7 @@ export interface RedisOptions {
 }
 
 /**
- * A Redis server on port 6379. See docs/service-stores.md.
+ * A Redis server on port 6379. See docs/reference/service-stores.md.
  *
  * @throws Error for an unknown option or value, and for `replica` together with `persistence`
  */

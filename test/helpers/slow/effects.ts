@@ -24,7 +24,7 @@ export interface Rules {
   readonly atLeastOnce: boolean;
 }
 
-/** The kinds of anomaly by their definitions in docs/exactly-once.md: all pairs, and no code of the checker. */
+/** The kinds of anomaly by their definitions in docs/reference/exactly-once.md: all pairs, and no code of the checker. */
 export function effectAnomalies(sent: readonly Sent[], all: readonly Received[], rules: Rules): readonly string[] {
   const isRead = rules.mode === 'last' || rules.mode === 'every';
   const received = all.filter(({ outcome }) => outcome === 'ok');

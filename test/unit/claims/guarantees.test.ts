@@ -5,7 +5,10 @@ import { ALL_SYSTEMS } from '../../helpers/bundled.ts';
 import { GUARANTEES, guaranteesNamed, TRADEOFFS } from '../../helpers/bundled-guarantees.ts';
 
 /** The page's tables, without column padding. */
-const page = readFileSync(new URL('../../../docs/guarantees.md', import.meta.url), 'utf8').replace(/ +/g, ' ');
+const page = readFileSync(new URL('../../../docs/reference/guarantees.md', import.meta.url), 'utf8').replace(
+  / +/g,
+  ' ',
+);
 
 test('every guarantee and trade-off has its line in the documentation', () => {
   for (const { name } of [...GUARANTEES, ...TRADEOFFS]) expect(page).toContain(`| \`${name}\` |`);

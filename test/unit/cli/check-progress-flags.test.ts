@@ -37,7 +37,7 @@ test('the tables are those of the docs', async () => {
   const { out } = await check(STALLED, '--spec cas-register --progress');
   expect(out).toMatch(/write +5 +1 +0 +4 +0 of 4/);
   expect(out).toMatch(/1 partition +0.060 s +0.400 s +8 +0 +4 +4 +0 +40 ms/);
-  expect(read('../../../docs/progress.md')).toContain(out.slice(out.indexOf('  note')));
+  expect(read('../../../docs/reference/progress.md')).toContain(out.slice(out.indexOf('  note')));
 });
 
 test('--json and the page have the numbers, whichever way the file is read', async () => {

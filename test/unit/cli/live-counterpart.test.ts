@@ -16,7 +16,7 @@ import { Recording } from '../../helpers/recording.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 import { ALL_SYSTEMS } from '../../helpers/bundled.ts';
 
-const PAGE = readFileSync(new URL('../../../docs/live.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../docs/how-to/live.md', import.meta.url), 'utf8');
 /** The scenario that the page shows. */
 const SCENARIO = /^```json\n(.*?)^```$/ms.exec(PAGE)?.[1] ?? '';
 

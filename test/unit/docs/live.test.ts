@@ -5,7 +5,7 @@ import { LIVE_FAULTS } from '../../../src/live/faults.ts';
 import { STORES } from '../../../src/live/stores/catalogue.ts';
 
 /** The page's tables, one row per line, without column padding. */
-const ROWS = readFileSync(new URL('../../../docs/live.md', import.meta.url), 'utf8').replaceAll(/ +/g, ' ');
+const ROWS = readFileSync(new URL('../../../docs/how-to/live.md', import.meta.url), 'utf8').replaceAll(/ +/g, ' ');
 
 const SETTINGS = STORES.flatMap(({ name, settings = {} }) =>
   Object.entries(settings).map(([setting, { expect: verdict }], i) => {

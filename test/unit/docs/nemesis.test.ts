@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { PRESETS } from '../../../src/nemesis/preset.ts';
 import { SCENARIOS } from '../../helpers/bundled.ts';
 
-const PAGE = readFileSync(new URL('../../../docs/nemesis.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../docs/reference/nemesis.md', import.meta.url), 'utf8');
 
 test.each([...PRESETS, ...SCENARIOS].map(({ name }) => name))('the page on the nemesis describes %s', (name) => {
   expect(PAGE).toMatch(new RegExp(`^\\| \`${name}\` +\\|[^|]{8,}\\|`, 'm'));

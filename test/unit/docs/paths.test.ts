@@ -1,10 +1,9 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import { DOCS_PAGES } from '../../helpers/docs-pages.ts';
 
-const PAGES = ['README.md', 'CONTRIBUTING.md', ...readdirSync('docs').map((name) => `docs/${name}`)].filter((page) =>
-  page.endsWith('.md'),
-);
+const PAGES = ['README.md', 'CONTRIBUTING.md', ...DOCS_PAGES];
 
 /** Paths in the docs are relative to one of these directories. */
 const BASES = ['.', 'src', 'src/models'];

@@ -6,7 +6,7 @@ import manifest from '../../fixtures/packages/package.json' with { type: 'json' 
 const UNLISTED = ['@nestjs/common', '@nestjs/platform-express', 'reflect-metadata', 'rxjs'];
 
 it('documents each package of the soak test with the version that it installs', () => {
-  const page = readFileSync(new URL('../../../docs/service-platform.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../docs/reference/service-platform.md', import.meta.url), 'utf8');
   const missing = Object.entries(manifest.dependencies).filter(
     ([name, version]) => !UNLISTED.includes(name) && !new RegExp(`[ (]${name} ${version}[ ,)]`).test(page),
   );
