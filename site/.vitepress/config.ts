@@ -1,0 +1,30 @@
+import { slug } from 'github-slugger';
+import { defineConfig } from 'vitepress';
+import { sidebar } from './sidebar.ts';
+
+export default defineConfig({
+  title: 'capcheck',
+  description: 'Jepsen-style correctness testing of distributed systems, in TypeScript',
+  base: process.env['CAPCHECK_SITE_BASE'] ?? '/',
+  srcDir: 'staged',
+  outDir: 'dist',
+  markdown: {
+    // The same anchors as on a code host, where the pages are also read.
+    anchor: { slugify: slug },
+    // In plain Markdown, braces are text.
+    attrs: { disable: true },
+    theme: { light: 'github-light-high-contrast', dark: 'github-dark-high-contrast' },
+    languageAlias: { edn: 'clojure' },
+  },
+  themeConfig: {
+    nav: [
+      { text: 'Guide', link: '/tutorials/services', activeMatch: '^/(tutorials|how-to|explanation)/' },
+      { text: 'Reference', link: '/reference/commands', activeMatch: '^/reference/' },
+      { text: 'API', link: '/api/', activeMatch: '^/api/' },
+      { text: 'Changelog', link: '/project/CHANGELOG' },
+    ],
+    sidebar: sidebar(new URL('../staged/', import.meta.url)),
+    outline: [2, 3],
+    search: { provider: 'local' },
+  },
+});

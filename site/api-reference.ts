@@ -1,0 +1,48 @@
+import { join } from 'node:path';
+import { Application, type TypeDocOptions } from 'typedoc';
+import type { PluginOptions } from 'typedoc-plugin-markdown';
+import { publicEntries } from '../src/package-files.ts';
+import { ROOT } from './stage.ts';
+
+/** Writes one page for each entry point of the package, from its types and docstrings. */
+export async function writeApiReference(out: string): Promise<void> {
+  const entries = Object.entries(publicEntries());
+  const options: TypeDocOptions & PluginOptions = {
+    name: 'API',
+    plugin: ['typedoc-plugin-markdown'],
+    entryPoints: entries.map(([, entry]) => join(ROOT, 'src', `${entry}.ts`)),
+    tsconfig: join(ROOT, 'tsconfig.json'),
+    out,
+    // `npm run typecheck` does that.
+    skipErrorChecking: true,
+    readme: 'none',
+    router: 'module',
+    entryFileName: 'index',
+    flattenOutputFiles: true,
+    disableSources: true,
+    excludeExternals: true,
+    groupOrder: ['Functions', 'Classes', 'Variables', '*'],
+    hideBreadcrumbs: true,
+    hidePageHeader: true,
+    sanitizeComments: true,
+    parametersFormat: 'table',
+    propertiesFormat: 'table',
+    interfacePropertiesFormat: 'table',
+    classPropertiesFormat: 'table',
+    typeAliasPropertiesFormat: 'table',
+    typeDeclarationFormat: 'table',
+    tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
+    logLevel: 'Warn',
+  };
+  const app = await Application.bootstrapWithPlugins(options, []);
+  const project = await app.convert();
+  if (project === undefined) throw new Error('TypeDoc could not read the entry points');
+  for (const [name, entry] of entries) {
+    // TypeDoc names a module by its folder; users know it by its import specifier.
+    const module = project.children?.find((child) => child.name === entry.replace(/\/index$/, ''));
+    if (module === undefined) throw new Error(`TypeDoc found no module for ${name}`);
+    module.name = name;
+  }
+  await app.generateOutputs(project);
+  if (app.logger.hasErrors()) throw new Error('TypeDoc reported errors');
+}

@@ -1,0 +1,57 @@
+import type { Command } from 'commander';
+import { buildProgram } from '../src/cli/program.ts';
+import { processTerminal } from '../src/cli/terminal.ts';
+import { entryFile } from '../src/package-files.ts';
+
+/** The help of every command as one Markdown page. */
+export async function commandReference(): Promise<string> {
+  const program = await buildProgram(undefined, processTerminal(), entryFile('models/index'), () => undefined);
+  return [
+    '# Commands',
+    'This page is generated from `capcheck COMMAND --help`. See [command line](cli.md) for exit codes and JSON output.',
+    ...program.commands.flatMap(section),
+  ].join('\n\n');
+}
+
+function section(command: Command): string[] {
+  const help = command.createHelp();
+  const rows = [
+    ...help.visibleArguments(command).map((each) => row(help.argumentTerm(each), help.argumentDescription(each))),
+    ...command.options
+      .filter(({ hidden }) => !hidden)
+      .map((each) => row(help.optionTerm(each), help.optionDescription(each))),
+  ];
+  return [
+    `## ${command.name()}`,
+    shell(help.commandUsage(command)),
+    escaped(command.description()),
+    ['| argument or option | description |', '| --- | --- |', ...rows].join('\n'),
+    'Examples:',
+    shell(examplesOf(command)),
+  ];
+}
+
+/** Commander exposes the text after the options only by printing it. */
+function examplesOf(command: Command): string {
+  let text = '';
+  command.configureOutput({ writeOut: (part) => void (text += part) }).outputHelp();
+  const [, examples] = text.split('\nExamples:\n');
+  if (examples === undefined) throw new Error(`the help of ${command.name()} has no examples`);
+  return examples.replace(/^ +/gm, '').replace(/ {2,}/g, '$&# ').trim();
+}
+
+function row(term: string, description: string): string {
+  return `| ${[`\`${term}\``, escaped(description)].map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+}
+
+/** Help is plain text, except for code spans. Options become code spans too. */
+function escaped(text: string): string {
+  return text.replace(/`[^`]*`|--[a-z][a-z-]*|[<*_]/g, (found) => {
+    if (found.startsWith('`')) return found;
+    return found.startsWith('--') ? `\`${found}\`` : `\\${found}`;
+  });
+}
+
+function shell(code: string): string {
+  return `\`\`\`sh\n${code}\n\`\`\``;
+}
