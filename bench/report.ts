@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { type CDPSession, chromium, type Page } from 'playwright-core';
 import { History } from '../src/history/history.ts';
 import type { Operation } from '../src/history/operation.generated.ts';
-import { casePage } from '../src/report/case/case-page.tsx';
+import { casePage } from '../src/report/page-html.ts';
 import type { FailureCase } from '../src/report/report-view.ts';
 import type { TracedRun } from '../src/simulation/trace.ts';
 import type { Topology } from '../src/simulation/topology.ts';

@@ -12,7 +12,6 @@ export async function bundleClient(): Promise<void> {
     minify: true,
     format: 'iife',
     target: 'es2022',
-    alias: { 'node:util': './src/report/client/inspect.ts' },
     logLevel: 'warning',
   });
 }

@@ -1,4 +1,4 @@
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
 import { parseJson as parseExactly } from '../history/json/exact-json.ts';
 import type { Shard } from '../search/campaign/campaign.ts';
 import { MAX_SEEDS, type SeedRange } from '../search/setting.ts';
@@ -22,7 +22,7 @@ export interface OptionEntry {
 /** Adds options to a command. Their values are strings, which each command parses itself. */
 export function addOptions(command: Command, table: readonly OptionEntry[]): Command {
   for (const { flags, help, byDefault, isRepeated } of table) {
-    const option = new Option(flags, help);
+    const option = command.createOption(flags, help);
     if (byDefault !== undefined) option.default(byDefault, byDefault);
     if (isRepeated === true)
       option.argParser((value: string, before: readonly string[] | undefined) => [...(before ?? []), value]);

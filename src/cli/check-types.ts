@@ -1,7 +1,9 @@
 import type { Spec } from '../checkers/linearizability/spec.ts';
 import type { Verdict } from '../checkers/verdict.ts';
+import type { Columns } from '../history/columns.ts';
+import type { PartsOptions } from '../search/part-request.ts';
 import type { History } from '../history/history.ts';
-import type { ReadOptions } from '../history/read.ts';
+import type { ReadOptions } from '../history/input.ts';
 import type { Claim } from '../claims/vocabulary.ts';
 import type { Guarantee } from '../checkers/guarantee.ts';
 import type { Operation } from '../history/operation.generated.ts';
@@ -47,6 +49,17 @@ export interface Finding {
   readonly verdict: Verdict;
 }
 
+/** A file that a check reads itself, in the form that needs the least memory. */
+export interface HistoryFile {
+  /** Whether it can be read more than once, unlike a pipe. */
+  readonly isRegular: boolean;
+  history(read: ReadOptions): Promise<History>;
+  columns(read: ReadOptions): Promise<Columns>;
+  operations(read: ReadOptions, visit: (operation: Operation) => void): Promise<{ readonly hasRealTime: boolean }>;
+  /** Checks linearizability on several threads; by default, one for each processor. */
+  checkInParts(columns: Columns, options: PartsOptions, threads?: number): Promise<Verdict>;
+}
+
 /** Defines how a file is read, and how its history is checked. */
 export interface Check {
   readonly read: ReadOptions;
@@ -62,7 +75,7 @@ export interface Check {
   /** The guarantees that are checked, named like the findings, and the wording of the operations. */
   readonly claim: Pick<Claim, 'guarantees' | 'operations' | 'observations'>;
   /** Checks a file without keeping its operations. Undefined if the check needs all of them. */
-  readonly checkFile?: (file: string) => Promise<readonly Finding[]>;
+  readonly checkFile?: (file: HistoryFile) => Promise<readonly Finding[]>;
   /** Checks a history while it is written. Undefined if the check needs the whole history. */
   readonly online?: {
     /** Each has an `online` check. */

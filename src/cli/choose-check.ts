@@ -1,4 +1,3 @@
-import { availableParallelism } from 'node:os';
 import {
   checkLinearizability,
   checkLinearizabilityOfColumns,
@@ -8,19 +7,19 @@ import type { Spec } from '../checkers/linearizability/spec.ts';
 import { specNames, specOf } from '../checkers/linearizability/specs/catalog.ts';
 import { TIME_UNITS } from '../history/clock.ts';
 import { FORMATS } from '../history/format.ts';
-import { show } from '../history/history-error.ts';
 import { FIELDS } from '../history/foreign-records.ts';
-import { readColumns, readOperations, type ReadOptions } from '../history/read.ts';
-import { checkInParts } from '../search/check-in-parts.ts';
+import type { ReadOptions } from '../history/input.ts';
 import { parseCount, parseJson, parseMemory, parseName, parseSteps, UsageError } from './arguments.ts';
 import type { LoadCatalog } from '../search/catalog.ts';
-import type { Check, CheckOptions } from './check-types.ts';
+import type { Check, CheckOptions, HistoryFile } from './check-types.ts';
 import { rejectionsOf } from '../checkers/linearizability/rejections.ts';
 
 const MAX_WORKERS = 256;
 
-interface Listeners extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOutcomes' | 'live'> {
+interface Context extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOutcomes' | 'live'> {
   readonly onEarlyVerdict?: (text: string) => void;
+  /** Loads the file that `--spec` names. Without it, only built-in specs are accepted, and no code is loaded. */
+  readonly loadSpec?: (path: string) => Promise<Spec>;
 }
 
 /**
@@ -31,7 +30,7 @@ interface Listeners extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOutcomes'
 export async function chooseCheck(
   given: CheckOptions,
   load: LoadCatalog,
-  { onEarlyVerdict, ...listeners }: Listeners = {},
+  { onEarlyVerdict, loadSpec, ...listeners }: Context = {},
 ): Promise<Check> {
   const options = expandAliases(given);
   const { spec, isolation, workload, claim } = options;
@@ -39,7 +38,7 @@ export async function chooseCheck(
   const selectors = [spec, isolation ?? workload, claim].filter((selector) => selector !== undefined);
   if (selectors.length === 0 && (options.progress ?? options.requireSuccess ?? options.maxRecovery) !== undefined) {
     rejectStrayFlags(options, 'a check of progress alone', ['only']);
-    const checkFile = (file: string) => readOperations(file, read, () => undefined).then(() => []);
+    const checkFile = (file: HistoryFile) => file.operations(read, () => undefined).then(() => []);
     return { read, claim: { guarantees: [], operations: {} }, evaluate: () => [], checkFile };
   }
   if (selectors.length === 0)
@@ -50,7 +49,8 @@ export async function chooseCheck(
     throw new UsageError('--spec, --claim and --isolation (with or without --workload) are mutually exclusive.');
   if (spec !== undefined) {
     rejectStrayFlags(options, '--spec', SPEC_FLAGS);
-    return againstSpec(spec, options, read);
+    const isLoaded = loadSpec !== undefined && isCustomSpec(spec);
+    return againstSpec(isLoaded ? await loadSpec(spec) : spec, options, read);
   }
   if (claim !== undefined) {
     rejectStrayFlags(options, '--claim', []);
@@ -129,13 +129,13 @@ export function isCustomSpec(given: string): boolean {
 }
 
 async function againstSpec(
-  given: string,
+  given: string | Spec,
   options: CheckOptions,
   reading: ReadOptions,
   maelstromErrors = false,
 ): Promise<Check> {
-  const builtIn = isCustomSpec(given) ? undefined : parseName('spec', given, specNames);
-  const spec = builtIn === undefined ? await loadSpec(given) : specOf(builtIn);
+  const builtIn = typeof given === 'string' ? parseName('spec', given, specNames) : undefined;
+  const spec = builtIn === undefined ? (given as Spec) : specOf(builtIn);
   const rejections = chooseRejections(options, spec);
   const errors = { rejections, maelstromErrors };
   const answers = Object.keys(
@@ -152,7 +152,7 @@ async function againstSpec(
     return { ...selectPorcupine(spec, options, read, errors), claim, rejections: answers };
   }
   if (options.visualize !== undefined) throw new UsageError('--visualize requires --engine porcupine.');
-  const threads = workers === undefined ? availableParallelism() : parseCount('--workers', workers, MAX_WORKERS);
+  const threads = workers === undefined ? undefined : parseCount('--workers', workers, MAX_WORKERS);
   const settings = {
     spec,
     ...errors,
@@ -170,10 +170,10 @@ async function againstSpec(
     online: { guarantees: [{ ...linearizable({ ...settings, independent }), name }] },
     evaluate: (history) => [{ name, verdict: checkLinearizability(history, { ...settings, independent }) }],
     checkFile: async (file) => {
-      const columns = await readColumns(file, { ...read, independent });
+      const columns = await file.columns({ ...read, independent });
       // Functions cannot be sent to other threads, so only the spec's name is.
       if (builtIn === undefined) return [{ name, verdict: checkLinearizabilityOfColumns(columns, settings) }];
-      return [{ name, verdict: await checkInParts(columns, { ...settings, spec: builtIn }, threads) }];
+      return [{ name, verdict: await file.checkInParts(columns, { ...settings, spec: builtIn }, threads) }];
     },
   };
 }
@@ -187,27 +187,6 @@ function chooseRejections({ rejection, ignoreErrors }: CheckOptions, spec: Spec)
     throw new UsageError(`--rejection does not apply to the spec ${spec.name}, which defines no conditions.`);
   for (const condition of pairs.values()) parseName(`${spec.name} condition`, condition, conditions);
   return Object.fromEntries(pairs);
-}
-
-/** Loads the default export of a file. */
-async function loadSpec(path: string): Promise<Spec> {
-  const { importFile, requireFields } = await import('../search/user-code.ts');
-  const { default: exported } = await importFile(path);
-  if (exported === undefined)
-    throw new UsageError(
-      `${path}: no spec found; expected a default export, as in: export default { name, operations, initial, step };`,
-    );
-  requireFields(path, 'spec', exported, { name: 'string', operations: 'array', step: 'function' });
-  const spec = exported as Spec;
-  const step: Spec['step'] = (state, call) => {
-    const states = spec.step(state, call);
-    // Porcupine's models return a boolean; reject it, or it would be mistaken for a verdict.
-    if (Array.isArray(states)) return states;
-    throw new UsageError(
-      `${path}: step returned ${show(states)} for ${call.f}; expected a list of next states, empty if the call is impossible.`,
-    );
-  };
-  return { ...spec, step };
 }
 
 type Flag = keyof CheckOptions;

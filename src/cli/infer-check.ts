@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { utf8Of } from '../history/bytes.ts';
 import type { Invocation } from '../history/history.ts';
 import { readHistory } from '../history/read.ts';
 import { isEtcdReport, JEPSEN_FILES } from '../history/run-folder.ts';
@@ -62,7 +63,7 @@ async function startOfLog(folder: string): Promise<string> {
   if (log === undefined) return '';
   const { head, close } = await openSource(log);
   await close();
-  return head.toString('utf8');
+  return utf8Of(head);
 }
 
 async function inferWorkload(

@@ -7,13 +7,12 @@ import { type InitialValues, TransactionsBuilder } from '../checkers/isolation/r
 import type { TransactionKind } from '../checkers/isolation/transactions.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import { readHistory, readOperations, type ReadOptions } from '../history/read.ts';
-import { isRegularFile } from '../history/source.ts';
+import type { ReadOptions } from '../history/input.ts';
 import { isSteps } from '../text/operation-sentence.ts';
 import { CATALOGUE, type CatalogueEntry } from '../workloads/catalogue/catalogue.ts';
 import { parseJson, parseMemory, parseName, parseSteps, UsageError } from './arguments.ts';
 import { selectTimestamps, EXTERNAL_CONSISTENCY } from './select-timestamps.ts';
-import type { Check, CheckOptions, Finding } from './check-types.ts';
+import type { Check, CheckOptions, Finding, HistoryFile } from './check-types.ts';
 import { requireDeclared } from './require-declared.ts';
 
 const ASSUMPTIONS: readonly Extract<Assumption, string>[] = [
@@ -94,10 +93,10 @@ function selectByContent(options: IsolationFlags, read: ReadOptions): Check {
     evaluate: checkInMemory,
     checkFile: async (file) => {
       // Finding the workload takes a read of its own.
-      if (!isRegularFile(file)) return checkInMemory(await readHistory(file, read));
+      if (!file.isRegular) return checkInMemory(await file.history(read));
       const checkAs = async (workload: TransactionKind | undefined): Promise<readonly Finding[]> => {
         const { evaluate, checkFile } = ask(workload);
-        return checkFile === undefined ? evaluate(await readHistory(file, read)) : checkFile(file);
+        return checkFile === undefined ? evaluate(await file.history(read)) : checkFile(file);
       };
       const first = await workloadIn(file, read, (workload) => workload !== undefined);
       if (first !== 'rw-register') return checkAs(first);
@@ -106,7 +105,7 @@ function selectByContent(options: IsolationFlags, read: ReadOptions): Check {
       } catch (error) {
         // A later transaction may have steps of another workload. Most files don't, and are read only once.
         const workload = await workloadIn(file, read, (found) => found !== undefined && found !== 'rw-register');
-        return workload === 'rw-register' ? checkRepeated(await readHistory(file, read), error) : checkAs(workload);
+        return workload === 'rw-register' ? checkRepeated(await file.history(read), error) : checkAs(workload);
       }
     },
   };
@@ -129,7 +128,7 @@ const ANY: TransactionKind = 'rw-register';
 
 /** Infers the workload from the file's first operations, reading until `isEnough` returns true. */
 async function workloadIn(
-  file: string,
+  file: HistoryFile,
   read: ReadOptions,
   isEnough: (workload: TransactionKind | undefined) => boolean,
 ): Promise<TransactionKind | undefined> {
@@ -137,7 +136,7 @@ async function workloadIn(
   let isEmpty = true;
   const found = new Error('found');
   try {
-    await readOperations(file, read, (operation) => {
+    await file.operations(read, (operation) => {
       isEmpty &&= typeof operation.process === 'string';
       workload = strongerWorkload(workload, operation);
       if (isEnough(workload)) throw found;
@@ -217,7 +216,7 @@ function againstLevel(
     evaluate,
     checkFile: async (file) => {
       const builder = new TransactionsBuilder(workload, options.initial);
-      const { hasRealTime } = await readOperations(file, read, (operation) => {
+      const { hasRealTime } = await file.operations(read, (operation) => {
         validate(operation);
         builder.push(operation);
       });

@@ -1,6 +1,6 @@
 import { checkWithPorcupine } from '../checkers/linearizability/second-opinion.ts';
 import type { Spec } from '../checkers/linearizability/spec.ts';
-import type { ReadOptions } from '../history/read.ts';
+import type { ReadOptions } from '../history/input.ts';
 import { parseCount, parseJson, parseName, UsageError } from './arguments.ts';
 import type { Check, CheckOptions } from './check-types.ts';
 import type { RejectionOptions } from '../checkers/linearizability/rejections.ts';

@@ -13,9 +13,8 @@ import { parseTimestampLevel } from '../checkers/timestamps/timestamp-sweep.ts';
 import type { Verdict } from '../checkers/verdict.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import { readHistory, readOperations, type ReadOptions } from '../history/read.ts';
-import { isRegularFile } from '../history/source.ts';
-import type { Check } from './check-types.ts';
+import type { ReadOptions } from '../history/input.ts';
+import type { Check, HistoryFile } from './check-types.ts';
 
 /** Spanner's guarantee beyond all isolation levels. Only timestamps can decide it. */
 export const EXTERNAL_CONSISTENCY = 'external-consistency';
@@ -52,7 +51,7 @@ export function selectTimestamps(
     history.operations.forEach(inspect);
     return checkKnown(history);
   };
-  const checkInMemory = async (file: string): Promise<Verdict> => check(await readHistory(file, read));
+  const checkInMemory = async (file: HistoryFile): Promise<Verdict> => check(await file.history(read));
   const guarantee = {
     name,
     promise:
@@ -73,10 +72,10 @@ export function selectTimestamps(
     evaluate: (history) => [{ name, verdict: check(history) }],
     checkFile: async (file) => {
       // A file that may have an anomaly is read a second time, which is impossible for a pipe.
-      if (streaming === undefined || !isRegularFile(file)) return [{ name, verdict: await checkInMemory(file) }];
+      if (streaming === undefined || !file.isRegular) return [{ name, verdict: await checkInMemory(file) }];
       const builder = streaming.builder();
       let position = 0;
-      await readOperations(file, read, (operation) => {
+      await file.operations(read, (operation) => {
         inspect(operation, position++);
         builder.push(operation);
       });

@@ -4,7 +4,7 @@ import { checkGuarantees } from '../claims/check-claim.ts';
 import { columnsOf } from '../history/columns.ts';
 import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
-import type { ReadOptions } from '../history/read.ts';
+import type { ReadOptions } from '../history/input.ts';
 import type { CatalogueEntry, WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
 import { parseDuration, parseJson, parseName, UsageError } from './arguments.ts';
 import type { Check, CheckOptions, Finding } from './check-types.ts';

@@ -25,7 +25,7 @@ export type RecordSink = (record: unknown, line: number) => void;
  *
  * @throws HistoryError with the line, if the bytes do not match the format
  */
-export type RecordReader = (chunks: AsyncIterable<Buffer>, sink: RecordSink) => Promise<void>;
+export type RecordReader = (chunks: AsyncIterable<Uint8Array>, sink: RecordSink) => Promise<void>;
 
 /** The start of an operation in Jepsen's text files: process and type, each followed by white space. */
 export const OPERATION_START: RegExp = /^(?:-?\d+|:[\w.*+!?/-]+)\s+:(?:invoke|ok|fail|info)(?:\s|$)/;

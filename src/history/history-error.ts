@@ -1,5 +1,3 @@
-import { inspect } from 'node:util';
-
 /** The place of an error in a history. `line` is 1-based; `operation` is a 0-based position. */
 export interface HistoryPlace {
   readonly file?: string;
@@ -32,21 +30,31 @@ export function locate(error: unknown, place: HistoryPlace): unknown {
 }
 
 const SHOWN_LENGTH = 60;
-const ON_ONE_LINE = { breakLength: Infinity, compact: true, depth: 4 };
+const MAX_DEPTH = 4;
 
 /** Formats a value for an error message: on one line, shortened if it is long. */
 export function show(value: unknown): string {
-  const text = textOf(value);
+  const text = typeof value === 'string' ? JSON.stringify(value) : textOf(value, 0);
   return text.length > SHOWN_LENGTH ? `${text.slice(0, SHOWN_LENGTH)}…` : text;
 }
 
-function textOf(value: unknown): string {
-  if (typeof value === 'string') return JSON.stringify(value);
-  if (typeof value === 'bigint') return String(value);
-  // `inspect` marks large integers with an n, which the file doesn't have.
-  return inspect(value, ON_ONE_LINE).replaceAll(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|(?<=\d)n\b/g, (found) =>
-    found === 'n' ? '' : found,
-  );
+/** JavaScript notation, but large integers have no suffix n, as in the file. */
+function textOf(value: unknown, depth: number): string {
+  if (typeof value === 'string') return `'${JSON.stringify(value).slice(1, -1).replaceAll('\\"', '"')}'`;
+  if (typeof value === 'function') return '[Function]';
+  if (typeof value !== 'object' || value === null || value instanceof Error) return String(value);
+  const isList = Array.isArray(value);
+  if (depth > MAX_DEPTH) return isList ? '[Array]' : '[Object]';
+  // Each item takes at least one character, so later ones would not be shown.
+  const items = isList
+    ? value.slice(0, SHOWN_LENGTH).map((item) => textOf(item, depth + 1))
+    : Object.entries(value)
+        .slice(0, SHOWN_LENGTH)
+        .map(([key, item]) => `${/^[a-z_]\w*$/i.test(key) ? key : textOf(key, 0)}: ${textOf(item, depth + 1)}`);
+  const inner = items.length === 0 ? '' : ` ${items.join(', ')} `;
+  if (isList) return `[${inner}]`;
+  const type = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  return type === 'Object' ? `{${inner}}` : `[${type}]`;
 }
 
 function describePlace({ file, line, operation, field }: HistoryPlace): string {

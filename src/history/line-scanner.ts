@@ -1,3 +1,4 @@
+import { viewOf } from './bytes.ts';
 import { INVOKE, OPERATION_TYPES } from './operation.ts';
 
 const [NEWLINE, CARRIAGE_RETURN] = [10, 13];
@@ -197,8 +198,9 @@ export interface Literal {
 }
 
 export function literal(ascii: string): Literal {
-  const text = Buffer.from(ascii.padEnd(8));
-  return { length: ascii.length, text, first: text.readDoubleLE(0), last: text.readDoubleLE(text.length - 8) };
+  const text = new TextEncoder().encode(ascii.padEnd(8));
+  const view = viewOf(text);
+  return { length: ascii.length, text, first: view.getFloat64(0, true), last: view.getFloat64(text.length - 8, true) };
 }
 
 /** The names of the types by their codes, each with the text that follows it in a line. */

@@ -5,7 +5,7 @@ import type { Intake } from './intake.ts';
 import { type LineScanner, NO_MATCH, type ScannedValue } from './line-scanner.ts';
 import type { Operation } from './operation.generated.ts';
 import type { OutcomeLog } from './outcome-log.ts';
-import { decodeLine, lineBlocks } from './source.ts';
+import { decodeLine, lineBlocks } from './lines.ts';
 import { OPERATION_TYPES } from './operation.ts';
 
 const NEWLINE = 10;
@@ -18,7 +18,7 @@ export interface LineFormat {
   parse(text: string): unknown;
   /** Offers each line to `usual`, and passes the operations of the lines that it rejects to `take`. */
   read(
-    chunks: AsyncIterable<Buffer>,
+    chunks: AsyncIterable<Uint8Array>,
     intake: Pick<Intake, 'accept'>,
     usual: UsualLines,
     take: (operation: Operation, line: number) => void,
@@ -35,7 +35,7 @@ export interface UsualLines {
 
 /** Offers each line to `usual`, and passes the text of those that it rejects to `parse`. */
 export async function readLines(
-  chunks: AsyncIterable<Buffer>,
+  chunks: AsyncIterable<Uint8Array>,
   usual: UsualLines,
   parse: (text: string, line: number, ended: boolean) => void,
 ): Promise<void> {
@@ -52,7 +52,7 @@ export async function readLines(
   };
   for await (const { bytes, ended } of lineBlocks(chunks)) {
     try {
-      readBlock(bytes, ended);
+      readBlock(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length), ended);
     } catch (error) {
       throw locate(error, { line });
     }

@@ -1,8 +1,9 @@
+import { allBytes, viewOf } from './bytes.ts';
 import { isPlainObject, narrow } from './canonical.ts';
 import { DBCOP_PARAMETERS, type RecordSink } from './format.ts';
 import { HistoryError, show } from './history-error.ts';
 import { readJson } from './json/read-json.ts';
-import { forEachLine } from './source.ts';
+import { forEachLine } from './lines.ts';
 
 type MicroOperation = readonly [f: string, key: unknown, value: unknown];
 
@@ -40,7 +41,7 @@ const PLUME = /^([rw])\((\d+),\s*(\d+),\s*(\d+),\s*(\d+)\)$/;
 /**
  * Reads the text format of Plume and PolySI: `r(key,value,session,transaction)` or `w(…)`, one operation on each line.
  */
-export async function readPlume(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export async function readPlume(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const transactions = new Map<string, Transaction>();
   await forEachLine(chunks, (text, line) => {
     const [, f, key, value, session, number] = PLUME.exec(text) ?? [];
@@ -60,7 +61,7 @@ const AWDIT = /^([rw]) (\d+) (\d+)$/;
  * Reads AWDIT's text format for tests: `r key value` or `w key value`, `-----` between transactions, `=====` between
  * sessions.
  */
-export async function readAwdit(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export async function readAwdit(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   let current: Transaction = { session: 0, line: 1, steps: [], isCommitted: true };
   const transactions = [current];
   await forEachLine(chunks, (text, line) => {
@@ -84,7 +85,7 @@ interface DbcopAccess {
  * Reads dbcop's JSON: a list of sessions, each a list of `{ events, committed }`, at the top level or as the `data` of
  * an object.
  */
-export async function readDbcop(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export async function readDbcop(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const transactions: Transaction[] = [];
   let session = 0;
   await readJson(chunks, (value, line) => {
@@ -123,7 +124,7 @@ const DBCOP_EVENT = /^([\p{L}\p{N}_]+)(?::=(\d+)|==(\d+|\?))$/u;
  * Reads dbcop's text format: transactions such as `[x==1 y:=2]`, followed by `!` if they aborted. `x==?` reads the
  * initial value, a line of dashes separates sessions, and `//` begins a comment.
  */
-export async function readDbcopText(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export async function readDbcopText(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const transactions: Transaction[] = [];
   let session = 0;
   await forEachLine(chunks, (whole, line) => {
@@ -152,10 +153,8 @@ const INTEGER_BYTES = 8;
  * Reads dbcop's binary file, which PolySI and AWDIT also use: the parameters, three strings (a description and
  * two dates), and sessions of transactions of events. Each list is prefixed with its length.
  */
-export async function readDbcopBinary(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
-  const pieces: Buffer[] = [];
-  for await (const chunk of chunks) pieces.push(Buffer.from(chunk));
-  const bytes = Buffer.concat(pieces);
+export async function readDbcopBinary(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
+  const bytes = viewOf(await allBytes(chunks));
   let position = 0;
   try {
     position += DBCOP_PARAMETERS * INTEGER_BYTES;
@@ -170,19 +169,19 @@ export async function readDbcopBinary(chunks: AsyncIterable<Buffer>, sink: Recor
   }
 
   function readInteger(): bigint {
-    const integer = bytes.readBigUInt64LE(position);
+    const integer = bytes.getBigUint64(position, true);
     position += INTEGER_BYTES;
     return integer;
   }
 
   function readFlag(): boolean {
-    return bytes.readUInt8(position++) === 1;
+    return bytes.getUint8(position++) === 1;
   }
 
   function readList<Item>(readItem: (index: number) => Item): Item[] {
     const length = Number(readInteger());
     // Every item takes at least one byte.
-    if (length > bytes.length - position) throw new RangeError();
+    if (length > bytes.byteLength - position) throw new RangeError();
     return Array.from({ length }, (_, i) => readItem(i));
   }
 

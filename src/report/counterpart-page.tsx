@@ -1,7 +1,8 @@
 import type { VNode } from 'preact';
 import type { VerdictKind } from '../checkers/verdict.ts';
 import type { History } from '../history/history.ts';
-import { documentText, ScrollTable, VerdictMark } from './document.tsx';
+import { ScrollTable, VerdictMark } from './document.tsx';
+import { documentText } from './page-html.ts';
 import { countOf, listText, partOf, shareText, words } from '../text/plain-text.ts';
 
 /** Outcomes of sends that were invoked during the same faults. */

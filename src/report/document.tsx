@@ -1,10 +1,6 @@
-import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import type { ComponentChildren, VNode } from 'preact';
 import { renderToStaticMarkup } from 'preact-render-to-string';
-import { packageFile } from '../package-files.ts';
-import { parseJson, stringifyJson } from '../history/json/exact-json.ts';
+import { crc32 } from '../history/bytes.ts';
 import type { Exercised, VerdictKind } from '../checkers/verdict.ts';
 import { faultsName } from '../claims/faults-name.ts';
 import type { GuaranteeScore } from '../claims/scorecard.ts';
@@ -13,37 +9,30 @@ import { type GuaranteeTerms, termsText } from '../text/guarantee-terms.ts';
 import { STYLESHEET } from './stylesheet.ts';
 import { clipped, countedWords, countOf, countText, printable } from '../text/plain-text.ts';
 
-interface DocumentProps {
-  readonly title: string;
-  readonly children: ComponentChildren;
-  /** Data of the run for the page's script, packed by `compress`. */
-  readonly data?: string | undefined;
+/** The script of all pages, and the content security policy that allows it. */
+export interface PageAssets {
+  readonly script: string;
+  readonly policy: string;
 }
 
 /**
  * A complete page as HTML. The renderer escapes all values, and invisible or misleading characters are written as
- * escapes.
+ * escapes. Only the stylesheet, the script and the data are not escaped: the first two are constants, whose hashes are
+ * in the security policy.
+ *
+ * @param data for the page's script: JSON, compressed with raw deflate, in base64
  */
-export function documentText(title: string, children: ComponentChildren, data?: string): string {
+export function renderDocument(
+  { script, policy }: PageAssets,
+  title: string,
+  children: ComponentChildren,
+  data?: string,
+): string {
   const page = (
-    <Document title={title} data={data}>
-      {children}
-    </Document>
-  );
-  return printable(`<!doctype html>\n${renderToStaticMarkup(page)}\n`);
-}
-
-/**
- * The HTML document. Only the stylesheet, the script and the data (base64) are not escaped: the first two are
- * constants, whose hashes are in the security policy.
- */
-function Document({ title, children, data }: DocumentProps): VNode {
-  const script = clientScript();
-  return (
     <html lang="en">
       <head>
         <meta charset="utf-8" />
-        <meta http-equiv="Content-Security-Policy" content={contentSecurityPolicy(STYLESHEET, script)} />
+        <meta http-equiv="Content-Security-Policy" content={policy} />
         <meta name="viewport" content="width=device-width, initial-scale=1" />
         <meta name="color-scheme" content="light dark" />
         <meta name="referrer" content="no-referrer" />
@@ -62,6 +51,7 @@ function Document({ title, children, data }: DocumentProps): VNode {
       </body>
     </html>
   );
+  return printable(`<!doctype html>\n${renderToStaticMarkup(page)}\n`);
 }
 
 const SAFE = /^[a-z0-9][a-z0-9-]*$/;
@@ -93,28 +83,8 @@ export function historyPageName(name: string): string {
 function safePart(name: string): string {
   if (SAFE.test(name) && name.length <= LONGEST) return name;
   const plain = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
-  const digest = createHash('sha256').update(name, 'utf8').digest('hex').slice(0, 8);
+  const digest = crc32(new TextEncoder().encode(name)).toString(16).padStart(8, '0');
   return `${plain.slice(0, LONGEST).replace(/^-+|-+$/g, '') || 'x'}-${digest}`;
-}
-
-let known: string | undefined;
-
-/** The script of all pages, as bundled by `npm run build`. */
-function clientScript(): string {
-  known ??= readFileSync(packageFile('dist/report/client.js'), 'utf8').trim();
-  return known;
-}
-
-/**
- * A content security policy that allows only the page's inline stylesheet and script, by their hashes, and no other
- * resources, connections or forms.
- */
-export function contentSecurityPolicy(stylesheet: string, script: string): string {
-  return `default-src 'none'; style-src '${hashOf(stylesheet)}'; script-src '${hashOf(script)}'; base-uri 'none'; form-action 'none'`;
-}
-
-function hashOf(text: string): string {
-  return `sha256-${createHash('sha256').update(text, 'utf8').digest('base64')}`;
 }
 
 interface ScrollTableProps {
@@ -193,16 +163,6 @@ export function ValueCell({ text }: { readonly text: string }): VNode {
       {missing > 0 && <p class="quiet">{countText(missing)} more characters are in the case file.</p>}
     </details>
   );
-}
-
-/** Plain data as compressed text (raw deflate in base64), which browsers can unpack. */
-export function compress(data: unknown): string {
-  return deflateRawSync(stringifyJson(data), { level: 9 }).toString('base64');
-}
-
-/** Reverses `compress`. */
-export function decompress(text: string): unknown {
-  return parseJson(inflateRawSync(Buffer.from(text, 'base64')).toString('utf8'));
 }
 
 /** Labels a guarantee black-box or white-box, and shows its parameters. */

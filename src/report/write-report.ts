@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { RunResult } from '../search/run-result.ts';
 import { writeAtomically } from '../write-atomically.ts';
-import { casePage, historyPage } from './case/case-page.tsx';
+import { casePage, historyPage } from './page-html.ts';
 import { casePageName, historyPageName, systemPageName } from './document.tsx';
 import { indexPage } from './overview/index-page.tsx';
 import { systemPage } from './overview/system-page.tsx';

@@ -1,5 +1,3 @@
-import type * as Inspector from 'node:inspector';
-import { createRequire } from 'node:module';
 import type { Kernel } from '../simulation/kernel.ts';
 
 /** A point of a run at which a debugger stops. */
@@ -13,7 +11,7 @@ export interface Breakpoint {
 /** Opens the inspector of this thread, and waits for a debugger. Returns a function that closes the inspector. */
 export function setBreakpoint(kernel: Kernel, { atMicros, port }: Breakpoint): () => void {
   // Importing this module throws in builds of Node without an inspector.
-  const inspector = createRequire(import.meta.url)('node:inspector') as typeof Inspector;
+  const inspector = process.getBuiltinModule('node:inspector');
   inspector.open(port, '127.0.0.1', true);
   let isReached = false;
   kernel.watch(() => {

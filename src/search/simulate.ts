@@ -10,7 +10,7 @@ import type { TracedRun } from '../simulation/trace.ts';
 import { waitGraph } from '../simulation/wait-graph.ts';
 import { type Breakpoint, setBreakpoint } from './breakpoint.ts';
 import type { Plan } from './plan.ts';
-import { placeInModel } from './user-code.ts';
+import { placeInModel } from './stack-frames.ts';
 import { declarationsFor } from '../claims/declare.ts';
 import { withDeclarations } from '../history/declarations.ts';
 

@@ -1,29 +1,12 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { entryFile, packageFile, publicEntries } from '../package-files.ts';
+import { entryFile, publicEntries } from '../package-files.ts';
+import { addUserFile } from './stack-frames.ts';
 
 /** A user module cannot be loaded, or lacks a required export. */
 export class ModuleError extends Error {
   override readonly name = 'ModuleError';
-}
-
-const userFiles = new Set<string>();
-
-/** An extra message line with the location at which the user's module threw; empty if it was thrown elsewhere. */
-export function placeInUserCode(error: unknown): string {
-  return firstFrameIn(error, [...userFiles]);
-}
-
-/** Like `placeInUserCode`, for an error of any model: the user's or a reference system. */
-export function placeInModel(error: unknown): string {
-  return firstFrameIn(error, [...userFiles, fileURLToPath(packageFile('src/models/'))]);
-}
-
-function firstFrameIn(error: unknown, paths: readonly string[]): string {
-  const frames = error instanceof Error ? (error.stack ?? '').replace(error.message, '').split('\n') : [];
-  const frame = frames.find((line) => paths.some((path) => line.includes(path)));
-  return frame === undefined ? '' : `\n  ${frame.trim()}`;
 }
 
 /**
@@ -33,7 +16,7 @@ function firstFrameIn(error: unknown, paths: readonly string[]): string {
  */
 export async function importFile(path: string): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw new ModuleError(`file not found: "${path}".`);
-  userFiles.add(resolve(path));
+  addUserFile(resolve(path));
   const { createJiti } = await import('jiti');
   // Lets the module import this package without installing it.
   const alias = Object.fromEntries(

@@ -1,5 +1,3 @@
-import { createHook } from 'node:async_hooks';
-
 /** Thrown when code inside a run uses a source of nondeterminism, such as a real clock. */
 export class NondeterminismError extends Error {
   /** Number of the event in which it happened; undefined for the last event of the run. */
@@ -26,6 +24,9 @@ const FORBIDDEN_GLOBALS = [
   'FinalizationRegistry',
 ] as const;
 
+/** Undefined in a browser, where promises cannot be observed. */
+const asyncHooks = typeof process === 'undefined' ? undefined : process.getBuiltinModule('node:async_hooks');
+
 /** Clocks and the task queue of Node's `process`. */
 const FORBIDDEN_OF_PROCESS = ['hrtime', 'uptime', 'cpuUsage', 'memoryUsage', 'nextTick'] as const;
 
@@ -39,7 +40,7 @@ const FORBIDDEN_OF_PROCESS = ['hrtime', 'uptime', 'cpuUsage', 'memoryUsage', 'ne
 export function withGuards<T>(simulate: () => T, eventNow?: () => number): T {
   let promises = 0;
   let firstIn: number | undefined = undefined;
-  const hook = createHook({
+  const hook = asyncHooks?.createHook({
     init(_id, type) {
       if (type === 'PROMISE' && promises++ === 0) firstIn = eventNow?.();
     },
@@ -47,14 +48,14 @@ export function withGuards<T>(simulate: () => T, eventNow?: () => number): T {
   const undos: (() => void)[] = [];
   try {
     for (const name of FORBIDDEN_GLOBALS) undos.push(forbid(globalThis, name));
-    for (const name of FORBIDDEN_OF_PROCESS) undos.push(forbid(process, name));
+    if (typeof process !== 'undefined') for (const name of FORBIDDEN_OF_PROCESS) undos.push(forbid(process, name));
     undos.push(forbid(Math, 'random'));
-    hook.enable();
+    hook?.enable();
     const result = simulate();
     if (promises > 0) throw new NondeterminismError(`${promises} promise(s) created`, firstIn);
     return result;
   } finally {
-    hook.disable();
+    hook?.disable();
     for (const undo of undos.reverse()) undo();
   }
 }

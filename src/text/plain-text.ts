@@ -125,7 +125,7 @@ export function caseCommand(command: 'replay' | 'shrink' | 'explain', caseFile: 
 
 /** A command for the user to type. It has the `--module` of the present one, without which its system is unknown. */
 export function commandLine(parts: readonly string[]): string {
-  const module = process.env['CAPCHECK_MODULE'];
+  const module = typeof process === 'undefined' ? undefined : process.env['CAPCHECK_MODULE'];
   return ['npx capcheck', ...parts, ...(module ? ['--module', shellWord(module)] : [])].join(' ');
 }
 

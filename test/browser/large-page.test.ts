@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 import { AxeBuilder } from '@axe-core/playwright';
 import { chromium, type Browser, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { casePage } from '../../src/report/case/case-page.tsx';
+import { casePage } from '../../src/report/page-html.ts';
 import { foreignCase } from '../helpers/report/foreign-case.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { chromium, type Browser, type Locator, type Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { casePage } from '../../src/report/case/case-page.tsx';
+import { casePage } from '../../src/report/page-html.ts';
 import { HistoryBuilder } from '../helpers/report/history-builder.ts';
 import { caseOf, SAMPLE_TOPOLOGY } from '../helpers/report/sample-cases.ts';
 import { sampleResult } from '../helpers/report/sample-results.ts';

@@ -7,8 +7,11 @@ import type { History } from '../../history/history.ts';
 import { type AssumedTimeUnit, type TimeUnit } from '../../history/clock.ts';
 import { stringifyDocument } from '../../history/json/exact-json.ts';
 import { STANDARD_INPUT } from '../../history/source.ts';
-import { locateInFile, readHistory, SAMPLE_RECORDS } from '../../history/read.ts';
+import { locateInFile, readHistory } from '../../history/read.ts';
+import { SAMPLE_RECORDS } from '../../history/input.ts';
 import { isEtcdReport, resolveHistoryPath } from '../../history/run-folder.ts';
+import { historyFile } from '../history-file.ts';
+import { loadSpec } from '../load-spec.ts';
 import { inferCheck } from '../infer-check.ts';
 import { chooseCheck, isCustomSpec } from '../choose-check.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
@@ -127,6 +130,7 @@ async function prepareJob(
     onAssumedTimeUnit,
     onOutcomes,
     onEarlyVerdict,
+    loadSpec,
     ...(input && { live: () => input.take() }),
   });
   const { claim, rejections = [] } = chosen;
@@ -257,7 +261,7 @@ async function check(
       const isHistoryNeeded = options.dot !== undefined || options.out !== undefined;
       if (isHistoryNeeded || checkFile === undefined)
         return { findings: await checkInMemory(job, await readHistory(file, read)) };
-      return { findings: [...(await checkFile(file)), ...job.checkProgress()] };
+      return { findings: [...(await checkFile(historyFile(file))), ...job.checkProgress()] };
     } catch (error) {
       throw await locateInFile(error, file, read);
     }

@@ -5,12 +5,12 @@ import { locate } from '../history-error.ts';
 import { NO_MATCH } from '../line-scanner.ts';
 import { INVOKE } from '../operation.ts';
 import { type LineFormat, readLines } from '../rows.ts';
-import { decodeText, isLongOperation, rejectLongOperation } from '../source.ts';
+import { decodeText, isLongOperation, rejectLongOperation } from '../lines.ts';
 
 const [PARENTHESIS, BRACKET] = [40, 91];
 
 /** Reads EDN maps as records: the elements of a single vector or list, or all forms of the file. */
-export async function readEdn(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export async function readEdn(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const source = new EdnText();
   const forms = new EdnForms(source, sink);
   let pending = '';
@@ -36,7 +36,7 @@ const NEWLINE = 10;
  * Whether a file has one map on each line, starting with an invocation, as Jepsen writes it. `ednLines` can then read
  * it.
  */
-export function isOneMapPerLine(head: Buffer): boolean {
+export function isOneMapPerLine(head: Uint8Array): boolean {
   const scanner = new EdnLineScanner(false);
   scanner.open(head);
   for (let start = 0, end = head.indexOf(NEWLINE); end >= 0; start = end + 1, end = head.indexOf(NEWLINE, start))

@@ -1,3 +1,4 @@
+import { utf8Of, viewOf } from '../bytes.ts';
 import { compareCanonically, narrow, setOwn } from '../canonical.ts';
 import { mapOf } from '../edn/edn-values.ts';
 import { HistoryError } from '../history-error.ts';
@@ -27,14 +28,14 @@ const PACKED: readonly (readonly [from: number, zero: number, bytes: number])[] 
  * the reader.
  */
 export class FressianReader {
-  readonly #bytes: Buffer;
+  readonly #bytes: Uint8Array;
   readonly #takeStruct: (struct: Struct) => unknown;
   #position: number;
   #priority: unknown[] = [];
   #structs: { readonly tag: string; readonly size: number }[] = [];
 
   /** @param takeStruct converts a struct to data */
-  constructor(bytes: Buffer, takeStruct: (struct: Struct) => unknown, position = 0) {
+  constructor(bytes: Uint8Array, takeStruct: (struct: Struct) => unknown, position = 0) {
     this.#bytes = bytes;
     this.#takeStruct = takeStruct;
     this.#position = position;
@@ -46,13 +47,14 @@ export class FressianReader {
 
   /** @throws HistoryError for an unknown code; RangeError if the bytes end too early */
   read(): unknown {
-    const code = this.#bytes.readUInt8(this.#position++);
+    const code = this.#bytes[this.#position++];
+    if (code === undefined) throw new RangeError('unexpected end of data');
     if (code < 0x40) return code;
     if (code < 0x80) return this.#integer(code);
     if (code < 0xa0) return this.#priority[code - 0x80];
     if (code < 0xb0) return this.#struct(this.#structs[code - 0xa0]!);
-    if (code >= 0xd0 && code < 0xd8) return this.#take(code - 0xd0).toString('hex');
-    if (code >= 0xda && code < 0xe2) return this.#take(code - 0xda).toString('utf8');
+    if (code >= 0xd0 && code < 0xd8) return hexOf(this.#take(code - 0xd0));
+    if (code >= 0xda && code < 0xe2) return utf8Of(this.#take(code - 0xda));
     if (code >= 0xe4 && code < 0xec) return this.#list(code - 0xe4);
     return this.#readNamed(code);
   }
@@ -93,11 +95,11 @@ export class FressianReader {
         this.read();
         return this.read();
       case 0xd9:
-        return this.#take(Number(this.read())).toString('hex');
+        return hexOf(this.#take(Number(this.read())));
       case 0xe2:
-        return this.#take(Number(this.read())).toString('utf8') + String(this.read());
+        return utf8Of(this.#take(Number(this.read()))) + String(this.read());
       case 0xe3:
-        return this.#take(Number(this.read())).toString('utf8');
+        return utf8Of(this.#take(Number(this.read())));
       case 0xec:
         return this.#list(Number(this.read()));
       case 0xed:
@@ -117,11 +119,11 @@ export class FressianReader {
       case 0xf7:
         return null;
       case 0xf8:
-        return narrow(this.#take(8).readBigInt64BE());
+        return narrow(viewOf(this.#take(8)).getBigInt64(0));
       case 0xf9:
-        return this.#take(4).readFloatBE();
+        return viewOf(this.#take(4)).getFloat32(0);
       case 0xfa:
-        return this.#take(8).readDoubleBE();
+        return viewOf(this.#take(8)).getFloat64(0);
       case 0xfb:
         return 0;
       case 0xfc:
@@ -139,12 +141,12 @@ export class FressianReader {
 
   #integer(code: number): number | bigint {
     const [, zero, bytes] = PACKED.findLast(([from]) => code >= from)!;
-    const rest = this.#take(bytes).readUIntBE(0, bytes);
+    const rest = this.#take(bytes).reduce((sum, byte) => 256 * sum + byte, 0);
     const integer = (code - zero) * 256 ** bytes + rest;
     return Number.isSafeInteger(integer) ? integer : (BigInt(code - zero) << BigInt(8 * bytes)) | BigInt(rest);
   }
 
-  #take(length: number): Buffer {
+  #take(length: number): Uint8Array {
     const taken = this.#bytes.subarray(this.#position, this.#position + length);
     if (taken.length < length) throw new RangeError('unexpected end of data inside a value');
     this.#position += length;
@@ -173,6 +175,10 @@ export class FressianReader {
   #struct({ tag, size }: { readonly tag: string; readonly size: number }): unknown {
     return this.#takeStruct({ tag, fields: this.#list(size) });
   }
+}
+
+function hexOf(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
 }
 
 /** Converts the hexadecimal digits of a two's complement integer. */

@@ -1,7 +1,7 @@
 import { CLOSING, EdnParser, EdnText, END_OF_TEXT } from '../edn/edn-parser.ts';
 import { OPERATION_START, type RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
-import { forEachLine } from '../source.ts';
+import { forEachLine } from '../lines.ts';
 import { NANOS_PER_MILLI } from '../../units.ts';
 
 /**
@@ -25,7 +25,7 @@ const FIELDS = ['process', 'type', 'f', 'value'];
  * Reads `history.txt`: each line has process, type, f and value in EDN, and optionally an error. The error of a `fail`
  * or `info` may be unquoted text that continues over further lines, which are skipped.
  */
-export function readJepsenText(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export function readJepsenText(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   let isInError = false;
   return forEachLine(chunks, (text, line) => {
     const isOperation = OPERATION_START.test(text);
@@ -43,7 +43,7 @@ export function readJepsenText(chunks: AsyncIterable<Buffer>, sink: RecordSink):
  * Reads the operations in a console log of Jepsen, with the times of their lines since the first. Skips other lines. An
  * empty file is an empty history.
  */
-export async function readJepsenLog(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export async function readJepsenLog(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   let found = 0;
   let lines = 0;
   let first: number | undefined;

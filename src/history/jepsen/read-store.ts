@@ -1,4 +1,4 @@
-import { crc32 } from 'node:zlib';
+import { allBytes, copyOf, crc32, viewOf } from '../bytes.ts';
 import type { RecordSink } from '../format.ts';
 import { HistoryError } from '../history-error.ts';
 import { FressianReader, type Struct } from './fressian.ts';
@@ -20,11 +20,10 @@ class BlockReference {
  * Reads the history in a Jepsen store file (`test.jepsen`, version 1), which is the only output of a crashed run. The
  * file consists of blocks with length, checksum, type and data, and an index of their offsets.
  */
-export async function readJepsenStore(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
-  const pieces: Buffer[] = [];
-  for await (const chunk of chunks) pieces.push(Buffer.from(chunk));
+export async function readJepsenStore(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
+  const bytes = await allBytes(chunks);
   try {
-    const store = new Store(Buffer.concat(pieces));
+    const store = new Store(bytes);
     store.eachOperation((operation, number) => sink(operation, number));
   } catch (error) {
     throw error instanceof RangeError ? new HistoryError('the store file is truncated or corrupt') : error;
@@ -32,17 +31,19 @@ export async function readJepsenStore(chunks: AsyncIterable<Buffer>, sink: Recor
 }
 
 class Store {
-  readonly #bytes: Buffer;
+  readonly #bytes: Uint8Array;
+  readonly #view: DataView;
   /** The offset of each block, by id. */
   readonly #offsets = new Map<number, number>();
   readonly #root: number;
 
-  constructor(bytes: Buffer) {
+  constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
-    const index = this.#block(Number(bytes.readBigUInt64BE(10)), INDEX);
-    this.#root = index.readInt32BE(0);
-    for (let at = 4; at < index.length; at += INDEX_ENTRY_BYTES)
-      this.#offsets.set(index.readInt32BE(at), Number(index.readBigInt64BE(at + 4)));
+    this.#view = viewOf(bytes);
+    const index = viewOf(this.#block(Number(this.#view.getBigUint64(10)), INDEX));
+    this.#root = index.getInt32(0);
+    for (let at = 4; at < index.byteLength; at += INDEX_ENTRY_BYTES)
+      this.#offsets.set(index.getInt32(at), Number(index.getBigInt64(at + 4)));
   }
 
   eachOperation(visit: (operation: unknown, number: number) => void): void {
@@ -57,12 +58,12 @@ class Store {
   *#chunksOf(id: number): Generator<Iterable<unknown>> {
     const { type, data } = this.#blockOf(id);
     if (type === BIG_VECTOR)
-      for (let at = 8; at < data.length; at += INDEX_ENTRY_BYTES) yield* this.#chunksOf(data.readInt32BE(at + 8));
+      for (let at = 8; at < data.length; at += INDEX_ENTRY_BYTES) yield* this.#chunksOf(viewOf(data).getInt32(at + 8));
     else if (type === STREAM) yield this.#stream(data);
     else yield this.#read(data) as readonly unknown[];
   }
 
-  *#stream(data: Buffer): Generator {
+  *#stream(data: Uint8Array): Generator {
     const reader = new FressianReader(data, takeStruct);
     while (!reader.isAtEnd) yield reader.read();
   }
@@ -71,30 +72,30 @@ class Store {
   #mapOf(id: number): Readonly<Record<string, unknown>> {
     const { type, data } = this.#blockOf(id);
     if (type !== PARTIAL_MAP) return this.#read(data) as Readonly<Record<string, unknown>>;
-    const rest = data.readInt32BE(0);
+    const rest = viewOf(data).getInt32(0);
     const map = this.#read(data.subarray(4)) as Readonly<Record<string, unknown>>;
     return rest === 0 ? map : { ...this.#mapOf(rest), ...map };
   }
 
-  #read(data: Buffer): unknown {
+  #read(data: Uint8Array): unknown {
     return new FressianReader(data, takeStruct).read();
   }
 
-  #blockOf(id: number): { readonly type: number; readonly data: Buffer } {
+  #blockOf(id: number): { readonly type: number; readonly data: Uint8Array } {
     const offset = this.#offsets.get(id);
     if (offset === undefined) throw new HistoryError(`the store file has no block ${id}`);
-    return { type: this.#bytes.readUInt16BE(offset + 12), data: this.#block(offset) };
+    return { type: this.#view.getUint16(offset + 12), data: this.#block(offset) };
   }
 
-  #block(offset: number, expected?: number): Buffer {
-    const length = Number(this.#bytes.readBigUInt64BE(offset));
-    const type = this.#bytes.readUInt16BE(offset + 12);
+  #block(offset: number, expected?: number): Uint8Array {
+    const length = Number(this.#view.getBigUint64(offset));
+    const type = this.#view.getUint16(offset + 12);
     if (offset + length > this.#bytes.length || (expected !== undefined && type !== expected))
       throw new RangeError('a block is not at its recorded offset');
     const data = this.#bytes.subarray(offset + HEADER_BYTES, offset + length);
     // The checksum covers the data, then over the header with the checksum field zeroed.
-    const header = Buffer.from(this.#bytes.subarray(offset, offset + HEADER_BYTES)).fill(0, 8, 12);
-    if (crc32(header, crc32(data)) !== this.#bytes.readUInt32BE(offset + 8)) throw new RangeError('checksum mismatch');
+    const header = copyOf(this.#bytes.subarray(offset, offset + HEADER_BYTES)).fill(0, 8, 12);
+    if (crc32(header, crc32(data)) !== this.#view.getUint32(offset + 8)) throw new RangeError('checksum mismatch');
     return data;
   }
 }

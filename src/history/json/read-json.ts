@@ -1,6 +1,6 @@
 import { HistoryError } from '../history-error.ts';
 import type { RecordSink } from '../format.ts';
-import { decodeText, rejectLongOperation } from '../source.ts';
+import { decodeText, rejectLongOperation } from '../lines.ts';
 import { parseJson } from './exact-json.ts';
 
 const [NEWLINE, SPACE, QUOTE, COMMA, BACKSLASH] = [10, 32, 34, 44, 92];
@@ -10,7 +10,7 @@ const [OPEN_BRACKET, CLOSE_BRACKET, OPEN_BRACE, CLOSE_BRACE] = [91, 93, 123, 125
  * Reads the elements of a single JSON array, as elle-cli and similar tools write it, or concatenated objects, with any
  * line breaks. Only one element is in memory at a time.
  */
-export async function readJson(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export async function readJson(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   const elements = new Elements(sink);
   for await (const text of decodeText(chunks, () => elements.line)) elements.take(text);
   elements.finish();

@@ -3,10 +3,10 @@ import { HistoryError } from '../history-error.ts';
 import { parseJson } from './exact-json.ts';
 import { JsonLineScanner } from './line-scanner.ts';
 import { type LineFormat, readLines } from '../rows.ts';
-import { forEachLine } from '../source.ts';
+import { forEachLine } from '../lines.ts';
 
 /** Reads one JSON document from each line. */
-export function readJsonl(chunks: AsyncIterable<Buffer>, sink: RecordSink): Promise<void> {
+export function readJsonl(chunks: AsyncIterable<Uint8Array>, sink: RecordSink): Promise<void> {
   return forEachLine(chunks, (text, line, ended) => sink(parseLine(text, line, ended), line));
 }
 

@@ -1,8 +1,7 @@
 import type { VNode } from 'preact';
-import { compress, documentText } from '../document.tsx';
 import { LinearizationSection } from '../linearization/linearization-section.tsx';
 import { linearizationOf } from '../linearization/linearization.ts';
-import { packSubject } from '../page-data.ts';
+import { packSubject, type PageData } from '../page-data.ts';
 import { Plots } from '../plots/plots.tsx';
 import type { FailureCase, CheckedHistory, SystemFacts } from '../report-view.ts';
 import { words } from '../../text/plain-text.ts';
@@ -19,12 +18,20 @@ import { Traffic } from './traffic.tsx';
 import { measureProgress, type Progress } from '../../checkers/progress/measure-progress.ts';
 import { ProgressSection } from './progress-section.tsx';
 
-/** The page of a failing run as HTML. If `isAlone`, it has no links to the report. */
-export function casePage(
+/** The content of the page of a run or a history. */
+export interface PageContent {
+  readonly title: string;
+  readonly body: VNode;
+  /** For the page's script. */
+  readonly data: PageData;
+}
+
+/** The page of a run. If `isAlone`, it has no links to the report. */
+export function caseContent(
   failure: FailureCase,
   system: SystemFacts | undefined,
   { isAlone = false }: { readonly isAlone?: boolean } = {},
-): string {
+): PageContent {
   const view = caseViewOf(failure, system);
   const { result } = failure;
   const what = view.witness === undefined ? 'run' : words(view.witness.anomaly.kind);
@@ -37,8 +44,8 @@ export function casePage(
   );
 }
 
-/** The page of any checked history as HTML: the violation or, without one, how often each guarantee was exercised. */
-export function historyPage(checked: CheckedHistory): string {
+/** The page of any checked history: the violation or, without one, how often each guarantee was exercised. */
+export function historyContent(checked: CheckedHistory): PageContent {
   const view = caseViewOf(checked, undefined);
   const what = view.witness === undefined ? 'history' : `${words(view.witness.anomaly.kind)} in`;
   return pageOf(
@@ -59,11 +66,10 @@ function pageOf(
   checked: FailureCase | CheckedHistory,
   header: VNode,
   progress?: Progress,
-): string {
+): PageContent {
   const windows = windowsAround(view.citations.cited);
   const linearization = linearizationOf(view);
-  return documentText(
-    title,
+  const body = (
     <main id="content">
       {header}
       <Story view={view} />
@@ -82,7 +88,7 @@ function pageOf(
       <Observations view={view} />
       {(view.failure !== undefined || view.witness !== undefined) && <Verdicts view={view} />}
       <CaseFacts view={view} />
-    </main>,
-    compress(packSubject({ checked, system: view.system, points: linearization?.points ?? [] })),
+    </main>
   );
+  return { title, body, data: packSubject({ checked, system: view.system, points: linearization?.points ?? [] }) };
 }

@@ -157,14 +157,14 @@ function historyOf({ subject: { checked } }: PageModel): History {
 
 function save(name: string, type: string, text: string): void {
   const address = URL.createObjectURL(new Blob([text], { type }));
-  const link = element('a', { attributes: { href: address, download: `${baseName()}.${name}` } });
+  const link = element('a', { attributes: { href: address, download: `${prefix()}${name}` } });
   link.click();
   URL.revokeObjectURL(address);
 }
 
-/** Prefix of downloads: the page's name, so that files of several cases differ. */
-function baseName(): string {
-  return (location.pathname.split('/').at(-1) ?? '').replace(/\.html$/, '') || 'case';
+/** Prefix of downloads: the page's name, so that files of several cases differ. Empty if the page is not a file. */
+function prefix(): string {
+  return /([^/]+\.)html$/.exec(location.pathname)?.[1] ?? '';
 }
 
 function lines(texts: readonly string[]): string {

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact';
 import { scoreRuns } from '../../claims/scorecard.ts';
-import { documentText } from '../document.tsx';
+import { documentText } from '../page-html.ts';
 import { isViolated, type ReportView, type RunGroups } from '../report-view.ts';
 import { countOf, listText, partOf } from '../../text/plain-text.ts';
 import { Compared } from './compared.tsx';

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { History } from '../../../src/history/history.ts';
-import { decompress } from '../../../src/report/document.tsx';
+import { decompress } from '../../../src/report/page-html.ts';
 import { type PageData, unpackSubject } from '../../../src/report/page-data.ts';
 import { shorthand } from '../../helpers/isolation/shorthand.ts';
 import { between, textOf } from '../../helpers/report/html.ts';

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { casePageName, contentSecurityPolicy, systemPageName } from '../../../src/report/document.tsx';
+import { casePageName, systemPageName } from '../../../src/report/document.tsx';
+import { contentSecurityPolicy } from '../../../src/report/page-html.ts';
 import { sampleResult } from '../../helpers/report/sample-results.ts';
 
 test('nothing is allowed but the one stylesheet and the one script', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { decompress } from '../../../src/report/document.tsx';
+import { decompress } from '../../../src/report/page-html.ts';
 import { type PageData, unpackSubject } from '../../../src/report/page-data.ts';
 import { renderReport } from '../../../src/report/write-report.ts';
 import { between, everyMatch, textOf } from '../../helpers/report/html.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { failureHeadline } from '../../../../src/report/case/headline.ts';
-import { casePage } from '../../../../src/report/case/case-page.tsx';
-import { decompress } from '../../../../src/report/document.tsx';
+import { casePage, decompress } from '../../../../src/report/page-html.ts';
 import { type PageData, unpackSubject } from '../../../../src/report/page-data.ts';
 import { sentence } from '../../../../src/text/sentence.ts';
 import { systemNamed } from '../../../helpers/bundled.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
-import { casePage } from '../../../../src/report/case/case-page.tsx';
+import { casePage } from '../../../../src/report/page-html.ts';
 import { loadFailureCase } from '../../../../src/cli/failing-case.ts';
 import { explanationPath } from '../../../../src/search/explain/explanation.ts';
 import { probe, evidenceOf } from '../../../../src/search/shrink/probe.ts';

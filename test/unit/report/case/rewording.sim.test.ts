@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { loadFailureCase } from '../../../../src/cli/failing-case.ts';
-import { casePage } from '../../../../src/report/case/case-page.tsx';
+import { casePage } from '../../../../src/report/page-html.ts';
 import type { FailureCase } from '../../../../src/report/report-view.ts';
 import { formatParts, type Part } from '../../../../src/text/part.ts';
 import { Random } from '../../../../src/workloads/random.ts';

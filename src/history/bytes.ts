@@ -1,0 +1,52 @@
+// What the readers need of Node's `Buffer` and `zlib`, for plain byte arrays: the readers also run in browsers.
+
+/** A copy of the bytes. Unlike `slice`, it also copies a `Buffer`. */
+export function copyOf(bytes: Uint8Array): Uint8Array {
+  return new Uint8Array(bytes);
+}
+
+export function concat(pieces: readonly Uint8Array[]): Uint8Array {
+  const joined = new Uint8Array(pieces.reduce((sum, { length }) => sum + length, 0));
+  let at = 0;
+  for (const piece of pieces) {
+    joined.set(piece, at);
+    at += piece.length;
+  }
+  return joined;
+}
+
+/** Joins all chunks of a source, which may reuse one buffer for them. */
+export async function allBytes(chunks: AsyncIterable<Uint8Array>): Promise<Uint8Array> {
+  const pieces: Uint8Array[] = [];
+  for await (const chunk of chunks) pieces.push(copyOf(chunk));
+  return concat(pieces);
+}
+
+/** A view for reading numbers. Reading beyond the bytes throws a RangeError. */
+export function viewOf({ buffer, byteOffset, byteLength }: Uint8Array): DataView {
+  return new DataView(buffer, byteOffset, byteLength);
+}
+
+const UTF8 = new TextDecoder('utf-8', { ignoreBOM: true });
+
+/** Decodes UTF-8. Invalid bytes become U+FFFD. */
+export function utf8Of(bytes: Uint8Array): string {
+  return UTF8.decode(bytes);
+}
+
+const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
+  let remainder = byte;
+  for (let bit = 0; bit < 8; bit++) remainder = (remainder >>> 1) ^ (remainder & 1 ? 0xedb88320 : 0);
+  return remainder;
+});
+
+/**
+ * CRC-32 as in gzip (RFC 1952).
+ *
+ * @param previous the checksum of the preceding bytes
+ */
+export function crc32(bytes: Uint8Array, previous = 0): number {
+  let crc = ~previous;
+  for (let at = 0; at < bytes.length; at++) crc = (crc >>> 8) ^ CRC_TABLE[(crc ^ bytes[at]!) & 0xff]!;
+  return ~crc >>> 0;
+}

@@ -1,0 +1,214 @@
+// Reads a history from bytes, wherever they come from. `read.ts` adds files and Node's streams.
+import { concat, copyOf, utf8Of } from './bytes.ts';
+import { isPlainObject } from './canonical.ts';
+import { type AssumedTimeUnit, inferTimeUnit, type TimeUnit } from './clock.ts';
+import { type Conversion, ForeignRecords, isForeign, timesOf } from './foreign-records.ts';
+import { detectFormat, type Format, type RecordReader, type RecordSink } from './format.ts';
+import { HistoryError, locate } from './history-error.ts';
+import { Processes } from './history.ts';
+import { Intake } from './intake.ts';
+import type { Operation } from './operation.generated.ts';
+import { codeOfType } from './operation.ts';
+import { OutcomeLog } from './outcome-log.ts';
+import type { LineFormat } from './rows.ts';
+
+export interface ReadOptions extends Conversion {
+  /** Default: detected from the content. */
+  readonly format?: Format;
+  /** Splits the value `[key, value]` of client operations; the key becomes the extra field `key`. Default: false. */
+  readonly independent?: boolean;
+  /**
+   * Accepts irregularities of other tools: a process that continues after `info` gets a new number, time may go back a
+   * little, and indices may have gaps. With false, these are errors. Default: true.
+   */
+  readonly renumber?: boolean;
+  /** Called if the file has numeric times and `timeUnit` is not given. */
+  readonly onAssumedTimeUnit?: (assumed: AssumedTimeUnit) => void;
+  /** Called with the outcomes of all operations, each time that the whole file has been read. */
+  readonly onOutcomes?: (outcomes: OutcomeLog) => void;
+  /** Returns the bytes of a source that is still being written (see `openSource`), or undefined to read it by name. */
+  readonly live?: () => AsyncIterable<Buffer> | undefined;
+}
+
+/** Readers are loaded on demand, since loading all of them takes longer than reading most files. */
+export const readers: Readonly<Record<Format, () => Promise<RecordReader>>> = {
+  jsonl: async () => (await import('./json/read-jsonl.ts')).readJsonl,
+  json: async () => (await import('./json/read-json.ts')).readJson,
+  edn: async () => (await import('./edn/read-edn.ts')).readEdn,
+  'jepsen-text': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenText,
+  'jepsen-log': async () => (await import('./jepsen/read-jepsen.ts')).readJepsenLog,
+  'jepsen-store': async () => (await import('./jepsen/read-store.ts')).readJepsenStore,
+  plume: async () => (await import('./sessions.ts')).readPlume,
+  awdit: async () => (await import('./sessions.ts')).readAwdit,
+  dbcop: async () => (await import('./sessions.ts')).readDbcop,
+  'dbcop-text': async () => (await import('./sessions.ts')).readDbcopText,
+  'dbcop-binary': async () => (await import('./sessions.ts')).readDbcopBinary,
+};
+
+export interface OpenedSource {
+  /** In bytes; undefined for compressed files and streams. */
+  readonly size: number | undefined;
+  /** The first 65,536 bytes or more (fewer if the source is shorter, or pauses), without a byte order mark. */
+  readonly head: Uint8Array;
+  /** All bytes, including the first ones. A chunk may be overwritten by the next one. */
+  readonly chunks: AsyncIterable<Uint8Array>;
+  /** Closes a source whose chunks were never read. */
+  readonly close: () => Promise<unknown>;
+}
+
+const HEAD_BYTES = 64 * 1024;
+const BYTE_ORDER_MARK = [0xef, 0xbb, 0xbf];
+
+/** Reads the head of a source. An empty chunk is a pause, which ends the head early. */
+export async function openChunks(rest: AsyncGenerator<Uint8Array>): Promise<OpenedSource> {
+  const pieces: Uint8Array[] = [];
+  let held = 0;
+  while (held < HEAD_BYTES) {
+    const next = await rest.next();
+    if (next.done === true || (next.value.length === 0 && hasLine(pieces))) break;
+    pieces.push(copyOf(next.value));
+    held += next.value.length;
+  }
+  const bytes = concat(pieces);
+  const head = BYTE_ORDER_MARK.every((byte, i) => bytes[i] === byte) ? bytes.subarray(BYTE_ORDER_MARK.length) : bytes;
+  return { size: undefined, head, chunks: prepend(head, rest), close: () => rest.return(undefined) };
+}
+
+/** Whether the bytes have a complete line that is not blank, from which the format can be detected. */
+function hasLine(pieces: readonly Uint8Array[]): boolean {
+  return utf8Of(concat(pieces)).trimStart().includes('\n');
+}
+
+async function* prepend(head: Uint8Array, rest: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
+  try {
+    yield head;
+    yield* rest;
+  } finally {
+    // A reader may stop at the head, and `rest` holds the file open.
+    await rest.return(undefined);
+  }
+}
+
+/** A source whose format is known. */
+export interface Input {
+  readonly size: number | undefined;
+  readonly head: Uint8Array;
+  readonly format: Format;
+  readonly chunks: AsyncIterable<Uint8Array>;
+  readonly intake: Intake;
+  /** The options of the conversion, with the inferred time unit. */
+  readonly conversion: Conversion;
+  /** The fast byte-level reader, if it can be used: one operation on each line, and no conversion. */
+  readonly lines: LineFormat | undefined;
+}
+
+/** Formats that do not define the unit of their times. */
+const FORMATS_WITHOUT_UNIT: readonly Format[] = ['jsonl', 'json', 'edn'];
+
+/** Detects the format and the unit of time. Closes the source if that fails. */
+export async function inputOf({ size, head, chunks, close }: OpenedSource, options: ReadOptions): Promise<Input> {
+  try {
+    const format = options.format ?? detectFormat(head);
+    const hasFreeUnit = FORMATS_WITHOUT_UNIT.includes(format);
+    if (!hasFreeUnit && options.timeUnit !== undefined)
+      throw new HistoryError(`--time-unit (\`timeUnit\`) does not apply to the format ${format}`);
+    const intake = new Intake({ renumber: options.renumber ?? true, independent: options.independent ?? false });
+    const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head) : [];
+    const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
+    const needsConversion =
+      options.names !== undefined || options.sorted === true || timeUnit !== 'ns' || isForeign(sample);
+    const lines = needsConversion ? undefined : await lineFormat(format, head);
+    return { size, head, format, chunks, intake, conversion: { ...options, timeUnit }, lines };
+  } catch (error) {
+    await close();
+    throw error;
+  }
+}
+
+/** The number of records from which the unit of time is inferred. */
+export const SAMPLE_RECORDS = 32;
+const SAMPLE_CHUNK_BYTES = 4096;
+
+/** The head may be a mebibyte long, and a reader decodes a whole chunk at once. */
+async function* inSmallChunks(head: Uint8Array): AsyncGenerator<Uint8Array> {
+  for (let at = 0; at < head.length; at += SAMPLE_CHUNK_BYTES) yield head.subarray(at, at + SAMPLE_CHUNK_BYTES);
+}
+
+/** The first records in the head of a file. Errors are left to the main pass, since the head may end inside a record. */
+async function firstRecords(format: Format, head: Uint8Array): Promise<readonly unknown[]> {
+  const records: unknown[] = [];
+  const read = await readers[format]();
+  try {
+    await read(inSmallChunks(head), (record) => {
+      if (records.push(record) === SAMPLE_RECORDS) throw new HistoryError('end of the sample');
+    });
+  } catch (error) {
+    if (!(error instanceof HistoryError)) throw error;
+  }
+  return records;
+}
+
+function assumeTimeUnit(sample: readonly unknown[], { names, onAssumedTimeUnit }: ReadOptions): TimeUnit {
+  // Times that equal the indices mean that the file has no times (see `History.hasTimes`).
+  if (sample.every((record) => isPlainObject(record) && 'index' in record && record['time'] === record['index']))
+    return 'ns';
+  const assumed = inferTimeUnit(sample.flatMap((record) => timesOf(record, names)));
+  if (assumed !== undefined) onAssumedTimeUnit?.(assumed);
+  return assumed?.unit ?? 'ns';
+}
+
+async function lineFormat(format: Format, head: Uint8Array): Promise<LineFormat | undefined> {
+  if (format === 'jsonl') return (await import('./json/read-jsonl.ts')).jsonLines;
+  if (format !== 'edn') return undefined;
+  const { isOneMapPerLine, ednLines } = await import('./edn/read-edn.ts');
+  return isOneMapPerLine(head) ? ednLines : undefined;
+}
+
+/** Converts and validates each record, and passes it to `take`. */
+export async function readRecords(
+  { format, chunks, intake, conversion }: Input,
+  take: (operation: Operation, line: number, hasRealTime: boolean) => void,
+): Promise<{ readonly hasRealTime: boolean }> {
+  const accept: RecordSink = (record, line) => {
+    try {
+      take(intake.accept(record), line, records.hasRealTime);
+    } catch (error) {
+      throw locate(error, { line });
+    }
+  };
+  const records: ForeignRecords = new ForeignRecords(accept, conversion);
+  const convert: RecordSink = (record, line) => {
+    try {
+      records.push(record, line);
+    } catch (error) {
+      throw locate(error, { line });
+    }
+  };
+  const read = await readers[format]();
+  await read(chunks, intake.renumber ? convert : accept);
+  records.finish();
+  return records;
+}
+
+/**
+ * Passes the operations to `visit` one by one, and checks that each process alternates invocations and completions.
+ *
+ * @returns whether the source records real time (see `History.hasRealTime`)
+ * @throws HistoryError with line and field
+ */
+export async function visitOperations(
+  source: OpenedSource,
+  options: ReadOptions,
+  visit: (operation: Operation, line: number) => void,
+): Promise<{ readonly hasRealTime: boolean }> {
+  const processes = new Processes();
+  let position = 0;
+  const outcomes = options.onOutcomes && new OutcomeLog();
+  const read = await readRecords(await inputOf(source, options), (operation, line) => {
+    processes.step(processes.idOf(operation.process), codeOfType(operation.type), position++);
+    outcomes?.push(operation);
+    visit(operation, line);
+  });
+  if (outcomes) options.onOutcomes?.(outcomes);
+  return read;
+}

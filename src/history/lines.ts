@@ -1,0 +1,94 @@
+import { concat, copyOf } from './bytes.ts';
+import { HistoryError, type HistoryPlace } from './history-error.ts';
+
+const NEWLINE = 10;
+const OPERATION_LIMIT_MEBIBYTES = 32;
+const STRICT_UTF8 = new TextDecoder('utf-8', { fatal: true });
+
+/** Whole lines of a file. `ended` is false for a last line without a newline, which may be truncated. */
+interface LineBlock {
+  readonly bytes: Uint8Array;
+  readonly ended: boolean;
+}
+
+/** Splits a stream of bytes at newlines. The text after the last newline is a separate block. */
+export async function* lineBlocks(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<LineBlock> {
+  let pieces: Uint8Array[] = [];
+  let held = 0;
+  for await (const chunk of chunks) {
+    const end = chunk.lastIndexOf(NEWLINE) + 1;
+    let start = 0;
+    if (end > 0 && held > 0) {
+      start = chunk.indexOf(NEWLINE) + 1;
+      yield { bytes: concat([...pieces, chunk.subarray(0, start)]), ended: true };
+      pieces = [];
+      held = 0;
+    }
+    if (end > start) yield { bytes: chunk.subarray(start, end), ended: true };
+    pieces.push(copyOf(chunk.subarray(end)));
+    held += chunk.length - end;
+    rejectLongOperation(held);
+  }
+  if (held > 0) yield { bytes: concat(pieces), ended: false };
+}
+
+/**
+ * Limits the length of an operation, because parsed data can take thirty times the memory of its text.
+ *
+ * @param length characters or bytes of an operation that is not complete yet
+ * @throws HistoryError if it is too long
+ */
+export function rejectLongOperation(length: number, place?: HistoryPlace): void {
+  if (isLongOperation(length))
+    throw new HistoryError(`an operation is longer than ${OPERATION_LIMIT_MEBIBYTES} MiB`, place);
+}
+
+/** @param length characters or bytes */
+export function isLongOperation(length: number): boolean {
+  return length > OPERATION_LIMIT_MEBIBYTES * 2 ** 20;
+}
+
+/** Calls `take` with each line, without its newline, and its number. Skips blank lines. */
+export async function forEachLine(
+  chunks: AsyncIterable<Uint8Array>,
+  take: (text: string, line: number, ended: boolean) => void,
+): Promise<void> {
+  let line = 0;
+  for await (const { bytes, ended } of lineBlocks(chunks)) {
+    for (let start = 0; start < bytes.length;) {
+      const newline = bytes.indexOf(NEWLINE, start);
+      const end = newline < 0 ? bytes.length : newline;
+      const text = decodeLine(bytes, start, end, ++line);
+      if (text !== '') take(text, line, ended);
+      start = end + 1;
+    }
+  }
+}
+
+/** @throws HistoryError if the bytes are not UTF-8 */
+export function decodeLine(bytes: Uint8Array, start: number, end: number, line: number): string {
+  try {
+    return STRICT_UTF8.decode(bytes.subarray(start, end)).trim();
+  } catch {
+    throw new HistoryError('is not UTF-8', { line });
+  }
+}
+
+/**
+ * Decodes the chunks of a file. A character may be split between two chunks.
+ *
+ * @param line current line of the reader, for messages
+ * @throws HistoryError if the bytes are not UTF-8
+ */
+export async function* decodeText(chunks: AsyncIterable<Uint8Array>, line: () => number): AsyncGenerator<string> {
+  const decoder = new TextDecoder('utf-8', { fatal: true });
+  const decode = (chunk?: Uint8Array): string => {
+    try {
+      return chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true });
+    } catch {
+      throw new HistoryError('is not UTF-8, on this line or a later one', { line: line() });
+    }
+  };
+  for await (const chunk of chunks) yield decode(chunk);
+  yield decode();
+}
