@@ -100,7 +100,7 @@ describe('formatOperation', () => {
     [NaN, 'HistoryError: field "value": NaN can\'t be written; expected plain data'],
     [-Infinity, 'HistoryError: field "value": -Infinity can\'t be written; expected plain data'],
     [[1, undefined], 'HistoryError: field "value": undefined can\'t be written; expected plain data'],
-    [new Map([[1, 2]]), 'HistoryError: field "value": Map(1) { 1 => 2 } can\'t be written; expected plain data'],
+    [new Map([[1, 2]]), 'HistoryError: field "value": [Map] can\'t be written; expected plain data'],
   ])('rejects %o', (value, error) => {
     expect(errorOf(() => formatOperation({ ...operation, value }))).toBe(error);
   });
