@@ -3,7 +3,7 @@
  *   cli, vitest → search, report, reporters → claims → checkers → text → history
  *   search → system → nemesis, workloads → simulation → history
  *   service → search
- *   cli → live → nemesis, workloads → simulation → history
+ *   cli → live → service
  *   models → the public entries
  *
  * Each folder lists what it may import; everything else inside src is refused.
@@ -22,7 +22,7 @@ const layers = {
   system: ['claims', 'checkers', 'text', 'nemesis', 'workloads', 'simulation', 'history'],
   claims: ['checkers', 'text', 'history'],
   report: ['claims', 'checkers', 'text', 'history'],
-  live: ['nemesis', 'workloads', 'simulation', 'history'],
+  live: ['service', 'search', 'claims', 'checkers', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   service: ['search', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   search: ['claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   reporters: [
@@ -43,8 +43,7 @@ const layers = {
 const exceptions = {
   // A vocabulary is pure data: names of guarantees, kinds of faults, the shape of a claim.
   nemesis: ['^src/claims/vocabulary\\.ts$'],
-  service: ['^src/live/(client-errors|data-folders|machine|postgres-programs|preload|server-process)\\.ts$'],
-  live: ['^src/claims/declare\\.ts$'],
+  service: ['^src/live/(client-errors|data-folders|fault-kinds|live-role|machine|postgres-programs|preload|server-process)\\.ts$'],
   // A report names every preset, and describes faults in their own words.
   report: ['^src/nemesis/preset\\.ts$', '^src/nemesis/faults/catalogue\\.ts$'],
 };

@@ -38,6 +38,11 @@ export function followScript(random: Random, steps: readonly Step[], field: Faul
   return faults.sort((a, b) => a.atMicros - b.atMicros || a.id - b.id);
 }
 
+/** The index of the step from which `followScript` created a fault. */
+export function stepOf({ id }: Fault): number {
+  return Math.floor(id / IDS_A_STEP) - 1;
+}
+
 type InStep = (field: string, problem: string) => StepError;
 
 function readDuration(text: string, name: string, inStep: InStep): number {

@@ -37,6 +37,8 @@ export interface Plan {
   readonly reseed?: Reseed;
   /** Deviations of single events, for the exhaustive search (see docs/how-to/exhaustive.md). */
   readonly deviations?: readonly Deviation[];
+  /** Marks the plan of a live run: the setting of the test file, the duration, and a client's mean pause. */
+  readonly live?: { readonly setting: string; readonly durationMicros: number; readonly paceMicros: number };
 }
 
 /** A time at which the run gets a new seed. Steady latencies end there. */

@@ -1,7 +1,8 @@
+import type { LiveRole } from '../live/live-role.ts';
 import type { Future } from '../simulation/future.ts';
 import type { Host } from '../simulation/host.ts';
 
-/** An entry of a test file's `nodes`: the result of `node()`, `redis()` or `postgres()`. */
+/** An entry of a test file's `nodes`: the result of `node()`, `command()`, `redis()` or `postgres()`. */
 export interface NodeDefinition {
   /** Number of hosts. Role `api` gives the host `api` if this is 1, and `api1`, `api2` and so on otherwise. */
   readonly count: number;
@@ -12,6 +13,8 @@ export interface NodeDefinition {
    * the folder of the test file.
    */
   prepare(context: { readonly role: string; readonly directory: string }): Promise<PreparedNode>;
+  /** How the node runs under `capcheck live`. */
+  readonly live?: LiveRole;
 }
 
 /** A node definition that is ready for any number of runs, one at a time. */

@@ -1,4 +1,5 @@
 import { basename, extname, resolve } from 'node:path';
+import { CLIENTS, LIVE_ONLY_KINDS } from '../../live/fault-kinds.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
 import type { SystemSource } from '../../search/catalog.ts';
 import { UnknownNameError } from '../../unknown-name-error.ts';
@@ -12,7 +13,8 @@ export interface ServiceTest<Role extends string, Calls> extends SystemSource {
 }
 
 const NUMBERS = { clients: 4, operations: 80, timeoutMillis: 2_000, recoveryMillis: 10_000 };
-const OPTIONS = ['name', 'nodes', 'workload', 'client', 'guarantees', 'faults', 'targets', ...Object.keys(NUMBERS)];
+const OPTIONS = ['name', 'nodes', 'workload', 'client', 'guarantees', 'faults', 'targets', 'description', 'expect', 'live', ...Object.keys(NUMBERS)];
+const LIVE_MINIMA: Readonly<Record<string, number>> = { durationMillis: 1, faultMillis: 1, paceMillis: 0 };
 const HOST_NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 
 /**
@@ -27,6 +29,7 @@ export function defineTest<Role extends string, Calls>(
   const untyped = definition as unknown as TestDefinition;
   checkOptions(untyped);
   checkNodes(untyped);
+  checkLiveSettings(untyped);
   return { definition, toSystem: (file) => systemOf(completeTest(untyped, file)) };
 }
 
@@ -37,7 +40,7 @@ export function completeTest(definition: TestDefinition, file: string): Test {
     .match(/[a-z0-9]+/g) ?? ['test'];
   const services = Object.keys(definition.nodes).filter((role) => definition.nodes[role]!.isStore !== true);
   const { name = words.join('-'), guarantees = [], faults = DEFAULT_FAULTS, targets = services } = definition;
-  return { ...NUMBERS, ...definition, name, guarantees, faults, targets, file: resolve(file) };
+  return { ...NUMBERS, live: {}, ...definition, name, guarantees, faults, targets, file: resolve(file) };
 }
 
 function checkOptions(definition: TestDefinition): void {
@@ -50,7 +53,8 @@ function checkOptions(definition: TestDefinition): void {
     throw new TypeError('"workload" must be a workload, such as payments().');
   if (typeof definition.client !== 'function')
     throw new TypeError('"client" must be a function that returns one function for each operation.');
-  const kinds = FAULTS.map(({ kind }) => kind);
+  if (definition.expect !== undefined) requireKnown('expected verdict', definition.expect, ['holds', 'violated']);
+  const kinds = [...FAULTS.map(({ kind }) => kind), ...LIVE_ONLY_KINDS];
   for (const kind of definition.faults ?? []) requireKnown('fault', kind, kinds);
 }
 
@@ -62,12 +66,25 @@ function checkNodes(definition: TestDefinition): void {
     if (!HOST_NAME.test(role))
       throw new TypeError(`invalid role "${role}": a role is a host name; use lowercase letters, digits and hyphens.`);
     if (typeof nodes[role]?.prepare !== 'function')
-      throw new TypeError(`"nodes.${role}" must be the result of node(), redis() or postgres().`);
+      throw new TypeError(`"nodes.${role}" must be the result of node(), command(), redis() or postgres().`);
   }
   const hosts = roles.flatMap((role) => hostsOf(definition, role));
-  const taken = hosts.find((host, i) => hosts.indexOf(host) < i || /^(c\d+|nemesis|localhost)$/.test(host));
+  const taken = hosts.find((host, i) => hosts.indexOf(host) < i || /^(c\d+|clients|nemesis|localhost)$/.test(host));
   if (taken !== undefined) throw new TypeError(`the host name "${taken}" is already in use; rename its role.`);
   for (const role of targets) requireKnown('role', role, roles);
+}
+
+function checkLiveSettings({ nodes, live: { links, ...numbers } = {} }: TestDefinition): void {
+  for (const [option, value] of Object.entries(numbers)) {
+    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links']);
+    if (!Number.isSafeInteger(value) || value < LIVE_MINIMA[option]!)
+      throw new TypeError(`"live.${option}" must be an integer of at least ${LIVE_MINIMA[option]}, not ${value}.`);
+  }
+  if (links?.length === 0) throw new TypeError(`"live.links" must have a link, as in [['clients', 'api']].`);
+  for (const [from, to] of links ?? []) {
+    requireKnown('role', from, [CLIENTS, ...Object.keys(nodes)]);
+    requireKnown('role', to, Object.keys(nodes));
+  }
 }
 
 function requireKnown(what: string, name: string, known: readonly string[]): void {

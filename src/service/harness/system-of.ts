@@ -1,3 +1,4 @@
+import { isLiveOnly } from '../../live/fault-kinds.ts';
 import { definitionOf, type FaultKind } from '../../nemesis/faults/catalogue.ts';
 import { drawPlan } from '../../search/draw-plan.ts';
 import type { HostedSystem } from '../../search/simulate.ts';
@@ -32,7 +33,7 @@ export function describeSystem(test: Test): System {
   const topology = topologyOf(test);
   const targets = test.targets.flatMap((role) => hostsOf(test, role));
   const hosts = topology.servers.map(({ name }) => name);
-  const faults = test.faults.filter((kind) => isOfNetwork(kind) || targets.length > 0);
+  const faults = test.faults.filter((kind): kind is FaultKind => !isLiveOnly(kind) && (isOfNetwork(kind) || targets.length > 0));
   const recoveryMicros = test.recoveryMillis * 1000;
   const finalOperationsMicros = MAX_FINAL_OPERATIONS * test.timeoutMillis * 1000;
   return defineSystem({
@@ -70,7 +71,7 @@ function isOfNetwork(kind: FaultKind): boolean {
 }
 
 /** Each node has a zone of its own. A partition cuts off a client together with one of the services. */
-function topologyOf(test: Test): Topology {
+export function topologyOf(test: Test): Topology {
   const roles = Object.keys(test.nodes);
   const servers = roles
     .flatMap((role) => hostsOf(test, role))

@@ -1,4 +1,5 @@
 import type { Guarantee } from '../../checkers/guarantee.ts';
+import type { LiveOnlyKind } from '../../live/fault-kinds.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import type { UntypedCalls, Workload } from '../../workloads/workload.ts';
 import type { NodeDefinition } from '../node-definition.ts';
@@ -11,10 +12,24 @@ export interface ClientContext<Role extends string = string> {
    * @throws UnknownNameError for an unknown role, which also ends the test
    */
   readonly pick: (role: Role) => string;
+  /**
+   * The node of a role to which this client is assigned; clients are spread evenly. In live runs, its operations are
+   * then recorded with that node, so a client that is redirected should use `hosts`.
+   */
+  readonly home: (role: Role) => string;
+  /** The host names of all nodes of a role. */
+  readonly hosts: (role: Role) => readonly string[];
+  /** The number of this client, from 0. */
+  readonly index: number;
 }
 
-/** One function for each operation of a workload, by the operation's name in camel case. */
-export type ClientFunctions<Calls> = keyof Calls extends never ? UntypedFunctions : TypedFunctions<Calls>;
+/**
+ * One function for each operation of a workload, by the operation's name in camel case. A client that also has `close`
+ * is closed and created again after a timeout or an error, except for a `Refused` without a cause.
+ */
+export type ClientFunctions<Calls> = keyof Calls extends never
+  ? UntypedFunctions
+  : TypedFunctions<Calls> & { close?(): unknown };
 
 /** Parameters of methods are bivariant, so each function may declare the type of its argument. */
 type UntypedFunctions = Readonly<Record<string, { perform(value: unknown): unknown }['perform']>>;
@@ -29,6 +44,10 @@ type TypedFunctions<Calls> = {
 export interface TestDefinition<Role extends string = string, Calls = UntypedCalls> {
   /** Appears in results and names of case files. Default: the file's name. */
   readonly name?: string;
+  /** One line about this setting, for a file that exports several. */
+  readonly description?: string;
+  /** The verdict that the documentation of the system implies. `capcheck live` points out a different one. */
+  readonly expect?: 'holds' | 'violated';
   /** The servers by role. A role with one node is also its host name; several are numbered: `api1`, `api2`. */
   readonly nodes: Readonly<Record<Role, NodeDefinition>>;
   readonly workload: Workload<Calls>;
@@ -42,18 +61,34 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
   ): ClientFunctions<NoInfer<Calls>> | Promise<ClientFunctions<NoInfer<Calls>>>;
   /** Checked in addition to the workload's guarantees. */
   readonly guarantees?: readonly Guarantee[];
-  /** The kinds of faults to inject. Default: `DEFAULT_FAULTS`. */
-  readonly faults?: readonly FaultKind[];
+  /** The kinds of faults to inject. Default: `DEFAULT_FAULTS`. `sync-error` and `fail-over` occur only in live runs. */
+  readonly faults?: readonly (FaultKind | LiveOnlyKind)[];
   /** The roles that faults other than network faults may hit. Default: all but stores. */
   readonly targets?: readonly NoInfer<Role>[];
   /** Number of client processes. Each performs one operation at a time. Default: 4. */
   readonly clients?: number;
-  /** Number of operations in a run, without the final ones. Default: 80. */
+  /** Number of operations in a simulated run, without the final ones. Default: 80. */
   readonly operations?: number;
   /** Time after which a client gives up on an operation. Default: 2,000. */
   readonly timeoutMillis?: number;
   /** Time between the last fault and the final operations, to reconnect and finish queued work. Default: 10,000. */
   readonly recoveryMillis?: number;
+  readonly live?: LiveSettings<NoInfer<Role>>;
+}
+
+/** The settings that only `capcheck live` uses. */
+export interface LiveSettings<Role extends string = string> {
+  /** Duration of the workload. Default: 25,000, or as long as one fault of each kind takes. */
+  readonly durationMillis?: number;
+  /** Duration of a fault; the pause after it is half as long. Choose twice the time of an election. Default: 2,000. */
+  readonly faultMillis?: number;
+  /** Mean pause of a client between two operations; 0 for none. Default: 20. */
+  readonly paceMillis?: number;
+  /**
+   * The links that partitions cut, as `[caller, callee]`, such as `['clients', 'api']`. Other network faults then hit
+   * only the callees. Default: all links.
+   */
+  readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
 }
 
 /** Faults that every deployed service meets. */
@@ -67,8 +102,10 @@ export const DEFAULT_FAULTS: readonly FaultKind[] = [
   'delay',
 ];
 
+type Optional = 'description' | 'expect';
+
 /** A definition with all defaults, and the absolute path of its file. */
-export interface Test extends Required<TestDefinition> {
+export interface Test extends Required<Omit<TestDefinition, Optional>>, Pick<TestDefinition, Optional> {
   readonly file: string;
 }
 

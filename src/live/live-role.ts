@@ -1,0 +1,80 @@
+/** A host of a live run. */
+export interface LiveHost {
+  /** Such as `db` or `api1`. It resolves to `address`, for nodes and clients. */
+  readonly name: string;
+  /** IPv4 address for connections from other hosts and clients. */
+  readonly address: string;
+  /** Address on which its servers listen. It differs from `address` only with `--proxies`. */
+  readonly bind: string;
+  /** Absolute path of a folder on its disk, empty at the start of a run. */
+  readonly data: string;
+}
+
+/** The argument of the functions that concern a whole role. They run where the clients do, and reach every host. */
+export interface RoleContext {
+  /** The hosts of this role, except those that a `fail-over` has removed. */
+  readonly hosts: readonly LiveHost[];
+  /** The hosts of any role. @throws UnknownNameError for an unknown role */
+  readonly hostsOf: (role: string) => readonly LiveHost[];
+  /** The folder of the test file. */
+  readonly directory: string;
+}
+
+/** The argument of the functions that concern one host. */
+export interface HostContext extends RoleContext {
+  readonly host: LiveHost;
+}
+
+/** The argument of the functions that are called at each start of a host. */
+export interface StartContext extends HostContext {
+  /** False after a crash, a power loss or an exit. */
+  readonly isFirstStart: boolean;
+}
+
+/** A required program, by name or path, or a required npm package. */
+export type Requirement = ({ readonly program: string } | { readonly package: string }) & {
+  /** Command that installs it. */
+  readonly install: string;
+};
+
+/** A program, by name or path, and its arguments. */
+export type Argv = readonly (string | number)[];
+
+/** One process of a host. */
+export interface ProcessCommand {
+  readonly argv: Argv;
+  /** The whole environment. */
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** The working directory: the folder of the test file, or the host's `data`. */
+  readonly cwd: 'test' | 'data';
+  readonly refusesRoot?: boolean;
+}
+
+/** The steps in the life of a role's hosts. The order is `prepare`, start, `ready`, `setUp`; then the next role begins. */
+export interface RoleHooks {
+  /** Programs and packages that must be installed, including those that the clients import. */
+  readonly requires?: readonly Requirement[];
+  /** Size of each host's disk, in MiB. Disks are in memory, and take only the space in use. Default: 1,024. */
+  readonly diskMebibytes?: number;
+  /** Fills the data folders before the first start. */
+  prepare?(context: RoleContext): unknown;
+  /**
+   * Called repeatedly after the start and after the last fault, until it neither throws nor returns `false`. Default:
+   * the host listens on some TCP port.
+   */
+  ready?(context: HostContext): unknown;
+  /** Called once, when all hosts of the role are ready: to form a cluster, await an election, or create tables. */
+  setUp?(context: RoleContext): unknown;
+  /** Name of the current leader; undefined if there is none. With it, most faults target the leader. */
+  leader?(context: RoleContext): Promise<string | undefined> | string | undefined;
+  /** Promotes one of `hosts` after the fault `fail-over` has removed the leader, as an operator would. */
+  promote?(context: RoleContext): unknown;
+}
+
+/** The live side of a node definition. */
+export interface LiveRole extends RoleHooks {
+  /** Called at each start of a host. Must always return the same number of processes. */
+  processes(context: StartContext): readonly ProcessCommand[];
+  /** Set if the program may never listen, as a queue worker. It then also counts as ready once it is idle. */
+  readonly mayNotListen?: true;
+}
