@@ -6,9 +6,18 @@ export type LiveOnlyKind = (typeof LIVE_ONLY_KINDS)[number];
 
 /** The kinds of faults in live runs. */
 export const LIVE_KINDS = [
-  ...(['partition', 'reset', 'lost-reply', 'delay', 'pause', 'crash', 'power-loss'] as const),
-  ...(['full-disk', 'slow-disk', 'clock-offset'] as const),
-  ...LIVE_ONLY_KINDS,
+  'partition',
+  'reset',
+  'lost-reply',
+  'delay',
+  'pause',
+  'crash',
+  'power-loss',
+  'full-disk',
+  'slow-disk',
+  'sync-error',
+  'clock-offset',
+  'fail-over',
 ] as const;
 export type LiveKind = (typeof LIVE_KINDS)[number];
 

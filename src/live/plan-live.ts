@@ -168,7 +168,8 @@ function partitionsOf(test: LiveTest, random: Random, { topology }: FaultField):
     return () => ({ shape, deaf });
   };
   const { links } = test.live;
-  if (links !== undefined) return links.flatMap(([from, to]) => sideOf(to).map((host) => cut(host, sideOf(from), 'link')));
+  if (links !== undefined)
+    return links.flatMap(([from, to]) => sideOf(to).map((host) => cut(host, sideOf(from), 'link')));
   const hosts = topology.servers.map(({ name }) => name);
   const drawn = (shape: PartitionShape) => (): Partition => ({ shape, deaf: drawGrudge(random, shape, topology) });
   const isCluster = hosts.length > 1 && Object.keys(test.nodes).length === 1;

@@ -66,7 +66,12 @@ export function command(
         const given = evaluate<Argv | readonly Argv[], StartContext>(argv, context);
         const lists = (Array.isArray(given[0]) ? given : [given]) as readonly Argv[];
         const inherited = { ...process.env, HOSTNAME: context.host.name, CAPCHECK_DATA: context.host.data };
-        return lists.map((list) => ({ argv: list, env: { ...inherited, ...evaluate(env, context) }, cwd, refusesRoot }));
+        return lists.map((list) => ({
+          argv: list,
+          env: { ...inherited, ...evaluate(env, context) },
+          cwd,
+          refusesRoot,
+        }));
       },
     },
   };

@@ -13,7 +13,19 @@ export interface ServiceTest<Role extends string, Calls> extends SystemSource {
 }
 
 const NUMBERS = { clients: 4, operations: 80, timeoutMillis: 2_000, recoveryMillis: 10_000 };
-const OPTIONS = ['name', 'nodes', 'workload', 'client', 'guarantees', 'faults', 'targets', 'description', 'expect', 'live', ...Object.keys(NUMBERS)];
+const OPTIONS = [
+  'name',
+  'nodes',
+  'workload',
+  'client',
+  'guarantees',
+  'faults',
+  'targets',
+  'description',
+  'expect',
+  'live',
+  ...Object.keys(NUMBERS),
+];
 const LIVE_MINIMA: Readonly<Record<string, number>> = { durationMillis: 1, faultMillis: 1, paceMillis: 0 };
 const HOST_NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 

@@ -33,7 +33,9 @@ export function describeSystem(test: Test): System {
   const topology = topologyOf(test);
   const targets = test.targets.flatMap((role) => hostsOf(test, role));
   const hosts = topology.servers.map(({ name }) => name);
-  const faults = test.faults.filter((kind): kind is FaultKind => !isLiveOnly(kind) && (isOfNetwork(kind) || targets.length > 0));
+  const faults = test.faults.filter(
+    (kind): kind is FaultKind => !isLiveOnly(kind) && (isOfNetwork(kind) || targets.length > 0),
+  );
   const recoveryMicros = test.recoveryMillis * 1000;
   const finalOperationsMicros = MAX_FINAL_OPERATIONS * test.timeoutMillis * 1000;
   return defineSystem({
