@@ -35,8 +35,8 @@ export {
   catalogueEntry,
   type WorkloadOptions,
 } from '../workloads/catalogue/catalogue.ts';
-export { kafka, queue, type QueueOptions, stream } from '../workloads/catalogue/messaging.ts';
-export { counter, type CounterOptions, lock, set, uniqueIds } from '../workloads/catalogue/objects.ts';
+export { kafka, type KafkaOptions, queue, type QueueOptions, stream } from '../workloads/catalogue/messaging.ts';
+export { counter, type CounterOptions, lock, set, type SetOptions, uniqueIds } from '../workloads/catalogue/objects.ts';
 export { type Charge, payments, type PaymentsOptions } from '../workloads/catalogue/payments.ts';
 export {
   casRegister,

@@ -18,7 +18,10 @@ import {
 import { keyValue, listAppend, rwRegister } from './transactions.ts';
 
 /** The options of a workload that is selected by name. Each is also a flag of `capcheck check`. */
-export type WorkloadOptions = BankWorkloadOptions & QueueOptions & RegisterOptions & Partial<StalenessWorkloadOptions>;
+export type WorkloadOptions = BankWorkloadOptions &
+  QueueOptions &
+  Pick<RegisterOptions, 'independent'> &
+  Partial<StalenessWorkloadOptions>;
 
 /** A workload under the name that selects it. */
 export interface CatalogueEntry {
@@ -63,7 +66,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
     maelstromErrors: true,
   },
   { name: 'lock', create: lock, spec: 'owner-mutex' },
-  { name: 'set', aliases: ['set-full', 'g-set', 'broadcast'], create: set, keys: 'separately' },
+  { name: 'set', aliases: ['set-full', 'g-set', 'broadcast'], create: () => set(), keys: 'separately' },
   { name: 'counter', create: () => counter(), keys: 'separately' },
   { name: 'g-counter', create: () => counter({ eventual: true }), keys: 'separately' },
   { name: 'pn-counter', create: () => counter({ eventual: true, decrements: true }), keys: 'separately' },

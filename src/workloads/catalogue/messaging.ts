@@ -68,14 +68,21 @@ export function stream(): Workload {
   };
 }
 
+export interface KafkaOptions {
+  /** Default: 2. */
+  readonly partitions?: number;
+  /** Whether clients poll only at the end. Default: false. */
+  readonly onlyFinalReads?: boolean;
+}
+
 /**
  * The Kafka workload of Jepsen and Maelstrom. `assign` takes a list of partitions. `send` of `[["send", partition,
  * value]]` returns `[["send", partition, [offset, value]]]`, and `poll` of `[["poll"]]` returns `[["poll", { partition:
  * [[offset, value], …] }]]`. Recorded histories may also have `txn`, `subscribe` and Jepsen's client-side operations.
- *
- * @param options.partitions default: 2
  */
-export function kafka({ partitions = 2 }: { readonly partitions?: number } = {}): Workload {
+export function kafka(options: KafkaOptions = {}): Workload {
+  checkOptions('kafka', options, { partitions: undefined, onlyFinalReads: undefined });
+  const { partitions = 2, onlyFinalReads = false } = options;
   const names = Array.from({ length: partitions }, (_, i) => String(i));
   const poll: DrawnOperation = ['poll', [['poll']]];
   return {
@@ -94,7 +101,8 @@ export function kafka({ partitions = 2 }: { readonly partitions?: number } = {})
       const assigned = new Set<number>();
       return {
         next(id, client) {
-          if (assigned.has(client)) return random.percent(60) ? ['send', [['send', random.pick(names), id]]] : poll;
+          if (assigned.has(client))
+            return onlyFinalReads || random.percent(60) ? ['send', [['send', random.pick(names), id]]] : poll;
           assigned.add(client);
           return ['assign', names];
         },

@@ -5,14 +5,21 @@ import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
+export interface SetOptions {
+  /** Whether the set is read only at the end. In a long run, reads are most of the history otherwise. Default: false. */
+  readonly onlyFinalReads?: boolean;
+}
+
 /** A set whose reads may be stale until the end: `add` (or `broadcast`) of an element, and `read` of all as a list. */
-export function set(): Workload<{ add(element: number): unknown; read(): readonly number[] }> {
+export function set(options: SetOptions = {}): Workload<{ add(element: number): unknown; read(): readonly number[] }> {
+  checkOptions('set', options, { onlyFinalReads: undefined });
+  const { onlyFinalReads = false } = options;
   return {
     name: 'set',
     operations: { add: { access: 'write' }, broadcast: { access: 'write' }, read: { access: 'read' } },
     guarantees: [SET_FULL],
     generator: (random) => ({
-      next: (id) => (random.percent(80) ? ['add', id] : ['read', null]),
+      next: (id) => (onlyFinalReads || random.percent(80) ? ['add', id] : ['read', null]),
       final: () => [['read', null]],
     }),
   };

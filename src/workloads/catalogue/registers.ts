@@ -26,29 +26,34 @@ const WITH_SYNONYMS: Workload['operations'] = {
 export interface RegisterOptions {
   /** Whether there are several registers, so that each value is a pair `[key, value]`. Default: false. */
   readonly independent?: boolean;
+  /**
+   * Whether every second client only reads. A node that is cut off may serve stale reads, but a client that also writes
+   * is blocked there most of the time. Default: false.
+   */
+  readonly readers?: boolean;
 }
 
 /** A linearizable register, initially `null`: `read`, and `write` of a unique value. */
 export function register(options: RegisterOptions = {}): Workload {
-  checkOptions('register', options, { independent: undefined });
+  checkOptions('register', options, { independent: undefined, readers: undefined });
   const { independent = false } = options;
   return {
     name: 'register',
     operations: OPERATIONS,
     guarantees: [linearizable({ spec: 'register', independent })],
-    generator: registerGenerator(independent, 0),
+    generator: registerGenerator(options, 0),
   };
 }
 
 /** {@link register} with `cas` of `[expected, value]`, which fails with `precondition failed` if it finds another value. */
 export function casRegister(options: RegisterOptions = {}): Workload {
-  checkOptions('casRegister', options, { independent: undefined });
+  checkOptions('casRegister', options, { independent: undefined, readers: undefined });
   const { independent = false } = options;
   return {
     name: 'cas-register',
     operations: WITH_CAS,
     guarantees: [linearizable({ spec: 'cas-register', independent })],
-    generator: registerGenerator(independent, 40),
+    generator: registerGenerator(options, 40),
   };
 }
 
@@ -66,7 +71,7 @@ export function sessions(
     name: guarantees.length === 1 ? guarantees[0]! : 'session-guarantees',
     operations: WITH_SYNONYMS,
     guarantees: sessionGuarantees(accessesOf(options)).filter(({ name }) => guarantees.some((one) => one === name)),
-    generator: registerGenerator(true, 0),
+    generator: registerGenerator({ independent: true }, 0),
   };
 }
 
@@ -81,7 +86,7 @@ export function staleness(options: StalenessWorkloadOptions): Workload {
     name: 'bounded-staleness',
     operations: WITH_SYNONYMS,
     guarantees: [boundedStaleness({ bound: options.maxStaleness, operations: accessesOf(options) })],
-    generator: registerGenerator(true, 0),
+    generator: registerGenerator({ independent: true }, 0),
   };
 }
 
@@ -90,15 +95,18 @@ function accessesOf({ cache = false }: ReplicaReadOptions): KeyOperations {
 }
 
 /** Half of the operations are reads, and `casPercent` of the others expect the value of the key's previous update. */
-function registerGenerator(independent: boolean, casPercent: number): Workload['generator'] {
+function registerGenerator(
+  { independent = false, readers = false }: RegisterOptions,
+  casPercent: number,
+): Workload['generator'] {
   const keys = independent ? KEYS : KEYS.slice(0, 1);
   const on = (key: string, f: string, value: unknown): DrawnOperation => [f, independent ? [key, value] : value];
   return (random) => {
     const latest = new Map<string, number>();
     return {
-      next(id) {
+      next(id, client) {
         const key = random.pick(keys);
-        if (random.percent(50)) return on(key, 'read', null);
+        if ((readers && client % 2 === 1) || random.percent(50)) return on(key, 'read', null);
         const expected = latest.get(key);
         latest.set(key, id);
         return expected !== undefined && random.percent(casPercent)

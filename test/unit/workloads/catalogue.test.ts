@@ -7,12 +7,15 @@ import {
   drawPlan,
   type Host,
   checkClaim,
+  kafka,
   lock,
   type Message,
   payments,
   queue,
+  Random,
   register,
   type Request,
+  set,
   simulate,
   stream,
   type Workload,
@@ -133,4 +136,21 @@ test.each<[(options: object) => Workload, string, string]>([
   expect(() => create({ [given]: true })).toThrow(
     `unknown option of ${create.name}() "${given}". Did you mean "${meant}"?`,
   );
+});
+
+/** The names of the first operations of one client. */
+function namesOf(workload: Workload, client: number): ReadonlySet<string> {
+  const generator = workload.generator(new Random('names'));
+  return new Set(Array.from({ length: 200 }, (_, id) => generator.next(id, client)[0]));
+}
+
+test('with `readers`, every second client of a register only reads', () => {
+  const workload = casRegister({ readers: true });
+  expect(namesOf(workload, 2)).toEqual(new Set(['read', 'write', 'cas']));
+  expect(namesOf(workload, 3)).toEqual(new Set(['read']));
+});
+
+test('with `onlyFinalReads`, sets and logs are not read during the run', () => {
+  expect(namesOf(set({ onlyFinalReads: true }), 0)).toEqual(new Set(['add']));
+  expect(namesOf(kafka({ onlyFinalReads: true }), 0)).toEqual(new Set(['assign', 'send']));
 });
