@@ -1,4 +1,4 @@
-// What the readers need of Node's `Buffer` and `zlib`, for plain byte arrays: the readers also run in browsers.
+// Replacements for Node's `Buffer` and `zlib` on plain byte arrays, since the readers also run in browsers.
 
 /** A copy of the bytes. Unlike `slice`, it also copies a `Buffer`. */
 export function copyOf(bytes: Uint8Array): Uint8Array {
