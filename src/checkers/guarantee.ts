@@ -41,5 +41,10 @@ export interface Tradeoff {
   readonly meaning: string;
   /** For a measure that is not a share: `observed / of * factor` is shown with this unit, as in `12 per hour`. */
   readonly rate?: Rate;
+  /**
+   * False for a share that is not about wrong or outdated data, such as slow or degraded answers. Reports compare systems
+   * by their anomalies. Default: true, unless there is a `rate`.
+   */
+  readonly isAnomaly?: boolean;
   readonly measure: (history: History) => Measure;
 }

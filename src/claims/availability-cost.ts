@@ -1,7 +1,8 @@
-import { isAnswered, requestsOf } from '../checkers/availability/answers.ts';
+import { hasOnlyReads, isAnswered, requestsOf } from '../checkers/availability/answers.ts';
 import { MinoritySide } from '../checkers/availability/minority-side.ts';
 import { Cluster } from '../checkers/cluster/cluster.ts';
 import { finalPhaseStart } from '../checkers/cluster/final-phase.ts';
+import { classOf } from '../history/declarations.ts';
 import type { History, Invocation } from '../history/history.ts';
 import type { AvailabilityCost } from './claim-result.ts';
 import { NANOS_PER_MICRO } from '../units.ts';
@@ -15,6 +16,7 @@ export function computeAvailabilityCost(history: History): AvailabilityCost {
   const cluster = recorded?.topology.servers.some(({ votes }) => votes) === true ? recorded : undefined;
   const side = cluster === undefined ? undefined : new MinoritySide(history, cluster);
   const minority = invocations.filter((invocation) => side?.has(invocation, 0) === true);
+  const minorityReads = minority.filter((invocation) => isRead(history, invocation));
   const unanswered = invocations.filter((invocation) => !isAnswered(history, invocation));
   return {
     operations: invocations.length,
@@ -23,8 +25,18 @@ export function computeAvailabilityCost(history: History): AvailabilityCost {
     unknown: countOutcomes(unanswered, 'info'),
     minorityOperations: minority.length,
     minorityAnswered: minority.filter((invocation) => isAnswered(history, invocation)).length,
+    minorityReads: minorityReads.length,
+    minorityReadsAnswered: minorityReads.filter((invocation) => isAnswered(history, invocation)).length,
     serveAgainMicros: cluster === undefined ? undefined : longestReturn(history, invocations, cluster),
   };
+}
+
+function isRead(history: History, invocation: Invocation): boolean {
+  const { access, requires, readSteps } = classOf(history, invocation);
+  if (access === 'read' || readSteps === undefined) return access === 'read';
+  if (requires !== 'quorum-to-write') return hasOnlyReads(invocation.invoke.value, readSteps);
+  // Its steps are only known once it is answered.
+  return isAnswered(history, invocation) && hasOnlyReads(invocation.completion?.value, readSteps);
 }
 
 function countOutcomes(invocations: readonly Invocation[], outcome: Invocation['outcome']): number {

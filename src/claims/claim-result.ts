@@ -1,6 +1,6 @@
 import { overallVerdict, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
 import type { Guarantee, Rate } from '../checkers/guarantee.ts';
-import { countText } from '../text/plain-text.ts';
+import { countText, listText, partOf } from '../text/plain-text.ts';
 
 /** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
 export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'parameters'>> {
@@ -9,10 +9,8 @@ export interface GuaranteeResult extends Partial<Pick<Guarantee, 'evidence' | 'p
 }
 
 /** The frequency of a documented trade-off: `observed` of `of` opportunities. */
-export interface TradeoffMeasure {
+export interface TradeoffMeasure extends Share {
   readonly name: string;
-  readonly observed: number;
-  readonly of: number;
   readonly rate?: Rate;
   /** An example in words, if the trade-off was observed. */
   readonly example: string | undefined;
@@ -35,8 +33,33 @@ export interface AvailabilityCost {
    */
   readonly minorityOperations: number;
   readonly minorityAnswered: number;
+  /** The reads among them, including read-only transactions. All others are writes. */
+  readonly minorityReads: number;
+  readonly minorityReadsAnswered: number;
   /** The longest time from the end of a client's isolation, or its first request after that, to its first success. */
   readonly serveAgainMicros: number | undefined;
+}
+
+/** A share with its sample size. */
+export interface Share {
+  readonly observed: number;
+  readonly of: number;
+}
+
+/** The answered writes and reads of clients that were cut off from the majority. */
+export function minorityShares(cost: AvailabilityCost): { readonly writes: Share; readonly reads: Share } {
+  const reads = { observed: cost.minorityReadsAnswered, of: cost.minorityReads };
+  return {
+    writes: { observed: cost.minorityAnswered - reads.observed, of: cost.minorityOperations - reads.of },
+    reads,
+  };
+}
+
+/** The same in words, such as `0 of 17 writes and 3 of 20 reads`; empty if no client was cut off. */
+export function minorityText(cost: AvailabilityCost): string {
+  const { writes, reads } = minorityShares(cost);
+  const text = ({ observed, of }: Share, noun: string) => (of === 0 ? [] : [partOf(observed, of, noun)]);
+  return listText([...text(writes, 'write'), ...text(reads, 'read')]);
 }
 
 /** The verdicts and measurements of one run. */

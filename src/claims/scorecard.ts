@@ -136,11 +136,13 @@ const NO_COST: AvailabilityCost = {
   unknown: 0,
   minorityOperations: 0,
   minorityAnswered: 0,
+  minorityReads: 0,
+  minorityReadsAnswered: 0,
   serveAgainMicros: undefined,
 };
 
 /** Adds the counts; keeps the longest recovery time. */
-function addCosts(a: AvailabilityCost, b: ClaimResult['availabilityCost']): AvailabilityCost {
+function addCosts(a: AvailabilityCost, b: AvailabilityCost): AvailabilityCost {
   const returns = [a.serveAgainMicros, b.serveAgainMicros].filter((micros) => micros !== undefined);
   return {
     operations: a.operations + b.operations,
@@ -149,6 +151,8 @@ function addCosts(a: AvailabilityCost, b: ClaimResult['availabilityCost']): Avai
     unknown: a.unknown + b.unknown,
     minorityOperations: a.minorityOperations + b.minorityOperations,
     minorityAnswered: a.minorityAnswered + b.minorityAnswered,
+    minorityReads: a.minorityReads + b.minorityReads,
+    minorityReadsAnswered: a.minorityReadsAnswered + b.minorityReadsAnswered,
     serveAgainMicros: returns.length === 0 ? undefined : Math.max(...returns),
   };
 }

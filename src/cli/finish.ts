@@ -205,8 +205,10 @@ function keepFailures(
       cases.set(caseFile, withDiagnosis(system, failure, groups));
       if (failure.result.digest !== group.fastest.digest) broken.push(describeDivergence(group.fastest, failure));
     }
-    const headline = failureHeadline(cases.get(caseFile)!, system);
-    return { ...group, caseFile, headline, reproduce: caseCommand('replay', caseFile) };
+    const failure = cases.get(caseFile)!;
+    const isOnPage = witnessOf(failure, system)?.guarantee === group.signature.guarantee;
+    const reproduce = caseCommand('replay', caseFile);
+    return { ...group, caseFile, ...(isOnPage && { headline: failureHeadline(failure, system) }), reproduce };
   });
   return { groups: kept, shown: [...cases.values()], broken };
 }

@@ -10,6 +10,7 @@ import { type Terminal, withoutControls } from './terminal.ts';
 export interface ReporterOptions {
   readonly reporter?: readonly string[];
   readonly json?: true;
+  readonly verbose?: true;
 }
 
 const NAMES: readonly ReporterName[] = ['console', 'json', 'junit', 'github'];
@@ -24,19 +25,21 @@ export const REPORTER_OPTIONS: readonly OptionEntry[] = [
     isRepeated: true,
   },
   { flags: '--json', help: 'same as --reporter json' },
+  { flags: '--verbose', help: 'if runs fail, also print all verdicts and every kind of failure' },
 ];
 
 /** A reporter and its output file; undefined for standard output. */
 export interface ChosenReporter {
   readonly name: ReporterName;
   readonly file: string | undefined;
+  readonly isVerbose: boolean;
 }
 
 /**
  * @throws UnknownNameError for an unknown reporter; UsageError for reporters that cannot share standard output, or
  *   unwritable files
  */
-export function chooseReporters({ reporter = [], json }: ReporterOptions): readonly ChosenReporter[] {
+export function chooseReporters({ reporter = [], json, verbose }: ReporterOptions): readonly ChosenReporter[] {
   const chosen = [...reporter, ...(json === true ? ['json'] : [])].map(parseReporter);
   const shown = chosen.filter(({ file }) => file === undefined).map(({ name }) => name);
   const [document] = shown.filter((name) => DOCUMENTS.includes(name));
@@ -45,10 +48,13 @@ export function chooseReporters({ reporter = [], json }: ReporterOptions): reado
       `${shown.join(' and ')} cannot share standard output; redirect one to a file, as in --reporter ${document}=${document}.out.`,
     );
   for (const { file } of chosen) if (file !== undefined) prepareDirectory(dirname(file), '--reporter');
-  return chosen.length === 0 ? [{ name: 'console', file: undefined }] : chosen;
+  return (chosen.length === 0 ? [parseReporter('console')] : chosen).map((one) => ({
+    ...one,
+    isVerbose: verbose === true,
+  }));
 }
 
-function parseReporter(given: string): ChosenReporter {
+function parseReporter(given: string): Pick<ChosenReporter, 'name' | 'file'> {
   const [name = '', ...path] = given.split('=');
   const file = path.length === 0 ? undefined : path.join('=');
   if (file === '')
@@ -59,8 +65,8 @@ function parseReporter(given: string): ChosenReporter {
 /** Runs all reporters. Those with a file run last, since writing may fail. */
 export function runReporters(summary: CampaignSummary, reporters: readonly ChosenReporter[], terminal: Terminal): void {
   const last = ({ file }: ChosenReporter): number => (file === undefined ? 0 : 1);
-  for (const { name, file } of reporters.toSorted((a, b) => last(a) - last(b))) {
-    const text = REPORTERS[name](summary);
+  for (const { name, file, isVerbose } of reporters.toSorted((a, b) => last(a) - last(b))) {
+    const text = REPORTERS[name](summary, { isVerbose });
     if (file === undefined) (name === 'github' ? terminal.annotate : terminal.out)(text);
     else {
       makeFolderFor(file);

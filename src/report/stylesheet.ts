@@ -128,11 +128,13 @@ th.wide { min-width: 15rem; max-width: 24rem; }
 .numbers .prose, .numbers thead th.prose { text-align: left; white-space: normal; min-width: 16rem; padding-left: 1.2rem; }
 .cost th, .cost td { vertical-align: middle; }
 .cost th[scope="row"] { white-space: nowrap; }
-.cost td .quiet { display: block; white-space: nowrap; }
-.cost .share { display: inline-block; width: 12rem; max-width: 45%; height: .8rem; margin-right: .6rem; vertical-align: -.1em; }
-.share .all { fill: var(--raised); stroke: var(--strong-rule); stroke-width: .5; }
-.share .part { fill: var(--network); }
-.share.available .part { fill: var(--ok); }
+.measure { white-space: nowrap; font-variant-numeric: tabular-nums; }
+.measure .quiet { display: block; font-size: .8rem; }
+.share { display: inline-flex; align-items: center; gap: .6rem; }
+.share svg { flex: none; width: clamp(3rem, 9vw, 8rem); height: .8rem; }
+.share .all { fill: var(--raised); stroke: var(--strong-rule); vector-effect: non-scaling-stroke; }
+.share .part { fill: var(--ok); }
+.share .few { fill-opacity: .4; }
 @media (max-width: 48rem) {
   .stacked, .stacked tbody, .stacked tr, .stacked th, .stacked td, .stacked caption { display: block; }
   .stacked thead, .stacked td:empty { display: none; }
@@ -141,6 +143,9 @@ th.wide { min-width: 15rem; max-width: 24rem; }
   .stacked.numbers td, .stacked td.number { text-align: left; white-space: normal; padding-left: 0; }
   .stacked tr { border-bottom: 1px solid var(--rule); padding-bottom: .6rem; }
   .stacked td .quiet { display: inline; }
+  .cost td[data-label] { display: grid; grid-template-columns: 7.6rem minmax(0, 1fr); }
+  .cost .measure { white-space: normal; }
+  .measure .quiet { white-space: nowrap; }
   .stacked td[data-label]::before, .operations td[data-label]::before { content: attr(data-label) ": "; color: var(--quiet); }
   .operations, .operations tbody, .operations tr, .operations caption { display: block; }
   .operations thead { display: none; }
@@ -340,8 +345,22 @@ circle.likelihood.jump { fill: var(--bad); }
 .interval.wrong { stroke: var(--bad); stroke-width: 3; }
 `;
 
-/** The table of violations on the index page. */
-const HEAT = `
+/** The chart and the table of violations on the index page. */
+const INDEX = `
+.cap-chart { margin: .75rem 0 1.5rem; max-width: 57.5rem; }
+.cap-chart figcaption { margin-top: .5rem; font-size: .875rem; }
+.cap-chart svg { display: block; width: 100%; height: auto; }
+.cap-chart .narrow { display: none; max-width: 28rem; }
+@media (max-width: 50rem) { .cap-chart .wide { display: none; } .cap-chart .narrow { display: block; } }
+.cap-chart .grid { stroke: var(--rule); }
+.cap-chart .leader { stroke: var(--strong-rule); }
+.cap-chart .axis { font-size: 12px; font-weight: 600; }
+.cap-chart .cp { color: var(--network); }
+.cap-chart .ap { color: var(--ok); }
+.cap-chart .system { fill: currentColor; stroke: currentColor; stroke-width: 1.5; }
+.cap-chart .system.few { fill: none; }
+.cap-chart .system text { font-size: 12px; paint-order: stroke; stroke: var(--ground); stroke-width: 3px; }
+.cap-chart .system .violated { fill: var(--bad); }
 .heat td { text-align: center; font-variant-numeric: tabular-nums; padding: .4rem .3rem; border-left: 2px solid var(--ground); }
 .heat th[scope="row"] { font-weight: 400; white-space: nowrap; }
 .heat .correct th[scope="row"] { font-weight: 600; }
@@ -361,4 +380,4 @@ const HEAT = `
 `;
 
 /** The stylesheet of all pages. */
-export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + HEAT;
+export const STYLESHEET: string = COLOURS + PAGE + TABLES + TIMELINE + PLOTS + INDEX;

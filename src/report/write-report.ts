@@ -50,6 +50,18 @@ export function writeCasePage(besideFile: string, failure: FailureCase, system: 
 }
 
 /**
+ * Writes the page of a failing case ahead of its report, under the name that it will have there.
+ *
+ * @returns the path of the page
+ * @throws the error of the file system when it cannot be written
+ */
+export function writeReportPage(directory: string, failure: FailureCase, system: SystemFacts): string {
+  const file = join(directory, casePageName(failure.result));
+  writeAtomically(file, casePage(failure, system, { isAlone: true }));
+  return file;
+}
+
+/**
  * Writes the page of a checked history into a directory, which is created if necessary. For a violation, the page has a
  * summary, a timeline with the faults, a proof that no order explains the history, and the operations around it.
  * Otherwise it shows how often each guarantee was exercised. Faults are the entries of the process `nemesis`, as in

@@ -1,36 +1,94 @@
 import { groupBy } from '../group-by.ts';
 import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../search/campaign/summary.ts';
+import { partOf } from '../text/plain-text.ts';
 import { describeGroup } from './text/group-text.ts';
 import { nameSetting } from './text/reproduce.ts';
-import { formatScore } from './text/scorecard.ts';
-import { count, withCap } from './text/words.ts';
+import { formatScore, notesOf } from './text/scorecard.ts';
+import { count, paintVerdict, withCap } from './text/words.ts';
 
 /**
- * Human-readable output: a scorecard for each system, then each kind of failure with the command that reproduces it.
+ * Human-readable output. Without failures, a scorecard for each system. With failures, a summary and one failing run of
+ * each system; `isVerbose` adds the scorecards and all other kinds of failure.
  */
-export function reportOnConsole({ systems, failures, canary, report }: CampaignSummary): string {
+export function reportOnConsole(
+  summary: CampaignSummary,
+  { isVerbose = false }: { readonly isVerbose?: boolean } = {},
+): string {
+  const { systems, failures, canary, report } = summary;
+  const scorecards = systems.map((system) => formatScore(headingOf(system), system.score));
+  const overview = systems.flatMap((system) => summarize(system, summary));
+  const everyRun = [...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun);
+  const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary);
   const lines = [
-    ...systems.map((system) => formatScore(headingOf(system), system.score)),
-    ...[...groupBy(failures, ({ reproduce }) => reproduce).values()].flatMap(describeRun),
+    ...(failures.length === 0 ? scorecards : [...overview, '', ...details]),
     ...(canary === null ? [] : [describeCanary(canary)]),
     ...(report === null ? [] : [`report: ${report}`]),
   ];
   return lines.map((line) => `${line}\n`).join('');
 }
 
-function headingOf({ system, cap, variant, pastContract, presets, seeds, score }: SystemScore): string {
-  const faults = pastContract === null ? presets.join(', ') : `OUTSIDE ITS FAULT MODEL: ${pastContract}`;
-  const name = variant === null ? system : `${system}/${variant}`;
-  return `${withCap(name, cap)}: ${count(score.runs, 'run')}, seeds ${seeds.first}..${seeds.last}, ${faults}`;
+type Subject = Pick<SystemScore, 'system' | 'variant' | 'pastContract'>;
+
+function isOf(one: Subject, other: Subject): boolean {
+  return one.system === other.system && one.variant === other.variant && one.pastContract === other.pastContract;
+}
+
+function nameOf({ system, variant, cap }: SystemScore): string {
+  return withCap(variant === null ? system : `${system}/${variant}`, cap);
+}
+
+function scopeOf({ seeds: { first, last }, pastContract, presets }: SystemScore, maxPresets = Infinity): string {
+  const inside = presets.length > maxPresets ? count(presets.length, 'fault preset') : presets.join(', ');
+  const faults = pastContract === null ? inside : `OUTSIDE ITS FAULT MODEL: ${pastContract}`;
+  return `${first === last ? `seed ${first}` : `seeds ${first}..${last}`}, ${faults}`;
+}
+
+function headingOf(system: SystemScore): string {
+  return `${nameOf(system)}: ${count(system.score.runs, 'run')}, ${scopeOf(system)}`;
+}
+
+const MAX_PRESETS = 3;
+
+/** The number of failing runs, and the guarantees that are violated or undecided. */
+function summarize(system: SystemScore, { settings }: CampaignSummary): readonly string[] {
+  const { score } = system;
+  const failed = settings.reduce((sum, one) => sum + (isOf(one.setting, system) ? one.failures.length : 0), 0);
+  const result =
+    failed === 0
+      ? `${paintVerdict(score.verdict)} in ${count(score.runs, 'run')}`
+      : `${partOf(failed, score.runs, 'run')} failed`;
+  const problems = (['violated', 'unknown'] as const).flatMap((kind) =>
+    score.guarantees
+      .filter(({ verdict }) => verdict === kind)
+      .map(({ name, runs }) => `  ${name} ${paintVerdict(kind)} in ${count(runs[kind], 'run')}`),
+  );
+  return [`${nameOf(system)}: ${result} (${scopeOf(system, MAX_PRESETS)})`, ...problems, ...notesOf(score)];
+}
+
+/** For each system, its most frequent kind of failure among those that have a page of their own. */
+function describeExamples({ systems, failures }: CampaignSummary): readonly string[] {
+  const hasPage = ({ headline }: KeptGroup): number => Number(headline !== undefined);
+  const ranked = failures.toSorted((a, b) => hasPage(b) - hasPage(a) || b.runs - a.runs);
+  const examples = systems.flatMap((system) => ranked.find(({ signature }) => isOf(signature, system)) ?? []);
+  const others = failures.length - examples.length;
+  return [
+    ...examples.flatMap((group) => [...runLines(group, [`${group.signature.anomaly}: ${group.message}`]), '']),
+    `Add --verbose for ${others === 0 ? '' : `${count(others, 'more kind')} of failure and `}all verdicts.`,
+  ];
 }
 
 /** Describes groups with the same fastest run together. */
 function describeRun(groups: readonly KeptGroup[]): readonly string[] {
-  const [first] = groups;
-  if (first === undefined) return [];
-  const heading = `${nameSetting(first.fastest)}, seed ${first.fastest.seed}:`;
-  const reported = [...(first.headline === undefined ? [] : [first.headline]), ...groups.map(describeGroup)];
-  return [heading, ...reported.map((line) => `  ${line}`), `reproduce: ${first.reproduce}`];
+  const first = groups.find(({ headline }) => headline !== undefined) ?? groups[0];
+  return first === undefined ? [] : runLines(first, groups.map(describeGroup));
+}
+
+function runLines({ fastest, headline, reproduce }: KeptGroup, witnesses: readonly string[]): readonly string[] {
+  return [
+    `${nameSetting(fastest)}, seed ${fastest.seed}:`,
+    ...[...(headline === undefined ? [] : [headline]), ...witnesses].map((line) => `  ${line}`),
+    `reproduce: ${reproduce}`,
+  ];
 }
 
 function describeCanary({ setting, guarantee, runs, caught, caseFile }: CanaryReport): string {

@@ -5,7 +5,7 @@ import { reportAsJson } from './json.ts';
 import { reportAsJunit } from './junit.ts';
 
 /** Formats the summary of a campaign, for standard output or a file. */
-export type Reporter = (summary: CampaignSummary) => string;
+export type Reporter = (summary: CampaignSummary, options: { readonly isVerbose: boolean }) => string;
 
 export type ReporterName = 'console' | 'json' | 'junit' | 'github';
 

@@ -36,9 +36,9 @@ describe('capcheck run', () => {
     const cwd = temporaryFolder();
     const { code, out } = await runCliIn(cwd, ['run', ...FAILING, '--out', 'found']);
     expect(code).toBe(1);
-    expect(out).toMatch(
-      /bounded-siblings violated, sibling-explosion in 4 runs, requires no fault: c\d's read of register-[xy]/,
-    );
+    expect(out).toMatch(/^dynamo\S+ \(AP\): 4 of 4 runs failed .*\n +bounded-siblings violated in 4 runs\n\n/);
+    expect(out).toMatch(/; this seed also shows it without faults\.\n +sibling-explosion: c\d's read of register-[xy]/);
+    expect(out).not.toContain('availability:');
     const cases = readdirSync(join(cwd, 'found/cases'));
     const reproduced = cases.map((name) => `reproduce: npx capcheck replay found/cases/${name}`);
     expect(out.split('\n').filter((line) => line.startsWith('reproduce: '))).toEqual(reproduced);
@@ -234,10 +234,11 @@ test('capcheck list shows systems, claims, variants and presets', async () => {
   expect(listed.presets).toHaveLength(PRESETS.length);
 });
 
-test('capcheck run prints the headline of the page that it writes', async () => {
+test('capcheck run --verbose prints the scorecard, and the headline of the page that it writes', async () => {
   const cwd = temporaryFolder();
   const args = ['run', 'dynamo', '--variant', 'last-writer-wins', '--seeds', '1..3', '--workers', '1'];
-  const { out } = await runCliIn(cwd, args);
+  const { out } = await runCliIn(cwd, [...args, '--verbose']);
+  expect(out).toContain('availability:');
   const [, name] = /reproduce: .*cases\/(.*)\.json/.exec(out) ?? [];
   const [, headline] = /<h1.*?>(.*?)<\/h1>/.exec(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8')) ?? [];
   expect(out).toContain(`:\n  ${headline}\n`);

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
@@ -14,25 +14,24 @@ describe('capcheck tour', () => {
   });
 
   test('begins by comparing a store that rejects requests with one that serves them', () => {
-    const [, few, asked] =
-      /spanner \(CP\) answered (\d+) of (\d+) requests on the minority side/.exec(toured.out) ?? [];
-    expect(Number(asked)).toBeGreaterThan(10);
-    expect(Number(few)).toBeLessThan(Number(asked) / 5);
+    // Without a majority, spanner commits nothing, but may still serve reads under a lease or at an old timestamp.
+    expect(toured.out).toMatch(/spanner \(CP\) answered 0 of \d+ writes and \d+ of \d+ reads on the minority side/);
     expect(toured.out).toMatch(
-      /dynamo \(AP\) answered all \d{2,} requests on the minority side\. The cost: .*resurrected items \d+ \(\d+ without/,
+      /dynamo \(AP\) answered (\d+) of \1 writes and (\d+) of \2 reads\. The cost: .*resurrected items \d+ \(\d+ without/,
     );
   });
 
   test('finds a bug in every system, and writes its page, which the index links', () => {
-    const pages = [...toured.out.matchAll(/reports\/cases\/((\w+)-.*\.html)/g)];
+    const pages = [...toured.out.matchAll(/reports\/(case-(\w+)-.*\.html)/g)];
     expect(new Set(pages.map(([, , system]) => system))).toEqual(new Set(SYSTEMS.map(({ name }) => name)));
     const index = readFileSync(join(cwd, 'reports/index.html'), 'utf8');
     // One run of each bug says nothing about fault presets.
     expect(index.includes('Violations by fault preset')).toBe(false);
     for (const [, page = ''] of pages) {
-      expect(existsSync(join(cwd, 'reports/cases', page))).toBe(true);
-      expect(index.includes(`case-${page}`)).toBe(true);
+      expect(existsSync(join(cwd, 'reports', page))).toBe(true);
+      expect(index.includes(page)).toBe(true);
     }
+    expect(readdirSync(join(cwd, 'reports/cases')).filter((name) => name.endsWith('.html'))).toEqual([]);
   });
 
   test('README quotes that beginning', () => {
@@ -41,16 +40,16 @@ describe('capcheck tour', () => {
   });
 
   test('describes the cause of each failure, in the same words on the console, on its page and in a replay', async () => {
-    const found = [...toured.out.matchAll(/Found with seed \d+: (.*)\n +(.*)\.html/g)];
+    const found = [...toured.out.matchAll(/Found with seed \d+: (.*)\n +reports\/case-(.*)\.html/g)];
     expect(found).toHaveLength(SYSTEMS.length);
-    for (const [, headline = '', path] of found) {
-      const { plan, shrunk } = readCase(join(cwd, `${path}.json`));
+    for (const [, headline = '', name] of found) {
+      const { plan, shrunk } = readCase(join(cwd, `reports/cases/${name}.json`));
       expect(shrunk?.end).toBe('minimal');
       expect(headline).toMatch(plan.faults.length === 0 ? /; no fault was required\.$/ : /; triggered by .*\.$/);
-      expect(readFileSync(join(cwd, `${path}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
+      expect(readFileSync(join(cwd, `reports/case-${name}.html`), 'utf8').includes(`>${headline}</h1>`)).toBe(true);
     }
-    const [, headline, path] = found[0]!;
-    expect((await runBuiltCli(['replay', `${path}.json`], { cwd })).out).toContain(headline);
+    const [, headline, name] = found[0]!;
+    expect((await runBuiltCli(['replay', `reports/cases/${name}.json`], { cwd })).out).toContain(headline);
   });
 
   test('ends with the correct systems, whose guarantees all hold', () => {

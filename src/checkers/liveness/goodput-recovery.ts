@@ -46,6 +46,7 @@ export function goodputRecovery({ withinMicros, recoveryMicros, percent, minRequ
 export const DEGRADED_ANSWERS: Tradeoff = {
   name: 'degraded-answers',
   meaning: 'fallback answers, out of all answers to requests that have a fallback',
+  isAnomaly: false,
   measure(history) {
     const answers = history.invocations.filter(({ completion }) => completion?.['isDegraded'] !== undefined);
     const degraded = answers.filter(({ completion }) => completion?.['isDegraded'] === true);

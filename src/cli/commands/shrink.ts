@@ -159,7 +159,9 @@ function formatShrunk(document: ShrinkDocument): string {
   return [
     `from ${describeSize(before)}`,
     `to ${describeSize(after)}, in ${count(runs, 'run')}: ${ENDS[end]}`,
-    ...(kinds.length === 0 ? [] : [`not required: ${kinds.join(', ')}`]),
+    ...(kinds.length === 0
+      ? []
+      : [`removed: ${kinds.join(', ')}; the original run may depend on faults that the shrunk one does not need`]),
     '',
     document.headline,
     ...scenario.map((sentence) => `  ${sentence}`),

@@ -2,11 +2,12 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { tuneV8 } from '../../search/engine/engine.ts';
+import { minorityText } from '../../claims/claim-result.ts';
 import { type Score, scoreRuns } from '../../claims/scorecard.ts';
 import type { Scenario } from '../../nemesis/scenario.generated.ts';
 import { failureHeadline } from '../../report/case/headline.ts';
 import type { FailureCase } from '../../report/report-view.ts';
-import { writeCasePage } from '../../report/write-report.ts';
+import { writeReportPage } from '../../report/write-report.ts';
 import { caseName } from '../../reporters/text/reproduce.ts';
 import { formatTable, wrapLine } from '../../reporters/text/table.ts';
 import { count, paintVerdict } from '../../reporters/text/words.ts';
@@ -126,8 +127,8 @@ async function compareCosts(catalog: Catalog, workers: number, terminal: Termina
   );
   if (refusing === undefined || answering === undefined || undisturbed === undefined) return;
   terminal.out(
-    `  ${cp} (CP) answered ${minorityRequests(refusing)}: only a majority may decide. Nothing had to be repaired afterwards.\n` +
-      `  ${ap} (AP) answered ${minorityRequests(answering)}. The cost: ${costOfAnswers(answering, undisturbed)}.\n`,
+    `  ${cp} (CP) answered ${minorityText(refusing.availabilityCost)} on the minority side: only a majority may decide. Nothing had to be repaired afterwards.\n` +
+      `  ${ap} (AP) answered ${minorityText(answering.availabilityCost)}. The cost: ${costOfAnswers(answering, undisturbed)}.\n`,
   );
 }
 
@@ -161,12 +162,6 @@ async function scoreAll(
   return settings.map(({ system, scenario }) =>
     scoreRuns(results.filter((result) => result.system === system && result.scenario?.name === scenario?.name)),
   );
-}
-
-function minorityRequests({ availabilityCost: { minorityAnswered, minorityOperations } }: Score): string {
-  return minorityAnswered === minorityOperations
-    ? `all ${minorityOperations} requests on the minority side`
-    : `${minorityAnswered} of ${minorityOperations} requests on the minority side`;
 }
 
 /** Anomalies that clients of the available store saw during the partition, compared with runs without one. */
@@ -212,7 +207,7 @@ async function findInjectedBugs(
           return;
         }
         found.push(failure);
-        terminal.out(describeFound(system, task.detect, failure, writeCasePage(failure.caseFile, failure, system)));
+        terminal.out(describeFound(system, task.detect, failure, writeReportPage(directory, failure, system)));
       },
     },
   );

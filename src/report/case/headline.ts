@@ -1,6 +1,6 @@
 import { anomalySentence } from '../../claims/guarantees.ts';
 import type { Claim } from '../../claims/vocabulary.ts';
-import { nounsOfFault } from '../faults.ts';
+import { dependencyText, nounsOfFault } from '../faults.ts';
 import type { SystemFacts } from '../report-view.ts';
 import { listText, words } from '../../text/plain-text.ts';
 import { neededFaults, type ReportedFailure, type Witness, witnessOf } from './case-view.ts';
@@ -14,8 +14,7 @@ export function failureHeadline(failure: ReportedFailure, system: SystemFacts | 
   const witness = witnessOf(failure, system);
   if (witness === undefined) return 'No guarantee was violated in this run.';
   const what = violationSentence(witness, system?.claim, true);
-  const needed = neededFaults(failure);
-  const cause = needed === undefined ? incidentText(failure.result, system) : causeText(failure, needed);
+  const cause = causeText(failure) ?? incidentText(failure.result, system);
   return cause === undefined ? what : `${what.replace(/\.$/, '')}; ${cause}.`;
 }
 
@@ -37,15 +36,23 @@ export function violationSentence(
   return anomalySentence(guarantee, kind, claim) ?? `${words(guarantee)} is violated: ${words(kind)}.`;
 }
 
-/** Such as `triggered by a partition and 2 crashes`. Without numbers if only the necessary kinds are known. */
-function causeText({ run: { plan }, explanation, shrunk }: ReportedFailure, needed: ReadonlySet<number>): string {
-  const isEachTried = explanation !== undefined || shrunk?.end === 'minimal';
+/** Such as `triggered by a partition and 2 crashes`, if each fault was tested. Undefined if nothing is known. */
+function causeText(failure: ReportedFailure): string | undefined {
+  const {
+    run: { plan },
+    explanation,
+    shrunk,
+    neededKinds = [],
+  } = failure;
+  const needed = neededFaults(failure);
+  if (needed === undefined) return undefined;
+  if (explanation === undefined && shrunk?.end !== 'minimal' && plan.faults.length > 0)
+    return dependencyText(neededKinds);
   const counts = new Map<string, number>();
   for (const { id, kind } of plan.faults) if (needed.has(id)) counts.set(kind, (counts.get(kind) ?? 0) + 1);
   const faults = [...counts].map(([kind, count]) => {
     const [one, several] = nounsOfFault(kind);
-    if (count === 1) return `${/^[aeiou]/.test(one) ? 'an' : 'a'} ${one}`;
-    return isEachTried ? `${count} ${several}` : several;
+    return count === 1 ? `${/^[aeiou]/.test(one) ? 'an' : 'a'} ${one}` : `${count} ${several}`;
   });
   const conditions = (explanation?.conditions ?? []).filter(({ isNecessary }) => isNecessary).map(({ name }) => name);
   const causes = [...faults, ...conditions];

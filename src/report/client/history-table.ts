@@ -196,6 +196,6 @@ export function startRowFilter(place: HTMLElement): void {
     );
   });
   addEventListener('hashchange', follow);
-  place.append(element('label', {}, element('span', {}, 'Filter all tables '), input), found);
+  place.append(element('label', {}, element('span', {}, 'Filter the tables below '), input), found);
   follow();
 }

@@ -16,9 +16,9 @@ export function Incidents({ view }: { readonly view: ReportView }): VNode | null
     ({ failure }) => canonicalText({ ...failure.run.plan, variant: null }),
   );
   const pairs = [...byPlan.values()].flatMap((links) => {
-    const mended = links.find(({ failure }) => failure.result.variant === null);
+    const fixed = links.find(({ failure }) => failure.result.variant === null);
     const variants = links.filter(({ failure }) => failure.result.variant !== null);
-    return mended === undefined ? [] : variants.map((shipped) => ({ shipped, mended }));
+    return fixed === undefined ? [] : variants.map((buggy) => ({ buggy, fixed }));
   });
   if (pairs.length === 0) return null;
   return (
@@ -26,7 +26,7 @@ export function Incidents({ view }: { readonly view: ReportView }): VNode | null
       <h2 id="incidents">Incidents, before and after the fix</h2>
       <p class="quiet">Both runs of an incident use the same requests and faults. Shaded bands mark faults.</p>
       {pairs.map((pair) => (
-        <Incident key={pair.shipped.page} view={view} {...pair} />
+        <Incident key={pair.buggy.page} view={view} {...pair} />
       ))}
     </section>
   );
@@ -34,13 +34,13 @@ export function Incidents({ view }: { readonly view: ReportView }): VNode | null
 
 interface IncidentProps {
   readonly view: ReportView;
-  readonly shipped: CaseLink;
-  readonly mended: CaseLink;
+  readonly buggy: CaseLink;
+  readonly fixed: CaseLink;
 }
 
-function Incident({ view, shipped, mended }: IncidentProps): VNode {
-  const { system, scenario, preset } = shipped.failure.run.plan;
-  const sides = [shipped, mended].map(({ failure, page }) => ({
+function Incident({ view, buggy, fixed }: IncidentProps): VNode {
+  const { system, scenario, preset } = buggy.failure.run.plan;
+  const sides = [buggy, fixed].map(({ failure, page }) => ({
     page,
     result: failure.result,
     shown: caseViewOf(failure, view.factsOf(system)),

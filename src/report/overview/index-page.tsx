@@ -1,5 +1,4 @@
 import type { VNode } from 'preact';
-import { scoreRuns } from '../../claims/scorecard.ts';
 import { documentText } from '../page-html.ts';
 import { isViolated, type ReportView, type RunGroups } from '../report-view.ts';
 import { countOf, listText, partOf } from '../../text/plain-text.ts';
@@ -9,33 +8,28 @@ import { type Expected, expectedPastContract, ExpectedTable, expectedVariants } 
 import { FailureList, HeatMap, Signatures } from './failures.tsx';
 import { Incidents } from './incidents.tsx';
 import { BoundaryTable, RecallTable } from './measured-tables.tsx';
-import { CostSection, costSentence, costsOf, TradeoffTable } from './availability-cost.tsx';
+import { CostSection } from './availability-cost.tsx';
 import { Scorecard } from './scorecard.tsx';
+import { costSentence, costsOf } from './system-cost.ts';
+import { TradeoffTable } from './tradeoffs.tsx';
 
 /** The index page as HTML. */
 export function indexPage(view: ReportView): string {
   const { groups, names, measured } = view;
-  const tradeoffs = names.flatMap((system) => {
-    const results = groups.correct.filter((result) => result.system === system);
-    return scoreRuns(results).tradeoffs.map((measure) => ({ system, measure }));
-  });
-  const availabilityCost = costSentence(costsOf(view));
+  // A violation matters more than the comparison.
+  const comparison = groups.correct.some(isViolated) ? undefined : costSentence(costsOf(view));
   const verdict = verdictSentence(groups);
   return documentText(
     'capcheck report',
     <main id="content">
       <header>
         <p class="overline">capcheck report</p>
-        {availabilityCost !== undefined && <h1 class="sentence">{availabilityCost}</h1>}
-        {availabilityCost === undefined ? (
-          <h1 class="sentence">{verdict}</h1>
-        ) : (
-          <p class="sentence verdict-line">{verdict}</p>
-        )}
+        <h1 class="sentence">{comparison ?? verdict}</h1>
+        {comparison !== undefined && <p class="sentence verdict-line">{verdict}</p>}
         <p class="lead">{runsSentence(groups, names)}</p>
-        <div id="row-filter-place" class="filters" />
       </header>
       <CostSection view={view} />
+      <div id="row-filter-place" class="filters" />
       {measured.other !== undefined && <Compared results={view.results} other={measured.other} />}
       <FailureList view={view} />
       <Incidents view={view} />
@@ -43,7 +37,7 @@ export function indexPage(view: ReportView): string {
       {groups.correct.length > 0 && <Scorecard view={view} />}
       <HeatMap view={view} />
       <Signatures view={view} />
-      <TradeoffTable view={view} rows={tradeoffs} />
+      <TradeoffTable view={view} names={names} />
       {measured.recall !== undefined && <RecallTable recall={measured.recall} />}
       {measured.boundary !== undefined && <BoundaryTable rows={measured.boundary} />}
       <NeverHit view={view} />
@@ -76,6 +70,8 @@ function Rows(props: {
   return props.rows.length === 0 ? null : <ExpectedTable {...props} />;
 }
 
+const MAX_NAMED = 4;
+
 /**
  * The runs by their purpose: `30 runs of correct systems within their fault models and 6 runs with an injected bug
  * (kafka).`
@@ -89,7 +85,8 @@ function runsSentence({ correct, variants, pastContract }: RunGroups, systems: r
   const parts = kinds
     .filter(([runs]) => runs.length > 0)
     .map(([runs, what]) => `${countOf(runs.length, 'run')} ${what}`);
-  return parts.length === 0 ? 'No runs.' : `${listText(parts)} (${listText(systems)}).`;
+  const names = systems.length > MAX_NAMED ? countOf(systems.length, 'system') : listText(systems);
+  return parts.length === 0 ? 'No runs.' : `${listText(parts)} (${names}).`;
 }
 
 /**

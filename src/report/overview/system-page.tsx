@@ -10,13 +10,13 @@ import { countOf, durationText, listText, words } from '../../text/plain-text.ts
 import { CoverageTable } from './coverage.tsx';
 import { expectedPastContract, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, HeatMap } from './failures.tsx';
-import { CostSection, TradeoffTable } from './availability-cost.tsx';
+import { CostSection } from './availability-cost.tsx';
+import { TradeoffTable } from './tradeoffs.tsx';
 
 /** The page of one system as HTML. */
 export function systemPage(report: ReportView, name: string): string {
   const view = onlyOf(report, name);
   const system = view.factsOf(name);
-  const tradeoffs = scoreRuns(view.groups.correct).tradeoffs.map((measure) => ({ system: name, measure }));
   const variants = expectedVariants(view, false);
   const steps = expectedPastContract(view, false);
   return documentText(
@@ -36,7 +36,7 @@ export function systemPage(report: ReportView, name: string): string {
       <FailureList view={view} />
       {system !== undefined && <ContractFacts claim={system.claim} />}
       <CostSection view={view} />
-      <TradeoffTable view={view} rows={tradeoffs} />
+      <TradeoffTable view={view} names={[name]} />
       <HeatMap view={view} />
       {variants.length > 0 && (
         <section aria-labelledby="variants">

@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../../checkers/verdict.ts';
-import { type AvailabilityCost, rateText } from '../../claims/claim-result.ts';
+import { type AvailabilityCost, minorityText, rateText } from '../../claims/claim-result.ts';
 import type { GuaranteeScore, Score } from '../../claims/scorecard.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
@@ -16,9 +16,13 @@ export function formatScore(heading: string, score: Score): string {
     (measure) => `  ${measure.name}: ${rateText(measure) ?? `${measure.observed} of ${measure.of}`} (trade-off)`,
   );
   const availability = `  availability: ${describeCost(score.availabilityCost)}`;
+  return [heading, ...formatTable(rows, '  '), ...tradeoffs, availability, ...notesOf(score), ''].join('\n');
+}
+
+/** Lines about what the runs could not test. */
+export function notesOf(score: Score): readonly string[] {
   const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
-  const notes = [...new Set([...reasons, ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);
-  return [heading, ...formatTable(rows, '  '), ...tradeoffs, availability, ...notes, ''].join('\n');
+  return [...new Set([...reasons, ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);
 }
 
 function describeRuns({ runs }: GuaranteeScore): string {
@@ -30,20 +34,10 @@ function describeRuns({ runs }: GuaranteeScore): string {
 }
 
 function describeCost(availabilityCost: AvailabilityCost): string {
-  const {
-    operations,
-    answered: ok,
-    refused,
-    unknown,
-    minorityOperations,
-    minorityAnswered,
-    serveAgainMicros,
-  } = availabilityCost;
+  const { operations, answered, refused, unknown, minorityOperations, serveAgainMicros } = availabilityCost;
   const parts = [
-    `${ok} of ${count(operations, 'operation')} answered, ${refused} refused, ${unknown} unknown`,
-    ...(minorityOperations === 0
-      ? []
-      : [`${minorityAnswered} of ${minorityOperations} answered in a minority partition`]),
+    `${answered} of ${count(operations, 'operation')} answered, ${refused} refused, ${unknown} unknown`,
+    ...(minorityOperations === 0 ? [] : [`${minorityText(availabilityCost)} answered in a minority partition`]),
     ...(serveAgainMicros === undefined ? [] : [`recovered within ${describeMicros(serveAgainMicros)}`]),
   ];
   return parts.join('; ');

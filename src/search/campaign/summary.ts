@@ -46,7 +46,7 @@ export interface SystemScore extends Pick<RunResult, 'system' | 'variant' | 'pas
 export interface KeptGroup extends DiagnosedGroup {
   /** Null if the file could not be written. */
   readonly caseFile: string | null;
-  /** The first sentence on the page of its case. */
+  /** The first sentence on the page of its case; absent if that page is about another violation in the same run. */
   readonly headline?: string;
   readonly reproduce: string;
 }

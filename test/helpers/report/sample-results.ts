@@ -8,6 +8,8 @@ const COST: AvailabilityCost = {
   unknown: 5,
   minorityOperations: 20,
   minorityAnswered: 0,
+  minorityReads: 5,
+  minorityReadsAnswered: 0,
   serveAgainMicros: 420_000,
 };
 
@@ -87,6 +89,7 @@ export function sampleDynamoResult(given: Partial<RunResult> = {}): RunResult {
       refused: 0,
       unknown: 1,
       minorityAnswered: 20,
+      minorityReadsAnswered: 5,
       serveAgainMicros: undefined,
     },
   };

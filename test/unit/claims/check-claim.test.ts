@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { overallVerdict } from '../../../src/checkers/verdict.ts';
 import { type Verdict, verdictOf } from '../../../src/checkers/verdict.ts';
 import type { History } from '../../../src/history/history.ts';
+import { minorityText } from '../../../src/claims/claim-result.ts';
 import { checkClaim, checkGuarantees } from '../../../src/claims/check-claim.ts';
 import { narrowResult } from '../../../src/claims/claim-result.ts';
 import { errorOf } from '../../helpers/error-of.ts';
@@ -45,6 +46,23 @@ describe('checkClaim', () => {
       minorityOperations: 2,
       minorityAnswered: 2,
     });
+  });
+
+  test('reads on a minority side are counted apart from writes, and include read-only transactions', () => {
+    const recording = new Recording().start('partition', 1, ALONE).declare({
+      look: { access: 'read', requires: 'quorum' },
+      batch: { access: 'write', requires: 'quorum', readSteps: ['r'] },
+    });
+    recording.perform(0, 'look', null).invoke(0, 'look', null).complete(0, 'fail');
+    recording.perform(0, 'batch', [['r', 'x', null]]);
+    recording
+      .invoke(0, 'batch', [
+        ['r', 'x', null],
+        ['w', 'x', 1],
+      ])
+      .complete(0, 'fail');
+    const { availabilityCost } = checkClaim(recording.history(), { guarantees: [], tradeoffs: [] });
+    expect(minorityText(availabilityCost)).toBe('0 of 1 write and 2 of 3 reads');
   });
 
   test('register snapshots count as neither list transactions nor register operations', () => {

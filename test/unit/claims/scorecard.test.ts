@@ -11,6 +11,8 @@ const COST: AvailabilityCost = {
   unknown: 1,
   minorityOperations: 3,
   minorityAnswered: 1,
+  minorityReads: 2,
+  minorityReadsAnswered: 1,
   serveAgainMicros: undefined,
 };
 
@@ -79,6 +81,8 @@ test('availability costs and trade-offs add up, and the longest recovery time is
     unknown: 3,
     minorityOperations: 9,
     minorityAnswered: 3,
+    minorityReads: 6,
+    minorityReadsAnswered: 3,
     serveAgainMicros: 30,
   });
   expect(tradeoffs).toEqual([{ name: 'stale-reads', observed: 6, of: 30, example: 'example 2' }]);

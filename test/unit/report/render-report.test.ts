@@ -20,6 +20,10 @@ const RESULTS = [
 ];
 const PAGES = renderReport(SAMPLE_SYSTEMS, RESULTS, CASES);
 
+function indexOf(results: typeof RESULTS): string {
+  return renderReport(SAMPLE_SYSTEMS, results, []).at(-1)!.html;
+}
+
 const RECALLED = {
   system: 'spanner',
   preset: 'everything',
@@ -93,13 +97,13 @@ test('an index of runs with an injected bug alone has no scorecard, and counts n
   expect(textOf(between(index, '<p class="lead">', '</p>')).trim()).toBe('1 run with an injected bug (spanner).');
 });
 
-test('the index opens with the availability cost of the CAP choice, then the verdict', () => {
-  const header = page('index.html');
-  expect(textOf(between(header, '<h1 class="sentence">', '</h1>')).trim()).toBe(
-    'Cut off from the majority, spanner (CP) answered 0 of 80 requests, dynamo (AP) 40 of 40.',
-  );
-  expect(textOf(between(header, '<p class="sentence verdict-line">', '</p>')).trim()).toBe(
-    '1 of 6 runs within the fault model violated a guarantee.',
+test('the index opens with the cost of the CAP choice, unless a guarantee was violated', () => {
+  const opening = (index: string) => textOf(between(index, '<h1 class="sentence">', '<p class="lead">')).trim();
+  expect(opening(page('index.html'))).toBe('1 of 6 runs within the fault model violated a guarantee.');
+  // Each run has 15 writes on a minority side.
+  expect(opening(indexOf(RESULTS.slice(0, 5)))).toBe(
+    'Cut off from the majority, spanner (CP) answered 0 of 45 writes, dynamo (AP) 30 of 30. ' +
+      'No guarantee was violated in 5 runs within the fault model.',
   );
 });
 
@@ -111,18 +115,44 @@ test('a saved passing run of a correct system is linked, and is not a failure', 
   expect(failures).toMatch(/None\.\s*Saved runs without a violation: spanner, seed 8/);
 });
 
-test('trade-offs are shown as such, with how often they were seen', () => {
-  const tradeoffs = between(page('index.html'), 'Trade-offs observed within the fault model</caption>', '</table>');
-  expect(rowsOf(tradeoffs)[1]?.slice(0, 5)).toEqual(['dynamo', 'resurrected items', '6', '82', '7.3 %']);
+test('trade-offs are shown with and without faults, and a small sample has no percentage', () => {
+  const { claimResult } = sampleDynamoResult();
+  const tradeoffs = [{ name: 'resurrected-items', observed: 1, of: 2, example: undefined }];
+  const faultFree = sampleDynamoResult({ preset: 'none', faults: [], claimResult: { ...claimResult, tradeoffs } });
+  const table = between(indexOf([...RESULTS, faultFree]), 'observed within the fault model</caption>', '</table>');
+  expect(rowsOf(table)[1]?.slice(0, 4)).toEqual(['dynamo', 'resurrected items', '7.3 % 6 of 82', '1 of 2']);
 });
 
-test('the availability cost is that of the correct systems, next to their fault-free baseline', () => {
-  const faultFree = sampleResult({ preset: 'none', seed: 9 });
-  const index = renderReport(SAMPLE_SYSTEMS, [...RESULTS, faultFree], []).at(-1)?.html ?? '';
+test('availability counts the runs with faults of the correct systems, with writes and reads apart', () => {
+  const index = indexOf([...RESULTS, sampleResult({ preset: 'none', faults: [], seed: 9 })]);
   expect(rowsOf(between(index, '<table class="cost stacked">', '</table>')).slice(1)).toEqual([
-    ['spanner CP', '0 of 80', '90.5 % (without faults 90.5 %)', 'recovered within 420 ms'],
-    ['dynamo AP', '40 of 40', '99.5 %', 'resurrected items 7.3 %; stale reads 7.5 %'],
+    ['spanner CP ✕ violated', '0 % 0 of 60', '0 of 20', 'none 0 in 724 answers', '420 ms', '90.5 % 724 of 800'],
+    ['dynamo AP', '100 % 30 of 30', '10 of 10', 'stale reads 18 in 398 answers', 'no data', '99.5 % 398 of 400'],
   ]);
+});
+
+test('the chart puts the available system with anomalies above and to the right of the consistent one', () => {
+  const chart = between(page('index.html'), '<svg class="wide"', '</svg>');
+  const [cp, ap] = [/<rect x="(.*?)" y="(.*?)"/, /<circle cx="(.*?)" cy="(.*?)"/].map((mark) => {
+    const [, x, y] = mark.exec(chart)!.map(Number);
+    return { x: x!, y: y! };
+  });
+  expect(ap!.x - cp!.x).toBeGreaterThan(800);
+  expect(cp!.y - ap!.y).toBeGreaterThan(200);
+  expect(chart).toMatch(/>spanner \(60\) violated<.*>dynamo \(30\)</);
+});
+
+test('a trade-off that is declared not to be an anomaly is not counted as one', () => {
+  const systems = SAMPLE_SYSTEMS.map((system) => {
+    const slow = {
+      name: 'stale-reads',
+      meaning: '',
+      isAnomaly: false,
+      measure: () => ({ observed: 0, of: 0, example: undefined }),
+    };
+    return { ...system, claim: { ...system.claim, tradeoffs: [slow] } };
+  });
+  expect(textOf(renderReport(systems, RESULTS, []).at(-1)!.html)).toContain('resurrected items 6 in 398 answers');
 });
 
 test('expected violations show in how many runs they occurred', () => {

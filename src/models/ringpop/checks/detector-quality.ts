@@ -14,6 +14,7 @@ import { readDeclarations } from './declarations.ts';
 export const FALSE_DEATHS: Tradeoff = {
   name: 'false-deaths',
   meaning: 'nodes that were declared dead while they were running, out of all that were declared dead',
+  isAnomaly: false,
   measure: measureFalseDeaths,
 };
 

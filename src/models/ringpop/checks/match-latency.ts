@@ -14,6 +14,7 @@ export const MATCH_LATENCY: Tradeoff = {
 export const SLOW_MATCHES: readonly Tradeoff[] = [100, 1000].map((limit) => ({
   name: `matches-over-${limit}-ms`,
   meaning: `riders who waited more than ${limit} ms for their driver, out of all who got one`,
+  isAnomaly: false,
   measure(history) {
     const all = history.view(readMatchMillis);
     return { observed: all.filter((millis) => millis > limit).length, of: all.length, example: undefined };

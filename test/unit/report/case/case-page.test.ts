@@ -3,7 +3,7 @@ import { failureHeadline } from '../../../../src/report/case/headline.ts';
 import { casePage, decompress } from '../../../../src/report/page-html.ts';
 import { type PageData, unpackSubject } from '../../../../src/report/page-data.ts';
 import { sentence } from '../../../../src/text/sentence.ts';
-import { systemNamed } from '../../../helpers/bundled.ts';
+import { drawPlan, systemNamed } from '../../../helpers/bundled.ts';
 import { between, everyMatch, textOf } from '../../../helpers/report/html.ts';
 import { caseOf, lostAdditionCase, staleReadCase } from '../../../helpers/report/sample-cases.ts';
 import { SAMPLE_SYSTEMS } from '../../../helpers/report/sample-systems.ts';
@@ -147,6 +147,11 @@ test('the headline of an incident says what happened, until the necessary faults
   const system = systemNamed('spanner');
   expect(failureHeadline(failure, system)).toBe(`${what}; incident: ${incident}.`);
   expect(failureHeadline({ ...failure, neededKinds: [] }, system)).toBe(`${what}; no fault was required.`);
+  // Shrinking may find a run that needs fewer faults, so a campaign speaks only of its own run.
+  const run = { plan: drawPlan({ system: 'spanner', seed: 1, preset: 'split-brain' }) };
+  const diagnosed = (neededKinds: readonly string[]) => failureHeadline({ ...failure, run, neededKinds }, system);
+  expect(diagnosed([])).toBe(`${what}; this seed also shows it without faults.`);
+  expect(diagnosed(['partition'])).toBe(`${what}; this seed does not show it without partitions.`);
   expect(failureHeadline({ ...failure, neededKinds: ['crash', 'partition'] }, system)).toBe(
     failureHeadline(failure, system),
   );
