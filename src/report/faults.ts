@@ -59,7 +59,7 @@ export function countOfFaults(count: number, kind: string): string {
 }
 
 /**
- * What is known after removing the faults of one run, kind by kind. It says nothing about other runs: with other timing,
+ * The result of removing the faults of one run, kind by kind. It says nothing about other runs: with other timing,
  * such as that of the shrunk run, the same anomaly may need fewer faults.
  *
  * @param kinds the kinds that could not be removed
