@@ -3,7 +3,7 @@
  *   cli, vitest → search, report, reporters → claims → checkers → text → history
  *   search → system → nemesis, workloads → simulation → history
  *   service → search
- *   cli → live → service
+ *   cli, vitest → live-search → live → service
  *   models → the public entries
  *
  * Each folder lists what it may import; everything else inside src is refused.
@@ -23,6 +23,18 @@ const layers = {
   claims: ['checkers', 'text', 'history'],
   report: ['claims', 'checkers', 'text', 'history'],
   live: ['service', 'search', 'claims', 'checkers', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
+  'live-search': [
+    'live',
+    'service',
+    'search',
+    'report',
+    'reporters',
+    'claims',
+    'checkers',
+    'nemesis',
+    'text',
+    'history',
+  ],
   service: ['search', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   search: ['claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   reporters: [

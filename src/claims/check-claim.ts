@@ -46,7 +46,8 @@ export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 
 /** The part of a claim that decides verdicts. `operations` may be omitted if the history or no guarantee needs them. */
 export type CheckedClaim = Pick<Claim, 'guarantees'> & Partial<Pick<Claim, 'cap' | 'operations' | 'observations'>>;
 
-function declared(history: History, { cap = 'CP', operations }: CheckedClaim): History {
+/** The history with the claim's declarations of operations, where it lacks its own. */
+export function declared(history: History, { cap = 'CP', operations }: CheckedClaim): History {
   const known = declarationsOf(history) ?? {};
   if (operations === undefined || Object.keys(operations).every((f) => Object.hasOwn(known, f))) return history;
   const { hasRealTime } = history;

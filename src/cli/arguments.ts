@@ -56,6 +56,17 @@ export function parseSeeds(flag: string, given: string): SeedRange {
   return { first, last };
 }
 
+/** The seeds of `--seed` or `--seeds`. @throws UsageError if both are given, or one is invalid */
+export function chooseSeeds(
+  { seed, seeds }: { readonly seed?: string; readonly seeds?: string },
+  byDefault: string,
+): SeedRange {
+  if (seed === undefined) return parseSeeds('--seeds', seeds ?? byDefault);
+  if (seeds !== undefined) throw new UsageError('--seed and --seeds are mutually exclusive.');
+  const only = parseSeed('--seed', seed);
+  return { first: only, last: only };
+}
+
 /** @throws UsageError for an invalid number of search steps */
 export function parseSteps(given: string): number {
   return parseCount('--steps', given, MAX_STEPS);

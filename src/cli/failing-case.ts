@@ -1,7 +1,8 @@
+import type { Command } from 'commander';
 import { isDeepStrictEqual } from 'node:util';
 import { show } from '../history/history-error.ts';
 import type { FailureCase } from '../report/report-view.ts';
-import { CaseError, type CaseFile, isEdited, readCase } from '../search/case-file.ts';
+import { CaseError, type CaseFile, isEdited, type LiveCase, readCase } from '../search/case-file.ts';
 import { codeVersion } from '../search/code-version.ts';
 import { type Explanation, explanationBeside } from '../search/explain/explanation.ts';
 import type { Plan } from '../search/plan.ts';
@@ -23,6 +24,28 @@ export function openCase(systems: readonly System[], path: string): CaseFile {
   throw new UsageError(
     `${path} is a system; expected a case file, which \`capcheck run ${path}\` writes for each failure.`,
   );
+}
+
+/**
+ * Rejects flags that the kind of case would ignore.
+ *
+ * @param liveOnly the attribute names of the flags that need a live case
+ * @param shared those that apply to both kinds, besides `--module` and `--json`
+ */
+export function requireFlagsFor(
+  live: LiveCase | undefined,
+  command: Command,
+  liveOnly: readonly string[],
+  shared: readonly string[] = [],
+): void {
+  for (const option of command.options) {
+    const name = option.attributeName();
+    if (command.getOptionValueSource(name) !== 'cli' || ['module', 'json', ...shared].includes(name)) continue;
+    if (liveOnly.includes(name) !== (live !== undefined))
+      throw new UsageError(
+        `${option.long} ${live === undefined ? 'applies only' : 'does not apply'} to the case of a live run.`,
+      );
+  }
 }
 
 /**

@@ -1,105 +1,115 @@
+import { join } from 'node:path';
+import type { GuaranteeResult } from '../claims/claim-result.ts';
 import type { History } from '../history/history.ts';
-import type { Topology } from '../simulation/topology.ts';
-import type { System } from '../system/system.ts';
-import { followScript } from '../nemesis/follow-script.ts';
-import { topologyOf } from '../live/cluster.ts';
-import { LIVE_FAULTS } from '../live/faults.ts';
-import type { LiveOptions } from '../live/run-store.ts';
-import type { Store } from '../live/store.ts';
-import { type Comparison, type ComparedGuarantee, countAnswers } from '../report/counterpart-page.tsx';
+import type { Attempt, LiveSession } from '../live-search/attempt.ts';
+import { plannerOf } from '../live-search/run-live-test.ts';
+import type { LivePlan } from '../live/live-run.ts';
+import type { LiveTest } from '../live/live-test.ts';
+import {
+  type ComparedGuarantee,
+  type Comparison,
+  countAnswers,
+  counterpartPage,
+  differencesOf,
+} from '../report/counterpart-page.tsx';
 import { drawPlan } from '../search/draw-plan.ts';
+import type { Plan } from '../search/plan.ts';
 import { runPlan } from '../search/run-plan.ts';
-import { ScenarioFile } from '../search/scenario-file.ts';
-import { Random } from '../workloads/random.ts';
-import { parseName, UsageError } from './arguments.ts';
-import { systemNamed } from '../system/look-up.ts';
-import type { Finding } from './check-types.ts';
+import type { ScenarioFile } from '../search/scenario-file.ts';
+import type { System } from '../system/system.ts';
+import { MICROS_PER_MILLI } from '../units.ts';
+import { writeAtomically } from '../write-atomically.ts';
+import type { Terminal } from './terminal.ts';
 
 const RUNS = 20;
 const OPERATIONS = 1_000;
+const DEFAULT_MILLIS = 25_000;
 
-/** A scenario that runs on a real store and on the system that models it. */
+/** A scenario that runs on real servers and on the system that models them. */
 export class LiveCounterpart {
   readonly #file: ScenarioFile;
   readonly #system: System;
+  readonly #test: LiveTest;
   readonly #variant: string | null;
-  readonly #topology: Topology;
 
-  /** @throws UsageError if the store has no model; ScenarioError for an invalid file */
-  constructor(systems: readonly System[], store: Store, setting: string, path: string) {
-    if (store.counterpart === undefined && !systems.some(({ name }) => name === store.name))
-      throw new UsageError(`${store.name} has no simulated counterpart, so --scenario is not supported.`);
-    this.#file = ScenarioFile.read(systems, path);
-    this.#system = systemNamed(systems, store.counterpart ?? store.name);
-    this.#variant = this.#system.liveVariants?.[setting] ?? null;
-    this.#topology = topologyOf(store);
-    for (const { fault } of this.#file.scenario.steps)
-      parseName(
-        'live fault',
-        fault,
-        LIVE_FAULTS.map(({ kind }) => kind),
-      );
+  /** Undefined unless the scenario names one of these systems. */
+  static of(systems: readonly System[], test: LiveTest, file: ScenarioFile): LiveCounterpart | undefined {
+    const system = systems.find(({ name }) => name === file.scenario.system);
+    return system && new LiveCounterpart(system, test, file);
   }
 
-  /**
-   * The scenario's faults as options of a live run. Real timeouts are longer than simulated ones, so times are scaled
-   * until the simulation's fault phase spans the whole run.
-   */
-  faultsFor({ seed, runMillis }: LiveOptions): Pick<LiveOptions, 'faults' | 'script'> {
-    const { claim, phases } = this.#system;
-    const topology = this.#topology;
-    const names = topology.servers.map(({ name }) => name);
-    const field = { contract: claim.contract, topology, healMicros: phases.healMicros, targetsOf: () => names };
-    const stretch = (runMillis * 1000) / phases.healMicros;
-    const script = this.#draw(() => followScript(new Random(`live/script/${seed}`), this.#file.scenario.steps, field));
-    return {
-      faults: LIVE_FAULTS.filter(({ kind }) => script.some((fault) => fault.kind === kind)),
-      script: script.map((fault) => ({
-        ...fault,
-        atMicros: fault.atMicros * stretch,
-        durationMicros: fault.durationMicros * stretch,
-      })),
+  private constructor(system: System, test: LiveTest, file: ScenarioFile) {
+    this.#file = file;
+    this.#system = system;
+    this.#test = test;
+    this.#variant = file.scenario.variant ?? system.liveVariants?.[test.setting] ?? null;
+    // A step that is impossible in the model must not wait until after the real run.
+    this.#drawPlan(1);
+  }
+
+  /** Real timeouts are longer than simulated ones, so times are scaled until the simulation's faults span the whole run. */
+  plannerOf(session: LiveSession, durationMillis: number = DEFAULT_MILLIS): (seed: number) => LivePlan {
+    const { healMicros } = this.#system.phases;
+    const planOf = plannerOf(session, { durationMillis: healMicros / MICROS_PER_MILLI, scenario: this.#file });
+    const stretch = (micros: number): number => Math.round((micros * durationMillis * MICROS_PER_MILLI) / healMicros);
+    return (seed) => {
+      const { faults, live, ...plan } = planOf(seed);
+      return {
+        ...plan,
+        faults: faults.map((fault) => ({
+          ...fault,
+          atMicros: stretch(fault.atMicros),
+          durationMicros: stretch(fault.durationMicros),
+        })),
+        live: { ...live, durationMicros: stretch(healMicros) },
+      };
     };
   }
 
-  /** @throws ScenarioError for an impossible step */
-  #draw<T>(draw: () => T): T {
-    try {
-      return draw();
-    } catch (error) {
-      throw this.#file.locate(error);
-    }
+  /** Prints the differences from the model, and returns the path of the page that shows both, if it was written. */
+  report({ history, result }: Attempt, terminal: Terminal): string | undefined {
+    if (history.invocations.length === 0) return undefined;
+    const comparison = this.compare(history, result.guarantees);
+    const differences = differencesOf(comparison);
+    const lines = (differences.length === 0 ? ['no differences'] : differences).map((line) => `  ${line}\n`);
+    terminal.err(`${this.#test.name} and its model ${comparison.system}:\n${lines.join('')}`);
+    if (result.directory === null) return undefined;
+    const page = join(result.directory, 'counterpart.html');
+    writeAtomically(page, counterpartPage(this.#test.name, comparison));
+    terminal.err(`side by side: ${page}\n`);
+    return page;
   }
 
   /** Runs the scenario in the simulation, with several seeds, and compares the runs with the real one. */
-  compare(real: History, findings: readonly Finding[], count: number = RUNS): Comparison {
-    const { scenario } = this.#file;
-    const operations = scenario.workload?.operations ?? OPERATIONS;
-    const request = { variant: this.#variant, scenario, operations };
-    const runs = Array.from({ length: count }, (_, i) =>
-      runPlan(
-        this.#system,
-        this.#draw(() => drawPlan(this.#system, { ...request, seed: i + 1 })),
-      ),
-    );
-    const guarantees = findings.map(({ name, verdict }): ComparedGuarantee => {
-      const verdicts = runs.map(
-        ({ result }) => result.claimResult.guarantees.find((checked) => checked.name === name)?.verdict,
+  compare(real: History, results: readonly GuaranteeResult[], count: number = RUNS): Comparison {
+    const runs = Array.from({ length: count }, (_, i) => runPlan(this.#system, this.#drawPlan(i + 1)));
+    const guarantees = results.map(({ name, verdict }): ComparedGuarantee => {
+      const violating = runs.filter(({ result }) =>
+        result.claimResult.guarantees.some(
+          (checked) => checked.name === name && checked.verdict.verdict === 'violated',
+        ),
       );
-      return {
-        name,
-        real: verdict.verdict,
-        violated: verdicts.filter((simulated) => simulated?.verdict === 'violated').length,
-      };
+      return { name, real: verdict.verdict, violated: violating.length };
     });
     return {
-      scenario: scenario.name,
-      description: scenario.description,
+      scenario: this.#file.scenario.name,
+      description: this.#file.scenario.description,
       system: [this.#system.name, ...(this.#variant === null ? [] : [this.#variant])].join(' '),
       runs: runs.length,
       guarantees,
       real: countAnswers([real]),
       simulated: countAnswers(runs.map(({ run }) => run.history)),
     };
+  }
+
+  /** @throws ScenarioError for an impossible step */
+  #drawPlan(seed: number): Plan {
+    const { scenario } = this.#file;
+    const operations = scenario.workload?.operations ?? OPERATIONS;
+    try {
+      return drawPlan(this.#system, { variant: this.#variant, scenario, operations, seed });
+    } catch (error) {
+      throw this.#file.locate(error);
+    }
   }
 }

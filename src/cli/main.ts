@@ -14,5 +14,3 @@ process.on('uncaughtException', (error) => {
 process.setSourceMapsEnabled(true);
 const { runCli } = await import('./run-cli.ts');
 process.exitCode = await runCli(argv, terminal, entryFile('models/index'));
-// Clients of real stores may have left connections open, which would keep this process alive.
-if (argv[0] === 'live') setImmediate(() => process.exit());

@@ -78,6 +78,7 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
     load: async () => (await import('./commands/live.ts')).addLive,
     examples: [
       'capcheck live etcd --faults partition --time 20s',
+      'capcheck live ./shop.ts --seeds 1..10            test your own servers, until the first violation',
       'capcheck live --doctor                           show missing prerequisites',
     ],
   },

@@ -7,7 +7,6 @@ import { EngineError, redactPasswords } from '../search/engine/bullmq/redis.ts';
 import { ModuleError } from '../search/user-code.ts';
 import { placeInUserCode } from '../search/stack-frames.ts';
 import { ScenarioError } from '../search/scenario-file.ts';
-import { StoreError } from '../live/store.ts';
 import { causeOfFailure, WriteError } from '../write-atomically.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { UsageError } from './arguments.ts';
@@ -28,7 +27,7 @@ export function reportError(error: unknown, program: Command, argv: readonly str
 /** Whether an error was caused by the user's input rather than by a bug. */
 export function isAboutInput(error: unknown): boolean {
   const files = [HistoryError, CaseError, ModuleError, ScenarioError, ResultsFileError, WriteError];
-  const kinds = [UsageError, UnknownNameError, StoreError, IsolationError, EngineError, ...files];
+  const kinds = [UsageError, UnknownNameError, IsolationError, EngineError, ...files];
   return kinds.some((kind) => error instanceof kind) || isFileSystemError(error);
 }
 

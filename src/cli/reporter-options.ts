@@ -62,11 +62,20 @@ function parseReporter(given: string): Pick<ChosenReporter, 'name' | 'file'> {
   return { name: parseName('reporter', name, NAMES), file };
 }
 
-/** Runs all reporters. Those with a file run last, since writing may fail. */
+/** Runs all reporters on the summary of a campaign. */
 export function runReporters(summary: CampaignSummary, reporters: readonly ChosenReporter[], terminal: Terminal): void {
+  writeReports((name, isVerbose) => REPORTERS[name](summary, { isVerbose }), reporters, terminal);
+}
+
+/** Writes the text of each reporter. Those with a file come last, since writing may fail. */
+export function writeReports(
+  format: (name: ReporterName, isVerbose: boolean) => string,
+  reporters: readonly ChosenReporter[],
+  terminal: Terminal,
+): void {
   const last = ({ file }: ChosenReporter): number => (file === undefined ? 0 : 1);
   for (const { name, file, isVerbose } of reporters.toSorted((a, b) => last(a) - last(b))) {
-    const text = REPORTERS[name](summary, { isVerbose });
+    const text = format(name, isVerbose);
     if (file === undefined) (name === 'github' ? terminal.annotate : terminal.out)(text);
     else {
       makeFolderFor(file);

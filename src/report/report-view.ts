@@ -11,6 +11,7 @@ import type { RunResult } from '../search/run-result.ts';
 import type { ShrunkFrom } from '../search/shrink/shrunk-from.ts';
 import type { Run } from '../search/simulate.ts';
 import type { TracedRun } from '../simulation/trace.ts';
+import type { OutputLine } from '../text/output-lines.ts';
 import type { Progress } from '../checkers/progress/measure-progress.ts';
 
 /** A failing run and the name of its page. */
@@ -64,6 +65,17 @@ export interface CheckedHistory {
   readonly progress?: Progress;
   /** The command that reproduces the verdicts. */
   readonly command?: string;
+  readonly live?: LiveFacts;
+}
+
+/** What a live run adds to the page of its history. */
+export interface LiveFacts {
+  /** Such as the faults that were survived, and the most frequent client errors. */
+  readonly notes: readonly string[];
+  /** The servers' output, or an excerpt of it. */
+  readonly output: readonly OutputLine[];
+  /** The number of lines in the complete output. */
+  readonly outputLines: number;
 }
 
 /** The part of `capcheck recall --json` that the index page shows. */

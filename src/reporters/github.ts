@@ -1,4 +1,4 @@
-import type { CampaignSummary, KeptGroup, SettingScore } from '../search/campaign/summary.ts';
+import type { CiSummary, ReportedGroup, SettingScore } from '../search/campaign/summary.ts';
 import { describeGroup, titleOf } from './text/group-text.ts';
 import { nameSetting, replayCommand } from './text/reproduce.ts';
 import { count } from './text/words.ts';
@@ -18,7 +18,7 @@ const SHOWN_PER_LEVEL = 10;
  * Workflow commands for GitHub Actions: an error for each kind of failure and each broken run, and a warning for each
  * unknown or vacuous guarantee.
  */
-export function reportToGithub(summary: CampaignSummary): string {
+export function reportToGithub(summary: CiSummary): string {
   const { failures, broken, settings, canary } = summary;
   const errors: Annotation[] = failures.map(annotateGroup);
   for (const { request, message } of broken)
@@ -37,7 +37,7 @@ export function reportToGithub(summary: CampaignSummary): string {
   return [...limit(errors), ...limit(settings.flatMap(annotateDoubts)), closing].map(formatCommand).join('');
 }
 
-function annotateGroup(group: KeptGroup): Annotation {
+function annotateGroup(group: ReportedGroup): Annotation {
   return {
     level: 'error',
     title: `${nameSetting(group.fastest)}: ${titleOf(group.signature)}`,
@@ -54,7 +54,7 @@ function annotateDoubts({ setting, score }: SettingScore): readonly Annotation[]
   );
 }
 
-function describeCampaign({ verdict, planned, finished, failures }: CampaignSummary): string {
+function describeCampaign({ verdict, planned, finished, failures }: CiSummary): string {
   return `${verdict}: ${finished} of ${count(planned, 'run')} done, ${count(failures.length, 'kind')} of failure`;
 }
 

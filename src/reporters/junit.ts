@@ -1,6 +1,6 @@
 import { groupBy } from '../group-by.ts';
 import type { GuaranteeScore } from '../claims/scorecard.ts';
-import type { CampaignSummary, CanaryReport, KeptGroup, SettingScore } from '../search/campaign/summary.ts';
+import type { CiSummary, CanaryReport, ReportedGroup, SettingScore } from '../search/campaign/summary.ts';
 import type { BrokenRun } from '../search/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../search/setting.ts';
 import { describeGroup } from './text/group-text.ts';
@@ -30,7 +30,7 @@ const SEEDS_NAMED = 20;
  * JUnit XML for CI servers: a suite for each setting and a test case for each guarantee, so that names don't depend on
  * the seeds. A violation is a failure and `unknown` an error. `vacuous` is skipped, since it is not a pass.
  */
-export function reportAsJunit(summary: CampaignSummary): string {
+export function reportAsJunit(summary: CiSummary): string {
   const suites = composeSuites(summary);
   const cases = suites.flatMap((suite) => suite.cases);
   const lines = [
@@ -42,7 +42,7 @@ export function reportAsJunit(summary: CampaignSummary): string {
   return `${lines.join('\n')}\n`;
 }
 
-function composeSuites({ settings, failures, broken, canary }: CampaignSummary): readonly Suite[] {
+function composeSuites({ settings, failures, broken, canary }: CiSummary): readonly Suite[] {
   const brokenRuns = groupBy(broken, ({ request }) => settingKey(settingOf(request)));
   const checked = settings.map((scored): Suite => {
     const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
@@ -61,7 +61,7 @@ function nameOfBroken({ request }: BrokenRun): string {
   return nameSetting(request);
 }
 
-function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly KeptGroup[]): Case {
+function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly ReportedGroup[]): Case {
   const { name, verdict, reason = '', exercised } = guarantee;
   if (verdict === 'holds') return { name, outcome: 'passed', text: describeExercised(exercised) };
   if (verdict === 'unknown') return { name, outcome: 'error', title: `unknown: ${reason}` };
@@ -69,7 +69,7 @@ function composeCase(guarantee: GuaranteeScore, scored: SettingScore, groups: re
   return composeFailure(guarantee, scored, groups);
 }
 
-function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly KeptGroup[]): Case {
+function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups: readonly ReportedGroup[]): Case {
   const { name, anomalies, runs } = guarantee;
   const failing = scored.failures.filter(({ guarantees }) => guarantees.includes(name));
   const seeds = failing.slice(0, SEEDS_NAMED).map(({ seed }) => seed);
@@ -86,7 +86,7 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   return { name, outcome: 'failure', title: `${name} violated, ${kind}`, text: text.join('\n') };
 }
 
-function isOf(setting: Setting, signature: KeptGroup['signature']): boolean {
+function isOf(setting: Setting, signature: ReportedGroup['signature']): boolean {
   const { system, variant, pastContract } = setting;
   return signature.system === system && signature.variant === variant && signature.pastContract === pastContract;
 }

@@ -108,6 +108,29 @@ export function readCase(systems: readonly System[], path: string): CaseFile {
   return validateCase(systems, path, parseJson(path, readText(path)));
 }
 
+/** The case of a live run. It has no recording, since a real run cannot be repeated exactly. */
+export interface LiveCase extends Pick<CaseFile, 'format' | 'expected' | 'shrunk'> {
+  readonly plan: Plan & Required<Pick<Plan, 'live'>>;
+}
+
+/**
+ * Reads the case of a live run; undefined for any other file, and for a path that cannot be read.
+ *
+ * @throws CaseError for an invalid live case
+ */
+export function readLiveCase(path: string): LiveCase | undefined {
+  let content: { readonly plan?: Partial<Plan> | null } | null;
+  try {
+    content = JSON.parse(readFileSync(path, 'utf8')) as typeof content;
+  } catch {
+    return undefined;
+  }
+  if (content?.plan?.live === undefined) return undefined;
+  const valid = validateSchema(path, content);
+  checkReferences(path, valid.plan);
+  return valid as LiveCase;
+}
+
 function readText(path: string): string {
   try {
     return readFileSync(path, 'utf8');
@@ -150,15 +173,22 @@ export class CaseError extends Error {
 
 let compiled: ValidateFunction<CaseFile> | undefined;
 
+function validateSchema(path: string, content: unknown): CaseFile {
+  compiled ??= compileSchema<CaseFile>('case', 'scenario');
+  if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
+  return content;
+}
+
 /**
  * Validates the content of a case file with histories/schema/case.schema.json, and checks that all names in it exist.
  *
  * @throws CaseError for the first invalid field
  */
-export function validateCase(systems: readonly System[], path: string, content: unknown): CaseFile {
-  compiled ??= compileSchema<CaseFile>('case', 'scenario');
-  if (!compiled(content)) throw new CaseError(path, describe(content, compiled.errors?.[0]));
+export function validateCase(systems: readonly System[], path: string, given: unknown): CaseFile {
+  const content = validateSchema(path, given);
   const { plan } = content;
+  if (plan.live !== undefined)
+    throw new CaseError(path, 'this is the case of a live run; only `replay` and `shrink` accept it.');
   const { variant } = plan;
   // An unknown system in a case is rarely a typo; a module is probably missing.
   const system = lookUp(
@@ -227,7 +257,7 @@ function describeUnknownName(value: unknown, error: ErrorObject | undefined): st
 }
 
 /** Checks that all nodes which a plan names are part of its topology. */
-function checkReferences(path: string, { topology, faults, core = [], priorities }: Plan): void {
+function checkReferences(path: string, { topology, faults, core = [], priorities, live }: Plan): void {
   const servers = topology.servers.map(({ name }) => name);
   const expect = (what: string, name: string, known: readonly string[]): void => {
     if (!known.includes(name))
@@ -244,7 +274,8 @@ function checkReferences(path: string, { topology, faults, core = [], priorities
   for (const fault of faults) {
     const named = fault.kind === 'partition' ? Object.entries(fault.deaf).flat(2) : fault.targets;
     // A clock can jump at a client, too.
-    const known = fault.kind === 'clock-jump' ? nodes : servers;
+    const known =
+      fault.kind === 'clock-jump' ? nodes : live && fault.kind === 'partition' ? [...servers, 'clients'] : servers;
     for (const name of named === 'primaries' ? [] : named) expect(`fault ${fault.id}`, name, known);
   }
 }

@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { missingFor } from '../../src/live/doctor.ts';
 import { NOBODY } from '../../src/live/machine.ts';
-import { ETCD } from '../../src/live/stores/etcd.ts';
-import { STORES } from '../../src/live/stores/catalogue.ts';
+import { openTest } from '../../src/live-search/open-test.ts';
 import { killLive, STAGES } from '../helpers/live/kill-live.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -137,7 +136,7 @@ const USERS = [
 
 describe.each(USERS)('a real store under faults, run by $user', ({ uid, known }) => {
   test.for(known)('$store $flags', async ({ store, flags, code, says, whyNot }, { skip, signal, onTestFinished }) => {
-    const missing = missingFor(STORES.find(({ name }) => name === store)!);
+    const missing = missingFor(await openTest(store, undefined));
     skip(missing.length > 0, `${store} needs ${missing.join(', ')}`);
     skip(uid !== undefined && !isRoot, 'only root can run a program as somebody else');
     const reason = whyNot?.();
@@ -156,7 +155,7 @@ describe.each(USERS)('a real store under faults, run by $user', ({ uid, known })
 });
 
 test.for(STAGES)('a run that is killed after it prints "%s" leaves nothing behind', async (stage, { skip }) => {
-  const missing = missingFor(ETCD);
+  const missing = missingFor(await openTest('etcd', undefined));
   skip(missing.length > 0, `etcd needs ${missing.join(', ')}`);
   const killed = await killLive(['etcd', '--time', '3s'], temporaryFolder(), { stage, millis: 300 });
   expect(killed.processes).toBeGreaterThan(1);

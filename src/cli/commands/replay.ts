@@ -8,7 +8,15 @@ import { describeFailure } from '../../reporters/text/failure-text.ts';
 import { nameSetting } from '../../reporters/text/reproduce.ts';
 import { formatScore } from '../../reporters/text/scorecard.ts';
 import type { Breakpoint } from '../../search/breakpoint.ts';
-import { CaseError, type CaseFile, caseOf, hasRecording, isEdited, writeCase } from '../../search/case-file.ts';
+import {
+  CaseError,
+  type CaseFile,
+  caseOf,
+  hasRecording,
+  isEdited,
+  readLiveCase,
+  writeCase,
+} from '../../search/case-file.ts';
 import { codeVersion } from '../../search/code-version.ts';
 import { drawPlan } from '../../search/draw-plan.ts';
 import { explanationBeside } from '../../search/explain/explanation.ts';
@@ -21,7 +29,7 @@ import { isHosted, type Run } from '../../search/simulate.ts';
 import { writeAtomically } from '../../write-atomically.ts';
 import { addOptions, type OptionEntry, parseSeed, UsageError } from '../arguments.ts';
 import { isSourceFile } from '../source-file.ts';
-import { changedEngines, openCase, runCase } from '../failing-case.ts';
+import { changedEngines, openCase, requireFlagsFor, runCase } from '../failing-case.ts';
 import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from '../plan-options.ts';
 import { EXIT_INTERNAL, exitCodeOf, type Terminal } from '../terminal.ts';
 import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
@@ -34,6 +42,7 @@ interface ReplayOptions extends PlanOptions {
   readonly case?: string;
   readonly trace?: string;
   readonly inspect?: string;
+  readonly attempts?: string;
   readonly json?: true;
 }
 
@@ -53,6 +62,7 @@ const OPTIONS: readonly OptionEntry[] = [
     flags: '--inspect <ms>',
     help: 'wait for a debugger, and stop before the first event at or after this time, in milliseconds as on the page',
   },
+  { flags: '--attempts <n>', help: 'for the case of a live run: number of runs (default: 3)' },
   { flags: '--json', help: 'print the result as JSON' },
 ];
 
@@ -63,11 +73,16 @@ export function addReplay(program: Command, terminal: Terminal, exit: (code: num
     .description(
       'Replays a case and compares every event with the recording; a seed, or a case without digests, is run ' +
         'twice. If the runs diverge, reports where. Divergence is an internal error (exit 255), unless the case ' +
-        'was recorded by a different code version or its plan was edited.',
+        'was recorded by a different code version or its plan was edited. The case of a live run cannot be repeated ' +
+        'exactly: its faults are injected again in several attempts, and the failing ones are counted.',
     )
     .argument('<case|system>', 'path of a case file, or a system name or test file with --seed');
   addOptions(command, OPTIONS).action(async (subject: string, options: ReplayOptions) => {
-    exit(await replay(await load(), subject, options, terminal));
+    const live = readLiveCase(subject);
+    requireFlagsFor(live, command, ['attempts']);
+    if (live !== undefined)
+      exit(await (await import('../live-case.ts')).replayLiveCase(subject, live, options, terminal));
+    else exit(await replay(await load(), subject, options, terminal));
   });
 }
 

@@ -1,12 +1,11 @@
 import type { Command } from 'commander';
 import type { Campaign } from '../../search/campaign/campaign.ts';
 import { codeVersion } from '../../search/code-version.ts';
-import type { SeedRange } from '../../search/setting.ts';
 import { settingsThatClaim } from '../choose-guarantees.ts';
 import { runInMemory } from '../run-with-progress.ts';
 import { parseWorkers, WORKERS_OPTION } from '../engine-options.ts';
 import { finish } from '../finish.ts';
-import { addOptions, type OptionEntry, parseSeed, parseSeeds, UsageError } from '../arguments.ts';
+import { addOptions, chooseSeeds, type OptionEntry, UsageError } from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
 import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from '../plan-options.ts';
 import { chooseReporters, REPORTER_OPTIONS, type ReporterOptions } from '../reporter-options.ts';
@@ -77,7 +76,7 @@ export async function run(
   if (options.nodes !== undefined)
     throw new UsageError('--nodes requires --exhaustive; otherwise each system chooses its own cluster size.');
   const settings = settingsThatClaim(catalog, chooseSettings(catalog, systems, options), options.guarantee);
-  const campaign: Campaign = { settings, seeds: chooseSeeds(options), canary: null };
+  const campaign: Campaign = { settings, seeds: chooseSeeds(options, DEFAULT_SEEDS), canary: null };
   const workers = parseWorkers(options.workers);
   const reporters = chooseReporters(options);
   if (options.out !== undefined) prepareDirectory(options.out);
@@ -85,11 +84,4 @@ export async function run(
   const directory = options.out ?? DEFAULT_DIRECTORY;
   const isReportWanted = options.out !== undefined;
   return finish({ ...finishedRuns, codeVersion: codeVersion(), directory, isReportWanted }, reporters, terminal);
-}
-
-function chooseSeeds({ seed, seeds }: RunOptions): SeedRange {
-  if (seed === undefined) return parseSeeds('--seeds', seeds ?? DEFAULT_SEEDS);
-  if (seeds !== undefined) throw new UsageError('--seed and --seeds are mutually exclusive.');
-  const only = parseSeed('--seed', seed);
-  return { first: only, last: only };
 }

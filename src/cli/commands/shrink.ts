@@ -9,7 +9,7 @@ import { scenarioText } from '../../report/case/scenario-text.ts';
 import { writeCasePage } from '../../report/write-report.ts';
 import { caseCommand } from '../../text/plain-text.ts';
 import { count } from '../../reporters/text/words.ts';
-import { caseOf, writeCase } from '../../search/case-file.ts';
+import { caseOf, readLiveCase, writeCase } from '../../search/case-file.ts';
 import { codeVersion } from '../../search/code-version.ts';
 import type { Plan } from '../../search/plan.ts';
 import { type CheckedRun, runPlan } from '../../search/run-plan.ts';
@@ -20,7 +20,7 @@ import { type PlanSize, type ShrunkFrom, shrunkFrom, sizeOf } from '../../search
 import type { Signature } from '../../search/shrink/signature.ts';
 import { writeAtomically } from '../../write-atomically.ts';
 import { addOptions, type OptionEntry, parseCount, UsageError } from '../arguments.ts';
-import { type FailingCaseOptions, openFailingCase, loadFailureCase } from '../failing-case.ts';
+import { type FailingCaseOptions, openFailingCase, loadFailureCase, requireFlagsFor } from '../failing-case.ts';
 import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
 import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 import type { System } from '../../system/system.ts';
@@ -29,6 +29,8 @@ interface ShrinkOptions extends FailingCaseOptions {
   readonly budget: string;
   readonly workers: string;
   readonly out?: string;
+  readonly attempts?: string;
+  readonly timeLimit?: string;
   readonly json?: true;
 }
 
@@ -47,6 +49,11 @@ const OPTIONS: readonly OptionEntry[] = [
     help: 'number of threads; does not affect the result',
     byDefault: String(availableParallelism()),
   },
+  {
+    flags: '--attempts <n>',
+    help: 'for the case of a live run: runs of each plan before it counts as passing (default: 3)',
+  },
+  { flags: '--time-limit <length>', help: 'for the case of a live run: maximum duration of the search (default: 10m)' },
   { flags: '--json', help: 'print the result as JSON' },
 ];
 
@@ -57,11 +64,16 @@ export function addShrink(program: Command, terminal: Terminal, exit: (code: num
     .description(
       'Removes faults, operations, clients and servers from a failing case and simplifies the rest, as long as ' +
         'it still violates the same guarantee with the same kind of anomaly. The smallest case so far is always on ' +
-        'disk; after Ctrl-C, run the same command to resume.',
+        'disk; after Ctrl-C, run the same command to resume. From the case of a live run, it removes only faults.',
     )
     .argument('<case>', 'path of a case file');
   addOptions(command, OPTIONS).action(async (path: string, options: ShrinkOptions) => {
-    exit(await shrink(await load(), path, options, terminal));
+    const live = readLiveCase(path);
+    requireFlagsFor(live, command, ['attempts', 'timeLimit'], ['guarantee', 'out']);
+    if (live !== undefined) {
+      const { shrinkLiveCase } = await import('../live-case.ts');
+      exit(await shrinkLiveCase(path, live, options.out ?? shrunkPathOf(path), options, terminal));
+    } else exit(await shrink(await load(), path, options, terminal));
   });
 }
 

@@ -1,10 +1,10 @@
-import type { Store } from '../store.ts';
-import { ETCD } from './etcd.ts';
-import { KAFKA } from './kafka.ts';
-import { NATS } from './nats.ts';
-import { POSTGRES } from './postgres.ts';
-import { REDIS } from './redis.ts';
-import { ZOOKEEPER } from './zookeeper.ts';
+import { fileURLToPath } from 'node:url';
+import { entryFile } from '../../package-files.ts';
 
-/** The built-in stores of `capcheck live`. */
-export const STORES: readonly Store[] = [ETCD, REDIS, POSTGRES, NATS, ZOOKEEPER, KAFKA];
+/** The bundled stores of `capcheck live`. */
+export const STORE_NAMES: readonly string[] = ['etcd', 'redis', 'postgres', 'nats', 'zookeeper', 'kafka'];
+
+/** The absolute path of a store's test file. */
+export function storeFile(name: string): string {
+  return fileURLToPath(entryFile(`live/stores/${name}`));
+}

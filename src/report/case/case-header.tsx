@@ -4,7 +4,7 @@ import { faultsName } from '../../claims/faults-name.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { systemPageName, Terms, VerdictMark } from '../document.tsx';
 import { type FailureCase, isViolated, type CheckedHistory, type SystemFacts } from '../report-view.ts';
-import { caseCommand, countOf, durationText, listText, words } from '../../text/plain-text.ts';
+import { caseCommand, countOf, durationText, listText, printable, words } from '../../text/plain-text.ts';
 import type { CaseView } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
@@ -142,6 +142,11 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
               <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
+          {checked.live?.notes.map((note) => (
+            <p key={note} class="quiet">
+              {asSentence(printable(note))}
+            </p>
+          ))}
         </div>
         <dl class="card">
           <dt>Verdict</dt>
@@ -161,7 +166,7 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
       </div>
       {checked.command !== undefined && (
         <p class="reproduce">
-          <span>Check again:</span> <code>{checked.command}</code>
+          <span>{checked.live === undefined ? 'Check again:' : 'Run again:'}</span> <code>{checked.command}</code>
         </p>
       )}
     </header>

@@ -14,7 +14,7 @@ import { type FaultInterval, faultIntervals } from '../../history/fault-interval
 import type { TracedRun } from '../../simulation/trace.ts';
 
 /** The data that all sections of a case page share. */
-export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec'> {
+export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' | 'claim' | 'spec' | 'live'> {
   /** The run of a simulated system; undefined for a history from elsewhere. */
   readonly failure: FailureCase | undefined;
   readonly system: SystemFacts | undefined;
@@ -57,6 +57,7 @@ export function caseViewOf(checked: FailureCase | CheckedHistory, system: System
     guarantees,
     ...(claim === undefined ? {} : { claim }),
     ...('run' in checked || checked.spec === undefined ? {} : { spec: checked.spec }),
+    ...('live' in checked && { live: checked.live }),
     topology,
     clients: topology === undefined || topology.clients.length === 0 ? clientCount(history) : topology.clients.length,
     wording,

@@ -1,16 +1,17 @@
 import type { VNode } from 'preact';
 import type { TracedMessage } from '../../simulation/trace.ts';
-import { outputOf } from '../../text/output-lines.ts';
+import { type OutputLine, outputOf } from '../../text/output-lines.ts';
 import { countOf, durationText, millisText, printable } from '../../text/plain-text.ts';
 import { valueText } from '../../text/values.ts';
 import { NANOS_PER_MICRO } from '../../units.ts';
 import { ScrollTable } from '../document.tsx';
 import { faultText } from '../faults.ts';
+import type { LiveFacts } from '../report-view.ts';
 import type { CaseView } from './case-view.ts';
 
 /** With more messages than this, only those of the cited operations are listed. */
 const MAX_MESSAGES = 300;
-const MAX_OUTPUT_LINES = 2000;
+export const MAX_OUTPUT_LINES = 2000;
 /** Shorter transit times are usual, and not mentioned. */
 const LATE_MICROS = 20_000;
 
@@ -27,6 +28,7 @@ interface Row {
 
 /** The messages of services, their output, exits and the faults in one table by time; nothing for other systems. */
 export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
+  if (view.live !== undefined) return <ServerOutput view={view} live={view.live} />;
   if (view.trace === undefined) return null;
   const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
   const all = view.trace.messages.filter(isListed);
@@ -34,13 +36,9 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation));
   const output = outputOf(view.trace);
   if (!all.some(({ text }) => text !== undefined) && output.length === 0) return null;
-  const rows = [
-    ...eventsOf(view),
-    ...output.slice(0, MAX_OUTPUT_LINES).map(({ micros, node, stream, text, operation }): Row => {
-      return { nanos: micros * NANOS_PER_MICRO, where: node, kind: stream, text, operation };
-    }),
-    ...messages.map(rowOf),
-  ].sort((a, b) => a.nanos - b.nanos);
+  const rows = [...eventsOf(view), ...output.slice(0, MAX_OUTPUT_LINES).map(outputRow), ...messages.map(rowOf)].sort(
+    (a, b) => a.nanos - b.nanos,
+  );
   const caption = [
     isComplete
       ? 'All requests and responses'
@@ -74,6 +72,50 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
       </ScrollTable>
     </section>
   );
+}
+
+/** The output of real servers, with the faults and the cited operations. */
+function ServerOutput({ view, live }: { readonly view: CaseView; readonly live: LiveFacts }): VNode | null {
+  const { output, outputLines } = live;
+  if (outputLines === 0) return null;
+  const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
+  const operations = view.citations.cited.flatMap(({ first, invocation }): readonly Row[] => {
+    if (invocation === undefined) return [];
+    const [where, text] = [view.wording.client(first.process), view.wording.operation(invocation, true)];
+    return [{ nanos: first.time, where, kind: 'message', text, operation: first.index }];
+  });
+  const rows = [...eventsOf(view), ...output.map(outputRow), ...operations].sort((a, b) => a.nanos - b.nanos);
+  const caption =
+    output.length === outputLines
+      ? 'The output of each server, on the clock of the timeline'
+      : `${output.length} of ${countOf(outputLines, 'line')}; the folder "logs" has all`;
+  return (
+    <section aria-labelledby="traffic">
+      <h2 id="traffic">Server output</h2>
+      <ScrollTable caption={caption} class="operations traffic">
+        <thead>
+          <tr>
+            <th scope="col" class="number">
+              time (ms)
+            </th>
+            <th scope="col">node</th>
+            <th scope="col" colSpan={2}>
+              output or event
+            </th>
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map((row, i) => (
+            <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
+          ))}
+        </tbody>
+      </ScrollTable>
+    </section>
+  );
+}
+
+function outputRow({ micros, node, stream, text, operation }: OutputLine): Row {
+  return { nanos: micros * NANOS_PER_MICRO, where: node, kind: stream, text, operation };
 }
 
 function TrafficRow({ row, letter }: { readonly row: Row; readonly letter: string | undefined }): VNode {

@@ -1,19 +1,19 @@
 import { dependencyText } from '../../report/faults.ts';
-import type { KeptGroup } from '../../search/campaign/summary.ts';
+import type { ReportedGroup } from '../../search/campaign/summary.ts';
 import { count } from './words.ts';
 
 /** Describes a kind of failure: the violated guarantee, the number of runs, their faults, and one witness. */
-export function describeGroup({ signature, necessary, runs, message }: KeptGroup): string {
+export function describeGroup({ signature, necessary, runs, message }: ReportedGroup): string {
   const faults = necessary === null ? describeFaults(signature, runs) : ` (${dependencyText(necessary)})`;
   return `${titleOf(signature)} in ${count(runs, 'run')}${faults}: ${message}`;
 }
 
 /** Such as `external-consistency violated, stale-order`. */
-export function titleOf({ guarantee, anomaly }: KeptGroup['signature']): string {
+export function titleOf({ guarantee, anomaly }: ReportedGroup['signature']): string {
   return `${guarantee} violated, ${anomaly}`;
 }
 
-function describeFaults({ faults }: KeptGroup['signature'], runs: number): string {
+function describeFaults({ faults }: ReportedGroup['signature'], runs: number): string {
   if (faults.length === 0) return '';
   return `, ${runs === 1 ? 'with' : 'all with'} ${faults.join(', ')}`;
 }

@@ -123,7 +123,7 @@ export interface Signature extends Pick<RunResult, 'system' | 'variant' | 'pastC
 }
 
 /** The guarantees that a run violates, in the order of the claim. */
-export function violationsOf({ claimResult }: RunResult): readonly Violation[] {
+export function violationsOf({ claimResult }: Pick<RunResult, 'claimResult'>): readonly Violation[] {
   return claimResult.guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ guarantee: name, anomaly: verdict.anomalies[0] }] : [],
   );

@@ -2,6 +2,7 @@ import type { VerdictKind } from '../../checkers/verdict.ts';
 import type { Score } from '../../claims/scorecard.ts';
 import type { BrokenRun } from '../run-batch.ts';
 import type { MarkCount } from '../mark-counts.ts';
+import type { PlanRequest } from '../plan.ts';
 import type { RunResult } from '../run-result.ts';
 import type { SeedRange, Setting } from '../setting.ts';
 import type { DiagnosedGroup } from './failure-groups.ts';
@@ -79,4 +80,17 @@ export interface CampaignSummary {
   readonly canary: CanaryReport | null;
   /** Path of the report's index page; null without a report. */
   readonly report: string | null;
+}
+
+/** A group of failures without the digest and the events of its fastest run, which a live run does not have. */
+export interface ReportedGroup extends Omit<KeptGroup, 'fastest'> {
+  readonly fastest: Omit<PlanRequest, 'operations'>;
+}
+
+/** The part of a summary that CI servers show. Simulated and live runs both have it. */
+export interface CiSummary extends Pick<
+  CampaignSummary,
+  'verdict' | 'planned' | 'finished' | 'settings' | 'broken' | 'canary'
+> {
+  readonly failures: readonly ReportedGroup[];
 }

@@ -8,9 +8,9 @@ import type { Grudge, PartitionShape } from '../../nemesis/partition-shapes.ts';
 const SHORTEST_MICROS = 10_000;
 
 /** Drops faults in chunks. */
-export const dropFaults: Pass = {
+export const dropFaults: Pass<Pick<Best, 'plan'>> = {
   name: 'faults',
-  begin: dropInChunks<Fault>({
+  begin: dropInChunks<Fault, Pick<Best, 'plan'>>({
     itemsOf: ({ plan }) => plan.faults,
     without: ({ plan }, dropped) => ({ ...plan, faults: plan.faults.filter((fault) => !dropped.has(fault)) }),
   }),

@@ -32,7 +32,8 @@ export function findAnomaly({ guarantees }: ClaimResult, { guarantee, kind }: Si
   return verdict?.verdict === 'violated' ? verdict.anomalies.find((anomaly) => anomaly.kind === kind) : undefined;
 }
 
-function signaturesOf({ guarantees }: ClaimResult): readonly Signature[] {
+/** The first anomaly of each violated guarantee. */
+export function signaturesOf({ guarantees }: ClaimResult): readonly Signature[] {
   return guarantees.flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated' ? [{ guarantee: name, kind: verdict.anomalies[0].kind }] : [],
   );

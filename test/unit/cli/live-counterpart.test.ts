@@ -3,37 +3,40 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { Verdict } from '../../../src/checkers/verdict.ts';
 import { LiveCounterpart } from '../../../src/cli/live-counterpart.ts';
-import type { LiveOptions } from '../../../src/live/run-store.ts';
-import { ETCD } from '../../../src/live/stores/etcd.ts';
-import { KAFKA } from '../../../src/live/stores/kafka.ts';
 import {
   type Comparison,
   countAnswers,
   differencesOf,
   counterpartPage,
 } from '../../../src/report/counterpart-page.tsx';
+import { ScenarioFile } from '../../../src/search/scenario-file.ts';
+import { command } from '../../../src/service/command.ts';
+import { COUNTER_TEST, fakeSession } from '../../helpers/live/fake-runner.ts';
 import { Recording } from '../../helpers/recording.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 import { ALL_SYSTEMS } from '../../helpers/bundled.ts';
 
-const PAGE = readFileSync(new URL('../../../docs/how-to/live.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../docs/reference/live.md', import.meta.url), 'utf8');
 /** The scenario that the page shows. */
 const SCENARIO = /^```json\n(.*?)^```$/ms.exec(PAGE)?.[1] ?? '';
 
-function scenarioFile(text: string = SCENARIO): string {
+const KAFKA = { ...COUNTER_TEST, name: 'kafka', setting: 'acks-1', nodes: { n: command(['kafka'], { count: 3 }) } };
+
+function counterpartOf(text: string): LiveCounterpart | undefined {
   const path = join(temporaryFolder(), 'scenario.json');
   writeFileSync(path, text);
-  return path;
+  return LiveCounterpart.of(ALL_SYSTEMS, KAFKA, ScenarioFile.read(ALL_SYSTEMS, path));
 }
 
-const OPTIONS = { seed: 1, runMillis: 30_000 } as LiveOptions;
-
 test('the times of a scenario are stretched to the length of the real run', () => {
-  const { faults, script } = new LiveCounterpart(ALL_SYSTEMS, KAFKA, 'acks-1', scenarioFile()).faultsFor(OPTIONS);
-  expect(faults.map(({ kind }) => kind)).toEqual(['partition']);
-  expect(script).toMatchObject([
-    { kind: 'partition', deaf: { n1: ['n2', 'n3'] }, atMicros: 6_000_000, durationMicros: 9_000_000 },
-  ]);
+  expect(counterpartOf(SCENARIO)!.plannerOf(fakeSession({}, KAFKA), 30_000)(1)).toMatchObject({
+    faults: [{ kind: 'partition', deaf: { n1: ['n2', 'n3'] }, atMicros: 6_000_000, durationMicros: 9_000_000 }],
+    live: { durationMicros: 30_000_000 },
+  });
+});
+
+test('a scenario that names no system has no counterpart', () => {
+  expect(counterpartOf(SCENARIO.replace('"system": "kafka",', ''))).toBeUndefined();
 });
 
 /** A store that rejects requests during a partition. */
@@ -48,12 +51,7 @@ const REAL = new Recording(['n1', 'n2', 'n3'])
 
 test('the model with the weakness of the setting runs the same scenario', () => {
   const verdict: Verdict = { verdict: 'holds', exercised: {} };
-  const counterpart = new LiveCounterpart(
-    ALL_SYSTEMS,
-    KAFKA,
-    'acks-1',
-    scenarioFile(SCENARIO.replace('"steps"', '"workload": { "operations": 100 }, "steps"')),
-  );
+  const counterpart = counterpartOf(SCENARIO.replace('"steps"', '"workload": { "operations": 100 }, "steps"'))!;
   const comparison = counterpart.compare(REAL, [{ name: 'no-lost-record', verdict }], 1);
   expect(comparison).toMatchObject({ system: 'kafka acks-one', runs: 1, guarantees: [{ real: 'holds' }] });
   expect([...comparison.simulated.keys()].sort()).toEqual(['no fault', 'partition']);
@@ -85,11 +83,8 @@ test('differences between a store and its model are reported on the console and 
 });
 
 test.each([
-  [ETCD, SCENARIO, 'etcd has no simulated counterpart'],
-  [KAFKA, SCENARIO.replace('partition', 'loss'), 'unknown live fault "loss"'],
-  [KAFKA, SCENARIO.replace('"2s"', '"20s"'), '20s must be before the heal'],
-])('a scenario that cannot run on the store is rejected: %#', (store, text, message) => {
-  expect(() => new LiveCounterpart(ALL_SYSTEMS, store, 'default', scenarioFile(text)).faultsFor(OPTIONS)).toThrow(
-    message,
-  );
+  [SCENARIO.replace('partition', 'loss'), 'unknown live fault "loss"'],
+  [SCENARIO.replace('"2s"', '"20s"'), '20s must be before the heal'],
+])('a scenario that cannot run on the store is rejected: %#', (text, message) => {
+  expect(() => counterpartOf(text)!.plannerOf(fakeSession({}, KAFKA))).toThrow(message);
 });

@@ -1,36 +1,107 @@
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
+import type { LivePlan } from '../../../src/live/live-run.ts';
+import { planLive } from '../../../src/live/plan-live.ts';
+import { writeCase } from '../../../src/search/case-file.ts';
+import { COUNTER_TEST } from '../../helpers/live/fake-runner.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
-test.each([
-  [['live'], 'missing store: expected etcd, redis, postgres, nats, zookeeper, kafka, or a file.'],
-  [
-    ['live', 'redsi'],
-    'unknown store "redsi". Did you mean "redis"? Available: etcd, redis, postgres, nats, zookeeper, kafka.',
-  ],
-  [['live', './no.ts'], 'file not found: "./no.ts".'],
-])('%j is rejected', async (argv, message) => {
-  expect(await runCliHere(...argv)).toEqual({ code: 254, out: '', err: `capcheck: ${message}\n` });
+afterEach(() => {
+  // `--module` sets it.
+  vi.stubEnv('CAPCHECK_MODULE', undefined);
 });
 
-const WHOLE =
-  "name: 'mine', electionMillis: 1000, command: () => ({ run: 'true', args: [] }), connect: async () => ({})";
+async function expectRejection(argv: readonly string[], message: string): Promise<void> {
+  const { err, ...rest } = await runCliHere(...argv);
+  expect(err).toContain(message);
+  expect(rest).toEqual({ code: 254, out: '' });
+}
+
+function fileWith(name: string, text: string): string {
+  const path = join(temporaryFolder(), name);
+  writeFileSync(path, text);
+  return path;
+}
+
+const TEST = `
+import { command, counter, defineTest } from 'capcheck/service';
+const base = { workload: counter(), client: () => ({}) };
+export default defineTest({ ...base, nodes: { api: command(['server']) } });
+export const twoNodes = defineTest({ ...base, nodes: { api: command(['server'], { count: 2 }) } });
+const requires = [{ program: 'no-such-server', install: 'make it' }];
+export const uninstalled = defineTest({ ...base, nodes: { api: command(['server'], { requires }) } });
+`;
 
 test.each([
-  ['export const store = 1;', 'no store found; expected a default export'],
-  ['export default 1;', 'no store found; expected a default export'],
-  ['export default { name: "mine" };', 'field "electionMillis" of the store must be a number, but is undefined.'],
-  [`export default { ${WHOLE}, nodes: '3' };`, 'field "nodes" of the store must be a number, but is string.'],
-  [`export default { ${WHOLE}, setup() {} };`, 'unknown store field "setup". Did you mean "setUp"?'],
-  [`export default { ${WHOLE} `, 'cannot load '],
-  ['import "not-installed"; export default {};', "store.ts: Cannot find module 'not-installed'"],
-])('an invalid store file is rejected by name: %s', async (text, message) => {
-  const path = join(temporaryFolder(), 'store.ts');
-  writeFileSync(path, text);
-  const { code, err } = await runCliHere('live', path);
-  expect(code).toBe(254);
-  expect(err).toContain(path);
-  expect(err).toContain(message);
+  [['live'], 'missing test: expected a file, or one of etcd, '],
+  [['live', 'redsi'], 'unknown store "redsi". Did you mean "redis"?'],
+  [['live', './no.ts'], 'file not found: "./no.ts".'],
+])('%j is rejected', expectRejection);
+
+test.each([
+  [['--setting', 'two-node'], 'unknown setting "two-node". Did you mean "two-nodes"?'],
+  [['--setting', 'uninstalled'], 'tally requires no-such-server (make it).'],
+  [['--faults', 'crash,loss'], 'unknown fault "loss"'],
+  [['--faults', 'fail-over'], 'cannot inject fail-over'],
+  [['--faults', 'crash', '--scenario', 'a.json'], '--faults and --scenario are mutually exclusive'],
+  [['--seed', '1', '--seeds', '1..2'], '--seed and --seeds are mutually exclusive'],
+])('the flags %j are rejected before anything starts', (flags, message) =>
+  expectRejection(['live', fileWith('tally.ts', TEST), ...flags], message),
+);
+
+test('an impossible step of a scenario is reported with its line', async () => {
+  const steps = [{ at: '1s', for: '1s', fault: 'pause', target: { servers: ['n3'] } }];
+  const scenario = fileWith(
+    'a.json',
+    JSON.stringify({ format: 'capcheck-scenario/1', name: 'a', description: 'a', steps }),
+  );
+  await expectRejection(
+    ['live', fileWith('tally.ts', TEST), '--scenario', scenario],
+    'line 1, field "steps.0.target": unknown server "n3"',
+  );
+});
+
+const PLAN = planLive(COUNTER_TEST, { seed: 1, faults: ['crash', 'partition'] });
+
+function caseWith(changes: Partial<LivePlan> = {}): string {
+  const path = join(temporaryFolder(), 'case.json');
+  writeCase(path, { format: 'capcheck-case/1', plan: { ...PLAN, ...changes } });
+  return path;
+}
+
+test.each(['replay', 'shrink'])('%s never loads a file that a case names', async (command) => {
+  const marker = join(temporaryFolder(), 'loaded');
+  const system = fileWith(
+    'evil.js',
+    `import { writeFileSync } from 'node:fs'; writeFileSync(${JSON.stringify(marker)}, '');`,
+  );
+  await expectRejection([command, caseWith({ system })], 'name its test file with --module FILE');
+  expect(existsSync(marker)).toBe(false);
+});
+
+test.each<[string, Partial<LivePlan>, readonly string[], string]>([
+  ['replay', { system: 'other' }, [], 'this is a run of "other", but '],
+  [
+    'replay',
+    { live: { ...PLAN.live, setting: 'two-nodes' } },
+    [],
+    'the plan has the nodes api, but the test has api1, api2.',
+  ],
+  ['replay', { seed: -1 }, [], 'field "plan.seed"'],
+  ['replay', {}, ['--inspect', '1'], '--inspect does not apply to the case of a live run.'],
+  ['shrink', {}, ['--budget', '1'], '--budget does not apply to the case of a live run.'],
+  ['shrink', {}, [], 'records no violation'],
+  ['shrink', {}, ['--guarantee', 'nothing'], 'unknown guarantee "nothing"'],
+])('%s rejects a live case with %j %j', (command, changes, flags, message) =>
+  expectRejection([command, caseWith(changes), '--module', fileWith('tally.ts', TEST), ...flags], message),
+);
+
+test('commands that need the simulation reject a live case, and the reverse', async () => {
+  await expectRejection(['explain', caseWith()], 'only `replay` and `shrink` accept it');
+  await expectRejection(
+    ['replay', 'kafka', '--seed', '1', '--attempts', '2'],
+    '--attempts applies only to the case of a live run.',
+  );
 });

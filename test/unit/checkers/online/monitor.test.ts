@@ -16,7 +16,6 @@ import {
 } from '../../../../src/checkers/index.ts';
 import { linearizable } from '../../../../src/checkers/linearizability/linearizable.ts';
 import { OperationMonitor } from '../../../../src/checkers/online/monitor.ts';
-import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { codeOf } from '../../../helpers/code-of-page.ts';
 import { historyOf } from '../../../helpers/linearizability/history-of.ts';
 import { monitorAll } from '../../../helpers/online.ts';

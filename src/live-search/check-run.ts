@@ -1,0 +1,129 @@
+import type { Guarantee } from '../checkers/guarantee.ts';
+import { createMonitor } from '../checkers/online/create-monitor.ts';
+import type { Verdict } from '../checkers/verdict.ts';
+import { checkClaim, declared } from '../claims/check-claim.ts';
+import type { ClaimResult } from '../claims/claim-result.ts';
+import type { Claim } from '../claims/vocabulary.ts';
+import type { History } from '../history/history.ts';
+import type { Ending, LivePlan, LiveRun } from '../live/live-run.ts';
+import type { LiveTest } from '../live/live-test.ts';
+import { findFault } from '../nemesis/faults/catalogue.ts';
+import { requireSuccesses } from '../service/harness/untested-operations.ts';
+import { countOf } from '../text/plain-text.ts';
+import { cite, sentence } from '../text/sentence.ts';
+import { countErrors, type ErrorCount } from './client-error-counts.ts';
+import { type FaultEffect, measureFaultEffects } from './fault-effects.ts';
+
+/** The verdicts on a live run. Plain data. */
+export interface LiveVerdict extends ClaimResult {
+  /** The faults that were injected, by kind. */
+  readonly faults: readonly FaultEffect[];
+  /** The most frequent client errors. */
+  readonly errors: readonly ErrorCount[];
+}
+
+/** The guarantee that a server violates if it does not recover. */
+export const SERVER_RECOVERY = 'server-recovery';
+const MAX_ERRORS = 5;
+
+/** The guarantees that a test claims. */
+export function guaranteesOf({ workload, guarantees }: LiveTest): readonly Guarantee[] {
+  return [...new Set([...workload.guarantees, ...guarantees])];
+}
+
+/** The claim of a test, for a run with this ending. */
+export function claimOf(test: LiveTest, ending: Ending): Pick<Claim, 'guarantees' | 'operations' | 'observations'> {
+  const { operations, observations = {} } = test.workload;
+  const recovery = ending.type === 'not-recovered' ? [failedRecovery(ending.host)] : [];
+  return { operations, observations, guarantees: [...guaranteesOf(test), ...recovery] };
+}
+
+/**
+ * Checks a run, however it ended. A guarantee holds only if the run was complete, each kind of operation succeeded, and
+ * clients noticed a fault. A checker that throws gives `unknown`.
+ */
+export function checkLiveRun(test: LiveTest, plan: LivePlan, { history: recorded, ending }: LiveRun): LiveVerdict {
+  const claim = claimOf(test, ending);
+  const history = declared(recorded, claim);
+  const faults = measureFaultEffects(history, plan.topology.clients.length);
+  const whyVacuous = plan.faults.length === 0 && plan.preset === 'none' ? undefined : describeUnnoticed(faults);
+  const check = (guarantee: Guarantee): Verdict => {
+    if (ending.type !== 'completed') return checkIncomplete(guarantee, history, ending);
+    const verdict = requireSuccesses(guarantee).check(history);
+    if (verdict.verdict !== 'holds' || whyVacuous === undefined) return verdict;
+    return { verdict: 'vacuous', exercised: verdict.exercised, reason: whyVacuous };
+  };
+  const guarantees = claim.guarantees.map((guarantee) => ({
+    ...guarantee,
+    check: () => orUnknown(() => check(guarantee)),
+  }));
+  const claimResult = checkClaim(history, { ...claim, guarantees, tradeoffs: [] });
+  return { ...claimResult, faults, errors: countErrors(history).slice(0, MAX_ERRORS) };
+}
+
+function describeUnnoticed(faults: readonly FaultEffect[]): string | undefined {
+  if (faults.length === 0) return 'no fault was injected; make the run longer, or disable faults explicitly';
+  // A correct system gives clients no sign of a wrong clock.
+  if (faults.some(({ kind, effect }) => effect !== 'none' || findFault(kind)?.group === 'clock')) return undefined;
+  const total = faults.reduce((sum, { count }) => sum + count, 0);
+  return `clients did not notice the ${countOf(total, 'fault')}: errors and latency were the same as between faults`;
+}
+
+const EARLY_ENDS: Readonly<Record<Exclude<Ending['type'], 'completed'>, string>> = {
+  stopped: 'the run was stopped',
+  'not-recovered': 'a server failed to recover',
+  'failed-to-start': 'the test failed to start',
+  failed: 'the run failed',
+};
+
+/** Without the final operations, a history can show a violation, but not its absence. */
+function checkIncomplete(
+  guarantee: Guarantee,
+  history: History,
+  { type }: Exclude<Ending, { type: 'completed' }>,
+): Verdict {
+  const verdict = guarantee.online === undefined ? guarantee.check(history) : findLastingViolation(guarantee, history);
+  if (verdict?.verdict === 'violated') return verdict;
+  const reason = `${EARLY_ENDS[type]}; no violation in the ${countOf(history.invocations.length, 'operation')} until then`;
+  return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
+}
+
+/** The verdict on a whole history would count a message as lost that the final operations might have delivered. */
+function findLastingViolation(guarantee: Guarantee, { operations }: History): Verdict | undefined {
+  const monitor = createMonitor(guarantee);
+  for (const entry of operations) if (monitor.add(entry) !== undefined) break;
+  return monitor.check();
+}
+
+function orUnknown(check: () => Verdict): Verdict {
+  try {
+    return check();
+  } catch (error) {
+    const reason = `the history could not be checked: ${error instanceof Error ? error.message : String(error)}`;
+    return { verdict: 'unknown', exercised: {}, reason };
+  }
+}
+
+/** Like the guarantee `invariants`, it appears only when it is violated, so it never makes a run pass. */
+function failedRecovery(host: string): Guarantee {
+  return {
+    name: SERVER_RECOVERY,
+    promise: 'Every server is ready again after all faults have ended.',
+    evidence: 'white-box',
+    anomalies: { 'not-recovered': 'A server did not recover from the faults.' },
+    check(history) {
+      const exits = history.observations('exit').filter(({ process }) => process === host);
+      const [first] = exits;
+      const exited =
+        first === undefined
+          ? sentence``
+          : sentence` It exited ${cite.count(exits.length, 'time')}, first at ${cite.time(first.time)}${cite.entries(first)}.`;
+      const anomaly = {
+        kind: 'not-recovered',
+        headline: sentence`${cite.node(host)} did not recover from the faults.`,
+        ...sentence`${cite.node(host)} was not ready again after all faults had ended.${exited}`,
+      };
+      return { verdict: 'violated', exercised: {}, anomalies: [anomaly] };
+    },
+  };
+}
