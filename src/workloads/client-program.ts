@@ -13,6 +13,8 @@ import type { Completion, PlannedOperation } from './planned-operation.ts';
  */
 export interface Client extends Partial<Pick<Program, 'start' | 'receive' | 'report'>> {
   perform(operation: PlannedOperation): Task<Completion>;
+  /** The pause in microseconds after which an operation is invoked again; undefined if it is not. Attempts count from 1. */
+  retryAfter?(operation: PlannedOperation, completion: Completion, attempt: number): number | undefined;
   /** Redirects the operation to the hot key. Clients without this method ignore `hot-key` faults. */
   aimAtHotKey?(operation: PlannedOperation): PlannedOperation;
 }
@@ -135,7 +137,7 @@ export class ClientProgram implements Program {
     return this.#host.hasHotKey ? (this.#client.aimAtHotKey?.(operation) ?? operation) : operation;
   }
 
-  *#perform(operation: PlannedOperation): Task<void> {
+  *#perform(operation: PlannedOperation, attempt = 1): Task<void> {
     const process = this.#process;
     const { f, value } = operation;
     const flags = operation.phase === 'final' && this.#phases.marksFinal === true ? { 'final?': true } : undefined;
@@ -145,6 +147,10 @@ export class ClientProgram implements Program {
     const cause = error === undefined ? extra : { error, ...extra };
     this.#recorder.record(process, type, f, completion.value, cause);
     if (type === 'info') this.#process += this.#processStep;
+    const pause = this.#client.retryAfter?.(operation, completion, attempt);
+    if (pause === undefined) return;
+    yield* this.#host.sleep(pause);
+    yield* this.#perform(operation, attempt + 1);
   }
 }
 

@@ -30,6 +30,9 @@ export type UntypedCalls = object;
 export interface OperationGenerator {
   /** The client's next operation. `id` is unique in the run, so writing it makes a value traceable to its write. */
   next(id: number, client: number): DrawnOperation;
-  /** The operations that the client performs after recovery, such as a read of everything. Called after the last `next`. */
+  /**
+   * The operations that the client performs after recovery, such as a read of everything. Called after the last `next`.
+   * Each must be safe to repeat: clients of services do so until it is answered.
+   */
   final(client: number): readonly DrawnOperation[];
 }

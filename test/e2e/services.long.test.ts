@@ -28,6 +28,10 @@ function project(functions: string): string {
   return cwd;
 }
 
+function edit(cwd: string, file: string, from: string, to: string): void {
+  writeFileSync(join(cwd, file), readFileSync(join(cwd, file), 'utf8').replace(from, to));
+}
+
 const GENERATE = "generate: () => post('http://api:3000/ids')";
 
 test('a test that does not work without faults is reported once, as bad input', async () => {
@@ -39,14 +43,22 @@ test('a test that does not work without faults is reported once, as bad input', 
 
 test('a pass names the stores to which nothing connected', async () => {
   const cwd = project(GENERATE);
-  const edit = (file: string, from: string, to: string): void =>
-    writeFileSync(join(cwd, file), readFileSync(join(cwd, file), 'utf8').replace(from, to));
-  edit('test.ts', 'post, ', 'post, redis, ');
-  edit('test.ts', 'nodes: {', 'nodes: { used: redis(), unused: redis(),');
-  edit('server.mjs', 'import ', "import { connect } from 'node:net';\nconnect(6379, 'used');\nimport ");
+  edit(cwd, 'test.ts', 'post, ', 'post, redis, ');
+  edit(cwd, 'test.ts', 'nodes: {', 'nodes: { used: redis(), unused: redis(),');
+  edit(cwd, 'server.mjs', 'import ', "import { connect } from 'node:net';\nconnect(6379, 'used');\nimport ");
   const { code, out } = await runBuiltCli(['run', 'test.ts', '--seed', '1', '--faults', 'none'], { cwd });
   expect(out.match(/note: Nothing connected to "\w+"/g)).toEqual(['note: Nothing connected to "unused"']);
   expect(code).toBe(0);
+});
+
+test('one node that hangs after a restart is a violation, although the other one answers', async () => {
+  const cwd = project("generate: () => post(`http://${pick('api')}:3000/ids`)");
+  edit(cwd, 'test.ts', 'client: ()', 'client: ({ pick })');
+  edit(cwd, 'test.ts', "'./server.mjs'", "'./server.mjs', { count: 2, env: { SAFE: '1' } }");
+  edit(cwd, 'server.mjs', '  if (', "  if (process.env.HOSTNAME === 'api2' && process.pid > 100) return;\n  if (");
+  const { code, out } = await runBuiltCli(['run', 'test.ts', '--seeds', '1..8', '--workers', '1'], { cwd });
+  expect(out).toMatch(/recovery violated.*did not recover/s);
+  expect(code).toBe(1);
 });
 
 test('a case shrinks, is explained, and holds once the service is fixed', async () => {
@@ -62,8 +74,7 @@ test('a case shrinks, is explained, and holds once the service is fixed', async 
   const explained = await capcheck('explain', 'small.json', '--futures', '2', '--steps', '2', '--workers', '1');
   expect(explained.out).toContain('POST /ids');
 
-  const server = join(cwd, 'server.mjs');
-  writeFileSync(server, readFileSync(server, 'utf8').replace('++last', 'randomUUID()'));
+  edit(cwd, 'server.mjs', '++last', 'randomUUID()');
   expect(await capcheck('replay', 'small.json')).toMatchObject({
     code: 0,
     err: expect.stringContaining('probably changed'),

@@ -14,6 +14,8 @@ const CHECK_MILLIS = 120_000;
  */
 const STUCK_CPU_MICROS = 60_000_000;
 const IDLE_CPU_MICROS = 100_000;
+/** Large enough that most objects of a run die young. */
+const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
 
 /**
  * A thread that runs the plans of one test file, while the caller blocks. Services need a thread of their own: their
@@ -30,7 +32,8 @@ export class RunThread {
     const { port1, port2 } = new MessageChannel();
     const workerData: ThreadData = { file, port: port2, counters: this.#counters };
     this.#port = port1;
-    this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), { workerData, transferList: [port2], execArgv: [] });
+    const options = { workerData, transferList: [port2], execArgv: [], resourceLimits: RESOURCE_LIMITS };
+    this.#worker = new Worker(entryFile(PROGRAMS.serviceWorker), options);
     // `simulate` reports the end of the thread, since this event cannot arrive while it blocks.
     this.#worker.on('error', () => (this.#isAlive = false));
     this.#worker.unref();

@@ -5,6 +5,7 @@ import type { Client } from '../../workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Machine, SimulatedProcess } from '../node-definition.ts';
 import { ClientContract, type Functions, setupErrorOf } from './client-functions.ts';
+import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from './recovery.ts';
 import { functionNameOf, type Test, type TestDefinition } from './test-definition.ts';
 
 /** Performs operations with the functions of a test's `client`, in a simulated process that loads the test file. */
@@ -14,6 +15,9 @@ export class ServiceClient implements Client {
   readonly #contract: ClientContract;
   readonly #process: SimulatedProcess;
   #setup: Future<PromiseSettledResult<Functions>> | undefined;
+  /** The draws of `pick` in the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  #draws: number[] = [];
+  #drawn = 0;
 
   constructor(machine: Machine, test: Test, sharedModules: Readonly<Record<string, unknown>>) {
     this.#machine = machine;
@@ -53,11 +57,22 @@ export class ServiceClient implements Client {
     return this.#contract.completionOf(f, value, outcome);
   }
 
+  retryAfter({ f, phase }: PlannedOperation, { type }: Completion, attempt: number): number | undefined {
+    this.#drawn = 0;
+    if (phase === 'final' && attempt < FINAL_ATTEMPTS && !isAnswer(type, this.#test.workload.operations[f]!))
+      return RETRY_MICROS;
+    this.#draws = [];
+    return undefined;
+  }
+
   async #load(): Promise<Functions> {
     const { definition } = (await this.#process.import(this.#test.file))['default'] as { definition: TestDefinition };
     const { host } = this.#machine;
     // Clients are named c1, c2 and so on.
-    const context = this.#contract.context(Number(host.name.slice(1)) - 1, (bound) => host.randomBelow(bound));
+    const context = this.#contract.context(
+      Number(host.name.slice(1)) - 1,
+      (bound) => (this.#draws[this.#drawn++] ??= host.randomBelow(bound)) % bound,
+    );
     return this.#contract.accept(await definition.client(context));
   }
 }

@@ -1,12 +1,15 @@
 // Entry point of the thread that runs a test. See `RunThread`.
 import { workerData } from 'node:worker_threads';
 import { EventLog } from '../../simulation/digest.ts';
+import { installPlatform } from '../platform/install.ts';
 import { ServiceError } from '../service-error.ts';
 import { prepareTest } from './prepared-test.ts';
 import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
 
 const { file, port, counters } = workerData as ThreadData;
 const [prepared] = await Promise.allSettled([prepareTest(file)]);
+// For the life of the thread: patching the globals for each run would discard V8's optimized code each time.
+installPlatform();
 
 function run({ plan, options, isLogged }: RunRequest): RunReply {
   const log = new EventLog();

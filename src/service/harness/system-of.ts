@@ -6,9 +6,10 @@ import { buildTopology, type Topology, zonePlace } from '../../simulation/topolo
 import { defineSystem } from '../../system/define-system.ts';
 import type { System } from '../../system/system.ts';
 import { phasesOf } from '../../workloads/client-program.ts';
+import { RETRY_MICROS } from './recovery.ts';
 import { RunThread } from './run-thread.ts';
 import { hostsOf, type Test } from './test-definition.ts';
-import { checkTrialRun, requireSuccesses } from './untested-operations.ts';
+import { checkTrialRun, guaranteesOf } from './untested-operations.ts';
 
 const PRESET = 'services';
 
@@ -37,11 +38,11 @@ export function describeSystem(test: Test): System {
     (kind): kind is FaultKind => !isLiveOnly(kind) && (isOfNetwork(kind) || targets.length > 0),
   );
   const recoveryMicros = test.recoveryMillis * 1000;
-  const finalOperationsMicros = MAX_FINAL_OPERATIONS * test.timeoutMillis * 1000;
+  const finalOperationsMicros = MAX_FINAL_OPERATIONS * (test.timeoutMillis * 1000 + RETRY_MICROS);
   return defineSystem({
     name: test.name,
     title: `${Object.keys(test.nodes).join(', ')} under the workload ${workload.name}`,
-    workload: { ...workload, guarantees: [...workload.guarantees, ...test.guarantees].map(requireSuccesses) },
+    workload: { ...workload, guarantees: guaranteesOf(test) },
     claim: {
       contract: { faults, clockOffsetMicros: 500_000, clockDriftPpm: 10_000 },
       recoveryMicros,

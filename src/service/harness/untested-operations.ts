@@ -1,27 +1,39 @@
-import { finalInvocations } from '../../checkers/cluster/final-phase.ts';
 import type { Guarantee } from '../../checkers/guarantee.ts';
 import { groupBy } from '../../group-by.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Run } from '../../search/simulate.ts';
 import { ModuleError } from '../../search/user-code.ts';
-import { functionNameOf, type Test } from './test-definition.ts';
 import { outputOf } from '../../text/output-lines.ts';
 import { plainValue } from '../../text/values.ts';
+import { RECOVERY } from './recovery.ts';
+import { functionNameOf, type Test } from './test-definition.ts';
 
 const LOG_LINES_SHOWN = 20;
 
-/**
- * The same guarantee, but vacuous in a run in which some kind of operation never succeeded, or no final operation got
- * an answer. Otherwise a service would pass although its reads all fail, or although it hangs for good after a fault.
- */
-export function requireSuccesses(guarantee: Guarantee): Guarantee {
+/** The guarantees that a run of the test is checked against: those of its workload, its own, and `RECOVERY`. */
+export function guaranteesOf({ workload, guarantees }: Test): readonly Guarantee[] {
+  const others = [...workload.guarantees, ...guarantees].filter(({ name }) => name !== RECOVERY.name);
+  // One guarantee that holds makes a run pass, so recovery must not hold in a run that tested nothing else.
+  const isUntested = (history: History): boolean =>
+    others.length > 0 && others.every((guarantee) => guarantee.check(history).verdict === 'vacuous');
+  const recovery = vacuousIf(RECOVERY, (history) =>
+    isUntested(history) ? 'no other guarantee was tested' : undefined,
+  );
+  // Otherwise a service would pass although its reads all fail.
+  return [...others, recovery].map((guarantee) =>
+    vacuousIf(guarantee, (history) => describeKindsWithout(history, ({ outcome }) => outcome === 'ok')[0]),
+  );
+}
+
+/** The same guarantee, but vacuous instead of passing if there is a reason. */
+function vacuousIf(guarantee: Guarantee, findReason: (history: History) => string | undefined): Guarantee {
   return {
     ...guarantee,
     check(history) {
       const verdict = guarantee.check(history);
       if (verdict.verdict === 'violated' || verdict.verdict === 'unknown') return verdict;
-      const [reason = describeNoRecovery(history)] = describeKindsWithout(history, ({ outcome }) => outcome === 'ok');
+      const reason = findReason(history);
       return reason === undefined ? verdict : { verdict: 'vacuous', exercised: verdict.exercised, reason };
     },
   };
@@ -57,13 +69,6 @@ function checkResults({ file, workload, guarantees }: Test, history: History): v
         `${file}: client function ${functionNameOf(operation.f)} returned an invalid result: ${error.problem}`,
       );
   }
-}
-
-function describeNoRecovery(history: History): string | undefined {
-  const final = finalInvocations(history);
-  if (final.length === 0 || final.some(({ outcome }) => outcome !== 'info')) return undefined;
-  const error = plainValue(final.at(-1)!.completion?.error ?? 'no reply');
-  return `the service did not answer any operation after the recovery time; the last one ended with: ${error}`;
 }
 
 function describeKindsWithout(history: History, isWanted: (operation: Invocation) => boolean): readonly string[] {

@@ -2,7 +2,6 @@
 // So each process loads a pinned undici instead, which makes runs equal on all versions.
 import { fileURLToPath } from 'node:url';
 import type { ProcessContext } from '../process/context.ts';
-import { defineLazily } from './patch.ts';
 
 const CLASSES = [
   'Headers',
@@ -15,17 +14,17 @@ const CLASSES = [
   'EventSource',
 ];
 
-/** Adds `fetch` and its classes to the globals of a process. They load at their first use. */
-export function defineFetch(process: ProcessContext, globals: Record<PropertyKey, unknown>): void {
-  let undici: Record<string, (...args: unknown[]) => unknown> | undefined;
-  const load = (name: string): ((...args: unknown[]) => unknown) => {
-    undici ??= process.requireFrom(fileURLToPath(import.meta.url))('undici/index-fetch.js') as NonNullable<
-      typeof undici
-    >;
-    return undici[name]!;
-  };
-  globals['fetch'] = function fetch(...args: unknown[]) {
-    return load('fetch')(...args);
-  };
-  for (const name of CLASSES) defineLazily(globals, name, () => load(name));
+type Undici = Readonly<Record<string, (...args: unknown[]) => unknown>>;
+
+function undiciOf(process: ProcessContext): Undici {
+  return process.requireFrom(fileURLToPath(import.meta.url))('undici/index-fetch.js') as Undici;
 }
+
+/** Creates `fetch` and its classes for a process. Many packages look for `fetch`, so only a call loads it. */
+export const FETCH_GLOBALS: Readonly<Record<string, (process: ProcessContext) => unknown>> = {
+  ...Object.fromEntries(CLASSES.map((name) => [name, (process: ProcessContext) => undiciOf(process)[name]])),
+  fetch: (process) =>
+    function fetch(...args: unknown[]) {
+      return undiciOf(process)['fetch']!(...args);
+    },
+};

@@ -1,43 +1,40 @@
 import { currentProcess, type ProcessContext } from '../process/context.ts';
-import { defineFetch } from './fetch.ts';
+import { FETCH_GLOBALS } from './fetch.ts';
 import { defineLazily, variable } from './patch.ts';
 import { SimulatedDate } from './time.ts';
 
 type Globals = Record<PropertyKey, unknown>;
 
-const TIMER_FUNCTIONS = [
-  'setTimeout',
-  'setInterval',
-  'setImmediate',
-  'clearTimeout',
-  'clearInterval',
-  'clearImmediate',
-];
+const TIMER_FUNCTIONS = ['Timeout', 'Interval', 'Immediate'].flatMap((kind) => [`set${kind}`, `clear${kind}`]);
+
+/** The globals that differ in a process. Each is created at its first use. */
+const OWN_GLOBALS: Readonly<Record<string, (process: ProcessContext) => unknown>> = {
+  ...Object.fromEntries(TIMER_FUNCTIONS.map((name) => [name, exportOf('timers', name)])),
+  ...FETCH_GLOBALS,
+  process: (process) => process.builtin('process'),
+  console: (process) => process.builtin('console'),
+  crypto: exportOf('crypto', 'webcrypto'),
+  performance: exportOf('perf_hooks', 'performance'),
+  PerformanceObserver: exportOf('perf_hooks', 'PerformanceObserver'),
+  Date: () => SimulatedDate,
+  WeakRef: () => StrongRef,
+};
 /** Modules get these as variables, so the real ones can stay as they are. */
 const BOUND_ONLY = new Set(['globalThis', 'global', 'Reflect']);
 const realGlobal = globalThis as unknown as Globals;
-const overlaid = new Set<string>();
+let overlaid = new Set<string>();
+
+function exportOf(module: string, name: string): (process: ProcessContext) => unknown {
+  return (process) => process.builtin<Globals>(module)[name];
+}
 
 /** Creates the globals of a process, with its `globalThis`. A global that the process assigns stays its own. */
 export function createGlobals(process: ProcessContext): Globals {
   const globals = Object.create(null) as Globals;
-  const fromModule = (name: string, module: string, key?: string): void =>
-    defineLazily(globals, name, () =>
-      key === undefined ? process.builtin(module) : process.builtin<Globals>(module)[key],
-    );
-  for (const name of TIMER_FUNCTIONS) fromModule(name, 'timers', name);
-  fromModule('process', 'process');
-  fromModule('console', 'console');
-  fromModule('crypto', 'crypto', 'webcrypto');
-  fromModule('performance', 'perf_hooks', 'performance');
-  fromModule('PerformanceObserver', 'perf_hooks', 'PerformanceObserver');
-  defineFetch(process, globals);
-  globals['Date'] = SimulatedDate;
-  globals['WeakRef'] = StrongRef;
+  for (const [name, create] of Object.entries(OWN_GLOBALS)) defineLazily(globals, name, () => create(process));
   // reflect-metadata keeps its registry on `Reflect`.
   globals['Reflect'] = Object.create(null, REFLECT);
   globals['globalThis'] = globals['global'] = createGlobalObject(globals);
-  for (const name of Object.keys(globals)) overlay(name);
   return globals;
 }
 
@@ -73,7 +70,7 @@ function createGlobalObject(globals: Globals): object {
   });
 }
 
-/** Makes a real global variable show the value of the running process, until the end of the run. */
+/** Makes a real global variable show the value of the running process. */
 function overlay(name: string): void {
   if (overlaid.has(name) || BOUND_ONLY.has(name)) return;
   overlaid.add(name);
@@ -98,7 +95,9 @@ function overlay(name: string): void {
   Reflect.defineProperty(realGlobal, name, descriptor);
 }
 
-/** Must be called when the real global object has been restored. */
-export function forgetOverlays(): void {
-  overlaid.clear();
+/** Overlays the globals that every process has. Call the result after restoring the global object to its state before. */
+export function overlayGlobals(): () => void {
+  const before = new Set(overlaid);
+  for (const name of Object.keys(OWN_GLOBALS)) overlay(name);
+  return () => void (overlaid = before);
 }

@@ -6,7 +6,7 @@ import type { ProcessContext } from '../process/context.ts';
 import { JOB_STEPS, step, STEP_FUNCTION } from '../process/steps.ts';
 import { randomFraction } from './crypto.ts';
 import { diagnosticsChannelPatches } from './diagnostics-channel.ts';
-import { forgetOverlays } from './globals.ts';
+import { overlayGlobals } from './globals.ts';
 import { HTTP_PATCHES } from './http.ts';
 import { NET_PATCHES } from './net.ts';
 import { invalidCallback, type Patch, patchMethod } from './patch.ts';
@@ -62,10 +62,11 @@ const SCHEDULING_PATCHES: readonly Patch[] = [
 ];
 
 let patches: readonly Patch[] | undefined;
+let isInstalled = false;
 
 /**
- * Patches the objects that all processes share. Returns a function that restores them. Outside a simulated process, they
- * behave as before.
+ * Patches the objects that all processes share, unless they are patched already. Outside a simulated process, they behave
+ * as before. Returns a function that restores their present state, which also undoes the changes of programs.
  */
 export function installPlatform(): () => void {
   patches ??= [
@@ -76,18 +77,22 @@ export function installPlatform(): () => void {
     ...threadPoolPatches(),
     ...diagnosticsChannelPatches(),
   ];
+  const wasInstalled = isInstalled;
   const restores = [...new Set([...OFTEN_CHANGED, ...patches.map(({ owner }) => owner)])].map(snapshot);
-  for (const patch of patches) patch.apply();
+  const forgetOverlays = overlayGlobals();
+  if (!wasInstalled) for (const patch of patches) patch.apply();
+  isInstalled = true;
   Reflect.set(globalThis, STEP_FUNCTION, step);
   // Stacks get into messages, so they must not depend on the test runner's settings.
   Object.assign(Error, { stackTraceLimit: 10, prepareStackTrace: undefined });
   realResourceHook.enable();
   return () => {
-    realResourceHook.disable();
+    if (!wasInstalled) realResourceHook.disable();
     for (const storage of usedStorages) storage.disable();
     usedStorages.clear();
     for (const restore of restores) restore();
     forgetOverlays();
+    isInstalled = wasInstalled;
   };
 }
 

@@ -8,7 +8,7 @@ type Replacement<This> = (
   args: unknown[],
 ) => unknown;
 
-/** A change to an object that all processes share. It is applied at the start of each run and undone at its end. */
+/** A change to an object that all processes share. */
 export interface Patch {
   readonly owner: object;
   apply(): void;

@@ -7,6 +7,7 @@ import { EPOCH_MICROS } from '../../process/machine.ts';
 import { ServiceError } from '../../service-error.ts';
 import { LockstepServer } from '../lockstep/lockstep-server.ts';
 import { obstacleTo, type Program, Workspace } from '../lockstep/workspace.ts';
+import { restoreFolder } from './data-folder.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
 import { messageReader, rowsOf } from './wire.ts';
 
@@ -71,9 +72,7 @@ export function realPostgres(setUp: (query: Query) => void): PostgresEngine {
   return {
     name: `PostgreSQL ${version}`,
     caveats: [],
-    reset() {
-      execFileSync('sh', ['-c', 'rm -rf "$1" && cp -a "$0" "$1"', initial, data]);
-    },
+    reset: () => restoreFolder(initial, data),
     start(machine) {
       const server = new LockstepServer(workspace, machine, { ...options, seed: machine.host.randomBelow(2 ** 30) });
       machine.onStop(() => server.kill());

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { verdictOf } from '../../../../src/checkers/verdict.ts';
 import { checkClaim } from '../../../../src/claims/check-claim.ts';
 import { scoreRuns } from '../../../../src/claims/scorecard.ts';
 import { History } from '../../../../src/history/history.ts';
@@ -6,8 +7,10 @@ import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { formatScore } from '../../../../src/reporters/text/scorecard.ts';
 import { completeTest } from '../../../../src/service/harness/define-test.ts';
 import { healthCheck } from '../../../../src/service/harness/health-check.ts';
-import { checkTrialRun, requireSuccesses } from '../../../../src/service/harness/untested-operations.ts';
-import { counter } from '../../../../src/workloads/catalogue/objects.ts';
+import { RECOVERY } from '../../../../src/service/harness/recovery.ts';
+import { checkTrialRun, guaranteesOf } from '../../../../src/service/harness/untested-operations.ts';
+import { counter, lock } from '../../../../src/workloads/catalogue/objects.ts';
+import type { Workload } from '../../../../src/workloads/workload.ts';
 
 type Call = readonly [f: string, value: unknown, type: Operation['type'], error?: string];
 
@@ -22,45 +25,59 @@ function historyOf(calls: readonly Call[], ...first: readonly Pick<Operation, 'f
   return new History(entries.map((entry, index) => ({ ...entry, index, time: index })));
 }
 
-const recovery = healthCheck().guarantees[0]!;
-const RECOVERED: Call = ['check', 5, 'ok'];
+const FINAL = { f: 'final', value: null };
+const TWO_CLIENTS = { f: 'topology', value: { servers: [], clients: [{ home: 'api' }, { home: 'api' }] } };
 
-test.each<[string, readonly Call[]]>([
-  ['holds', [['check', null, 'info'], ['check', 4, 'info'], RECOVERED]],
-  ['violated', [RECOVERED, ['check', 5, 'info', 'timeout']]],
-  ['vacuous', [['check', null, 'ok']]],
-])('recovery is %s for %j', (verdict, calls) => {
-  expect(recovery.check(historyOf(calls)).verdict).toBe(verdict);
+function verdictsOf(workload: Workload, calls: readonly Call[], ...first: Parameters<typeof historyOf>[1][]) {
+  const guarantees = guaranteesOf(completeTest({ nodes: {}, workload, client: () => ({}) }, 'shop.ts'));
+  const claim = { guarantees, tradeoffs: [], operations: workload.operations };
+  return checkClaim(historyOf(calls, ...first), claim).guarantees.map(({ verdict }) => verdict);
+}
+
+const times = (count: number, ...calls: readonly Call[]): Call[] => Array.from({ length: count }, () => calls).flat();
+const OK: Call = ['check', null, 'ok'];
+const TIMEOUT: Call = ['check', null, 'info', 'timeout'];
+
+test.each<[string, string, readonly Call[]]>([
+  ['holds', 'the last attempt succeeds', [...times(11, TIMEOUT), OK, ...times(11, TIMEOUT), OK]],
+  ['violated', 'all attempts fail, although another operation succeeds', [...times(12, TIMEOUT), OK]],
+  ['violated', 'all attempts are refused', times(12, ['check', null, 'fail', 'unavailable'])],
+  ['unknown', 'attempts remain', [OK, TIMEOUT]],
+  ['vacuous', 'no final operation ran', []],
+])('recovery is %s if %s', (verdict, _, calls) => {
+  expect(verdictsOf(healthCheck(), calls, FINAL)).toMatchObject([{ verdict }]);
+});
+
+test("one client's answers do not hide the failures of another", () => {
+  expect(verdictsOf(healthCheck(), times(12, OK, TIMEOUT), TWO_CLIENTS, FINAL)).toMatchObject([
+    { anomalies: [{ message: expect.stringMatching(/^The service did not recover: .* timeout\.$/) }] },
+  ]);
+});
+
+test('recovery is checked with every workload, and accepts rejections in any words', () => {
+  const acquire: Call = ['acquire', 'a', 'ok'];
+  const recoveryAfter = (type: Operation['type']) =>
+    verdictsOf(lock(), [acquire, ...times(12, ['acquire', 'b', type, 'busy'])], FINAL)[1]!.verdict;
+  expect(recoveryAfter('info')).toBe('violated');
+  expect(recoveryAfter('fail')).not.toBe('violated');
+});
+
+test('recovery alone does not make a run pass', () => {
+  const untested = { ...RECOVERY, name: 'other', check: () => verdictOf([], {}, 'nothing happened') };
+  const verdicts = verdictsOf({ ...healthCheck(), guarantees: [untested] }, [OK], FINAL);
+  expect(verdicts).toMatchObject([{ verdict: 'vacuous' }, { verdict: 'vacuous' }]);
 });
 
 test('a kind of operation that never succeeds makes a pass vacuous, but hides no violation', () => {
-  const { check } = requireSuccesses(recovery);
+  const workload = { ...healthCheck(), operations: { ...healthCheck().operations, ...counter().operations } };
   const reads = ['timeout', '404', '404'].map((error): Call => ['read', null, 'info', error]);
-  expect(check(historyOf([...reads, RECOVERED]))).toMatchObject({
+  const verdictAfter = (...calls: readonly Call[]) => verdictsOf(workload, [...reads, ...calls], FINAL)[0]!;
+  expect(verdictAfter(OK)).toMatchObject({
     verdict: 'vacuous',
     reason: 'read never succeeded; 2 of 3 attempts ended with: 404',
   });
-  expect(check(historyOf([...reads, ['read', null, 'ok'], RECOVERED])).verdict).toBe('holds');
-  expect(check(historyOf([...reads, ['check', 5, 'info']])).verdict).toBe('violated');
-});
-
-test('a service that answers nothing after the recovery time does not pass', () => {
-  const { check } = requireSuccesses(counter().guarantees[0]!);
-  const withFinalRead = (type: Operation['type']): History => {
-    const { operations } = historyOf([
-      ['add', 1, 'ok'],
-      ['read', 1, 'ok'],
-      ['read', 1, type, 'timeout'],
-    ]);
-    const final = { process: 'nemesis', type: 'info', f: 'final', value: null } as const;
-    const entries = [...operations.slice(0, -2), final, ...operations.slice(-2)];
-    return new History(entries.map((entry, index) => ({ ...entry, index, time: index })));
-  };
-  expect(check(withFinalRead('ok')).verdict).toBe('holds');
-  expect(check(withFinalRead('info'))).toMatchObject({
-    verdict: 'vacuous',
-    reason: expect.stringMatching(/did not answer.*timeout/),
-  });
+  expect(verdictAfter(['read', null, 'ok'], OK).verdict).toBe('holds');
+  expect(verdictAfter(...times(12, TIMEOUT)).verdict).toBe('violated');
 });
 
 test('the trial run names a client function whose result has the wrong shape, and leaves violations to the seeds', () => {
@@ -78,11 +95,11 @@ test('the scorecard shows each caveat once, and the reason for a vacuous result'
     [['check', null, 'ok']],
     ...['Races were not tested.', 'Nothing connected.'].map((caveat) => ({ f: 'caveats', value: [caveat] })),
   );
-  const claim = { guarantees: [recovery], tradeoffs: [], operations: healthCheck().operations };
+  const claim = { guarantees: [RECOVERY], tradeoffs: [], operations: healthCheck().operations };
   const claimResult = checkClaim(history, claim);
   const text = formatScore('shop', scoreRuns([1, 2].map((seed) => ({ seed, claimResult }))));
   expect(text.match(/note: .*/g)).toEqual([
-    'note: no check ran after the recovery time',
+    'note: no final operation ran',
     'note: Races were not tested.',
     'note: Nothing connected.',
   ]);
