@@ -14,7 +14,7 @@ import { reserveFolder, saveEvidence } from './evidence.ts';
 import type { LiveRunResult } from './live-result.ts';
 import { liveCaseCommand, type OpenedTest } from './open-test.ts';
 
-/** What all runs of one command share. */
+/** The settings that all runs of one command share. */
 export interface LiveSession {
   readonly test: OpenedTest;
   /** Each run gets a new folder in it. */

@@ -14,7 +14,7 @@ const MAX_WITNESS_LENGTH = 400;
 
 type NotedRun = Pick<LiveRunResult, 'verdict' | 'faults' | 'errors' | 'ending'>;
 
-/** What the verdict on these runs is worth: their faults and client errors, and a difference from `expect`. */
+/** Notes on the verdict of these runs: their faults and client errors, and a difference from `expect`. */
 export function notesOn(runs: readonly NotedRun[], expected: LiveResult['expected']): readonly string[] {
   const verdict = overallVerdict(runs.map((run) => run.verdict));
   const ended = runs.flatMap(({ ending }) => ('message' in ending ? [ending.message] : []));

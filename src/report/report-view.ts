@@ -68,7 +68,7 @@ export interface CheckedHistory {
   readonly live?: LiveFacts;
 }
 
-/** What a live run adds to the page of its history. */
+/** The additions of a live run to the page of its history. */
 export interface LiveFacts {
   /** Such as the faults that were survived, and the most frequent client errors. */
   readonly notes: readonly string[];

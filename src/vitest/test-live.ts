@@ -13,13 +13,8 @@ import { renderPaint } from '../reporters/text/paint.ts';
  */
 export function testLive(source: string | URL, options: Omit<LiveOptions, 'signal'> = {}): void {
   const path = typeof source === 'string' ? source : `.${sep}${relative('.', fileURLToPath(source))}`;
-  const { setting, seeds } = options;
-  const title = [
-    path,
-    ...(setting === undefined ? [] : [setting]),
-    seeds === undefined ? 'live' : `live, seeds ${seeds.join('..')}`,
-  ];
-  test(title.join(', '), { timeout: 0 }, async ({ signal }) => {
+  const { setting = 'default', seeds = [1, 1] } = options;
+  test(`${path}, live, ${setting} setting, seeds ${seeds.join('..')}`, { timeout: 0 }, async ({ signal }) => {
     const result = await runLiveTest(path, { ...options, signal });
     const { verdict, expected } = result;
     if (verdict === (expected ?? 'holds')) return;

@@ -105,9 +105,9 @@ describe('evidence', () => {
   });
 
   test('the plan is on disk before the servers start', async () => {
-    const onStart = vi.fn((_: unknown, directory: string) => readLiveCase(join(directory, 'case.json'))?.plan.seed);
-    await run(fakeSession({ onStart }));
-    expect(onStart).toHaveReturnedWith(1);
+    let seed: number | undefined;
+    await run(fakeSession({ onStart: (_, directory) => (seed = readLiveCase(join(directory, 'case.json'))?.plan.seed) }));
+    expect(seed).toBe(1);
   });
 
   test('goes to a temporary folder if its own cannot be written to', async () => {
