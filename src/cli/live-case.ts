@@ -2,7 +2,6 @@
 import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { LiveSession } from '../live-search/attempt.ts';
-import { guaranteesOf, SERVER_RECOVERY } from '../live-search/check-run.ts';
 import { describeViolations } from '../live-search/live-text.ts';
 import { isStore, liveCaseCommand, openTest } from '../live-search/open-test.ts';
 import { requireFaults, sessionOf } from '../live-search/run-live-test.ts';
@@ -13,6 +12,7 @@ import { faultText } from '../report/faults.ts';
 import { CaseError, type LiveCase, writeCase } from '../search/case-file.ts';
 import { shrunkFrom } from '../search/shrink/shrunk-from.ts';
 import { topologyOf } from '../service/harness/system-of.ts';
+import { guaranteesOf } from '../service/harness/untested-operations.ts';
 import { countOf, durationText, instantText } from '../text/plain-text.ts';
 import { NANOS_PER_MICRO } from '../units.ts';
 import { parseCount, parseDuration, parseName, UsageError } from './arguments.ts';
@@ -69,7 +69,7 @@ export async function shrinkLiveCase(
   const attempts = parseCount('--attempts', flags.attempts ?? DEFAULT_ATTEMPTS, MAX_ATTEMPTS);
   const limitMillis = parseDuration('--time-limit', flags.timeLimit ?? DEFAULT_TIME_LIMIT);
   const session = await openSession(path, content, flags, terminal);
-  const claimed = [...guaranteesOf(session.test).map(({ name }) => name), SERVER_RECOVERY];
+  const claimed = guaranteesOf(session.test).map(({ name }) => name);
   const wanted = flags.guarantee ?? content.expected?.guarantee;
   if (wanted === undefined) throw new UsageError(`${path} records no violation; name a guarantee with --guarantee.`);
   const guarantee = parseName('guarantee', wanted, claimed);

@@ -8,7 +8,8 @@ import type { History } from '../history/history.ts';
 import type { Ending, LivePlan, LiveRun } from '../live/live-run.ts';
 import type { LiveTest } from '../live/live-test.ts';
 import { findFault } from '../nemesis/faults/catalogue.ts';
-import { requireSuccesses } from '../service/harness/untested-operations.ts';
+import { RECOVERY } from '../service/harness/recovery.ts';
+import { guaranteesOf } from '../service/harness/untested-operations.ts';
 import { countOf } from '../text/plain-text.ts';
 import { cite, sentence } from '../text/sentence.ts';
 import { countErrors, type ErrorCount } from './client-error-counts.ts';
@@ -22,20 +23,15 @@ export interface LiveVerdict extends ClaimResult {
   readonly errors: readonly ErrorCount[];
 }
 
-/** The guarantee that a server violates if it does not recover. */
-export const SERVER_RECOVERY = 'server-recovery';
 const MAX_ERRORS = 5;
-
-/** The guarantees that a test claims. */
-export function guaranteesOf({ workload, guarantees }: LiveTest): readonly Guarantee[] {
-  return [...new Set([...workload.guarantees, ...guarantees])];
-}
 
 /** The claim of a test, for a run with this ending. */
 export function claimOf(test: LiveTest, ending: Ending): Pick<Claim, 'guarantees' | 'operations' | 'observations'> {
   const { operations, observations = {} } = test.workload;
-  const recovery = ending.type === 'not-recovered' ? [failedRecovery(ending.host)] : [];
-  return { operations, observations, guarantees: [...guaranteesOf(test), ...recovery] };
+  const guarantees = guaranteesOf(test).map((guarantee) =>
+    guarantee.name === RECOVERY.name && ending.type === 'not-recovered' ? failedRecovery(ending.host) : guarantee,
+  );
+  return { operations, observations, guarantees };
 }
 
 /**
@@ -49,7 +45,7 @@ export function checkLiveRun(test: LiveTest, plan: LivePlan, { history: recorded
   const whyVacuous = plan.faults.length === 0 && plan.preset === 'none' ? undefined : describeUnnoticed(faults);
   const check = (guarantee: Guarantee): Verdict => {
     if (ending.type !== 'completed') return checkIncomplete(guarantee, history, ending);
-    const verdict = requireSuccesses(guarantee).check(history);
+    const verdict = guarantee.check(history);
     if (verdict.verdict !== 'holds' || whyVacuous === undefined) return verdict;
     return { verdict: 'vacuous', exercised: verdict.exercised, reason: whyVacuous };
   };
@@ -104,13 +100,10 @@ function orUnknown(check: () => Verdict): Verdict {
   }
 }
 
-/** Like the guarantee `invariants`, it appears only when it is violated, so it never makes a run pass. */
+/** `RECOVERY` for a run without final operations, which ended because a host did not become ready. */
 function failedRecovery(host: string): Guarantee {
   return {
-    name: SERVER_RECOVERY,
-    promise: 'Every server is ready again after all faults have ended.',
-    evidence: 'white-box',
-    anomalies: { 'not-recovered': 'A server did not recover from the faults.' },
+    ...RECOVERY,
     check(history) {
       const exits = history.observations('exit').filter(({ process }) => process === host);
       const [first] = exits;
@@ -119,7 +112,7 @@ function failedRecovery(host: string): Guarantee {
           ? sentence``
           : sentence` It exited ${cite.count(exits.length, 'time')}, first at ${cite.time(first.time)}${cite.entries(first)}.`;
       const anomaly = {
-        kind: 'not-recovered',
+        kind: 'no-recovery',
         headline: sentence`${cite.node(host)} did not recover from the faults.`,
         ...sentence`${cite.node(host)} was not ready again after all faults had ended.${exited}`,
       };

@@ -2,10 +2,10 @@ import { overallVerdict } from '../checkers/verdict.ts';
 import { faultsName } from '../claims/faults-name.ts';
 import type { LivePlan } from '../live/live-run.ts';
 import type { SeedRange } from '../search/setting.ts';
+import { guaranteesOf } from '../service/harness/untested-operations.ts';
 import { countOf, durationText } from '../text/plain-text.ts';
 import { MICROS_PER_SECOND } from '../units.ts';
 import { type Attempt, attempt, type LiveSession } from './attempt.ts';
-import { guaranteesOf } from './check-run.ts';
 import { type LiveResult, type LiveRunResult, problemOf } from './live-result.ts';
 import { titleOf } from './open-test.ts';
 

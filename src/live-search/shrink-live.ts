@@ -4,8 +4,8 @@ import { dropFaults } from '../search/shrink/faults.ts';
 import type { Shrunk } from '../search/shrink/shrink-plan.ts';
 import { type Signature, signaturesOf } from '../search/shrink/signature.ts';
 import { ModuleError } from '../search/user-code.ts';
+import { guaranteesOf } from '../service/harness/untested-operations.ts';
 import { attempt, type LiveSession } from './attempt.ts';
-import { guaranteesOf } from './check-run.ts';
 import { type LiveRunResult, problemOf } from './live-result.ts';
 import { describePlan } from './run-plans.ts';
 

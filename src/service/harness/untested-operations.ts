@@ -16,7 +16,7 @@ export function guaranteesOf({ workload, guarantees }: Test): readonly Guarantee
   const others = [...workload.guarantees, ...guarantees].filter(({ name }) => name !== RECOVERY.name);
   // One guarantee that holds makes a run pass, so recovery must not hold in a run that tested nothing else.
   const isUntested = (history: History): boolean =>
-    others.length > 0 && others.every((guarantee) => guarantee.check(history).verdict === 'vacuous');
+    others.length > 0 && others.every((guarantee) => history.view(guarantee.check).verdict === 'vacuous');
   const recovery = vacuousIf(RECOVERY, (history) =>
     isUntested(history) ? 'no other guarantee was tested' : undefined,
   );
@@ -31,7 +31,7 @@ function vacuousIf(guarantee: Guarantee, findReason: (history: History) => strin
   return {
     ...guarantee,
     check(history) {
-      const verdict = guarantee.check(history);
+      const verdict = history.view(guarantee.check);
       if (verdict.verdict === 'violated' || verdict.verdict === 'unknown') return verdict;
       const reason = findReason(history);
       return reason === undefined ? verdict : { verdict: 'vacuous', exercised: verdict.exercised, reason };

@@ -81,7 +81,10 @@ describe('evidence', () => {
 
   test('a violation counts although the run did not finish', async () => {
     const { runs } = await run(fakeSession({ ...FORGETFUL, ending: { type: 'failed', message: 'the clients died' } }));
-    expect(runs[0]!.guarantees).toMatchObject([{ verdict: { verdict: 'violated' } }]);
+    expect(runs[0]!.guarantees).toMatchObject([
+      { verdict: { verdict: 'violated' } },
+      { name: 'recovery', verdict: { verdict: 'unknown' } },
+    ]);
   });
 
   test('a checker that throws gives unknown, and the page is written', async () => {
@@ -106,7 +109,9 @@ describe('evidence', () => {
 
   test('the plan is on disk before the servers start', async () => {
     let seed: number | undefined;
-    await run(fakeSession({ onStart: (_, directory) => (seed = readLiveCase(join(directory, 'case.json'))?.plan.seed) }));
+    await run(
+      fakeSession({ onStart: (_, directory) => (seed = readLiveCase(join(directory, 'case.json'))?.plan.seed) }),
+    );
     expect(seed).toBe(1);
   });
 
@@ -173,7 +178,7 @@ test('JUnit and GitHub report a violation with its case file', async () => {
   const result = await run(fakeSession({ forgets: (_, { seed }) => seed === 2 }), {}, 5);
   const { caseFile, reproduce } = result.runs[1]!;
   const junit = LIVE_REPORTERS.junit(result);
-  expect(junit).toContain('<testsuite name="tally under live faults" tests="1" failures="1" errors="0"');
+  expect(junit).toContain('<testsuite name="tally under live faults" tests="2" failures="1" errors="0"');
   expect(junit).toContain(`reproduce: ${reproduce}`);
   expect(LIVE_REPORTERS.github(result)).toContain(`::error file=${caseFile},title=tally under live faults`);
   expect(LIVE_REPORTERS.github(result)).toContain('violated: 2 of 5 runs done');
