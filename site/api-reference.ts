@@ -6,7 +6,10 @@ import { ROOT } from './stage.ts';
 
 /** Writes one page for each entry point of the package, from its types and docstrings. */
 export async function writeApiReference(out: string): Promise<void> {
-  const entries = Object.entries(publicEntries());
+  // TypeDoc documents a symbol in the first entry point that exports it, and the main one re-exports others.
+  const entries = Object.entries(publicEntries()).toSorted(
+    ([a], [b]) => Number(a === 'capcheck') - Number(b === 'capcheck'),
+  );
   const options: TypeDocOptions & PluginOptions = {
     name: 'API',
     plugin: ['typedoc-plugin-markdown'],
@@ -32,7 +35,7 @@ export async function writeApiReference(out: string): Promise<void> {
     typeAliasPropertiesFormat: 'table',
     typeDeclarationFormat: 'table',
     tableColumnSettings: { hideInherited: true, hideModifiers: true, hideOverrides: true },
-    logLevel: 'Warn',
+    logLevel: 'Error',
   };
   const app = await Application.bootstrapWithPlugins(options, []);
   const project = await app.convert();

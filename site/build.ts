@@ -1,15 +1,19 @@
 // Builds the documentation site in site/dist: `npm run site`. A dead link fails the build.
 // `npm --prefix site run preview` serves the result.
-import { cpSync, rmSync } from 'node:fs';
+import { appendFileSync, cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'vitepress';
+import { systems } from '../src/models/index.ts';
 import { writeApiReference } from './api-reference.ts';
+import { claimTables } from './claim-tables.ts';
 import { commandReference } from './command-reference.ts';
 import { SITE, STAGED, stageDocs, writePage } from './stage.ts';
 
 rmSync(STAGED, { recursive: true, force: true });
 stageDocs();
 cpSync(join(SITE, 'pages'), STAGED, { recursive: true });
+for (const system of systems.filter(({ runsByDefault }) => runsByDefault !== false))
+  appendFileSync(join(STAGED, 'systems', `${system.name}.md`), `\n${claimTables(system)}\n`);
 writePage('reference/commands.md', await commandReference());
 await writeApiReference(join(STAGED, 'api'));
 await build(SITE);

@@ -2,6 +2,7 @@ import type { Command } from 'commander';
 import { buildProgram } from '../src/cli/program.ts';
 import { processTerminal } from '../src/cli/terminal.ts';
 import { entryFile } from '../src/package-files.ts';
+import { escaped, table } from './markdown.ts';
 
 /** The help of every command as one Markdown page. */
 export async function commandReference(): Promise<string> {
@@ -25,7 +26,7 @@ function section(command: Command): string[] {
     `## ${command.name()}`,
     shell(help.commandUsage(command)),
     escaped(command.description()),
-    ['| argument or option | description |', '| --- | --- |', ...rows].join('\n'),
+    table(['argument or option', 'description'], rows),
     'Examples:',
     shell(examplesOf(command)),
   ];
@@ -40,16 +41,8 @@ function examplesOf(command: Command): string {
   return examples.replace(/^ +/gm, '').replace(/ {2,}/g, '$&# ').trim();
 }
 
-function row(term: string, description: string): string {
-  return `| ${[`\`${term}\``, escaped(description)].map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
-}
-
-/** Help is plain text, except for code spans. Options become code spans too. */
-function escaped(text: string): string {
-  return text.replace(/`[^`]*`|--[a-z][a-z-]*|[<*_]/g, (found) => {
-    if (found.startsWith('`')) return found;
-    return found.startsWith('--') ? `\`${found}\`` : `\\${found}`;
-  });
+function row(term: string, description: string): string[] {
+  return [`\`${term}\``, escaped(description)];
 }
 
 function shell(code: string): string {

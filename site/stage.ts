@@ -15,7 +15,7 @@ export function stageDocs(): void {
   cpSync(join(ROOT, 'docs/images'), join(STAGED, 'images'), { recursive: true });
   const pages = filesIn('docs').filter((path) => path.endsWith('.md'));
   // The loop also visits the paths that it adds.
-  const paths = new Set([...pages, 'CHANGELOG.md', 'CONTRIBUTING.md']);
+  const paths = new Set([...pages, 'README.md']);
   for (const path of paths) {
     const page = stagedPath(path);
     const relink = (link: string): string => {

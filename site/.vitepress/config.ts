@@ -18,7 +18,7 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
-      { text: 'Guide', link: '/tutorials/services', activeMatch: '^/(tutorials|how-to|explanation)/' },
+      { text: 'Guide', link: '/tutorials/getting-started', activeMatch: '^/(tutorials|how-to|explanation)/' },
       { text: 'Reference', link: '/reference/commands', activeMatch: '^/reference/' },
       { text: 'API', link: '/api/', activeMatch: '^/api/' },
       { text: 'Changelog', link: '/project/CHANGELOG' },

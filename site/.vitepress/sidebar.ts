@@ -7,7 +7,7 @@ const SECTIONS = [
   { folder: 'how-to', text: 'How-to guides', first: ['recording', 'online', 'campaign', 'shrink', 'explain'] },
   { folder: 'reference', text: 'Reference', first: ['commands', 'cli', 'glossary', 'history-format', 'histories'] },
   { folder: 'api', text: 'API', first: ['index', 'capcheck'] },
-  { folder: 'explanation', text: 'Explanation', first: ['how-it-works', 'comparison'] },
+  { folder: 'explanation', text: 'Explanation', first: ['simulation'] },
   { folder: 'systems', text: 'Case studies', first: ['README', 'spanner', 'dynamo'] },
   { folder: 'internals', text: 'Internals', first: [] },
 ];

@@ -1,6 +1,6 @@
 import { HistoryError } from './history-error.ts';
 
-/** The file format of a history; docs/reference/histories.md has an example of each. */
+/** The file format of a history; docs/reference/histories.md describes each. */
 export type Format = (typeof FORMATS)[number];
 
 export const FORMATS = [

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { anomalySentence } from '../../../src/claims/guarantees.ts';
 import { ALL_SYSTEMS } from '../../helpers/bundled.ts';
-import { GUARANTEES, guaranteesNamed, TRADEOFFS } from '../../helpers/bundled-guarantees.ts';
+import { GUARANTEES, guaranteesNamed } from '../../helpers/bundled-guarantees.ts';
 
 /** The page's tables, without column padding. */
 const page = readFileSync(new URL('../../../docs/reference/guarantees.md', import.meta.url), 'utf8').replace(
@@ -10,12 +10,20 @@ const page = readFileSync(new URL('../../../docs/reference/guarantees.md', impor
   ' ',
 );
 
-test('every guarantee and trade-off has its line in the documentation', () => {
-  for (const { name } of [...GUARANTEES, ...TRADEOFFS]) expect(page).toContain(`| \`${name}\` |`);
+const documented = new Map(
+  [...page.matchAll(/^\| `(.+?)` \| (\w+-box) \|/gm)].map(([, name, evidence]) => [name, evidence]),
+);
+const claimed = ALL_SYSTEMS.flatMap(({ claim }) => claim.guarantees);
+
+test('every guarantee that several systems share is in the documentation', () => {
+  const shared = claimed.filter((guarantee, index) => claimed.indexOf(guarantee) < index);
+  expect(shared.length).toBeGreaterThan(0);
+  expect(shared.map(({ name }) => name).filter((name) => !documented.has(name))).toEqual([]);
 });
 
-test.each(ALL_SYSTEMS)('the documentation labels each guarantee of $name with its evidence', ({ claim }) => {
-  for (const { name, evidence } of claim.guarantees) expect(page).toContain(`| \`${name}\` | ${evidence} |`);
+test.each([...documented])('%s exists, and is %s in every claim', (name, evidence) => {
+  const labels = claimed.filter((guarantee) => guarantee.name === name).map((guarantee) => guarantee.evidence);
+  expect(new Set(labels)).toEqual(new Set([evidence]));
 });
 
 test.each(GUARANTEES.map((guarantee) => [guarantee.name, guarantee] as const))(

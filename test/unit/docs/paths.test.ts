@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { DOCS_PAGES } from '../../helpers/docs-pages.ts';
 
-const PAGES = ['README.md', 'CONTRIBUTING.md', ...DOCS_PAGES];
+const PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...DOCS_PAGES];
 
 /** Paths in the docs are relative to one of these directories. */
 const BASES = ['.', 'src', 'src/models'];
@@ -19,4 +19,22 @@ test.each(PAGES)('the files that %s names exist', (page) => {
     ...quoted.map(([, path]) => path!).filter((path) => !BASES.some((base) => existsSync(join(base, path)))),
     ...linked.map(([, path]) => path!).filter((path) => !existsSync(join(dirname(page), path))),
   ]).toEqual([]);
+});
+
+/** The anchors of a page's headings, as GitHub and the site generate them. */
+function anchorsOf(page: string): string[] {
+  return [...readFileSync(page, 'utf8').matchAll(/^#+ (.*)/gm)].map(([, heading]) =>
+    heading!
+      .toLowerCase()
+      .replace(/[^\w -]/g, '')
+      .replaceAll(' ', '-'),
+  );
+}
+
+test.each(PAGES)('the sections that %s links to exist', (page) => {
+  const links = [...readFileSync(page, 'utf8').matchAll(/\]\(([^):#]*)#([^)]+)\)/g)];
+  const dead = links.filter(
+    ([, path, anchor]) => !anchorsOf(path ? join(dirname(page), path) : page).includes(anchor!),
+  );
+  expect(dead.map(([link]) => link)).toEqual([]);
 });

@@ -1,0 +1,30 @@
+import type { System } from '../src/system/system.ts';
+import { escaped, table } from './markdown.ts';
+
+/** The sections that end a system's page: what `capcheck list NAME` prints, as Markdown. */
+export function claimTables({ claim, variants }: System): string {
+  const section = (heading: string, columns: readonly string[], rows: readonly (readonly string[])[]): string[] =>
+    rows.length === 0 ? [] : [`## ${heading}`, table(columns, rows)];
+  return [
+    ...section(
+      'Guarantees',
+      ['guarantee', 'claim', 'evidence'],
+      claim.guarantees.map(({ name, promise, evidence }) => [`\`${name}\``, escaped(promise), evidence]),
+    ),
+    ...section(
+      'Measured trade-offs',
+      ['trade-off', 'meaning'],
+      claim.tradeoffs.map(({ name, meaning }) => [`\`${name}\``, escaped(meaning)]),
+    ),
+    ...section(
+      'Variants',
+      ['`--variant`', 'injected bug', 'detected by'],
+      variants.map(({ name, bug, guarantee }) => [`\`${name}\``, escaped(bug), `\`${guarantee}\``]),
+    ),
+    ...section(
+      'Outside the fault model',
+      ['`--past-contract`', 'fault', 'breaks'],
+      claim.pastContract.map(({ name, description, breaks }) => [`\`${name}\``, escaped(description), `\`${breaks}\``]),
+    ),
+  ].join('\n\n');
+}

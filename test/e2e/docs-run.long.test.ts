@@ -1,0 +1,101 @@
+// Runs the examples of the documentation against the build, each page in a new project.
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { expect, test } from 'vitest';
+import { runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+
+type Call = readonly [f: string, argument: unknown, result?: unknown];
+
+/** A history of one client, with a second between its entries. */
+function sequence(...calls: readonly Call[]): string {
+  return calls
+    .flatMap(([f, argument, result = argument]) => [
+      { type: 'invoke', f, value: argument },
+      { type: 'ok', f, value: result },
+    ])
+    .map((entry, index) => `${JSON.stringify({ time: index * 1e9, process: 0, ...entry })}\n`)
+    .join('');
+}
+
+const charge = { idempotencyKey: 'k', amount: 5 };
+const document = { id: 'a', doc: 1 };
+const fetch: Call = ['fetch', { id: 'a' }, document];
+const documents = sequence(['store', document], fetch, fetch, fetch, fetch, fetch);
+
+/** The pages whose `ts` blocks are a program, with the files that it reads. */
+const PROGRAMS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  'tutorials/check-a-history': {},
+  'tutorials/writing-a-system': {},
+  'explanation/simulation': {},
+  'how-to/writing-a-spec': { 'maxima.jsonl': sequence(['write', 2], ['write', 1], ['read', null, 2]) },
+  'reference/linearizability': { 'registers.jsonl': sequence(['write', ['x', 1]], ['read', ['x', null], ['x', 1]]) },
+  'reference/isolation': { 'transactions.jsonl': sequence(['txn', [['append', 'x', 1]]]) },
+  'reference/progress': { 'history.jsonl': sequence(['read', null]) },
+  'reference/exactly-once': { 'payments.jsonl': sequence(['charge', charge], ['listCharges', null, [charge]]) },
+  'reference/convergence': { 'documents.jsonl': documents },
+  'reference/staleness': { 'documents.jsonl': documents, 'feed.jsonl': sequence(['post', 'a'], ['feed', null, ['a']]) },
+};
+
+function blocks(text: string, language: string): string[] {
+  return [...text.matchAll(new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms'))].map(([, code]) => code!);
+}
+
+/** A project with capcheck, vitest, the page's code in `example.test.ts`, and each block that follows `<!-- file: NAME -->`. */
+function projectOf(text: string, inputs: Readonly<Record<string, string>> = {}): string {
+  const cwd = temporaryFolder();
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(ROOT, join(cwd, 'node_modules/capcheck'));
+  symlinkSync(join(ROOT, 'node_modules/vitest'), join(cwd, 'node_modules/vitest'));
+  const files = { ...inputs, 'package.json': '{"type":"module"}', 'example.test.ts': blocks(text, 'ts').join('\n') };
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(cwd, name), content);
+  for (const [, name, content] of text.matchAll(/^<!-- file: (\S+) -->\n\n```\w+\n(.*?)^```$/gms))
+    writeFileSync(join(cwd, name!), content!);
+  return cwd;
+}
+
+function expectSuccess(cwd: string, program: string, ...args: readonly string[]): void {
+  const { status, stdout, stderr } = spawnSync(join(ROOT, 'node_modules/.bin', program), args, {
+    cwd,
+    encoding: 'utf8',
+  });
+  expect(status, stdout + stderr).toBe(0);
+}
+
+/** Matches output that has these lines in this order. `…` stands for any text. */
+function excerptPattern(lines: readonly string[]): RegExp {
+  const patterns = lines
+    .filter((line) => line !== '…')
+    .map((line) => `^${line.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replaceAll('…', '.*')}$`);
+  return new RegExp(patterns.join('[^]*'), 'm');
+}
+
+const read = (page: string): string => readFileSync(join(ROOT, `${page}.md`), 'utf8');
+
+test.each(Object.entries(PROGRAMS))('the code of %s runs', (page, inputs) => {
+  const text = read(`docs/${page}`);
+  expect(blocks(text, 'ts')).not.toEqual([]);
+  expectSuccess(projectOf(text, inputs), 'tsx', 'example.test.ts');
+});
+
+test('the vitest example passes', () => {
+  expectSuccess(projectOf(read('docs/how-to/recording')), 'vitest', 'run', '--testTimeout=0');
+});
+
+test.each(['README', 'docs/tutorials/getting-started', 'docs/tutorials/check-a-history'])(
+  'the commands of %s print what it shows',
+  async (page) => {
+    const text = read(page);
+    const cwd = projectOf(text);
+    expect(blocks(text, 'console')).not.toEqual([]);
+    for (const block of blocks(text, 'console')) {
+      const [command, ...shown] = block.trimEnd().split('\n');
+      const { out, err } = await runBuiltCli(command!.replace('$ npx capcheck ', '').split(' '), { cwd });
+      expect(out, `${command}\n${err}`).toMatch(excerptPattern(shown));
+    }
+  },
+);
