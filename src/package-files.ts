@@ -11,6 +11,8 @@ export const PROGRAMS = {
   probeWorker: 'search/shrink/probe-worker',
   recallWorker: 'search/recall/recall-worker',
   serviceWorker: 'service/harness/service-worker',
+  liveRunner: 'live/runner/main',
+  postgresFront: 'service/stores/postgres/front',
   determinismJob: 'search/determinism/job-process',
 } as const;
 

@@ -1,44 +1,63 @@
-import type { LiveKind } from './fault-kinds.ts';
+import { existsSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { LIVE_KINDS, type LiveKind } from './fault-kinds.ts';
 import type { Requirement } from './live-role.ts';
 import type { LiveTest } from './live-test.ts';
-import { findPackage, hasProgram, rights } from './machine.ts';
-import { whyNoNamespaces } from './namespaces.ts';
+import { failureInNamespaces, findPackage, hasProgram, rights, whyNoNamespaces } from './machine.ts';
 
 const STRACE: Requirement = { program: 'strace', install: 'apt-get install strace' };
-const FAULT_REQUIREMENTS: readonly (readonly [LiveKind, Requirement])[] = [
-  ['slow-disk', STRACE],
-  ['sync-error', STRACE],
-  ['clock-offset', { program: 'cc', install: 'apt-get install gcc' }],
-  ['power-loss', { program: 'mkfs.ext4', install: 'apt-get install e2fsprogs' }],
-];
 
-/** The programs and packages that a test requires but are not installed, each with a command that installs it. */
-export function missingFor({ nodes }: LiveTest): readonly string[] {
-  return missingOf(Object.values(nodes).flatMap(({ live }) => live?.requires ?? []));
-}
+const FAULT_REQUIREMENTS: Partial<Record<LiveKind, Requirement>> = {
+  'power-loss': { program: 'mkfs.ext4', install: 'apt-get install e2fsprogs' },
+  'slow-disk': STRACE,
+  'sync-error': STRACE,
+  'clock-offset': { program: 'cc', install: 'apt-get install gcc' },
+};
 
-function missingOf(requirements: readonly Requirement[]): readonly string[] {
-  const missing = requirements
-    .filter((one) => ('package' in one ? findPackage(one.package) === undefined : !hasProgram(one.program)))
-    .map((one) => `${'program' in one ? one.program : `package ${one.package}`} (${one.install})`);
-  return [...new Set(missing)];
+/** The requirements of a test that are not installed, each with a command that installs it. */
+export function missingFor({ nodes, file }: LiveTest): readonly string[] {
+  const requirements = Object.values(nodes).flatMap(({ live }) => live?.requires ?? []);
+  return [...new Set(requirements.flatMap((requirement) => describeMissing(requirement, dirname(file)) ?? []))];
 }
 
 /** The kinds of faults that cannot be injected into this test on this machine, with the reasons. */
-export function unsupportedFaults({ nodes }: LiveTest, proxies: boolean | undefined): ReadonlyMap<LiveKind, string> {
-  const reasons = new Map(unsupportedHere(proxies === true || whyNoNamespaces() !== undefined));
-  if (Object.values(nodes).every(({ live }) => live?.promote === undefined))
-    reasons.set('fail-over', 'no role has "promote"');
-  return reasons;
+export function unsupportedFaults(test: Pick<LiveTest, 'nodes'>, proxies: boolean = whyNoNamespaces() !== undefined): ReadonlyMap<LiveKind, string> {
+  return new Map(
+    LIVE_KINDS.flatMap((kind) => {
+      const reason = whyUnsupported(kind, test, proxies);
+      return reason === undefined ? [] : [[kind, reason]];
+    }),
+  );
 }
 
-function unsupportedHere(usesProxies: boolean): ReadonlyMap<LiveKind, string> {
-  const reasons = new Map<LiveKind, string>();
-  for (const [kind, requirement] of FAULT_REQUIREMENTS)
-    for (const missing of missingOf([requirement])) reasons.set(kind, `requires ${missing}`);
-  if (usesProxies) reasons.set('full-disk', 'requires namespaces');
-  if (usesProxies || rights() !== 'root') reasons.set('power-loss', 'requires root and namespaces');
-  return reasons;
+/** Like `unsupportedFaults`, for one kind. */
+export function whyUnsupported(
+  kind: LiveKind,
+  { nodes }: Pick<LiveTest, 'nodes'>,
+  proxies: boolean,
+): string | undefined {
+  const requirement = FAULT_REQUIREMENTS[kind];
+  const missing = requirement && describeMissing(requirement);
+  if (missing !== undefined) return `requires ${missing}`;
+  if ((kind === 'power-loss' || kind === 'full-disk') && proxies) return 'requires namespaces';
+  if (kind === 'power-loss' && (rights() !== 'root' || !existsSync('/dev/loop-control')))
+    return 'requires root and loop devices';
+  if (
+    kind === 'delay' &&
+    !proxies &&
+    failureInNamespaces('tc', 'qdisc', 'add', 'dev', 'lo', 'root', 'netem') !== undefined
+  )
+    return 'requires the kernel module sch_netem, or --proxies';
+  if (kind === 'fail-over' && Object.values(nodes).every(({ live }) => live?.promote === undefined))
+    return 'no role has "promote"';
+  return undefined;
+}
+
+function describeMissing(requirement: Requirement, directory?: string): string | undefined {
+  if ('program' in requirement)
+    return hasProgram(requirement.program) ? undefined : `${requirement.program} (${requirement.install})`;
+  const isFound = [directory, process.cwd()].some((place) => findPackage(requirement.package, place) !== undefined);
+  return isFound ? undefined : `package ${requirement.package} (${requirement.install})`;
 }
 
 /**
@@ -50,7 +69,7 @@ function unsupportedHere(usesProxies: boolean): ReadonlyMap<LiveKind, string> {
 export function examine(files: readonly (readonly LiveTest[])[]): readonly string[] {
   const reason = whyNoNamespaces();
   const networks = `network namespaces: ${reason === undefined ? 'yes' : `no, ${reason}; using loopback proxies instead`}`;
-  const faults = [...unsupportedHere(reason !== undefined)].map(([kind, why]) => `fault ${kind}: no, ${why}`);
+  const faults = [...unsupportedFaults({ nodes: {} }, reason !== undefined)].filter(([kind]) => kind !== 'fail-over').map(([kind, why]) => `fault ${kind}: no, ${why}`);
   const tests = files.flatMap((settings) => {
     const missing = [...new Set(settings.flatMap(missingFor))];
     return [

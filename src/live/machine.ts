@@ -1,5 +1,6 @@
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { spawn, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
@@ -66,4 +67,42 @@ export function asNobody(): readonly string[] {
     user: [],
   };
   return as[rights()];
+}
+
+/**
+ * Prefix of the command line for a program in new network, mount, IPC and process namespaces. When it ends, the kernel
+ * kills all processes inside, and removes mounts and interfaces. The shell is their first process, and reaps orphans.
+ */
+export function inNamespaces(): readonly string[] {
+  const user = rights() === 'root' ? [] : ['--user', '--map-root-user'];
+  const kinds = ['--net', '--mount', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'];
+  return ['unshare', ...user, ...kinds, 'sh', '-c', '"$@"; exit', 'sh'];
+}
+
+/** The error output of a program that fails in new namespaces; undefined if it succeeds. */
+export function failureInNamespaces(...argv: readonly string[]): string | undefined {
+  const [program = '', ...args] = [...inNamespaces(), ...argv];
+  const { status, stderr } = spawnSync(program, args, { env: { ...process.env, PATH: SEARCH_PATH }, encoding: 'utf8' });
+  return status === 0 ? undefined : (stderr ?? '').trim();
+}
+
+/** The reason why network namespaces are not available; undefined if they are. */
+export function whyNoNamespaces(): string | undefined {
+  if (process.platform !== 'linux') return 'network namespaces require Linux';
+  const missing = ['unshare', 'nsenter', 'ip', 'nft'].filter((program) => !hasProgram(program));
+  if (missing.length > 0) return `${missing.join(', ')} ${missing.length === 1 ? 'is' : 'are'} not installed`;
+  const failure = failureInNamespaces('ip', 'link', 'set', 'lo', 'up');
+  return failure === undefined ? undefined : `not permitted on this machine: ${failure}`;
+}
+
+/**
+ * Makes a temporary folder. A shell removes it when this process ends for any reason, which closes the shell's input.
+ */
+export function makeTemporaryFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'capcheck-live-'));
+  const remove = 'read -r _; until rm -rf "$0"; do sleep 0.1; done';
+  const remover = spawn('sh', ['-c', remove, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+  remover.unref();
+  (remover.stdin as unknown as { unref(): void }).unref();
+  return folder;
 }

@@ -65,7 +65,13 @@ export function command(
       processes(context) {
         const given = evaluate<Argv | readonly Argv[], StartContext>(argv, context);
         const lists = (Array.isArray(given[0]) ? given : [given]) as readonly Argv[];
-        const inherited = { ...process.env, HOSTNAME: context.host.name, CAPCHECK_DATA: context.host.data };
+        // Python buffers output to a pipe, so its lines would get the wrong times.
+        const inherited = {
+          PYTHONUNBUFFERED: '1',
+          ...process.env,
+          HOSTNAME: context.host.name,
+          CAPCHECK_DATA: context.host.data,
+        };
         return lists.map((list) => ({
           argv: list,
           env: { ...inherited, ...evaluate(env, context) },

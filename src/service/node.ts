@@ -1,5 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { nodeArgv } from '../live/processes.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import type { NodeDefinition } from './node-definition.ts';
 import { ServiceError } from './service-error.ts';
@@ -26,15 +27,26 @@ export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
   if (unknown !== undefined) throw new UnknownNameError('node() option', unknown, ['count', 'env', 'args']);
   if (!Number.isInteger(count) || count < 1)
     throw new RangeError(`node("${entry}"): count must be a positive integer, not ${count}`);
+  const find = (directory: string, who: string): string => {
+    const file = resolve(directory, entry);
+    if (existsSync(file)) return realpathSync(file);
+    throw new ServiceError(`${who}: file not found: ${file}. The path of node() is relative to the test file.`);
+  };
   return {
     count,
     async prepare({ role, directory }) {
-      const file = resolve(directory, entry);
-      if (!existsSync(file))
-        throw new ServiceError(`${role}: file not found: ${file}. The path of node() is relative to the test file.`);
-      return {
-        boot: (machine) => void machine.spawn({ entry: realpathSync(file), env, args, cwd: directory }),
-      };
+      const file = find(directory, role);
+      return { boot: (machine) => void machine.spawn({ entry: file, env, args, cwd: directory }) };
+    },
+    live: {
+      mayNotListen: true,
+      processes: ({ host, directory }) => [
+        {
+          argv: [...nodeArgv(find(directory, host.name)), ...args],
+          env: { HOSTNAME: host.name, NODE_ENV: 'production', ...env },
+          cwd: 'test',
+        },
+      ],
     },
   };
 }

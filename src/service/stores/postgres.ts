@@ -2,6 +2,7 @@ import { checkOptions, UnknownNameError } from '../../unknown-name-error.ts';
 import type { NodeDefinition } from '../node-definition.ts';
 import { decodePostgres } from './postgres/decoder.ts';
 import type { Query } from './postgres/engine.ts';
+import { livePostgres } from './postgres/live.ts';
 import { embeddedPostgres } from './postgres/pglite.ts';
 import { applySchema, readSchema } from './postgres/schema.ts';
 import { hasRealPostgres, realPostgres } from './postgres/server.ts';
@@ -36,6 +37,7 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
   return {
     count: 1,
     isStore: true,
+    live: livePostgres([options.schema ?? []].flat()),
     async prepare({ directory }) {
       const files = readSchema([options.schema ?? []].flat(), directory);
       const roles = new Set<string>();

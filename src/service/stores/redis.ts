@@ -4,6 +4,7 @@ import { AppendOnlyFile } from './redis/append-only-file.ts';
 import { decodeRedis } from './redis/decoder.ts';
 import { embeddedRedis } from './redis/embedded.ts';
 import type { RedisEngine } from './redis/engine.ts';
+import { LIVE_REPLICA, liveRedis } from './redis/live.ts';
 import { bootReplica, decodeReplication, ReplicaLink } from './redis/replication.ts';
 import { realRedis } from './redis/server.ts';
 import { handlerFor } from './session.ts';
@@ -44,6 +45,7 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
   return {
     count: 1,
     isStore: true,
+    live: liveRedis(options),
     async prepare({ directory }) {
       const engine = options.engine === 'server' ? realRedis() : await embeddedRedis(directory);
       return {
@@ -58,7 +60,12 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
 
 /** The replica of the `redis({ replica })` node that names it. It serves no clients under its own name. */
 export function redisReplica(): NodeDefinition {
-  return { count: 1, isStore: true, prepare: () => Promise.resolve({ boot: bootReplica, decoder: decodeReplication }) };
+  return {
+    count: 1,
+    isStore: true,
+    live: LIVE_REPLICA,
+    prepare: () => Promise.resolve({ boot: bootReplica, decoder: decodeReplication }),
+  };
 }
 
 function boot(machine: Machine, engine: RedisEngine, { password, persistence = 'none', replica }: RedisOptions): void {

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { asNobody, SEARCH_PATH } from '../../../live/machine.ts';
-import { endWithThisProcess } from '../../../live/server-process.ts';
+import { endWithThisProcess } from '../../../live/processes.ts';
 import type { Machine } from '../../node-definition.ts';
 import { ServiceError } from '../../service-error.ts';
 import { TABLE_VARIABLE, WAKE_SIGNAL } from './library.ts';

@@ -1,7 +1,6 @@
 import { chownSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeTemporaryFolder } from '../../../live/data-folders.ts';
-import { hasProgram, NOBODY, rights } from '../../../live/machine.ts';
+import { hasProgram, NOBODY, rights, makeTemporaryFolder } from '../../../live/machine.ts';
 import { compileLibrary } from '../../../live/preload.ts';
 import { ServiceError } from '../../service-error.ts';
 import { LIBRARY_SOURCE } from './library.ts';

@@ -1,0 +1,250 @@
+import { dirname } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { hostsOf } from '../../service/harness/test-definition.ts';
+import { UnknownNameError } from '../../unknown-name-error.ts';
+import { describeError, isClientBug } from '../client-errors.ts';
+import { Clocks } from '../clocks.ts';
+import { whyUnsupported } from '../doctor.ts';
+import type { LiveKind } from '../fault-kinds.ts';
+import type { LiveHost, LiveRole, RoleContext } from '../live-role.ts';
+import type { LivePlan } from '../live-run.ts';
+import type { LiveTest } from '../live-test.ts';
+import { asNobody } from '../machine.ts';
+import { endWithThisProcess } from '../processes.ts';
+import { within } from '../within.ts';
+import { Disks } from './disks.ts';
+import { Host, type Launch } from './host.ts';
+import type { Journal } from './journal.ts';
+import { NamespaceNetwork } from './namespace-network.ts';
+import type { Disturbance, Network } from './network.ts';
+import { ProxyNetwork } from './proxy-network.ts';
+
+const DISK_MEBIBYTES = 1_024;
+/** Timeout for a host to become ready, and for `prepare`, `setUp` and `promote`. */
+const READY_MILLIS = 120_000;
+/** Timeout for one call of `ready` or `leader`. */
+const PROBE_MILLIS = 5_000;
+const POLL_MILLIS = 100;
+/** A host that exits this often while it is awaited will not become ready. */
+const MAX_EXITS = 3;
+/** A program that has been found idle this often has started, and will not listen. */
+const IDLE_POLLS = 15;
+
+/** A host did not become ready. The message ends with its last output. */
+export class NotReadyError extends Error {
+  override readonly name = 'NotReadyError';
+  readonly host: string;
+
+  constructor(host: string, problem: string) {
+    super(`${host} ${problem}`);
+    this.host = host;
+  }
+}
+
+/** The hosts of a run, with their network, disks and clocks. */
+export class Cluster {
+  readonly test: LiveTest;
+  readonly proxies: boolean;
+  readonly hosts: readonly Host[];
+  readonly network: Network;
+  readonly disks: Disks;
+  /** Only if the plan shifts clocks. */
+  readonly clocks: Clocks | undefined;
+  readonly #journal: Journal;
+  readonly #lost = new Set<string>();
+  readonly #haveListened = new Set<string>();
+  readonly #disturbances = new Set<Disturbance>();
+  #disturbing: Promise<void> = Promise.resolve();
+
+  constructor(test: LiveTest, plan: LivePlan, proxies: boolean, journal: Journal) {
+    this.test = test;
+    this.proxies = proxies;
+    this.#journal = journal;
+    this.hosts = Object.keys(test.nodes).flatMap((role) =>
+      hostsOf(test, role).map((name) => new Host(name, role, (isFirst) => this.#launchesOf(name, isFirst), journal)),
+    );
+    const names = this.hosts.map(({ name }) => name);
+    const planned = plan.topology.servers.map(({ name }) => name);
+    if (planned.join() !== names.join())
+      throw new Error(`the plan has the nodes ${planned.join(', ')}, but the test has ${names.join(', ')}.`);
+    const has = (kind: LiveKind): boolean =>
+      plan.faults.some((fault) => fault.kind === kind) && whyUnsupported(kind, test, proxies) === undefined;
+    this.disks = new Disks(proxies ? 'folder' : has('power-loss') ? 'ext4' : 'tmpfs', dirname(test.file));
+    this.clocks = has('clock-offset') ? new Clocks(this.disks.root, names) : undefined;
+    this.network = proxies
+      ? new ProxyNetwork(names, this.disks.root, (name) => this.host(name).pids)
+      : new NamespaceNetwork(names, this.disks.root);
+  }
+
+  /**
+   * Starts one role after the other: stores first, otherwise in the order of the test.
+   *
+   * @throws NotReadyError; Error if a hook fails
+   */
+  async start(): Promise<void> {
+    const { nodes } = this.test;
+    const roles = Object.keys(nodes).sort((a, b) => Number(nodes[b]!.isStore ?? 0) - Number(nodes[a]!.isStore ?? 0));
+    this.#journal.progress(`preparing ${this.hosts.map(({ name }) => name).join(', ')}`);
+    await Promise.all([
+      this.network.open(),
+      ...this.hosts.map(({ name, role }) => this.disks.add(name, this.#liveOf(role).diskMebibytes ?? DISK_MEBIBYTES)),
+    ]);
+    // Before and after, since `prepare` may both run programs as `nobody` and write files as root.
+    await this.disks.handOver();
+    for (const role of roles) await this.#call(role, 'prepare');
+    await this.disks.handOver();
+    for (const role of roles) {
+      this.#journal.progress(`starting ${role}`);
+      const hosts = this.hosts.filter((host) => host.role === role);
+      for (const host of hosts) host.start();
+      await Promise.all(hosts.map((host) => this.#awaitReady(host)));
+      await this.#call(role, 'setUp');
+    }
+    await this.disks.sync();
+  }
+
+  /** @throws NotReadyError */
+  async awaitReady(): Promise<void> {
+    // One role after the other, since an application may exit until its database is back.
+    const hosts = this.hosts.filter(({ name }) => !this.#lost.has(name));
+    const isStore = ({ role }: Host): number => Number(this.test.nodes[role]!.isStore ?? 0);
+    for (const host of hosts.sort((a, b) => isStore(b) - isStore(a))) await this.#awaitReady(host);
+  }
+
+  /** @throws UnknownNameError for an unknown host */
+  host(name: string): Host {
+    const host = this.hosts.find((known) => known.name === name);
+    if (host !== undefined) return host;
+    throw new UnknownNameError(
+      'host',
+      name,
+      this.hosts.map((known) => known.name),
+    );
+  }
+
+  /** The leader of the first role that can have one. While there is none, the first host that may be hit. */
+  async leader(): Promise<string> {
+    const { nodes, targets } = this.test;
+    const roles = [...targets, ...Object.keys(nodes)];
+    const role = roles.find((name) => this.#liveOf(name).leader !== undefined) ?? roles[0]!;
+    const context = this.#contextOf(role);
+    const asking = (async () => this.#liveOf(role).leader?.(context))();
+    return (await within(PROBE_MILLIS, asking).catch(() => undefined)) ?? context.hosts[0]!.name;
+  }
+
+  /** Removes a host for good, and promotes another one of its role. */
+  async replace({ name, role }: Host): Promise<void> {
+    this.#lost.add(name);
+    await this.#call(role, 'promote');
+  }
+
+  /** Adds a disturbance of the network. Returns a function that removes it. */
+  async disturb(disturbance: Disturbance): Promise<() => Promise<void>> {
+    const apply = (): Promise<void> =>
+      (this.#disturbing = this.#disturbing.then(() => this.network.disturb([...this.#disturbances])));
+    this.#disturbances.add(disturbance);
+    await apply();
+    return () => {
+      this.#disturbances.delete(disturbance);
+      return apply();
+    };
+  }
+
+  async kill(): Promise<void> {
+    // Twice, so that hosts stay down even if the end of a fault starts them.
+    await Promise.all(this.hosts.flatMap((host) => [host.kill(), host.kill()]));
+  }
+
+  async #awaitReady(host: Host): Promise<void> {
+    const { name, role } = host;
+    const live = this.#liveOf(role);
+    const deadline = performance.now() + READY_MILLIS;
+    const exitsBefore = host.exits.count;
+    const failure = (problem: string): Error =>
+      new NotReadyError(name, `${problem}.${this.#journal.lastOutputOf(name)}`);
+    let idlePolls = 0;
+    const whyNotReady = async (): Promise<string | undefined> => {
+      if (!host.isRunning) return 'it is not running';
+      if (live.ready !== undefined) {
+        const context = { ...this.#contextOf(role), host: this.#describe(name) };
+        const isReady = await within(PROBE_MILLIS, Promise.resolve(live.ready(context)));
+        return isReady === false ? '"ready" returns false' : undefined;
+      }
+      if (this.network.portsOf(name).length > 0) return void this.#haveListened.add(name);
+      const mayBeIdle = live.mayNotListen === true && !this.#haveListened.has(name);
+      if (mayBeIdle && host.isIdle && ++idlePolls >= IDLE_POLLS) return undefined;
+      const address = this.proxies ? `$CAPCHECK_BIND (${this.#describe(name).bind})` : '0.0.0.0';
+      return `it listens on no TCP port of ${address}; for a program that never does, set "ready"`;
+    };
+    for (;;) {
+      const reason = await whyNotReady().catch((error: unknown) => {
+        if (error instanceof ReferenceError) throw new Error(`"ready" of ${role} threw ${describeError(error)}`);
+        return `"ready" threw ${describeError(error)}`;
+      });
+      if (reason === undefined) return;
+      // By now, its last output has arrived.
+      const { count, code } = host.exits;
+      await sleep(POLL_MILLIS);
+      if (count - exitsBefore >= MAX_EXITS) throw failure(`exited ${MAX_EXITS} times in a row, last with code ${code}`);
+      if (performance.now() >= deadline) throw failure(`is not ready after ${READY_MILLIS / 1000} s: ${reason}`);
+    }
+  }
+
+  async #call(role: string, hook: 'prepare' | 'setUp' | 'promote'): Promise<void> {
+    try {
+      await within(READY_MILLIS, Promise.resolve(this.#liveOf(role)[hook]?.(this.#contextOf(role))));
+    } catch (error) {
+      const problem = error instanceof Error && !isClientBug(error) ? error.message : describeError(error);
+      const output = this.#journal.lastOutputOf(...hostsOf(this.test, role));
+      throw new Error(`"${hook}" of ${role} failed: ${problem}${output && `\n${output.trimStart()}`}`, {
+        cause: error,
+      });
+    }
+  }
+
+  #launchesOf(name: string, isFirstStart: boolean): readonly Launch[] {
+    const { role } = this.host(name);
+    const context = { ...this.#contextOf(role), host: this.#describe(name), isFirstStart };
+    const { prefix, env: networkEnv } = this.network.launcherOf(name);
+    return this.#liveOf(role)
+      .processes(context)
+      .map(({ argv, env, cwd, refusesRoot = false }) => ({
+        program: String(argv[0]),
+        argv: [
+          ...prefix,
+          ...(cwd === 'test' ? this.disks.enterView(name) : []),
+          ...(refusesRoot ? asNobody() : []),
+          ...endWithThisProcess(),
+          ...argv.map(String),
+        ],
+        env: {
+          ...env,
+          ...this.clocks?.environmentOf(name),
+          CAPCHECK_BIND: context.host.bind,
+          NODE_OPTIONS: [env['NODE_OPTIONS'], networkEnv['NODE_OPTIONS']].join(' ').trim() || undefined,
+          // The prefixes need their programs.
+          PATH: [...new Set([env['PATH'] ?? [], process.env['PATH']].flat())].join(':'),
+        },
+        cwd: cwd === 'test' ? context.directory : context.host.data,
+      }));
+  }
+
+  #contextOf(role: string): RoleContext {
+    const remaining = (name: string): readonly LiveHost[] => {
+      if (!Object.hasOwn(this.test.nodes, name)) throw new UnknownNameError('role', name, Object.keys(this.test.nodes));
+      return hostsOf(this.test, name).flatMap((host) => (this.#lost.has(host) ? [] : [this.#describe(host)]));
+    };
+    return { hosts: remaining(role), hostsOf: remaining, directory: dirname(this.test.file) };
+  }
+
+  #describe(name: string): LiveHost {
+    return { name, ...this.network.addressesOf(name), data: this.disks.dataOf(name) };
+  }
+
+  #liveOf(role: string): LiveRole {
+    const { live } = this.test.nodes[role]!;
+    if (live === undefined)
+      throw new Error(`"nodes.${role}" can only be simulated. Run this test with "capcheck run".`);
+    return live;
+  }
+}

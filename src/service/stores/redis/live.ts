@@ -1,0 +1,40 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { LiveHost, LiveRole, ProcessCommand, Requirement } from '../../../live/live-role.ts';
+
+const REQUIRES: readonly Requirement[] = [{ program: 'redis-server', install: 'apt-get install redis-server' }];
+
+/** Takes the data of the replica `$0`, as soon as that is reachable, and then runs the server. */
+const FAILOVER = 'until timeout 10 redis-cli -h "$0" --rdb dump.rdb; do sleep 0.2; done; exec "$@"';
+
+function server({ bind }: LiveHost, prefix: readonly string[] = []): readonly ProcessCommand[] {
+  const flags = ['--bind', bind, '--protected-mode', 'no', '--save', '', '--repl-diskless-sync-delay', 0];
+  return [{ argv: [...prefix, 'redis-server', 'redis.conf', ...flags], env: {}, cwd: 'data' }];
+}
+
+function configure({ data }: LiveHost, settings: Readonly<Record<string, string | undefined>>): void {
+  const lines = Object.entries(settings).map(([name, value]) => (value === undefined ? '' : `${name} ${value}\n`));
+  writeFileSync(join(data, 'redis.conf'), lines.join(''));
+}
+
+/** The installed Redis in a live run, with the options of `redis()`. */
+export function liveRedis(options: { password?: string; persistence?: string; replica?: string }): LiveRole {
+  const { password, persistence = 'none', replica } = options;
+  const quoted = password === undefined ? undefined : JSON.stringify(password);
+  return {
+    requires: REQUIRES,
+    prepare({ hosts: [host], hostsOf }) {
+      configure(host!, {
+        requirepass: quoted,
+        ...(persistence !== 'none' && { appendonly: 'yes', appendfsync: persistence }),
+      });
+      if (replica !== undefined)
+        configure(hostsOf(replica)[0]!, { replicaof: `${host!.address} 6379`, masterauth: quoted });
+    },
+    processes: ({ host, hostsOf, isFirstStart }) =>
+      server(host, replica === undefined || isFirstStart ? [] : ['sh', '-c', FAILOVER, hostsOf(replica)[0]!.address]),
+  };
+}
+
+/** Its configuration comes from the `redis()` that names it. */
+export const LIVE_REPLICA: LiveRole = { requires: REQUIRES, processes: ({ host }) => server(host) };
