@@ -21,7 +21,10 @@ export function missingFor({ nodes, file }: LiveTest): readonly string[] {
 }
 
 /** The kinds of faults that cannot be injected into this test on this machine, with the reasons. */
-export function unsupportedFaults(test: Pick<LiveTest, 'nodes'>, proxies: boolean = whyNoNamespaces() !== undefined): ReadonlyMap<LiveKind, string> {
+export function unsupportedFaults(
+  test: Pick<LiveTest, 'nodes'>,
+  proxies: boolean = whyNoNamespaces() !== undefined,
+): ReadonlyMap<LiveKind, string> {
   return new Map(
     LIVE_KINDS.flatMap((kind) => {
       const reason = whyUnsupported(kind, test, proxies);
@@ -69,7 +72,9 @@ function describeMissing(requirement: Requirement, directory?: string): string |
 export function examine(files: readonly (readonly LiveTest[])[]): readonly string[] {
   const reason = whyNoNamespaces();
   const networks = `network namespaces: ${reason === undefined ? 'yes' : `no, ${reason}; using loopback proxies instead`}`;
-  const faults = [...unsupportedFaults({ nodes: {} }, reason !== undefined)].filter(([kind]) => kind !== 'fail-over').map(([kind, why]) => `fault ${kind}: no, ${why}`);
+  const faults = [...unsupportedFaults({ nodes: {} }, reason !== undefined)]
+    .filter(([kind]) => kind !== 'fail-over')
+    .map(([kind, why]) => `fault ${kind}: no, ${why}`);
   const tests = files.flatMap((settings) => {
     const missing = [...new Set(settings.flatMap(missingFor))];
     return [

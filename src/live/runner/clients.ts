@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as yieldTurn, setTimeout as sleep } from 'node:timers/promises';
 import { ClientContract, type Functions, type Outcome, setupErrorOf } from '../../service/harness/client-functions.ts';
+import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../service/harness/recovery.ts';
 import type { ClientContext } from '../../service/harness/test-definition.ts';
 import type { Completion, DrawnOperation } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
@@ -13,7 +14,7 @@ import { WarmUp } from './warm-up.ts';
 
 /** Pause of a client after an error, so that a failed node doesn't fill the history with failed operations. */
 const AFTER_ERROR_MILLIS = 100;
-/** Time for a final operation with its retries. Final reads may be large, and the cluster may still be recovering. */
+/** Attempts at a final operation may take this long in all, before the usual timeout applies. Final reads may be large. */
 const FINAL_MILLIS = 30_000;
 
 /** The hosts that the current operation has named with `pick` or `home`. */
@@ -26,6 +27,7 @@ export class Clients {
   readonly #generator: OperationGenerator;
   readonly #random: Random;
   readonly #paceMillis: number;
+  readonly #timeoutMillis: number;
   #nextId = 0;
   #isStopped = false;
 
@@ -33,6 +35,7 @@ export class Clients {
     this.#random = new Random(`${test.name}/${seed}/live`);
     this.#generator = test.workload.generator(this.#random.stream('operations'));
     this.#paceMillis = live.paceMicros / 1000;
+    this.#timeoutMillis = test.timeoutMillis;
     this.warmUp = new WarmUp(test.timeoutMillis);
     const run = { test, journal, warmUp: this.warmUp, count: topology.clients.length };
     this.#clients = topology.clients.map(({ name }, i) => new Client(run, i, this.#random.stream(name)));
@@ -43,8 +46,8 @@ export class Clients {
     await Promise.all(
       this.#clients.map(async (client, i) => {
         while (!this.#isStopped) {
-          const { isAnswered } = await client.perform(this.#generator.next(this.#nextId++, i));
-          const millis = isAnswered ? this.#random.below(2 * this.#paceMillis + 1) : AFTER_ERROR_MILLIS;
+          const { hasFailed } = await client.perform(this.#generator.next(this.#nextId++, i), this.#timeoutMillis);
+          const millis = hasFailed ? AFTER_ERROR_MILLIS : this.#random.below(2 * this.#paceMillis + 1);
           await (millis > 0 ? sleep(millis) : yieldTurn());
         }
       }),
@@ -70,10 +73,9 @@ interface Shared {
 }
 
 interface Attempt {
-  /** Whether the operation succeeded or was refused. */
-  readonly isAnswered: boolean;
-  /** Whether the client function was called. */
-  readonly wasSent: boolean;
+  readonly type: Completion['type'];
+  /** Whether it ended with an error other than a refusal, or with a timeout. */
+  readonly hasFailed: boolean;
 }
 
 /** What `client` returned, and the hosts that it named as its home. */
@@ -88,67 +90,68 @@ class Client {
   readonly #context: ClientContext;
   #process: number;
   #session: Session | undefined;
+  /** The draws of `pick` in the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  #draws: number[] = [];
+  #drawn = 0;
 
   constructor(shared: Shared, index: number, random: Random) {
     this.#shared = shared;
     this.#contract = new ClientContract(shared.test);
-    this.#context = this.#contract.context(index, (bound) => random.below(bound));
+    this.#context = this.#contract.context(
+      index,
+      (bound) => (this.#draws[this.#drawn++] ??= random.below(bound)) % bound,
+    );
     this.#process = index;
   }
 
   /** @throws ServiceError if the test's client is invalid */
-  async perform(
-    [f, value]: DrawnOperation,
-    timeoutMillis = this.#shared.test.timeoutMillis,
-    flags = {},
-  ): Promise<Attempt> {
+  async perform([f, value]: DrawnOperation, timeoutMillis: number, isFinal = false): Promise<Attempt> {
     const { journal, warmUp, count } = this.#shared;
-    const complete = ({ type, value: result, error }: Completion, outcome: Outcome, fields = {}): boolean => {
+    const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
+    const complete = ({ type, value: result, error }: Completion, outcome: Outcome, fields = {}): Attempt => {
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...fields });
       if (type === 'info') this.#process += count;
       const reason: unknown = outcome?.status === 'rejected' ? outcome.reason : undefined;
-      const isAnswered = type === 'ok' || isRejection(reason);
-      if (isAnswered) warmUp.answered(f);
-      else warmUp.failed(f, error!, reason);
-      return isAnswered;
+      const hasFailed = type !== 'ok' && !isRejection(reason);
+      if (hasFailed) warmUp.failed(f, error!, reason);
+      else warmUp.answered(f);
+      return { type, hasFailed };
     };
+    if (!isFinal) this.#draws = [];
+    this.#drawn = 0;
     warmUp.invoked(f);
     const setup = await this.#connect(timeoutMillis);
     this.#contract.assertValid();
     if (setup?.status !== 'fulfilled') {
-      const error = setupErrorOf(setup);
-      journal.record(this.#process, 'invoke', f, value, flags);
-      journal.record(this.#process, 'fail', f, value, { error });
-      warmUp.failed(f, error, setup?.reason);
-      return { isAnswered: false, wasSent: false };
+      invoke();
+      // It had no effect, which spares checkers much work. But a final `fail` could pass for an answer.
+      const completion = { type: isFinal ? 'info' : 'fail', value, error: setupErrorOf(setup) } as const;
+      return complete(completion, isRejection(setup?.reason) ? undefined : setup);
     }
     const { functions, homes } = setup.value;
     const call = this.#contract.callOf(functions, f, value);
     const named = new Set<string>();
-    journal.record(this.#process, 'invoke', f, value, flags);
+    invoke();
     const outcome = await settle(timeoutMillis, async () => namedHosts.run(named, call));
     const [node, ...others] = new Set([...homes, ...named]);
-    const fields = node !== undefined && others.length === 0 ? { node } : {};
-    const isAnswered = complete(this.#contract.completionOf(f, value, outcome), outcome, fields);
     if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
-    return { isAnswered, wasSent: true };
+    const fields = node !== undefined && others.length === 0 ? { node } : {};
+    return complete(this.#contract.completionOf(f, value, outcome), outcome, fields);
   }
 
-  /** Repeats an operation without an answer if that cannot add an effect. Gives up when one has taken all its time. */
+  /** Repeats each operation until it is answered, as in the simulation. Gives up after one that never is. */
   async finish(operations: readonly DrawnOperation[]): Promise<void> {
-    const { test } = this.#shared;
+    const { workload, timeoutMillis } = this.#shared.test;
     // Its connection may have been lost while it was idle.
     this.#disconnect();
     for (const operation of operations) {
-      const millis = Math.max(FINAL_MILLIS, 2 * test.timeoutMillis);
-      const deadline = performance.now() + millis;
-      const isRead = test.workload.operations[operation[0]]?.access === 'read';
-      for (;;) {
-        const { isAnswered, wasSent } = await this.perform(operation, millis / 2, { 'final?': true });
-        if (isAnswered) break;
-        if (performance.now() >= deadline) return;
-        await sleep(AFTER_ERROR_MILLIS);
-        if (wasSent && !isRead) break;
+      const deadline = performance.now() + FINAL_MILLIS;
+      this.#draws = [];
+      for (let attempt = 1; ; attempt++) {
+        const { type } = await this.perform(operation, Math.max(timeoutMillis, deadline - performance.now()), true);
+        if (isAnswer(type, workload.operations[operation[0]]!)) break;
+        if (attempt === FINAL_ATTEMPTS) return;
+        await sleep(RETRY_MICROS / 1000);
       }
     }
   }

@@ -8,6 +8,8 @@ import { socketsOf } from './sockets.ts';
 
 const SUBNET = '10.77.0';
 const CLIENTS_ADDRESS = `${SUBNET}.254`;
+/** Aborts the connections that match a filter. Their peers receive a reset. */
+const ABORT = ['ss', '--kill', '--tcp', '--numeric'];
 
 /**
  * A network namespace for each host, connected by a bridge in the namespace of the clients. Faults are packet filters
@@ -19,6 +21,7 @@ export class NamespaceNetwork implements Network {
   /** For each host, a sleeping process that keeps its namespace alive. */
   readonly #holders = new Map<string, number>();
   readonly #rules = new Map<string, string>();
+  readonly #losingReplies = new Set<string>();
   readonly #delays = new Map<string, number>();
 
   constructor(hosts: readonly string[], folder: string) {
@@ -51,7 +54,7 @@ export class NamespaceNetwork implements Network {
   portsOf(host: string): readonly number[] {
     const reachable = ['0.0.0.0', this.#addressOf(host)];
     return socketsOf(this.#holders.get(host)!)
-      .filter(({ isListening, address }) => isListening && reachable.includes(address))
+      .filter(({ state, address }) => state === 'listening' && reachable.includes(address))
       .map(({ port }) => port);
   }
 
@@ -63,13 +66,7 @@ export class NamespaceNetwork implements Network {
   }
 
   async reset(host: string): Promise<void> {
-    await this.#on(host, [
-      'ss',
-      '--kill',
-      '--tcp',
-      '--numeric',
-      `dst ${SUBNET}.0/24 and not dst ${this.#addressOf(host)}`,
-    ]);
+    await this.#on(host, [...ABORT, `dst ${SUBNET}.0/24 and not dst ${this.#addressOf(host)}`]);
   }
 
   async #filter(host: string, disturbances: readonly Disturbance[]): Promise<void> {
@@ -89,6 +86,22 @@ export class NamespaceNetwork implements Network {
     this.#rules.set(host, rules);
     // One transaction replaces the old rules by the new ones.
     await this.#on(host, ['nft', '-f', '-'], `flush ruleset\ntable inet faults {\n${rules}}\n`);
+    if (output.length > 0) this.#losingReplies.add(host);
+    else if (this.#losingReplies.delete(host)) await this.#abortHalfOpen(host);
+  }
+
+  /** A caller that had received a part of a lost reply has nothing to repeat, and would wait forever. */
+  async #abortHalfOpen(server: string): Promise<void> {
+    const address = this.#addressOf(server);
+    for (const caller of [...this.#hosts, CLIENTS].filter((name) => name !== server)) {
+      const open = socketsOf(this.#holders.get(caller) ?? 'self').filter(
+        ({ state, peer }) => state === 'established' && peer.address === address,
+      );
+      const peers = socketsOf(this.#holders.get(server)!).map(({ peer }) => `${peer.address}:${peer.port}`);
+      const lost = open.map((socket) => `${socket.address}:${socket.port}`).filter((end) => !peers.includes(end));
+      if (lost.length > 0)
+        await this.#on(caller, [...ABORT, `dst ${address} and ( ${lost.map((end) => `src ${end}`).join(' or ')} )`]);
+    }
   }
 
   async #delay(host: string, micros: number): Promise<void> {

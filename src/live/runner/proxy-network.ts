@@ -88,8 +88,9 @@ export class ProxyNetwork implements Network {
 
   /** Finds the ports on which hosts listen, and starts a proxy for each new one. */
   #scan(): readonly { readonly host: string; readonly port: number }[] {
-    return socketsOf('self').flatMap(({ isListening, address, port }) => {
-      const host = isListening ? this.#hosts.find((name) => this.addressesOf(name).bind === address) : undefined;
+    return socketsOf('self').flatMap(({ state, address, port }) => {
+      const host =
+        state === 'listening' ? this.#hosts.find((name) => this.addressesOf(name).bind === address) : undefined;
       if (host === undefined) return [];
       if (!this.#proxied.has(`${host}:${port}`)) {
         this.#proxied.add(`${host}:${port}`);

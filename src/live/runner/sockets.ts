@@ -1,12 +1,16 @@
 import { existsSync, readFileSync } from 'node:fs';
 
-const LISTENING = '0A';
+const STATES: Readonly<Record<string, TcpSocket['state']>> = { '01': 'established', '0A': 'listening' };
 
-export interface TcpSocket {
-  /** The local IPv4 address; for IPv6, the last four bytes, which is right for wildcard and mapped addresses. */
+export interface Endpoint {
+  /** IPv4; for IPv6, the last four bytes, which is right for wildcard and mapped addresses. */
   readonly address: string;
   readonly port: number;
-  readonly isListening: boolean;
+}
+
+export interface TcpSocket extends Endpoint {
+  readonly peer: Endpoint;
+  readonly state: 'listening' | 'established' | 'other';
   readonly inode: string;
 }
 
@@ -18,10 +22,13 @@ export function socketsOf(pid: number | 'self'): readonly TcpSocket[] {
       .split('\n')
       .slice(1)
       .map((line) => {
-        const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
-        const [hex = '', port = ''] = local.split(':');
-        const address = [...Buffer.from(hex.slice(-8), 'hex')].reverse().join('.');
-        return { address, port: Number.parseInt(port, 16), isListening: state === LISTENING, inode };
+        const [, local = '', peer = '', state = '', , , , , , inode = ''] = line.trim().split(/\s+/);
+        return { ...parseEndpoint(local), peer: parseEndpoint(peer), state: STATES[state] ?? 'other', inode };
       }),
   );
+}
+
+function parseEndpoint(text: string): Endpoint {
+  const [address = '', port = ''] = text.split(':');
+  return { address: [...Buffer.from(address.slice(-8), 'hex')].reverse().join('.'), port: Number.parseInt(port, 16) };
 }
