@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { build } from 'esbuild';
 import manifest from '../package.json' with { type: 'json' };
+import { STORE_NAMES, storeEntry } from '../src/live/stores/catalogue.ts';
 import { packageFile, PROGRAMS, publicEntries } from '../src/package-files.ts';
 import { bundleClient } from './bundle-client.ts';
 import { TSC } from './compilers.ts';
@@ -31,7 +32,7 @@ async function bundle(): Promise<void> {
   removeOutputs(/\.(js|map)$/);
   await build({
     absWorkingDir: ROOT,
-    entryPoints: [...Object.values(publicEntries()), ...Object.values(PROGRAMS)].map(sourceOf),
+    entryPoints: [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)].map(sourceOf),
     outbase: 'src',
     outdir: DIST,
     bundle: true,

@@ -1,0 +1,24 @@
+import type { ServiceTest, TestDefinition } from '../../service/index.ts';
+
+/** A setting of a store. */
+export type Setting = ServiceTest<string, object>;
+
+/** What distinguishes the settings of every store. */
+export type Claim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
+
+type Defaults = Required<Pick<TestDefinition, 'faults' | 'clients' | 'timeoutMillis' | 'recoveryMillis' | 'live'>>;
+
+/**
+ * The options that all stores share. Of three nodes, each has two clients.
+ *
+ * @param electionMillis the time in which the store replaces a leader; a fault must last longer to have an effect
+ */
+export function defaults(electionMillis: number): Defaults {
+  return {
+    faults: ['partition', 'pause', 'crash'],
+    clients: 6,
+    timeoutMillis: 1_500,
+    recoveryMillis: 1_000,
+    live: { faultMillis: 2 * electionMillis, paceMillis: 10 },
+  };
+}
