@@ -45,7 +45,7 @@ function servers(options: Argv): NodeDefinition {
       refusesRoot: true,
       requires: [
         ...REQUIREMENTS,
-        { file: PROVIDER, install: 'apt-get install galera-4' },
+        { program: PROVIDER, install: 'apt-get install galera-4' },
         { program: 'rsync', install: 'apt-get install rsync' },
       ],
       prepare,

@@ -70,7 +70,11 @@ const server = command(['kafka-server-start.sh', 'server.properties'], {
   env: JVM,
   files: (context) => ({ 'server.properties': configOf(context), 'data/meta.properties': identityOf(context) }),
   ready: ({ host, hosts }) =>
-    administer(host.name, async (admin) => (await admin.describeCluster()).brokers.length === hosts.length),
+    administer(host.name, async (admin) => {
+      // This fails while a partition has no leader.
+      if ((await admin.listTopics()).includes(TOPIC)) await admin.fetchTopicOffsets(TOPIC);
+      return (await admin.describeCluster()).brokers.length === hosts.length;
+    }),
   setUp: ({ hosts }) =>
     waitUntil('each partition has a leader', () =>
       administer(hosts[0]!.name, async (admin) => {

@@ -68,7 +68,7 @@ const server = command(
 const BASE = { ...defaults(4_000), nodes: { n: server } };
 
 /** Connects to the primary that one of the hosts names. */
-async function connectToPrimary({ hosts, index }: ClientContext, w?: Mongo.W) {
+async function connectToPrimary({ hosts, index }: ClientContext<'n'>, w?: Mongo.W) {
   const members = hosts('n');
   const member = members[index % members.length]!;
   const { primary } = await run(member, { hello: 1 });

@@ -1,0 +1,71 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { isRejection, Refused } from '../../../src/live/client-errors.ts';
+import { loadLiveTests } from '../../../src/live/live-test.ts';
+import { STORE_NAMES, storeFile } from '../../../src/live/stores/catalogue.ts';
+import { type ListSession, type Step, transact } from '../../../src/live/stores/lists.ts';
+import { STORE_CASES } from '../../helpers/live/store-cases.ts';
+
+const PAGE = readFileSync(new URL('../../../docs/reference/live-stores.md', import.meta.url), 'utf8');
+
+/** The cells of the table rows in a store's section. */
+function rowsOf(store: string): readonly string[][] {
+  const section = PAGE.split(/^## /m).find((text) => text.startsWith(`${store}\n`)) ?? '';
+  const rows = section.split('\n').filter((line) => line.startsWith('| `'));
+  return rows.map((row) => row.split(/ *\| */).slice(1, -1));
+}
+
+describe.each(STORE_NAMES)('%s', (store) => {
+  test('the page on stores lists its settings, the default first', async () => {
+    const settings = await loadLiveTests(storeFile(store));
+    const rows = settings.map(({ setting, description, workload, expect: verdict }) => [
+      `\`${setting}\``,
+      description,
+      workload.name === 'kafka' ? 'logs' : workload.guarantees[0]!.name,
+      verdict,
+    ]);
+    expect(rowsOf(store)[0]).toEqual(rows[0]);
+    expect(rowsOf(store).toSorted()).toEqual(rows.toSorted());
+  });
+
+  test('the live tier tests the expected verdict of each setting', async () => {
+    const expected = (await loadLiveTests(storeFile(store))).map((one) => `${one.setting} ${one.expect}`);
+    const cases = STORE_CASES.filter((one) => one.store === store);
+    const tested = cases.map(({ setting, violates }) => `${setting} ${violates ? 'violated' : 'holds'}`);
+    expect(tested.toSorted()).toEqual(expected.toSorted());
+  });
+});
+
+describe('a transaction on lists', () => {
+  const STEPS: readonly Step[] = [
+    ['append', 1, 7],
+    ['r', 1, null],
+  ];
+  const lost = () => Promise.reject(new Error('connection lost'));
+  const conflict = () => Promise.reject(Object.assign(new Error('conflict'), { severity: 'ERROR', code: '40001' }));
+  const done = () => Promise.resolve();
+  const session: ListSession = { begin: done, append: done, read: async () => [3, 7], commit: done, rollBack: done };
+  const errorWith = (changes: Partial<ListSession>) =>
+    transact({ ...session, ...changes }, STEPS).catch((error: unknown) => error);
+
+  test('returns the lists that it read', async () => {
+    expect(await transact(session, STEPS)).toEqual([STEPS[0], ['r', 1, [3, 7]]]);
+  });
+
+  test('is refused after any error before the commit, and after a conflict at the commit', async () => {
+    expect(isRejection(await errorWith({ read: lost }))).toBe(true);
+    expect(isRejection(await errorWith({ commit: conflict }))).toBe(true);
+  });
+
+  test('discards the connection if the rollback fails', async () => {
+    const error = await errorWith({ read: conflict, rollBack: lost });
+    expect(error).toBeInstanceOf(Refused);
+    expect(isRejection(error)).toBe(false);
+  });
+
+  test('has an unknown outcome after any other error of the commit', async () => {
+    const error = await errorWith({ commit: lost });
+    expect(error).toEqual(new Error('connection lost'));
+    expect(error).not.toBeInstanceOf(Refused);
+  });
+});
