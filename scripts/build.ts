@@ -32,7 +32,9 @@ async function bundle(): Promise<void> {
   removeOutputs(/\.(js|map)$/);
   await build({
     absWorkingDir: ROOT,
-    entryPoints: [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)].map(sourceOf),
+    entryPoints: [...Object.values(publicEntries()), ...Object.values(PROGRAMS), ...STORE_NAMES.map(storeEntry)].map(
+      sourceOf,
+    ),
     outbase: 'src',
     outdir: DIST,
     bundle: true,

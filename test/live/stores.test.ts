@@ -45,7 +45,10 @@ async function whyNot({ store, setting, faults }: StoreCase): Promise<string | u
   if (missing.length > 0) return `${store} requires ${missing.join(', ')}`;
   for (const [kind, reason] of unsupportedFaults(live, false))
     if (faults.some(([fault]) => fault === kind)) return `cannot inject ${kind}: ${reason}`;
-  if (setting === 'sync-always' && /v2\.\d\./.test(spawnSync('nats-server', ['--version'], { encoding: 'utf8' }).stdout))
+  if (
+    setting === 'sync-always' &&
+    /v2\.\d\./.test(spawnSync('nats-server', ['--version'], { encoding: 'utf8' }).stdout)
+  )
     return 'it requires nats-server 2.10 or later';
   return undefined;
 }

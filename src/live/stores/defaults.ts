@@ -6,7 +6,9 @@ export type Setting = ServiceTest<string, object>;
 /** What distinguishes the settings of every store. */
 export type Claim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
 
-type Defaults = Required<Pick<TestDefinition<never>, 'faults' | 'clients' | 'timeoutMillis' | 'recoveryMillis' | 'live'>>;
+type Defaults = Required<
+  Pick<TestDefinition<never>, 'faults' | 'clients' | 'timeoutMillis' | 'recoveryMillis' | 'live'>
+>;
 
 /**
  * The options that all stores share. Of three nodes, each has two clients.

@@ -19,7 +19,8 @@ import { messageOf } from './requests.ts';
 
 const PROVIDER = '/usr/lib/galera/libgalera_smm.so';
 const ELECTION_MILLIS = 3_000;
-const STATE = "select variable_value from information_schema.global_status where variable_name = 'wsrep_local_state_comment'";
+const STATE =
+  "select variable_value from information_schema.global_status where variable_name = 'wsrep_local_state_comment'";
 
 /** A node that is silent for two seconds is removed, instead of five. */
 const PROVIDER_OPTIONS = [
@@ -79,7 +80,8 @@ function onRegisters(syncWait: number, claim: Claim): Setting {
           if (!(await update(db, 'update test.registers set value = ? where id = ?', [value, key])))
             throw new Error(`the row ${key} is missing`);
         },
-        cas: (key, from, to) => update(db, 'update test.registers set value = ? where id = ? and value = ?', [to, key, from]),
+        cas: (key, from, to) =>
+          update(db, 'update test.registers set value = ? where id = ? and value = ?', [to, key, from]),
       });
       return { ...functions, close: () => db.destroy() };
     },

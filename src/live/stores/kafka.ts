@@ -85,7 +85,9 @@ const server = command(['kafka-server-start.sh', 'server.properties'], {
     ),
   /** The leader of the first partition. */
   async leader({ hosts }) {
-    const requests = hosts.map(({ name }) => administer(name, (admin) => admin.fetchTopicMetadata({ topics: [TOPIC] })));
+    const requests = hosts.map(({ name }) =>
+      administer(name, (admin) => admin.fetchTopicMetadata({ topics: [TOPIC] })),
+    );
     const { topics } = await Promise.any(requests);
     const id = topics[0]?.partitions.find(({ partitionId }) => partitionId === 0)?.leader ?? 0;
     return hosts[id - 1]?.name;

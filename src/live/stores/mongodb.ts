@@ -32,7 +32,8 @@ async function run(host: string, request: Mongo.Document, database = 'admin'): P
   }
 }
 
-const isPrimary = async (host: string): Promise<boolean> => (await run(host, { hello: 1 }))['isWritablePrimary'] === true;
+const isPrimary = async (host: string): Promise<boolean> =>
+  (await run(host, { hello: 1 }))['isWritablePrimary'] === true;
 
 async function initiate({ hosts }: RoleContext): Promise<void> {
   const members = hosts.map(({ address }, _id) => ({ _id, host: `${address}:${PORT}` }));
