@@ -3,7 +3,7 @@ import type { ServiceTest, TestDefinition } from '../../service/index.ts';
 /** A setting of a store. */
 export type Setting = ServiceTest<string, object>;
 
-/** What distinguishes the settings of every store. */
+/** The description of a setting, and the verdict that it implies. */
 export type Claim = Required<Pick<TestDefinition, 'description' | 'expect'>>;
 
 type Defaults = Required<

@@ -22,7 +22,11 @@ async function connect(host: string) {
 
 async function manage<T>(host: string, work: (streams: JetStream.StreamAPI) => Promise<T>): Promise<T> {
   const { streams, close } = await connect(host);
-  return work(streams).finally(close);
+  try {
+    return await work(streams);
+  } finally {
+    await close();
+  }
 }
 
 /**
@@ -103,7 +107,9 @@ export const syncAlways: Setting = setting('sync_interval: always', {
   expect: 'holds',
 });
 
-export default setting('', {
+const periodicSync: Setting = setting('', {
   description: 'a stream with three replicas syncs to disk every two minutes',
   expect: 'violated',
-}) as Setting;
+});
+
+export default periodicSync;

@@ -93,7 +93,9 @@ export const wait: Setting = setting(true, {
   expect: 'holds',
 });
 
-export default setting(false, {
+const asynchronous: Setting = setting(false, {
   description: 'a master acknowledges writes before its replica has them',
   expect: 'violated',
-}) as Setting;
+});
+
+export default asynchronous;

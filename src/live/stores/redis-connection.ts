@@ -1,20 +1,18 @@
 import type * as Ioredis from 'ioredis';
+import { REDIS_SERVER, redisFlags } from '../../service/stores/redis/live.ts';
 import type { Argv, LiveHost, Requirement } from '../live-role.ts';
 import { importPackage } from '../machine.ts';
 
 export const PORT = 6379;
 
 export const REQUIREMENTS: readonly Requirement[] = [
-  { program: 'redis-server', install: 'apt-get install redis-server' },
+  REDIS_SERVER,
   { package: 'ioredis', install: 'npm install ioredis' },
 ];
 
 /** A server that can be a master or a replica. */
-export function serverArgv({ bind, address }: LiveHost): Argv {
-  return [
-    ...['redis-server', '--port', PORT, '--bind', bind, '--protected-mode', 'no', '--replica-announce-ip', address],
-    ...['--save', '', '--appendonly', 'yes', '--repl-diskless-sync-delay', 0],
-  ];
+export function serverArgv(host: LiveHost): Argv {
+  return ['redis-server', ...redisFlags(host), '--replica-announce-ip', host.address, '--appendonly', 'yes'];
 }
 
 /** Connects without retries, since a retried command could take effect twice. */

@@ -96,7 +96,9 @@ export const minReplicas: Setting = setting(['--min-replicas-to-write', 1, '--mi
   expect: 'violated',
 });
 
-export default setting([], {
+const asynchronous: Setting = setting([], {
   description: 'the master acknowledges writes before they are replicated',
   expect: 'violated',
-}) as Setting;
+});
+
+export default asynchronous;

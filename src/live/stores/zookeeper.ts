@@ -83,7 +83,9 @@ export const writeBeforeRead: Setting = setting(true, {
   expect: 'holds',
 });
 
-export default setting(false, {
+const localReads: Setting = setting(false, {
   description: 'each server serves reads from its local state',
   expect: 'violated',
-}) as Setting;
+});
+
+export default localReads;

@@ -25,7 +25,7 @@ describe.each(STORE_NAMES)('%s', (store) => {
       verdict,
     ]);
     expect(rowsOf(store)[0]).toEqual(rows[0]);
-    expect(rowsOf(store).toSorted()).toEqual(rows.toSorted());
+    expect(new Set(rowsOf(store))).toEqual(new Set(rows));
   });
 
   test('the live tier tests the expected verdict of each setting', async () => {

@@ -1,15 +1,19 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { LiveHost, LiveRole, ProcessCommand, Requirement } from '../../../live/live-role.ts';
+import type { Argv, LiveHost, LiveRole, ProcessCommand, Requirement } from '../../../live/live-role.ts';
 
-const REQUIRES: readonly Requirement[] = [{ program: 'redis-server', install: 'apt-get install redis-server' }];
+export const REDIS_SERVER: Requirement = { program: 'redis-server', install: 'apt-get install redis-server' };
 
 /** Takes the data of the replica `$0`, as soon as that is reachable, and then runs the server. */
 const FAILOVER = 'until timeout 10 redis-cli -h "$0" --rdb dump.rdb; do sleep 0.2; done; exec "$@"';
 
-function server({ bind }: LiveHost, prefix: readonly string[] = []): readonly ProcessCommand[] {
-  const flags = ['--bind', bind, '--protected-mode', 'no', '--save', '', '--repl-diskless-sync-delay', 0];
-  return [{ argv: [...prefix, 'redis-server', 'redis.conf', ...flags], env: {}, cwd: 'data' }];
+/** The flags of every Redis server in a live run: open to all hosts, without snapshots, and quick to replicate. */
+export function redisFlags({ bind }: LiveHost): Argv {
+  return ['--bind', bind, '--protected-mode', 'no', '--save', '', '--repl-diskless-sync-delay', 0];
+}
+
+function server(host: LiveHost, prefix: readonly string[] = []): readonly ProcessCommand[] {
+  return [{ argv: [...prefix, 'redis-server', 'redis.conf', ...redisFlags(host)], env: {}, cwd: 'data' }];
 }
 
 function configure({ data }: LiveHost, settings: Readonly<Record<string, string | undefined>>): void {
@@ -22,7 +26,7 @@ export function liveRedis(options: { password?: string; persistence?: string; re
   const { password, persistence = 'none', replica } = options;
   const quoted = password === undefined ? undefined : JSON.stringify(password);
   return {
-    requires: REQUIRES,
+    requires: [REDIS_SERVER],
     prepare({ hosts: [host], hostsOf }) {
       configure(host!, {
         requirepass: quoted,
@@ -37,4 +41,4 @@ export function liveRedis(options: { password?: string; persistence?: string; re
 }
 
 /** Its configuration comes from the `redis()` that names it. */
-export const LIVE_REPLICA: LiveRole = { requires: REQUIRES, processes: ({ host }) => server(host) };
+export const LIVE_REPLICA: LiveRole = { requires: [REDIS_SERVER], processes: ({ host }) => server(host) };
