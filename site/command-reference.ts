@@ -1,4 +1,5 @@
-import type { Command } from 'commander';
+import { availableParallelism } from 'node:os';
+import type { Command, Option } from 'commander';
 import { buildProgram } from '../src/cli/program.ts';
 import { processTerminal } from '../src/cli/terminal.ts';
 import { entryFile } from '../src/package-files.ts';
@@ -16,11 +17,16 @@ export async function commandReference(): Promise<string> {
 
 function section(command: Command): string[] {
   const help = command.createHelp();
+  // The default number of threads is that of the machine that prints the help.
+  const describe = (option: Option): string => {
+    const text = help.optionDescription(option);
+    return option.long === '--workers'
+      ? text.replace(`default: ${availableParallelism()})`, 'default: one per core)')
+      : text;
+  };
   const rows = [
     ...help.visibleArguments(command).map((each) => row(help.argumentTerm(each), help.argumentDescription(each))),
-    ...command.options
-      .filter(({ hidden }) => !hidden)
-      .map((each) => row(help.optionTerm(each), help.optionDescription(each))),
+    ...command.options.filter(({ hidden }) => !hidden).map((each) => row(help.optionTerm(each), describe(each))),
   ];
   return [
     `## ${command.name()}`,

@@ -6,6 +6,7 @@ export default defineConfig({
   title: 'capcheck',
   description: 'Jepsen-style correctness testing of distributed systems, in TypeScript',
   base: process.env['CAPCHECK_SITE_BASE'] ?? '/',
+  head: [['link', { rel: 'icon', href: 'data:,' }]],
   srcDir: 'staged',
   outDir: 'dist',
   markdown: {
@@ -18,13 +19,14 @@ export default defineConfig({
   },
   themeConfig: {
     nav: [
-      { text: 'Guide', link: '/tutorials/getting-started', activeMatch: '^/(tutorials|how-to|explanation)/' },
+      { text: 'Guide', link: '/tutorials/getting-started', activeMatch: '^/(tutorials|how-to|explanation|internals)/' },
+      { text: 'Case studies', link: '/systems/README', activeMatch: '^/systems/' },
       { text: 'Reference', link: '/reference/commands', activeMatch: '^/reference/' },
       { text: 'API', link: '/api/', activeMatch: '^/api/' },
       { text: 'Changelog', link: '/project/CHANGELOG' },
     ],
     sidebar: sidebar(new URL('../staged/', import.meta.url)),
     outline: [2, 3],
-    search: { provider: 'local' },
+    search: { provider: 'local', options: { miniSearch: { searchOptions: { combineWith: 'AND' } } } },
   },
 });
