@@ -25,8 +25,8 @@ const STRETCHES = [1, 2, 3, 5];
 
 /** Writes the scenario of these faults, and returns the flags that run it. */
 function flagsOf(faults: readonly ShortFault[], stretch: number, cwd: string): readonly string[] {
-  // Anomalies of isolation need no faults, but many concurrent transactions.
-  if (faults.length === 0) return ['--faults', 'none', '--pace', '0', '--time', `${GAP_SECONDS * stretch}s`];
+  // Anomalies of isolation need no faults.
+  if (faults.length === 0) return ['--faults', 'none', '--time', `${GAP_SECONDS * stretch}s`];
   let end = 0;
   const steps = faults.map(([fault, seconds, host]) => {
     const at = end + GAP_SECONDS * stretch;

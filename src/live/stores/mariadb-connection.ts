@@ -20,8 +20,8 @@ export function serverArgv({ data, bind }: LiveHost): Argv {
   return [
     ...['mariadbd', '--no-defaults', `--datadir=${data}/db`, `--socket=${data}/socket`, `--tmpdir=${data}`, SMALL_LOG],
     ...[`--bind-address=${bind}`, '--skip-grant-tables', '--skip-name-resolve', '--innodb-lock-wait-timeout=1'],
-    // Clients that time out abandon their connections.
-    ...['--max-connections=1000', '--log-warnings=1'],
+    // Clients that time out abandon their connections, with their locks.
+    ...['--max-connections=1000', '--idle-transaction-timeout=3', '--log-warnings=1'],
   ];
 }
 

@@ -48,6 +48,8 @@ async function initiate({ hosts }: RoleContext): Promise<void> {
 const server = command(
   ({ host }) => [
     ...['mongod', '--replSet', 'rs', '--bind_ip', host.bind, '--dbpath', host.data, '--nounixsocket', '--quiet'],
+    // By default, an abandoned transaction blocks its documents for a minute.
+    ...['--setParameter', 'transactionLifetimeLimitSeconds=3'],
     ...['--wiredTigerCacheSizeGB', 0.25, '--oplogSize', 100, '--setParameter', 'diagnosticDataCollectionEnabled=false'],
   ],
   {

@@ -9,7 +9,15 @@ import { lists, type ListSession, type Step, transact } from './lists.ts';
 import { findHost, waitUntil } from './requests.ts';
 
 const PORT = 5432;
-const CONFIG = ['shared_buffers = 16MB', 'deadlock_timeout = 20ms', 'lock_timeout = 1000'];
+const CONFIG = [
+  'shared_buffers = 16MB',
+  'deadlock_timeout = 20ms',
+  'lock_timeout = 1000',
+  'wal_retrieve_retry_interval = 200ms',
+  // A client that is cut off would keep its locks.
+  'idle_in_transaction_session_timeout = 3s',
+];
+const RECEIVER = 'select status from pg_stat_wal_receiver';
 const APPEND =
   'insert into lists values ($1, array[$2::int]) on conflict (key) do update set elements = lists.elements || $2::int';
 
@@ -52,16 +60,26 @@ function prepare([primary, ...standbys]: readonly LiveHost[], config: readonly s
   }
 }
 
-/** Promotes the standby that has received most of the log. The others follow it. */
+/** @param source a connection string; empty to stop replicating */
+async function follow({ name }: LiveHost, source: string): Promise<void> {
+  await query(name, `alter system set primary_conninfo = '${source}'`);
+  await query(name, 'select pg_reload_conf()');
+}
+
+/** Promotes the standby that has most of the log. The others follow it. */
 async function promote({ hosts }: RoleContext): Promise<void> {
-  const received = "select pg_last_wal_receive_lsn() - '0/0'";
-  const bytes = await Promise.all(hosts.map(async ({ name }) => Number(await query(name, received))));
+  // Data of the old primary may still be in transit. A standby that received it after the comparison could never follow.
+  await Promise.all(
+    hosts.map(async (host) => {
+      await follow(host, '');
+      await waitUntil(`${host.name} stops replicating`, async () => (await query(host.name, RECEIVER)) === undefined);
+    }),
+  );
+  const position = "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'";
+  const bytes = await Promise.all(hosts.map(async ({ name }) => Number(await query(name, position))));
   const best = hosts[bytes.indexOf(Math.max(...bytes))]!;
   await query(best.name, 'select pg_promote()');
-  for (const standby of hosts.filter((host) => host !== best)) {
-    await query(standby.name, `alter system set primary_conninfo = '${sourceFor(standby, best)}'`);
-    await query(standby.name, 'select pg_reload_conf()');
-  }
+  for (const standby of hosts) if (standby !== best) await follow(standby, sourceFor(standby, best));
 }
 
 /** A primary and its standbys. */
@@ -77,13 +95,8 @@ function servers(standbys: number, config: readonly string[] = []): NodeDefiniti
         { package: 'pg', install: 'npm install pg' },
       ],
       prepare: ({ hosts }) => prepare(hosts, config),
-      ready: ({ host }) => query(host.name, 'select 1'),
-      async setUp({ hosts }) {
-        const { name } = hosts[0]!;
-        const streaming = "select count(*)::int from pg_stat_replication where state = 'streaming'";
-        await waitUntil('all standbys are streaming', async () => (await query(name, streaming)) === standbys);
-        await query(name, 'create table lists (key int primary key, elements int[] not null)');
-      },
+      ready: async ({ host }) => (await isPrimary(host.name)) || (await query(host.name, RECEIVER)) === 'streaming',
+      setUp: ({ hosts }) => query(hosts[0]!.name, 'create table lists (key int primary key, elements int[] not null)'),
       leader: ({ hosts }) => findHost(hosts, isPrimary),
       ...(standbys > 0 && { promote }),
     },
