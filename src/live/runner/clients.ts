@@ -151,7 +151,8 @@ class Client {
         const { type } = await this.perform(operation, Math.max(timeoutMillis, deadline - performance.now()), true);
         if (isAnswer(type, workload.operations[operation[0]]!)) break;
         if (attempt === FINAL_ATTEMPTS) return;
-        await sleep(RETRY_MICROS / 1000);
+        // On a busy machine, a healthy cluster can be without a leader for several seconds.
+        await sleep((attempt * RETRY_MICROS) / 1000);
       }
     }
   }
