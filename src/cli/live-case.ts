@@ -13,8 +13,7 @@ import { CaseError, type LiveCase, writeCase } from '../search/case-file.ts';
 import { shrunkFrom } from '../search/shrink/shrunk-from.ts';
 import { topologyOf } from '../service/harness/system-of.ts';
 import { guaranteesOf } from '../service/harness/untested-operations.ts';
-import { countOf, durationText, instantText } from '../text/plain-text.ts';
-import { NANOS_PER_MICRO } from '../units.ts';
+import { countOf, durationText } from '../text/plain-text.ts';
 import { parseCount, parseDuration, parseName, UsageError } from './arguments.ts';
 import { progressOn, reportLive } from './live-report.ts';
 import { chooseReporters } from './reporter-options.ts';
@@ -114,7 +113,7 @@ export async function shrinkLiveCase(
 function describeFaults({ faults, topology }: LivePlan): readonly string[] {
   return faults.map((fault) => {
     const text = faultText({ kind: fault.kind, value: { ...fault, fault: fault.id } }, topology);
-    return `  at ${instantText(fault.atMicros * NANOS_PER_MICRO)}, for ${durationText(fault.durationMicros)}: ${text}`;
+    return `  for ${durationText(fault.durationMicros)}: ${text}`;
   });
 }
 

@@ -61,8 +61,7 @@ function describeUnnoticed(faults: readonly FaultEffect[]): string | undefined {
   if (faults.length === 0) return 'no fault was injected; make the run longer, or disable faults explicitly';
   // A correct system gives clients no sign of a wrong clock.
   if (faults.some(({ kind, effect }) => effect !== 'none' || findFault(kind)?.group === 'clock')) return undefined;
-  const total = faults.reduce((sum, { count }) => sum + count, 0);
-  return `clients did not notice the ${countOf(total, 'fault')}: errors and latency were the same as between faults`;
+  return 'clients noticed no fault: errors and latency were the same during faults as between them';
 }
 
 const EARLY_ENDS: Readonly<Record<Exclude<Ending['type'], 'completed'>, string>> = {

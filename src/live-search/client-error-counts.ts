@@ -10,8 +10,12 @@ export interface ErrorCount {
   readonly count: number;
 }
 
-/** Words with a digit, such as addresses, ids and durations. Three digits on their own are usually an HTTP status. */
-const VARIABLE_WORD = /(?<![\w.:-])(?!\d{3}(?![\w.-]))[\w.:-]*\d[\w.:-]*/g;
+const HTTP_STATUS = /^\(?[1-5]\d\d[):,.]?$/;
+
+/** A message without the words that contain a digit, such as addresses, ids and durations. An HTTP status stays. */
+export function patternOf(message: string): string {
+  return message.replaceAll(/\S+/g, (word) => (/\d/.test(word) && !HTTP_STATUS.test(word) ? '#' : word));
+}
 
 /**
  * The operations that ended with an error, grouped by message, most frequent first. A rejection that the workload
@@ -19,7 +23,7 @@ const VARIABLE_WORD = /(?<![\w.:-])(?!\d{3}(?![\w.-]))[\w.:-]*\d[\w.:-]*/g;
  */
 export function groupErrors(history: History, invocations: readonly Invocation[]): readonly (readonly Invocation[])[] {
   const failed = invocations.filter((one) => one.completion?.error !== undefined && !isAnswered(history, one));
-  const groups = groupBy(failed, (one) => messageOf(one).replaceAll(VARIABLE_WORD, '#'));
+  const groups = groupBy(failed, (one) => patternOf(messageOf(one)));
   return [...groups.values()].sort((a, b) => b.length - a.length);
 }
 

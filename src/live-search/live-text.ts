@@ -1,9 +1,10 @@
 import { overallVerdict } from '../checkers/verdict.ts';
-import { scoreRuns } from '../claims/scorecard.ts';
+import { type Score, scoreRuns } from '../claims/scorecard.ts';
 import { groupBy } from '../group-by.ts';
 import { countOfFaults } from '../report/faults.ts';
 import { formatScore } from '../reporters/text/scorecard.ts';
 import { clipped, countOf, countText, listText } from '../text/plain-text.ts';
+import { patternOf } from './client-error-counts.ts';
 import { type LiveResult, type LiveRunResult, problemOf } from './live-result.ts';
 import { titleOf } from './open-test.ts';
 
@@ -52,10 +53,10 @@ function describeErrors(runs: readonly NotedRun[]): readonly string[] {
   return [
     ...groupBy(
       runs.flatMap(({ errors }) => errors),
-      ({ error }) => error,
+      ({ error }) => patternOf(error),
     ),
   ]
-    .map(([error, own]) => ({ error, count: sumOf(own) }))
+    .map(([, own]) => ({ error: own[0]!.error, count: sumOf(own) }))
     .sort((a, b) => b.count - a.count)
     .slice(0, ERRORS_SHOWN)
     .map(({ error, count }) => `client error, ${countText(count)} ×: ${clipped(error, MAX_ERROR_LENGTH)}`);
@@ -72,23 +73,26 @@ export function formatLiveResult({ test, setting, expected, runs }: LiveResult, 
   const seeds = first.seed === last.seed ? `seed ${first.seed}` : `seeds ${first.seed}..${last.seed}`;
   const heading = `${titleOf(test, setting)}: ${countOf(runs.length, 'live run')}, ${seeds}`;
   const score = scoreRuns(runs.map((run) => ({ seed: run.seed, claimResult: run })));
-  const undecided = score.guarantees.flatMap(({ verdict, reason }) =>
-    verdict === 'unknown' && reason ? [`note: ${reason}`] : [],
-  );
+  // The message of a problem replaces the scorecard, which would only say `unknown`.
+  const hasScore = problemOf(last) === undefined || runs.length > 1 || score.verdict === 'violated';
+  const notes = [...(hasScore ? describeUnknown(score) : []), ...notesOn(runs, expected)];
   const shown = runs.find(({ verdict }) => verdict === 'violated') ?? last;
   const lines = [
-    score.availabilityCost.operations === 0 && problemOf(last) !== undefined
-      ? heading
-      : formatScore(heading, score).trimEnd(),
-    ...[...(problemOf(last) === undefined ? new Set(undecided) : []), ...notesOn(runs, expected)].map((note) =>
-      note.replaceAll(/^/gm, '  '),
-    ),
+    hasScore ? formatScore(heading, score).trimEnd() : heading,
+    ...notes.map((note) => note.replaceAll(/^/gm, '  ')),
     '',
     ...describeViolations(shown, isVerbose),
     ...(shown.page === null ? [] : [`page: ${shown.page}`, `history and logs: ${shown.directory}`]),
     ...(shown.verdict === 'violated' ? [`reproduce: ${shown.reproduce}`] : []),
   ];
   return lines.map((line) => `${line}\n`).join('');
+}
+
+function describeUnknown({ guarantees }: Score): readonly string[] {
+  const unknown = guarantees.filter(({ verdict }) => verdict === 'unknown');
+  return [...groupBy(unknown, ({ reason }) => reason)].map(
+    ([reason, own]) => `${listText(own.map(({ name }) => name))}: ${reason}`,
+  );
 }
 
 /** The headline of a run, then each violated guarantee with one witness or, if `isVerbose`, all of them in full. */

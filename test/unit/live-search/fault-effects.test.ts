@@ -55,9 +55,10 @@ test('each kind of fault has its own effect', () => {
 
 test('errors that differ only in addresses and ids are counted together, but not different statuses', () => {
   const errors = [
-    'status 404',
+    'POST /7 returned 404',
+    'POST /100 returned 404',
     'connect ECONNREFUSED 10.0.0.1:80',
-    'status 500',
+    'POST /8 returned 500',
     'connect ECONNREFUSED 10.0.0.2:80',
     'sold out',
     'no order key-123',
@@ -71,8 +72,8 @@ test('errors that differ only in addresses and ids are counted together, but not
   });
   expect(countErrors(history)).toEqual([
     { error: 'connect ECONNREFUSED 10.0.0.1:80', count: 3 },
+    { error: 'POST /7 returned 404', count: 2 },
     { error: 'no order key-123', count: 2 },
-    { error: 'status 404', count: 1 },
-    { error: 'status 500', count: 1 },
+    { error: 'POST /8 returned 500', count: 1 },
   ]);
 });
