@@ -183,6 +183,7 @@ ul.inline b { font-weight: 600; color: var(--ink); font-variant-numeric: tabular
 .operations .cited { background: var(--bad-ground); }
 .operations .nemesis { color: var(--quiet); background: var(--raised); }
 .operations tr > :first-child { padding-left: .5rem; }
+.notes { margin: .5rem 0; padding-left: 1.1rem; font-size: .9rem; white-space: pre-wrap; overflow-wrap: anywhere; }
 .traffic td.number { white-space: nowrap; }
 .outcome { white-space: nowrap; }
 .outcome.ok { color: var(--ok); }

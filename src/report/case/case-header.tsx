@@ -142,11 +142,13 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
               <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
-          {checked.live?.notes.map((note) => (
-            <p key={note} class="quiet">
-              {asSentence(printable(note))}
-            </p>
-          ))}
+          {checked.live !== undefined && (
+            <ul class="notes quiet">
+              {checked.live.notes.map((note) => (
+                <li key={note}>{note.split('\n').map(printable).join('\n')}</li>
+              ))}
+            </ul>
+          )}
         </div>
         <dl class="card">
           <dt>Verdict</dt>

@@ -1,7 +1,7 @@
 import type { VNode } from 'preact';
 import type { TracedMessage } from '../../simulation/trace.ts';
 import { type OutputLine, outputOf } from '../../text/output-lines.ts';
-import { countOf, durationText, millisText, printable } from '../../text/plain-text.ts';
+import { clipped, countOf, durationText, millisText, printable } from '../../text/plain-text.ts';
 import { valueText } from '../../text/values.ts';
 import { NANOS_PER_MICRO } from '../../units.ts';
 import { ScrollTable } from '../document.tsx';
@@ -14,6 +14,9 @@ const MAX_MESSAGES = 300;
 export const MAX_OUTPUT_LINES = 2000;
 /** Shorter transit times are usual, and not mentioned. */
 const LATE_MICROS = 20_000;
+/** Rows of a live run's output that are shown before and after each cited operation. */
+const NEAR_ROWS = 8;
+const MAX_OPERATION_LENGTH = 200;
 
 interface Row {
   readonly nanos: number;
@@ -81,35 +84,55 @@ function ServerOutput({ view, live }: { readonly view: CaseView; readonly live: 
   const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
   const operations = view.citations.cited.flatMap(({ first, invocation }): readonly Row[] => {
     if (invocation === undefined) return [];
-    const [where, text] = [view.wording.client(first.process), view.wording.operation(invocation, true)];
+    const [where, text] = [
+      view.wording.client(first.process),
+      clipped(view.wording.operation(invocation, true), MAX_OPERATION_LENGTH),
+    ];
     return [{ nanos: first.time, where, kind: 'message', text, operation: first.index }];
   });
   const rows = [...eventsOf(view), ...output.map(outputRow), ...operations].sort((a, b) => a.nanos - b.nanos);
-  const caption =
-    output.length === outputLines
-      ? 'The output of each server, on the clock of the timeline'
-      : `${output.length} of ${countOf(outputLines, 'line')}; the folder "logs" has all`;
+  const cited = rows.flatMap(({ nanos }, i) =>
+    view.citations.cited.some(({ first }) => first.time === nanos) ? [i] : [],
+  );
+  const centres = cited.length > 0 ? cited : [rows.length - 1];
+  const near = rows.filter((_, i) => centres.some((centre) => Math.abs(i - centre) <= NEAR_ROWS));
+  const table = (shown: readonly Row[], caption: string): VNode => (
+    <ScrollTable caption={caption} class="operations traffic">
+      <thead>
+        <tr>
+          <th scope="col" class="number">
+            time (ms)
+          </th>
+          <th scope="col">node</th>
+          <th scope="col" colSpan={2}>
+            output or event
+          </th>
+        </tr>
+      </thead>
+      <tbody>
+        {shown.map((row, i) => (
+          <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
+  const lines = countOf(outputLines, 'line');
+  const all =
+    output.length === outputLines ? `All ${lines}` : `${output.length} of ${lines}; the folder "logs" has all`;
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Server output</h2>
-      <ScrollTable caption={caption} class="operations traffic">
-        <thead>
-          <tr>
-            <th scope="col" class="number">
-              time (ms)
-            </th>
-            <th scope="col">node</th>
-            <th scope="col" colSpan={2}>
-              output or event
-            </th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((row, i) => (
-            <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
-          ))}
-        </tbody>
-      </ScrollTable>
+      {near.length < rows.length ? (
+        <>
+          {table(near, cited.length > 0 ? 'Around the operations of the violation' : 'The last lines')}
+          <details>
+            <summary>{all}</summary>
+            {table(rows, 'Output, faults and cited operations')}
+          </details>
+        </>
+      ) : (
+        table(rows, all)
+      )}
     </section>
   );
 }

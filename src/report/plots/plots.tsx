@@ -153,9 +153,12 @@ function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: Ti
   const width = endMicros / AVAILABILITY_BINS;
   const makeBins = (): Bin[] => Array.from({ length: AVAILABILITY_BINS }, (_, index) => ({ index, invoked: 0, ok: 0 }));
   const sides = { majority: makeBins(), minority: makeBins() };
-  const minority = new MinoritySide(view.history, cluster);
+  // Without voters there is no majority from which a client could be cut off.
+  const minority = cluster.topology.servers.some(({ votes }) => votes)
+    ? new MinoritySide(view.history, cluster)
+    : undefined;
   for (const invocation of requestsOf(view.history)) {
-    const side = minority.has(invocation, 0) ? sides.minority : sides.majority;
+    const side = minority?.has(invocation, 0) === true ? sides.minority : sides.majority;
     const bin = side[Math.min(AVAILABILITY_BINS - 1, Math.floor(invocation.invoke.time / 1000 / width))];
     if (bin === undefined) continue;
     bin.invoked++;
@@ -181,7 +184,11 @@ function AvailabilityPlot({ view, x }: { readonly view: CaseView; readonly x: Ti
     <PlotFrame
       view={view}
       title="Availability"
-      summary={`on the majority side (line) ${words(sides.majority)}; on a minority side (dots) ${words(sides.minority)}.`}
+      summary={
+        minority === undefined
+          ? `${words(sides.majority)}.`
+          : `on the majority side (line) ${words(sides.majority)}; on a minority side (dots) ${words(sides.minority)}.`
+      }
       x={x}
       y={y}
       marks={[0, 0.5, 1]}

@@ -105,3 +105,11 @@ test('commands that need the simulation reject a live case, and the reverse', as
     '--attempts applies only to the case of a live run.',
   );
 });
+
+test('an unknown isolation level is rejected when the file is loaded, not after the run', async () => {
+  const text = `import { listAppend } from 'capcheck';${TEST}`.replace(
+    'counter()',
+    "listAppend({ isolation: 'snapshot' })",
+  );
+  await expectRejection(['live', fileWith('tally.ts', text)], 'snapshot-isolation');
+});
