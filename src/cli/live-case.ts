@@ -1,5 +1,4 @@
 // `replay` and `shrink` for the case of a live run.
-import { dirname, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { LiveSession } from '../live-search/attempt.ts';
 import { describeViolations } from '../live-search/live-text.ts';
@@ -41,7 +40,7 @@ export async function replayLiveCase(
 ): Promise<number> {
   const attempts = parseCount('--attempts', flags.attempts ?? DEFAULT_ATTEMPTS, MAX_ATTEMPTS);
   const session = await openSession(path, content, flags, terminal);
-  const result = await repeatPlan({ ...session, directory: join(dirname(path), 'replay') }, content.plan, attempts);
+  const result = await repeatPlan(session, content.plan, attempts);
   const code = reportLive(result, chooseReporters(flags), terminal);
   if (flags.json === true) return code;
   const failed = result.runs.filter(({ verdict }) => verdict === 'violated').length;
@@ -78,7 +77,7 @@ export async function shrinkLiveCase(
     return record;
   };
   const options = { guarantee, attempts, timeLimit: AbortSignal.timeout(limitMillis), onFailing: save };
-  const shrunk = await shrinkLive({ ...session, directory: join(dirname(path), 'shrink') }, content.plan, options);
+  const shrunk = await shrinkLive(session, content.plan, options);
   if (shrunk === undefined) {
     if (terminal.signal.aborted) return EXIT_INTERRUPTED;
     const limit = options.timeLimit.aborted

@@ -56,7 +56,7 @@ export async function attempt(session: LiveSession, plan: LivePlan, monitored: r
     return checked.verdict;
   };
   const run = await session.run(test, plan, {
-    directory: reserved,
+    directory: reserved.directory,
     ...(proxies !== undefined && { proxies }),
     signal: signal === undefined ? violation.signal : AbortSignal.any([signal, violation.signal]),
     onProgress: (message) => report(message),

@@ -1,7 +1,7 @@
 // The files of a live run. A real run cannot be repeated exactly, so they are all that is left of a failure.
-import { mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { groupBy } from '../group-by.ts';
 import { writeHistory } from '../history/write.ts';
 import type { LivePlan, LiveRun } from '../live/live-run.ts';
@@ -28,18 +28,28 @@ export interface CheckedLiveRun extends LiveRun {
 }
 
 const CASE_FILE = 'case.json';
-const LAST_PASS = 'last-pass';
+const PASS_MARKER = 'passed';
 const MAX_LINE_LENGTH = 500;
 /** The share of an excerpt that follows the violation. */
 const LINES_AFTER = MAX_OUTPUT_LINES / 10;
+
+/** The folder of a run. */
+export interface ReservedFolder {
+  readonly directory: string;
+  /** The folders of the runs that had passed when it began. Those of concurrent runs are not among them. */
+  readonly earlierPasses: readonly string[];
+}
 
 /**
  * Creates a new folder for a run, such as `seed-3` or `seed-3.2`, and saves the plan in it. So no run overwrites another,
  * not even one in another process, and the plan survives if this process is killed.
  */
-export function reserveFolder(parent: string, plan: LivePlan): string {
+export function reserveFolder(parent: string, plan: LivePlan): ReservedFolder {
   // Absolute, since Node's recursive `mkdir` never returns if the working directory has been removed.
   mkdirSync(resolve(parent), { recursive: true });
+  const earlierPasses = readdirSync(parent)
+    .map((name) => join(parent, name))
+    .filter(hasPassed);
   for (let attempt = 1; ; attempt++) {
     const directory = join(parent, `seed-${plan.seed}${attempt === 1 ? '' : `.${attempt}`}`);
     try {
@@ -49,37 +59,38 @@ export function reserveFolder(parent: string, plan: LivePlan): string {
       throw error;
     }
     writeCase(join(directory, CASE_FILE), { format: 'capcheck-case/1', plan });
-    return directory;
+    return { directory, earlierPasses };
   }
 }
 
+function hasPassed(directory: string): boolean {
+  return existsSync(join(directory, PASS_MARKER));
+}
+
 /**
- * Completes the folder of a run. Of the runs that hold, only the last is kept. If the folder cannot be written to, for
- * example on a full disk, all files go to a temporary folder. Never throws.
+ * Completes the folder of a run. A run that holds removes the earlier ones that did. If the folder cannot be written to,
+ * for example on a full disk, all files go to a temporary folder. Never throws.
  */
 export async function saveEvidence(
-  reserved: string,
+  { directory, earlierPasses }: ReservedFolder,
   run: CheckedLiveRun,
   warn: (message: string) => void,
 ): Promise<EvidencePaths> {
-  const places = [
-    () => (run.verdict.verdict === 'holds' ? replaceLastPass(reserved) : reserved),
-    () => temporaryFolderWith(run.logs),
-  ];
-  for (const place of places)
+  const saveInPlace = async (): Promise<EvidencePaths> => {
+    const paths = await writeFiles(directory, run);
+    if (run.verdict.verdict !== 'holds') return paths;
+    // Another process may have removed one of them, and given its name to a new run.
+    for (const earlier of earlierPasses) if (hasPassed(earlier)) rmSync(earlier, { recursive: true, force: true });
+    writeAtomically(join(directory, PASS_MARKER), '');
+    return paths;
+  };
+  for (const save of [saveInPlace, () => writeFiles(temporaryFolderWith(run.logs), run)])
     try {
-      return await writeFiles(place(), run);
+      return await save();
     } catch (error) {
       warn(`could not save the run: ${error instanceof Error ? error.message : String(error)}`);
     }
   return { directory: null, caseFile: null, page: null };
-}
-
-function replaceLastPass(reserved: string): string {
-  const directory = join(dirname(reserved), LAST_PASS);
-  rmSync(directory, { recursive: true, force: true });
-  renameSync(reserved, directory);
-  return directory;
 }
 
 function temporaryFolderWith(logs: readonly OutputLine[]): string {

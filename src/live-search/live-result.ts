@@ -8,7 +8,7 @@ export interface LiveRunResult extends LiveVerdict {
   readonly ending: Ending;
   /** The first sentence of the page; null without a violation. */
   readonly headline: string | null;
-  /** The folder with `case.json`, `history.jsonl`, `logs` and the page; null if nothing could be written. */
+  /** The folder with `case.json`, `history.jsonl`, `logs` and the page; null if nothing could be written, or a later pass has replaced this one. */
   readonly directory: string | null;
   readonly caseFile: string | null;
   readonly page: string | null;

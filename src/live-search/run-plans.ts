@@ -12,6 +12,8 @@ import { titleOf } from './open-test.ts';
 /** Longer runs stop at the first violation. Shorter ones finish, since their final reads show how much was lost. */
 const LONG_RUN_MICROS = 60 * MICROS_PER_SECOND;
 
+const REMOVED = { directory: null, caseFile: null, page: null };
+
 /** Runs the plan of each seed, until a run violates a guarantee or the test itself fails. */
 export async function runSeeds(
   session: LiveSession,
@@ -58,6 +60,7 @@ function resultOf(
   planned: number,
   runs: readonly LiveRunResult[],
 ): LiveResult {
+  const lastPass = runs.findLast(({ verdict }) => verdict === 'holds');
   return {
     test: test.name,
     setting: test.setting,
@@ -66,6 +69,6 @@ function resultOf(
     faults: faultsName(plan),
     interrupted: signal?.aborted === true,
     planned,
-    runs,
+    runs: runs.map((run) => (run.verdict === 'holds' && run !== lastPass ? { ...run, ...REMOVED } : run)),
   };
 }

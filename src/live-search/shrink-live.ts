@@ -56,7 +56,8 @@ export async function shrinkLive(
         onFailing(failing);
         return failing;
       }
-      if (result.verdict !== 'violated' && result.directory !== null) rmSync(result.directory, { recursive: true });
+      if (result.verdict !== 'violated' && result.directory !== null)
+        rmSync(result.directory, { recursive: true, force: true });
     }
     return undefined;
   };

@@ -95,7 +95,7 @@ describe.concurrent('live runs', () => {
     const { code, out } = await runBuiltCli(['live', fixture('numbers.ts')], { cwd });
     expect(code, out).toBe(0);
     expect(out).toContain('survived: 1 crash');
-    expect(read('numbers/last-pass/logs', /^clients\.log/)).toContain('uncaught');
+    expect(read('numbers/seed-1/logs', /^clients\.log/)).toContain('uncaught');
   });
 
   testLive(REGISTER, { directory: join(cwd, 'vitest') });

@@ -107,7 +107,7 @@ test('commands that need the simulation reject a live case, and the reverse', as
 });
 
 test('an unknown isolation level is rejected when the file is loaded, not after the run', async () => {
-  const text = `import { listAppend } from 'capcheck';${TEST}`.replace(
+  const text = `import { listAppend } from 'capcheck/simulation';${TEST}`.replace(
     'counter()',
     "listAppend({ isolation: 'snapshot' })",
   );

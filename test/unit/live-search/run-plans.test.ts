@@ -103,8 +103,14 @@ describe('evidence', () => {
     const history = join((await run(failing)).runs[0]!.directory!, 'history.jsonl');
     const before = readFileSync(history, 'utf8');
     for (const session of [passing, failing, passing]) await run(session, { durationMillis: 8_000 });
-    expect(readdirSync(failing.directory).sort()).toEqual(['last-pass', 'seed-1', 'seed-1.2']);
+    expect(readdirSync(failing.directory).sort()).toEqual(['seed-1', 'seed-1.3', 'seed-1.4']);
     expect(readFileSync(history, 'utf8')).toBe(before);
+  });
+
+  test('concurrent runs that hold keep their files', async () => {
+    const session = fakeSession();
+    const results = await Promise.all([run(session), run(session)]);
+    expect(new Set(results.map(({ runs }) => runs[0]!.page).filter((page) => existsSync(page!))).size).toBe(2);
   });
 
   test('the plan is on disk before the servers start', async () => {
@@ -141,6 +147,7 @@ describe('seeds', () => {
   test('run until the first violation', async () => {
     const { runs } = await run(fakeSession({ forgets: (_, { seed }) => seed >= 3 }), {}, 10);
     expect(runs.map(({ verdict }) => verdict)).toEqual(['holds', 'holds', 'violated']);
+    expect(runs.map(({ page }) => page && existsSync(page))).toEqual([null, true, true]);
     expect(runs[2]!.reproduce).toBe(`npx capcheck replay ${runs[2]!.caseFile} --module ./tally.ts`);
   });
 
