@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { buildProgram } from '../../../src/cli/program.ts';
 import { processTerminal } from '../../../src/cli/terminal.ts';
 import { entryFile, readManifest } from '../../../src/package-files.ts';
+import { SYSTEMS } from '../../helpers/bundled.ts';
 import { DOCS_PAGES } from '../../helpers/docs-pages.ts';
 
 const program = await buildProgram(undefined, processTerminal(), entryFile('models/index'), () => undefined);
@@ -25,6 +26,15 @@ test.each(['README.md', ...DOCS_PAGES])('the commands and options of %s exist', 
 test('a wrong command or option would be found', () => {
   expect(unknownWords('npx capcheck rum\nnpx capcheck run --seed 1 \\\n --sed 2')).toEqual(['rum', '--sed']);
 });
+
+test.each(SYSTEMS)(
+  'the case study of $name names only its own variants and scenarios',
+  ({ name, variants, incidents = [] }) => {
+    const text = readFileSync(`docs/systems/${name}.md`, 'utf8');
+    const named = [...text.matchAll(/(?:--variant |--scenario |variant\s`)([a-z0-9-]+)/g)].map(([, word]) => word);
+    expect([...variants, ...incidents].map((known) => known.name)).toEqual(expect.arrayContaining(named));
+  },
+);
 
 test('the changelog and the installation instructions have the version of the package', () => {
   const { version } = readManifest();
