@@ -1,9 +1,10 @@
 // Seeds per CPU second of three express services with ioredis and redlock, under the default faults and with a checker,
 // against a prototype that runs the same service file without either. Both are measured after a warm-up. Needs a build.
 // Run: npm run bench -- services PROTOTYPE_FOLDER [SEEDS]
-import { execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import type * as Capcheck from '../src/index.ts';
 import { cpuSeconds } from './measure.ts';
 
@@ -15,6 +16,8 @@ const seeds = Array.from({ length: Number(count) }, (_, i) => i + 1);
 // The thread that runs services is a file of the build.
 const { drawPlan, loadCatalog, runPlan } = (await import(pathToFileURL('dist/index.js').href)) as typeof Capcheck;
 const system = (await loadCatalog(['bench/services/three-shops.ts'])).systems[0]!;
+// At the same time, so that other load on the machine slows both alike.
+const prototype = promisify(execFile)(process.execPath, ['scenarios.mjs', 'lock', count], { cwd: folder });
 const runAll = () => seeds.map((seed) => runPlan(system, drawPlan(system, { ...system.defaults, seed })).result);
 runAll();
 const { seconds, result: results } = cpuSeconds(runAll);
@@ -22,7 +25,7 @@ const ours = seeds.length / seconds;
 const mean = (of: (result: (typeof results)[number]) => number): string =>
   (results.reduce((sum, result) => sum + of(result), 0) / results.length).toFixed(0);
 
-const line = execFileSync(process.execPath, ['scenarios.mjs', 'lock', count], { cwd: folder, encoding: 'utf8' });
+const { stdout: line } = await prototype;
 const [, millis, events] = /a seed: ([\d.]+) ms.*?(\d+) events/.exec(line) ?? [];
 const theirs = 1000 / Number(millis);
 

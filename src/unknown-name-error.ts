@@ -42,10 +42,13 @@ function editDistance(a: string, b: string): number {
   return row[b.length] ?? 0;
 }
 
+/** The options of a function that has none. */
+export type NoOptions = Readonly<Record<string, never>>;
+
 /**
  * Validates the options of a function, since a test file is not type-checked when it is loaded.
  *
- * @param allowed the values of each option; undefined if it is not an enumeration
+ * @param allowed the values of each option, or of its items if it is a list; undefined if it is not an enumeration
  * @throws UnknownNameError
  */
 export function checkOptions<Options extends object>(
@@ -53,10 +56,10 @@ export function checkOptions<Options extends object>(
   options: Options,
   allowed: Readonly<Record<keyof Options, readonly string[] | undefined>>,
 ): void {
-  for (const [name, value] of Object.entries(options) as [keyof Options & string, string | undefined][]) {
+  for (const [name, value] of Object.entries(options) as [keyof Options & string, string | string[] | undefined][]) {
     if (!Object.hasOwn(allowed, name)) throw new UnknownNameError(`option of ${callee}()`, name, Object.keys(allowed));
     const values = allowed[name];
-    if (value !== undefined && values?.includes(value) === false)
-      throw new UnknownNameError(`${name} of ${callee}()`, value, values);
+    for (const each of [value ?? []].flat())
+      if (values?.includes(each) === false) throw new UnknownNameError(`${name} of ${callee}()`, each, values);
   }
 }

@@ -24,7 +24,9 @@ const posts: Workload<{ create(post: Post): unknown; read(post: Id): Post; delet
     const ids: string[] = [];
     return {
       next(n) {
-        if (ids.length > 0 && random.percent(75)) return [random.percent(65) ? 'read' : 'delete', { id: ids.at(-1) }];
+        // Every fourth post stays, so that each run has reads with a result to check.
+        if (n % 5 > 0 && ids.length > 0)
+          return [ids.length % 4 === 0 || random.percent(65) ? 'read' : 'delete', { id: ids.at(-1) }];
         ids.push(`post-${n}`);
         return ['create', { id: `post-${n}`, body: `text ${n}` }];
       },

@@ -23,9 +23,7 @@ export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 
   const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
     resultOf(guarantee, labelVerdict(guarantee.check(history), labels)),
   );
-  const caveats = history
-    .nemesis()
-    .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));
+  const caveats = caveatsOf(history);
   return {
     verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)),
     guarantees,
@@ -41,6 +39,18 @@ export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 
     availabilityCost,
     ...(caveats.length > 0 && { caveats }),
   };
+}
+
+/** The recorded caveats, and each process that ended by itself: no guarantee forbids that, but it is rarely intended. */
+function caveatsOf(history: History): readonly string[] {
+  const recorded = history
+    .nemesis()
+    .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));
+  const exits = history.observations('exit').map(({ process, value }) => {
+    const { code } = Object(value) as { code?: unknown };
+    return `${process} exited by itself${typeof code === 'number' ? ` with code ${code}` : ''}.`;
+  });
+  return [...new Set([...recorded, ...exits])];
 }
 
 /** The part of a claim that decides verdicts. `operations` may be omitted if the history or no guarantee needs them. */

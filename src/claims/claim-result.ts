@@ -69,7 +69,7 @@ export interface ClaimResult {
   readonly guarantees: readonly GuaranteeResult[];
   readonly tradeoffs: readonly TradeoffMeasure[];
   readonly availabilityCost: AvailabilityCost;
-  /** Things that the run could not test, as sentences. */
+  /** Things that the run could not test, and processes that exited, as sentences. */
   readonly caveats?: readonly string[];
 }
 

@@ -29,7 +29,7 @@ export interface Score {
   readonly tradeoffs: readonly TradeoffMeasure[];
   /** Totals over all runs; for `serveAgainMicros`, the maximum. */
   readonly availabilityCost: AvailabilityCost;
-  /** The distinct caveats of all runs. */
+  /** The distinct caveats of all runs. One that only some runs have says which. */
   readonly caveats?: readonly string[];
 }
 
@@ -52,7 +52,7 @@ interface CheckedSeed {
 export class ScoreTally {
   readonly #guarantees = new Map<string, GuaranteeTally>();
   readonly #tradeoffs = new Map<string, TradeoffMeasure>();
-  readonly #caveats = new Set<string>();
+  readonly #caveats = new Map<string, { readonly runs: number; readonly seed: number }>();
   #runs = 0;
   #availabilityCost: AvailabilityCost = NO_COST;
 
@@ -65,19 +65,25 @@ export class ScoreTally {
       tally.add({ seed, verdict });
     }
     for (const measure of claimResult.tradeoffs) this.#addTradeoff(measure);
-    for (const caveat of claimResult.caveats ?? []) this.#caveats.add(caveat);
+    for (const caveat of claimResult.caveats ?? []) {
+      const { runs, seed: first } = this.#caveats.get(caveat) ?? { runs: 0, seed };
+      this.#caveats.set(caveat, { runs: runs + 1, seed: Math.min(first, seed) });
+    }
     this.#availabilityCost = addCosts(this.#availabilityCost, claimResult.availabilityCost);
   }
 
   score(): Score {
     const guarantees = [...this.#guarantees.values()].map((tally) => tally.score());
+    const caveats = [...this.#caveats].map(([text, { runs, seed }]) =>
+      runs === this.#runs ? text : `${text} (${runs} of ${this.#runs} runs, first with seed ${seed})`,
+    );
     return {
       verdict: overallVerdict(guarantees.map(({ verdict }) => verdict)),
       runs: this.#runs,
       guarantees,
       tradeoffs: [...this.#tradeoffs.values()],
       availabilityCost: this.#availabilityCost,
-      ...(this.#caveats.size > 0 && { caveats: [...this.#caveats] }),
+      ...(caveats.length > 0 && { caveats }),
     };
   }
 

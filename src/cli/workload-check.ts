@@ -57,11 +57,11 @@ export function workloadCheck(entry: CatalogueEntry, given: CheckOptions, read: 
 }
 
 function parseOptions({ name, options = [] }: CatalogueEntry, given: CheckOptions): WorkloadOptions {
-  const { initial, maxStaleness, ...others } = given;
+  const { initial, maxStaleness } = given;
   if (maxStaleness === undefined && options.includes('maxStaleness'))
     throw new UsageError(`${name} requires --max-staleness: a duration such as 500ms, or a number of versions.`);
-  return {
-    ...others,
+  const parsed = {
+    ...given,
     ...(initial !== undefined && { initial: parseJson('--initial', initial) }),
     ...(maxStaleness !== undefined && {
       maxStaleness: /^\d+$/.test(maxStaleness)
@@ -69,6 +69,7 @@ function parseOptions({ name, options = [] }: CatalogueEntry, given: CheckOption
         : { micros: parseDuration('--max-staleness', maxStaleness) * MICROS_PER_MILLI },
     }),
   };
+  return Object.fromEntries(options.flatMap((option) => (option in parsed ? [[option, parsed[option]]] : [])));
 }
 
 function withHint(finding: Finding, history: History): Finding {

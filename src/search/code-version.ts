@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CODE_ROOT, readManifest } from '../package-files.ts';
+import { sourcesOf } from './module-sources.ts';
 
 const HASH_LENGTH = 16;
 
@@ -10,19 +11,19 @@ let known: string | undefined;
 
 /**
  * Version of the running code, such as `0.1.0+a9a82a9502e3398a`: the package's version and a SHA-256 hash of its code
- * and of the file of `--module`. Equal requests under equal versions have equal digests and verdicts.
+ * and of the file of `--module` with its sources. Equal requests under equal versions have equal digests and verdicts.
  */
 export function codeVersion(): string {
   return (known ??= `${readManifest().version}+${hashCode(fileURLToPath(CODE_ROOT), process.env['CAPCHECK_MODULE'])}`);
 }
 
-/** Hashes the names and contents of all code below `root`, and the content of `module`. */
+/** Hashes the names and contents of all code below `root`, and the contents of `module` and its sources. */
 export function hashCode(root: string, module?: string): string {
   const hash = createHash('sha256');
   const paths = readdirSync(root, { recursive: true, encoding: 'utf8' })
     .filter((path) => /(?<!\.d)\.(js|tsx?)$/.test(path))
     .map((path) => path.replaceAll('\\', '/'));
   for (const path of paths.sort()) hash.update(path).update(readFileSync(join(root, path)));
-  if (module) hash.update(readFileSync(module));
+  for (const file of module ? sourcesOf(module) : []) hash.update(readFileSync(file));
   return hash.digest('hex').slice(0, HASH_LENGTH);
 }

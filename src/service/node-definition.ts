@@ -88,6 +88,8 @@ export interface Connection {
   close(): void;
   /** Aborts the connection: the peer gets `ECONNRESET`. */
   reset(): void;
+  /** Probes the peer after each idle period of this length, and fails if the peer is gone. Never for 0. */
+  setKeepAlive(idleMicros: number): void;
 }
 
 export type ConnectionErrorCode = 'ECONNREFUSED' | 'ECONNRESET' | 'ETIMEDOUT' | 'ENOTFOUND';

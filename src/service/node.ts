@@ -1,7 +1,7 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { nodeArgv } from '../live/processes.ts';
-import { UnknownNameError } from '../unknown-name-error.ts';
+import { checkOptions } from '../unknown-name-error.ts';
 import type { NodeDefinition } from './node-definition.ts';
 import { ServiceError } from './service-error.ts';
 
@@ -22,9 +22,8 @@ export interface NodeOptions {
  * @throws RangeError if `count` is not a positive integer; UnknownNameError for an unknown option
  */
 export function node(entry: string, options: NodeOptions = {}): NodeDefinition {
-  const { count = 1, env = {}, args = [], ...others } = options;
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw new UnknownNameError('node() option', unknown, ['count', 'env', 'args']);
+  checkOptions('node', options, { count: undefined, env: undefined, args: undefined });
+  const { count = 1, env = {}, args = [] } = options;
   if (!Number.isInteger(count) || count < 1)
     throw new RangeError(`node("${entry}"): count must be a positive integer, not ${count}`);
   const find = (directory: string, who: string): string => {

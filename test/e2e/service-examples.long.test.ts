@@ -1,22 +1,27 @@
-import { resolve } from 'node:path';
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { runBuiltCli } from '../helpers/run-built-cli.ts';
-import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-// A few seeds only: `npm run soak -- examples` searches, shrinks, and runs the fixed versions for longer. The examples
-// with PostgreSQL get a range, since their runs depend on whether a server is installed.
+// The command would add a trial run, traces and pages, which cost more than the search. A process ends the threads.
+const PROGRAM = `
+  import { drawPlan, loadCatalog, runPlan, signatureOf } from 'capcheck';
+  const [buggy, fixed] = (await loadCatalog(process.argv.slice(1))).systems;
+  for (let seed = 1; seed <= 100; seed++) {
+    const plan = drawPlan(buggy, { ...buggy.defaults, seed });
+    const signature = signatureOf(runPlan(buggy, plan).result.claimResult, buggy, null);
+    if (signature === undefined) continue;
+    console.log(signature.kind, runPlan(fixed, { ...plan, system: fixed.name }).result.claimResult.verdict);
+    break;
+  }`;
+
+// `npm run soak -- examples` also shrinks each bug, and runs the fixed versions with many seeds.
 test.each([
-  { example: 'payments', seeds: '1..3' },
-  { example: 'lock', seeds: '7..7' },
-  { example: 'jobs', seeds: '1..1' },
-  { example: 'cache', seeds: '1..3' },
-])('the example $example is violated, and its fixed version holds', async ({ example, seeds }) => {
-  const run = (file: string) =>
-    runBuiltCli(['run', resolve('examples', example, file), '--seeds', seeds, '--workers', '1'], {
-      cwd: temporaryFolder(),
-    });
-  const buggy = await run(`${example}.ts`);
-  expect(buggy.code, buggy.out + buggy.err).toBe(1);
-  const fixed = await run(`${example}-fixed.ts`);
-  expect(fixed.code, fixed.out + fixed.err).toBe(0);
+  ['payments', 'duplicate'],
+  ['lock', 'repeated-id'],
+  ['jobs', 'duplicate'],
+  ['cache', 'stale-beyond-bound'],
+])('the example %s shows the anomaly %s, and its fixed version holds under the same plan', async (example, kind) => {
+  const files = [example, `${example}-fixed`].map((name) => `examples/${example}/${name}.ts`);
+  const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '-e', PROGRAM, ...files]);
+  expect(stdout).toBe(`${kind} holds\n`);
 });

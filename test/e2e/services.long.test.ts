@@ -132,8 +132,8 @@ function debug(url: string, onCounter: (value: unknown) => void): void {
 test('replay --inspect stops at the chosen time, and breakpoints in the service work', async () => {
   const seen: unknown[] = [];
   let isAttached = false;
-  // At 20 s, the next request is the final one.
-  const args = ['replay', 'test.ts', '--seed', '1', '--faults', 'none', '--inspect', '20,000'];
+  // At 24 s, the next request is the final one.
+  const args = ['replay', 'test.ts', '--seed', '1', '--faults', 'none', '--inspect', '24,000'];
   const finished = await runBuiltCli(args, {
     cwd: project(GENERATE),
     env: { NODE_OPTIONS: '--inspect-port=0' },

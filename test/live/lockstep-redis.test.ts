@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
 import { obstacleTo } from '../../src/service/stores/lockstep/workspace.ts';
 import { redis } from '../../src/service/stores/redis.ts';
@@ -32,6 +34,22 @@ describe('Redis in lockstep', () => {
   beforeEach(({ skip }) => skip(OBSTACLE !== undefined, OBSTACLE));
 
   testRedis('server');
+
+  it('cannot reach the real network', async () => {
+    const real = createServer().listen(0, '127.0.0.1');
+    await once(real, 'listening');
+    onTestFinished(() => void real.close());
+    const { port } = real.address() as AddressInfo;
+    const cache = await prepare(redis({ engine: 'server' }));
+    onTestFinished(() => cache.close?.());
+    const { result } = await runClient({ cache }, async (load) => {
+      const client = await connectRedis(load);
+      await client.set('a', 1);
+      return client.call('migrate', '127.0.0.1', port, 'a', 0, 100).catch(String);
+    });
+    // With a connection, it would time out reading the reply.
+    expect(result).toMatch(/IOERR error or timeout connecting/);
+  });
 
   it('gives the same replies as js-redis-server', async () => {
     const commands = SCRIPT.trim().split(/\s*[;\n]\s*/);

@@ -19,7 +19,7 @@ export function formatScore(heading: string, score: Score): string {
   return [heading, ...formatTable(rows, '  '), ...tradeoffs, availability, ...notesOf(score), ''].join('\n');
 }
 
-/** Lines about what the runs could not test. */
+/** Lines about what the runs could not test, and about processes that exited. */
 export function notesOf(score: Score): readonly string[] {
   const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
   return [...new Set([...reasons, ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);

@@ -1,5 +1,5 @@
 import { Refused } from '../../live/client-errors.ts';
-import { UnknownNameError } from '../../unknown-name-error.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
 
 /** Options of the HTTP helpers. */
 export interface RequestOptions {
@@ -47,9 +47,11 @@ export function del<Body = unknown>(url: string, options?: RequestOptions): Prom
 }
 
 async function send<Body>(method: string, url: string, body: unknown, options: RequestOptions = {}): Promise<Body> {
-  const { headers: given, refusals, ...others } = options;
-  const [unknown] = Object.keys(others);
-  if (unknown !== undefined) throw new UnknownNameError('request option', unknown, ['headers', 'refusals']);
+  checkOptions(method === 'DELETE' ? 'del' : method.toLowerCase(), options, {
+    headers: undefined,
+    refusals: undefined,
+  });
+  const { headers: given, refusals } = options;
   const headers = { ...(body !== undefined && { 'content-type': 'application/json' }), ...given };
   const response = await fetch(url, { method, headers, body: body === undefined ? null : JSON.stringify(body) });
   const text = await response.text();

@@ -4,16 +4,9 @@ import { entryFile, PROGRAMS } from '../../package-files.ts';
 import type { Plan } from '../../search/plan.ts';
 import type { Run, SimulateOptions } from '../../search/simulate.ts';
 import { ModuleError } from '../../search/user-code.ts';
-import { PROGRESS, REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+import { REPLIES, type RunReply, type RunRequest, type ThreadData } from './thread-protocol.ts';
+import { waitForReply } from './watchdog.ts';
 
-/** Interval at which the waiting thread checks for progress. */
-const CHECK_MILLIS = 120_000;
-/**
- * Without progress, the thread is stuck if the process has used this much CPU time, or has been idle for an interval.
- * Real time alone would not do: on a busy machine, compiling a service in its first event can take minutes.
- */
-const STUCK_CPU_MICROS = 60_000_000;
-const IDLE_CPU_MICROS = 100_000;
 /** Large enough that most objects of a run die young. */
 const RESOURCE_LIMITS = { maxYoungGenerationSizeMb: 192 };
 
@@ -53,20 +46,11 @@ export class RunThread {
   }
 
   #exchange(request: RunRequest): RunReply {
-    const counters = this.#counters;
-    const replies = Atomics.load(counters, REPLIES);
-    const checkMillis = request.options.breakpoint === undefined ? CHECK_MILLIS : Infinity;
-    let progress = Atomics.load(counters, PROGRESS);
-    let checkedAt = cpuMicros();
-    let progressAt = checkedAt;
+    const replies = Atomics.load(this.#counters, REPLIES);
     this.#port.postMessage(request, []);
-    while (Atomics.wait(counters, REPLIES, replies, checkMillis) === 'timed-out') {
-      const now = cpuMicros();
-      if (progress !== Atomics.load(counters, PROGRESS))
-        [progress, progressAt] = [Atomics.load(counters, PROGRESS), now];
-      else if (now - progressAt > STUCK_CPU_MICROS || now - checkedAt < IDLE_CPU_MICROS) this.#abandon();
-      checkedAt = now;
-    }
+    // A debugger may stop the thread for any time.
+    if (request.options.breakpoint !== undefined) Atomics.wait(this.#counters, REPLIES, replies);
+    else if (!waitForReply(this.#counters, replies)) this.#abandon();
     return receiveMessageOnPort(this.#port)!.message as RunReply;
   }
 
@@ -75,9 +59,4 @@ export class RunThread {
     void this.#worker.terminate();
     throw new Error('the run makes no progress: it is in an endless loop, is blocked, or has run out of memory.');
   }
-}
-
-function cpuMicros(): number {
-  const { user, system } = process.cpuUsage();
-  return user + system;
 }

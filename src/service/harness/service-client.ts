@@ -4,6 +4,7 @@ import type { Task } from '../../simulation/task.ts';
 import type { Client } from '../../workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Machine, SimulatedProcess } from '../node-definition.ts';
+import { describeError } from '../process/call-stack.ts';
 import { ClientContract, type Functions, setupErrorOf } from './client-functions.ts';
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from './recovery.ts';
 import { functionNameOf, type Test, type TestDefinition } from './test-definition.ts';
@@ -27,7 +28,8 @@ export class ServiceClient implements Client {
       cwd: dirname(test.file),
       sharedModules,
       onExit: ({ code, error }) => {
-        const cause = error === undefined ? `exited with code ${code}` : `had an uncaught error: ${stackOf(error)}`;
+        const cause =
+          error === undefined ? `exited with code ${code}` : `had an uncaught error: ${describeError(error)}`;
         throw this.#contract.invalid(`a client process ${cause}`);
       },
     });
@@ -75,8 +77,4 @@ export class ServiceClient implements Client {
     );
     return this.#contract.accept(await definition.client(context));
   }
-}
-
-function stackOf(error: unknown): string {
-  return error instanceof Error ? (error.stack ?? error.message) : String(error);
 }

@@ -6,6 +6,7 @@ import { buildTopology, type Topology, zonePlace } from '../../simulation/topolo
 import { defineSystem } from '../../system/define-system.ts';
 import type { System } from '../../system/system.ts';
 import { phasesOf } from '../../workloads/client-program.ts';
+import { fitPauses } from './pace.ts';
 import { RETRY_MICROS } from './recovery.ts';
 import { RunThread } from './run-thread.ts';
 import { hostsOf, type Test } from './test-definition.ts';
@@ -15,6 +16,9 @@ const PRESET = 'services';
 
 /** The number of final operations for which each client has time, if all of them take until their timeout. */
 const MAX_FINAL_OPERATIONS = 50;
+
+/** Clients that timeouts have delayed use this time for their remaining operations. */
+const LOAD_AFTER_HEAL_MICROS = 5_000_000;
 
 /** The system that a test describes. Its runs happen in a thread that starts with the first of them. */
 export function systemOf(test: Test): HostedSystem {
@@ -39,7 +43,7 @@ export function describeSystem(test: Test): System {
   );
   const recoveryMicros = test.recoveryMillis * 1000;
   const finalOperationsMicros = MAX_FINAL_OPERATIONS * (test.timeoutMillis * 1000 + RETRY_MICROS);
-  return defineSystem({
+  const system = defineSystem({
     name: test.name,
     title: `${Object.keys(test.nodes).join(', ')} under the workload ${workload.name}`,
     workload: { ...workload, guarantees: guaranteesOf(test) },
@@ -47,7 +51,7 @@ export function describeSystem(test: Test): System {
       contract: { faults, clockOffsetMicros: 500_000, clockDriftPpm: 10_000 },
       recoveryMicros,
     },
-    phases: phasesOf({ loadAfterHealMicros: 500_000, recoveryMicros, finalOperationsMicros }),
+    phases: phasesOf({ loadAfterHealMicros: LOAD_AFTER_HEAL_MICROS, recoveryMicros, finalOperationsMicros }),
     presets: [
       {
         name: PRESET,
@@ -66,6 +70,10 @@ export function describeSystem(test: Test): System {
         throw new Error(`the plan has the nodes ${planned.join(', ')}, but the test has ${hosts.join(', ')}`);
     },
   });
+  return {
+    ...system,
+    drawOperations: (...args) => fitPauses(system.drawOperations(...args), system.phases.healMicros),
+  };
 }
 
 function isOfNetwork(kind: FaultKind): boolean {

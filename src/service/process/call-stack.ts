@@ -1,4 +1,7 @@
 import { executionAsyncResource } from 'node:async_hooks';
+import { fileURLToPath } from 'node:url';
+import { inspect } from 'node:util';
+import { CODE_ROOT } from '../../package-files.ts';
 import { isUserFile } from './compile.ts';
 
 const MAX_FRAMES = 60;
@@ -32,6 +35,15 @@ export function applicationFrames(): string {
     .slice(0, 2 * SHOWN_FRAMES)
     .map((site) => `\n    at ${site.getFunctionName() ?? '<anonymous>'} (${positionOf(site)})`)
     .join('');
+}
+
+/** An error as Node prints it, without the frames of the platform and of Node's internals. */
+export function describeError(error: unknown): string {
+  const places = [CODE_ROOT.href, fileURLToPath(CODE_ROOT), 'node:internal/', 'node:async_hooks'];
+  // The last frame of an error with fields ends with the brace that opens them.
+  return inspect(error).replaceAll(/\n +at (.*?)(?= \{$|$)/gm, (frame, place: string) =>
+    places.some((each) => place.includes(each)) ? '' : frame,
+  );
 }
 
 /** For each promise, tick and timer of a traced run: the line of the user's code that it continues. */

@@ -1,13 +1,12 @@
 import { AsyncResource } from 'node:async_hooks';
 import type { EventEmitter } from 'node:events';
 import { join } from 'node:path';
-import { inspect } from 'node:util';
 import type { Future } from '../../simulation/future.ts';
 import type { OutputStream, ProcessExit, ProcessOptions, SimulatedProcess } from '../node-definition.ts';
 import { createBuiltin } from '../platform/builtins.ts';
 import { createGlobals } from '../platform/globals.ts';
 import { ServiceError } from '../service-error.ts';
-import { applicationFrames } from './call-stack.ts';
+import { applicationFrames, describeError } from './call-stack.ts';
 import { type Cancellable, type Hardware, outside, type ProcessContext, runAs } from './context.ts';
 import { drain } from './drain.ts';
 import { ModuleRegistry } from './module-registry.ts';
@@ -145,7 +144,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
 
   #exit(exit: ProcessExit): void {
     if (!this.isAlive) return;
-    if ('error' in exit) outside(() => this.machine.log('stderr', `${inspect(exit.error)}\n`));
+    if ('error' in exit) outside(() => this.machine.log('stderr', `${describeError(exit.error)}\n`));
     if (!this.#isExiting) {
       this.#isExiting = true;
       this.invoke(() => this.builtin<EventEmitter>('process').emit('exit', exit.code));

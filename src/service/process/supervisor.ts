@@ -1,6 +1,6 @@
-import { inspect } from 'node:util';
 import type { ProcessExit, ProcessOptions, SimulatedProcess } from '../node-definition.ts';
 import { ServiceError } from '../service-error.ts';
+import { describeError } from './call-stack.ts';
 import type { Hardware } from './context.ts';
 import { NodeProcess } from './node-process.ts';
 
@@ -54,7 +54,7 @@ export class Supervisor {
     { entry = 'its process' }: ProcessOptions,
     { code, error }: ProcessExit,
   ): ServiceError {
-    const details = error === undefined ? this.#output.trimEnd() : inspect(error);
+    const details = error === undefined ? this.#output.trimEnd() : describeError(error);
     const summary = `${host.name}: cannot start ${entry}: it exited with code ${code}.`;
     return new ServiceError(`${summary}\n${details}`.trimEnd(), { cause: error });
   }

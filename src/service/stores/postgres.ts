@@ -12,6 +12,8 @@ import { handlerFor } from './session.ts';
 const PORT = 5432;
 const ENGINES = ['server', 'embedded'];
 const ENGINE_VARIABLE = 'CAPCHECK_POSTGRES';
+/** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
+const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
 
 export interface PostgresOptions {
   /**
@@ -54,7 +56,10 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
         reset: () => engine.reset(),
         boot(machine) {
           const startup = new Startup(engine.start(machine), roles);
-          machine.listen(PORT, (connection) => handlerFor(connection, startup.accept(connection)));
+          machine.listen(PORT, (connection) => {
+            if (!isReal) connection.setKeepAlive(PGLITE_KEEP_ALIVE_MICROS);
+            return handlerFor(connection, startup.accept(connection));
+          });
         },
         close: () => engine.close?.(),
       };

@@ -108,7 +108,6 @@ export class Endpoint implements Connection {
     this.abort();
   }
 
-  /** Probes the peer after each idle period of this length; never for 0. */
   setKeepAlive(idleMicros: number): void {
     this.#keepAliveMicros = idleMicros;
     this.#keepAlive?.cancel();

@@ -7,6 +7,7 @@ import { IsolationError, parseLevel } from '../../checkers/isolation/level.ts';
 import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
 import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 export interface LevelOptions {
@@ -35,7 +36,9 @@ const BAD_READS: Guarantee['anomalies'] = {
  *
  * @throws IsolationError for an unknown level or invalid balances
  */
-export function bank({ isolation, initial, negativeBalances = false }: BankWorkloadOptions = {}): Workload {
+export function bank(options: BankWorkloadOptions = {}): Workload {
+  checkOptions('bank', options, { isolation: undefined, initial: undefined, negativeBalances: undefined });
+  const { isolation, initial, negativeBalances = false } = options;
   const level = parseLevel(isolation ?? 'strict-serializable');
   const opening = toBalances(initial);
   if (opening === undefined && initial !== undefined)
@@ -75,7 +78,9 @@ export function bank({ isolation, initial, negativeBalances = false }: BankWorkl
 }
 
 /** Jepsen's long-fork: a `txn` either writes one key, once, or reads both keys of a pair. */
-export function longFork({ isolation = 'strict-serializable' }: LevelOptions = {}): Workload {
+export function longFork(options: LevelOptions = {}): Workload {
+  checkOptions('longFork', options, { isolation: undefined });
+  const { isolation = 'strict-serializable' } = options;
   const level = parseLevel(isolation);
   return {
     name: 'long-fork',
@@ -106,7 +111,9 @@ export function longFork({ isolation = 'strict-serializable' }: LevelOptions = {
 }
 
 /** Jepsen's causal-reverse: `write` inserts a row with a unique value, and `read` returns the values of all rows. */
-export function causalReverse({ isolation = 'strict-serializable' }: LevelOptions = {}): Workload {
+export function causalReverse(options: LevelOptions = {}): Workload {
+  checkOptions('causalReverse', options, { isolation: undefined });
+  const { isolation = 'strict-serializable' } = options;
   const level = parseLevel(isolation);
   return {
     name: 'causal-reverse',
@@ -134,7 +141,9 @@ export function causalReverse({ isolation = 'strict-serializable' }: LevelOption
  * Jepsen's adya workload: `insert` of `[key, [id, null]]` or `[key, [null, id]]` adds a row to the first or the second
  * of two tables, and fails with `already exists` if a predicate query finds the key in either.
  */
-export function g2({ isolation = 'serializable' }: LevelOptions = {}): Workload {
+export function g2(options: LevelOptions = {}): Workload {
+  checkOptions('g2', options, { isolation: undefined });
+  const { isolation = 'serializable' } = options;
   const level = parseLevel(isolation);
   return {
     name: 'g2',

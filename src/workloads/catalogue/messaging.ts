@@ -2,7 +2,7 @@ import { logGuarantees } from '../../checkers/log/guarantees.ts';
 import { STREAM_DELIVERY } from '../../checkers/stream/stream-delivery.ts';
 import { STREAM_ORDER } from '../../checkers/stream/stream-order.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { checkOptions, type NoOptions } from '../../unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import type { Workload } from '../workload.ts';
@@ -43,7 +43,8 @@ const FINAL_FETCHES = 4;
  * the next items. A fetch of `null` continues at the consumer's position; `{ from: 'start' }`, `{ from: 'end' }` and `{
  * after: item }` move it first. The last fails with `unknown item` if the stream does not have that item.
  */
-export function stream(): Workload {
+export function stream(options: NoOptions = {}): Workload {
+  checkOptions('stream', options, {});
   return {
     name: 'stream',
     operations: { publish: { access: 'write' }, fetch: { access: 'read', rejections: ['unknown item'] } },

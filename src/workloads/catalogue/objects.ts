@@ -2,7 +2,7 @@ import { counterBounds } from '../../checkers/counter/check-counter.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
-import { checkOptions } from '../../unknown-name-error.ts';
+import { checkOptions, type NoOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 export interface SetOptions {
@@ -51,7 +51,8 @@ export function counter(options: CounterOptions = {}): Workload<{
 }
 
 /** A source of ids: `generate` returns a value that it never returned before. */
-export function uniqueIds(): Workload<{ generate(): string | number }> {
+export function uniqueIds(options: NoOptions = {}): Workload<{ generate(): string | number }> {
+  checkOptions('uniqueIds', options, {});
   return {
     name: 'unique-ids',
     operations: { generate: { access: 'write', hasResult: true } },
@@ -64,7 +65,10 @@ export function uniqueIds(): Workload<{ generate(): string | number }> {
  * A lock that does not expire and is not reentrant: `acquire` and `release`, each with the name of the owner. An
  * acquire fails with `held` unless the lock is free, and a release with `not held` unless that owner holds it.
  */
-export function lock(): Workload<{ acquire(owner: string): unknown; release(owner: string): unknown }> {
+export function lock(
+  options: NoOptions = {},
+): Workload<{ acquire(owner: string): unknown; release(owner: string): unknown }> {
+  checkOptions('lock', options, {});
   return {
     name: 'lock',
     operations: {

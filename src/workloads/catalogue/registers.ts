@@ -66,6 +66,7 @@ export interface ReplicaReadOptions {
 export function sessions(
   options: ReplicaReadOptions & { readonly guarantees?: readonly SessionGuarantee[] } = {},
 ): Workload {
+  checkOptions('sessions', options, { cache: undefined, guarantees: SESSION_GUARANTEES });
   const { guarantees = SESSION_GUARANTEES } = options;
   return {
     name: guarantees.length === 1 ? guarantees[0]! : 'session-guarantees',
@@ -82,6 +83,7 @@ export interface StalenessWorkloadOptions extends ReplicaReadOptions {
 
 /** Registers whose reads may lag by a bound: `read` and `write` of `[key, value]`. */
 export function staleness(options: StalenessWorkloadOptions): Workload {
+  checkOptions('staleness', options, { cache: undefined, maxStaleness: undefined });
   return {
     name: 'bounded-staleness',
     operations: WITH_SYNONYMS,

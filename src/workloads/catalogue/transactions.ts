@@ -2,6 +2,7 @@ import { isolation as isolationGuarantee } from '../../checkers/isolation/isolat
 import { parseLevel } from '../../checkers/isolation/level.ts';
 import type { IsolationOptions } from '../../checkers/isolation/check-isolation.ts';
 import type { TransactionKind } from '../../checkers/isolation/transactions.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { Random } from '../random.ts';
 import type { Workload } from '../workload.ts';
@@ -13,6 +14,14 @@ export interface TransactionOptions extends Omit<
   /** The isolation level. Default: `strict-serializable`. */
   readonly isolation?: string;
 }
+
+const OPTIONS = {
+  isolation: undefined,
+  assume: undefined,
+  stepBudget: undefined,
+  memoryBytes: undefined,
+  initial: undefined,
+};
 
 const TXN: Workload['operations'] = {
   txn: { access: 'write', readSteps: ['r', 'range', 'predicate'] },
@@ -33,16 +42,19 @@ const WRITES_PER_GENERATION = 60;
 
 /** Elle's list-append: `txn` of the steps `["append", key, element]` and `["r", key, null]`, which returns the list. */
 export function listAppend(options: TransactionOptions = {}): Workload {
+  checkOptions('listAppend', options, OPTIONS);
   return transactional('list-append', TXN, options, (_random, key, value) => ['append', key, value]);
 }
 
 /** Elle's rw-register: `txn` of the steps `["w", key, value]` with unique values and `["r", key, null]`. */
 export function rwRegister(options: TransactionOptions = {}): Workload {
+  checkOptions('rwRegister', options, OPTIONS);
   return transactional('rw-register', { ...TXN, ...SINGLE }, options, (_random, key, value) => ['w', key, value]);
 }
 
 /** {@link rwRegister} with `["delete", key]`. Recorded histories may also have counters, ranges and predicates. */
 export function keyValue(options: TransactionOptions = {}): Workload {
+  checkOptions('keyValue', options, OPTIONS);
   return transactional('key-value', { ...TXN, ...SINGLE }, options, (random, key, value) =>
     mix<readonly unknown[]>(random, [
       [4, () => ['w', key, value]],

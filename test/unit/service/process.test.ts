@@ -71,6 +71,13 @@ describe('the life of a simulated process', () => {
     await expect(runPrograms({ [name]: program })).rejects.toThrow(message);
   });
 
+  it('shows only its own frames in the error of a start', async () => {
+    const program = `function connect() { throw Object.assign(new Error('no URL'), { code: 'E' }); }\nconnect();`;
+    await expect(runPrograms({ 'app.cjs': program })).rejects.toThrow(
+      /Error: no URL\n +at connect \(\S+app\.cjs:1:\d+\)\n +at .*app\.cjs:2:1\)? \{\n +code: 'E'\n\}$/,
+    );
+  });
+
   it('may fail to start while its database is down', async () => {
     const { output } = await runPrograms(
       {

@@ -1,3 +1,5 @@
+import { readdirSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import {
   bank,
   casRegister,
@@ -136,6 +138,20 @@ test.each<[(options: object) => Workload, string, string]>([
   expect(() => create({ [given]: true })).toThrow(
     `unknown option of ${create.name}() "${given}". Did you mean "${meant}"?`,
   );
+});
+
+test('every workload rejects an unknown option', async () => {
+  const folder = new URL('../../../src/workloads/catalogue/', import.meta.url);
+  const files = readdirSync(folder).filter((name) => name !== 'catalogue.ts');
+  const modules = await Promise.all(
+    files.map((name) => import(fileURLToPath(new URL(name, folder))) as Promise<object>),
+  );
+  const factories = modules
+    .flatMap((module) => Object.values(module) as unknown[])
+    .filter((value) => typeof value === 'function');
+  expect(factories).toEqual(expect.arrayContaining([lock, bank]));
+  for (const create of factories)
+    expect(() => void create({ typo: true })).toThrow(`unknown option of ${create.name}() "typo"`);
 });
 
 /** The names of the first operations of one client. */

@@ -18,6 +18,7 @@ export const LIBRARY_SOURCE: string = `
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <netdb.h>
 #include <signal.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -25,6 +26,7 @@ export const LIBRARY_SOURCE: string = `
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/wait.h>
@@ -173,6 +175,18 @@ FILE *fopen64(const char *restrict path, const char *restrict mode) {
   static char seed[64];
   if (strcmp(path, "/dev/urandom") == 0) return fmemopen(seed, getrandom(seed, sizeof seed, 0), "r");
   return ((FILE *(*)(const char *, const char *))dlsym(RTLD_NEXT, "fopen64"))(path, mode);
+}
+
+/* Commands such as REPLICAOF and extensions such as dblink must not reach the real network. */
+int socket(int domain, int type, int protocol) {
+  if (domain != AF_UNIX) return errno = EAFNOSUPPORT, -1;
+  return syscall(SYS_socket, domain, type, protocol);
+}
+
+int getaddrinfo(const char *name, const char *service, const struct addrinfo *hints, struct addrinfo **result) {
+  struct addrinfo numeric = hints ? *hints : (struct addrinfo){ 0 };
+  numeric.ai_flags |= AI_NUMERICHOST;
+  return ((__typeof__(getaddrinfo) *)dlsym(RTLD_NEXT, "getaddrinfo"))(name, service, &numeric, result);
 }
 
 /* No data has to outlive the real machine. */

@@ -8,6 +8,7 @@ import { encode, type Message, messageReader, readerOf, rowsOf, sqlOf, stringsOf
 /** Features that would silently behave differently in a shared session, or block it. */
 const UNSUPPORTED: Readonly<Record<string, RegExp>> = {
   'a session-level advisory lock': /\bpg_(try_)?advisory_lock(_shared)?\s*\(/i,
+  'currval() or lastval()': /\b(currval|lastval)\s*\(/i,
   pg_sleep: /\bpg_sleep(_for|_until)?\s*\(/i,
   'COPY FROM STDIN': /(^|;)\s*copy\b[^;]*\bfrom\s+stdin\b/i,
   'a temporary table without ON COMMIT DROP': /(^|;)\s*create\s+temp(orary)?\s(?![^;]*\bon\s+commit\s+drop\b)/i,

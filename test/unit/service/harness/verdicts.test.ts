@@ -16,7 +16,7 @@ type Call = readonly [f: string, value: unknown, type: Operation['type'], error?
 
 function historyOf(calls: readonly Call[], ...first: readonly Pick<Operation, 'f' | 'value'>[]): History {
   const entries = [
-    ...first.map((entry) => ({ ...entry, process: 'nemesis', type: 'info' as const })),
+    ...first.map((entry) => ({ process: 'nemesis', ...entry, type: 'info' as const })),
     ...calls.flatMap(([f, value, type, error], process) => [
       { process, type: 'invoke' as const, f, value },
       { process, type, f, value, ...(error !== undefined && { error }) },
@@ -102,5 +102,17 @@ test('the scorecard shows each caveat once, and the reason for a vacuous result'
     'note: no final operation ran',
     'note: Races were not tested.',
     'note: Nothing connected.',
+  ]);
+});
+
+test('the scorecard names the processes that exited, and a seed that shows it', () => {
+  const claim = { guarantees: [RECOVERY], tradeoffs: [], operations: healthCheck().operations };
+  const exit = { process: 'api1', f: 'exit', value: { code: 1 } };
+  const runs = [[], [exit, exit], [exit]].map((exits, i) => ({
+    seed: i + 1,
+    claimResult: checkClaim(historyOf([OK], ...exits, FINAL), claim),
+  }));
+  expect(formatScore('shop', scoreRuns(runs)).match(/note: .*/g)).toEqual([
+    'note: api1 exited by itself with code 1. (2 of 3 runs, first with seed 2)',
   ]);
 });

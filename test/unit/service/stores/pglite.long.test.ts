@@ -1,12 +1,14 @@
+import { resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { PreparedNode } from '../../../../src/service/node-definition.ts';
+import type { PreparedNode, ProcessOptions } from '../../../../src/service/node-definition.ts';
+import { on } from '../../../helpers/service-run.ts';
 import {
   connectPostgres,
   increment,
   prepareAccounts,
   testPostgres,
 } from '../../../helpers/stores/postgres-behavior.ts';
-import { runClient } from '../../../helpers/stores/run-client.ts';
+import { type Load, runClient, until } from '../../../helpers/stores/run-client.ts';
 
 describe('embedded PostgreSQL', () => {
   let db: PreparedNode;
@@ -22,7 +24,24 @@ describe('embedded PostgreSQL', () => {
     expect(db.caveats).toEqual([expect.stringContaining('Races between transactions were not tested')]);
   });
 
+  it('is not blocked by the transaction of a client that has lost power', async () => {
+    const holder: PreparedNode = {
+      boot(machine) {
+        const main: ProcessOptions['main'] = async (process) =>
+          (await connectPostgres(((name) => process.import(name)) as Load))('begin');
+        machine.spawn({ cwd: resolve('.'), main });
+      },
+    };
+    const client = async (load: Load): Promise<unknown> => {
+      await until(2000);
+      return (await connectPostgres(load))('select 1');
+    };
+    const options = { at: { 1000: on('holder', 'losePower') }, untilMs: 20_000 };
+    expect((await runClient({ db, holder }, client, options)).result).toBe(1);
+  });
+
   it.each([
+    ['select lastval()', 'currval() or lastval()'],
     ['select pg_try_advisory_lock(1)', 'a session-level advisory lock'],
     ['select pg_sleep(1)', 'pg_sleep'],
     ['create temp table scratch (id int)', 'a temporary table without ON COMMIT DROP'],
