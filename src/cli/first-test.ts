@@ -72,7 +72,7 @@ ${stores.map(({ role, factory, comment }) => `    ${role}: ${factory}(),${commen
     }),
   },
   // This checks only that the service recovers from faults. To check its data, choose a workload such as payments()
-  // or uniqueIds(), and write a client function for each of its operations: see node_modules/capcheck/docs/tutorials/services.md.
+  // or uniqueIds(), and write a client function for each of its operations: see node_modules/capcheck/docs/reference/test-file.md.
   workload: healthCheck(),
   client: ({ pick }) => ({
     async check() {

@@ -31,7 +31,7 @@ const HOST_NAME = /^[a-z](?:[a-z0-9-]*[a-z0-9])?$/;
 
 /**
  * Defines a test of unmodified services. Make it the default export of a file, and pass that file to `capcheck run`.
- * Paths in it are relative to that file. See docs/tutorials/services.md.
+ * Paths in it are relative to that file. See docs/reference/test-file.md.
  *
  * @throws UnknownNameError for an unknown option, fault or role; TypeError for any other invalid option
  */
