@@ -49,6 +49,7 @@ export default defineConfig({
       tier('e2e', { include: ['test/e2e/**/*.test.ts'], exclude: [SIM, LONG], pool: 'forks' }),
       tier('corpora', { include: CORPORA }),
       tier('browser', { include: ['test/browser/**/*.test.ts'] }),
+      tier('site', { include: ['test/site/**/*.test.ts'] }),
       // Real servers run in real time, so they get the machine to themselves.
       tier('live', { include: ['test/live/**/*.test.ts'], sequence: { groupOrder: 1 } }),
       tier('long', {

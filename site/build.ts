@@ -7,6 +7,7 @@ import { systems } from '../src/models/index.ts';
 import { writeApiReference } from './api-reference.ts';
 import { claimTables } from './claim-tables.ts';
 import { commandReference } from './command-reference.ts';
+import { bundlePlayground } from '../playground/bundle.ts';
 import { SITE, STAGED, stageDocs, writePage } from './stage.ts';
 
 rmSync(STAGED, { recursive: true, force: true });
@@ -16,4 +17,5 @@ for (const system of systems.filter(({ runsByDefault }) => runsByDefault !== fal
   appendFileSync(join(STAGED, 'systems', `${system.name}.md`), `\n${claimTables(system)}\n`);
 writePage('reference/commands.md', await commandReference());
 await writeApiReference(join(STAGED, 'api'));
+await bundlePlayground(join(STAGED, 'public/playground-app'));
 await build(SITE);

@@ -23,6 +23,7 @@ export default defineConfig({
       { text: 'Case studies', link: '/systems/README', activeMatch: '^/systems/' },
       { text: 'Reference', link: '/reference/commands', activeMatch: '^/reference/' },
       { text: 'API', link: '/api/', activeMatch: '^/api/' },
+      { text: 'Playground', link: '/playground' },
       { text: 'Changelog', link: '/project/CHANGELOG' },
     ],
     sidebar: sidebar(new URL('../staged/', import.meta.url)),

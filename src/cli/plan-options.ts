@@ -5,7 +5,7 @@ import { MAX_OPERATIONS, type Setting } from '../search/setting.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
 import { type OptionEntry, parseCount, UsageError } from './arguments.ts';
 import { type Catalog, selectSystems } from '../search/catalog.ts';
-import { findNamed, presetNamed, presetsOf, variantNamed } from '../system/look-up.ts';
+import { findNamed, presetNamed, presetsOf, supportedPresets, variantNamed } from '../system/look-up.ts';
 import { DEFAULT_OPERATIONS } from '../search/plan.ts';
 
 /** Options that define a run, without its seed. */
@@ -161,15 +161,13 @@ function pastContractOf({ name: system, claim }: System, past: string | true): s
 }
 
 function presetsFor(system: System, variant: string | null, faults: string | undefined): readonly string[] {
-  const allowed = presetsOf(system).filter(({ kinds }) =>
-    kinds.some((kind) => system.claim.contract.faults.includes(kind)),
-  );
+  const allowed = supportedPresets(system);
   if (faults !== undefined) {
     const { name, steps } = presetNamed(system, faults);
-    return name === 'none' || steps !== undefined || allowed.some((preset) => preset.name === name) ? [name] : [];
+    return steps !== undefined || allowed.some((preset) => preset.name === name) ? [name] : [];
   }
   if (variant !== null) return [variantNamed(system, variant).preset];
   if (system.defaults !== undefined) return [system.defaults.preset];
   // Fault-free runs provide the baseline. `core-heal` tests a different property, and must be selected by name.
-  return ['none', ...allowed.filter(({ healsCoreOnly }) => healsCoreOnly !== true).map(({ name }) => name)];
+  return allowed.filter(({ healsCoreOnly }) => healsCoreOnly !== true).map(({ name }) => name);
 }

@@ -6,6 +6,9 @@ import { followScript } from './follow-script.ts';
 import type { Preset } from './preset.ts';
 import { keepWithinFaultModel } from './within-contract.ts';
 
+/** No fault is drawn before this time, so claims may assume that the cluster could start. */
+export const STARTUP_MICROS = 200_000;
+
 /** Probability of each rare kind to be enabled in a run. */
 const RARE_PERCENT = 8;
 
@@ -68,7 +71,7 @@ function drawKind(random: Random, kind: FaultKind, firstId: number, preset: Pres
   const isRecurring = random.stream('recurring').percent(preset.recurringPercent ?? 0);
   const overlapping = preset.overlapping?.[kind];
   const rhythm = overlapping ?? preset;
-  let atMicros = random.between(200_000, rhythm.gapMicros);
+  let atMicros = random.between(STARTUP_MICROS, rhythm.gapMicros);
   while (atMicros < field.healMicros && faults.length < max) {
     const durationMicros = lastsMicros ?? drawDuration(random, rhythm);
     const interval = { id: firstId + faults.length, atMicros, durationMicros };

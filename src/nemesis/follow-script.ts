@@ -69,7 +69,7 @@ function drawStep(
   const named = typeof target === 'string' ? undefined : serversAt(target, field.topology, inStep);
   if (kind === 'partition' && shape === undefined) {
     const cutOff = named ?? drawTargets(random, [scope], field.topology, field.targetsOf(kind));
-    return cut(interval, cutOff, field.topology);
+    return partitionOff(interval, cutOff, field.topology);
   }
   const drawn = drawFault(random, kind, interval, { scopes: [scope], shapes: [shape ?? 'halves'] }, field);
   if (drawn.kind === 'partition') return drawn;
@@ -80,7 +80,11 @@ function drawStep(
 }
 
 /** A partition between the given servers and all others. */
-function cut(interval: Pick<Fault, 'id' | 'atMicros' | 'durationMicros'>, targets: Targets, topology: Topology): Fault {
+export function partitionOff(
+  interval: Pick<Fault, 'id' | 'atMicros' | 'durationMicros'>,
+  targets: Targets,
+  topology: Topology,
+): Fault {
   if (targets === 'primaries') return { kind: 'partition', ...interval, shape: 'primaries', deaf: {} };
   const others = topology.servers.map(({ name }) => name).filter((name) => !targets.includes(name));
   return { kind: 'partition', ...interval, shape: 'halves', deaf: separate([targets, others]) };

@@ -39,6 +39,8 @@ export type SystemFacts = Pick<System, 'name' | 'title' | 'claim' | 'variants' |
 export interface FailureCase {
   /** Path of the case file, relative to the folder in which the command runs. */
   readonly caseFile: string;
+  /** The command that reproduces the run. Default: a replay of the case file. */
+  readonly command?: string;
   /** Version of the code that ran it, if known. */
   readonly codeVersion?: string;
   readonly result: RunResult;

@@ -34,6 +34,12 @@ export function presetsOf({ faults = [], presets = [] }: System): readonly Prese
   return [...builtIn, ...presets];
 }
 
+/** `none`, and the presets with a fault that the system's fault model allows. */
+export function supportedPresets(system: System): readonly Preset[] {
+  const { faults } = system.claim.contract;
+  return presetsOf(system).filter(({ name, kinds }) => name === 'none' || kinds.some((kind) => faults.includes(kind)));
+}
+
 /**
  * A preset or an incident of a system.
  *

@@ -67,7 +67,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
         </dl>
       </div>
       <p class="reproduce">
-        <span>Reproduce:</span> <code>{caseCommand('replay', failure.caseFile)}</code>
+        <span>Reproduce:</span> <code>{failure.command ?? caseCommand('replay', failure.caseFile)}</code>
       </p>
     </header>
   );

@@ -1,0 +1,24 @@
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import { bundleClient } from '../scripts/bundle-client.ts';
+import { pageAssets } from '../src/report/page-html.ts';
+
+/**
+ * Bundles the playground into `ui.js` and `worker.js`, with the same compiler as the package. Fails if either imports a
+ * module of Node.
+ */
+export async function bundlePlayground(outdir: string): Promise<void> {
+  await bundleClient();
+  await build({
+    absWorkingDir: fileURLToPath(new URL('.', import.meta.url)),
+    entryPoints: { ui: 'ui/main.tsx', worker: 'worker/main.ts' },
+    outdir,
+    bundle: true,
+    minify: true,
+    format: 'esm',
+    platform: 'browser',
+    target: 'es2023',
+    define: { PAGE_ASSETS: JSON.stringify(pageAssets()) },
+    logLevel: 'warning',
+  });
+}

@@ -1,0 +1,62 @@
+import { parseName, UsageError } from '../src/cli/arguments.ts';
+import { STARTUP_MICROS } from '../src/nemesis/draw-faults.ts';
+import type { Fault } from '../src/nemesis/faults/catalogue.ts';
+import { partitionOff } from '../src/nemesis/follow-script.ts';
+import { keepWithinFaultModel } from '../src/nemesis/within-contract.ts';
+import { drawPlan } from '../src/search/draw-plan.ts';
+import { type Plan, requestOf } from '../src/search/plan.ts';
+import { findNamed, supportedPresets } from '../src/system/look-up.ts';
+import type { System } from '../src/system/system.ts';
+import { durationText } from '../src/text/plain-text.ts';
+import { MICROS_PER_MILLI } from '../src/units.ts';
+import type { AddedPartition, RunRequest } from './link.ts';
+
+/**
+ * The plan that the seed draws, and the same plan with the user's changes.
+ *
+ * @throws UnknownNameError or UsageError if the request does not fit the system or the drawn cluster
+ */
+export function planOf(system: System, request: RunRequest): { readonly drawn: Plan; readonly plan: Plan } {
+  findNamed(`${system.name} preset`, [...supportedPresets(system), ...(system.incidents ?? [])], request.preset);
+  const drawn = drawPlan(system, requestOf(request));
+  const unknown = request.removed.find((id) => !drawn.faults.some((fault) => fault.id === id));
+  if (unknown !== undefined) throw new UsageError(`cannot remove fault ${unknown}: this plan has no such fault.`);
+  const kept = drawn.faults.filter(({ id }) => !request.removed.includes(id));
+  if (request.added.length === 0) return { drawn, plan: { ...drawn, faults: kept } };
+
+  const firstId = 1 + Math.max(0, ...drawn.faults.map(({ id }) => id));
+  const added = request.added.map((partition, i) => faultOf(system, drawn, partition, firstId + i));
+  const faults = [...kept, ...added].sort((a, b) => a.atMicros - b.atMicros);
+  // Otherwise the page would report an expected violation as a bug of the system.
+  const excess = (some: readonly Fault[]): number =>
+    some.length - keepWithinFaultModel(some, system.claim.contract).length;
+  if (request.pastContract === null && excess(faults) > excess(kept))
+    throw new UsageError(
+      `${system.name} does not tolerate a partition this close to disk damage. Move it, or remove the disk fault.`,
+    );
+  return { drawn, plan: { ...drawn, faults } };
+}
+
+function faultOf(
+  system: System,
+  { topology }: Plan,
+  { side, fromMillis, toMillis }: AddedPartition,
+  id: number,
+): Fault {
+  if (!system.claim.contract.faults.includes('partition'))
+    throw new UsageError(`partitions are outside the fault model of ${system.name}.`);
+  const servers = topology.servers.map(({ name }) => name);
+  if (side !== 'primaries') {
+    for (const name of side) parseName('server', name, servers);
+    if (side.length === 0 || new Set(side).size < side.length || side.length === servers.length)
+      throw new UsageError(`a partition cuts off some, but not all, of ${servers.join(', ')}, each named once.`);
+  }
+  const [atMicros, endMicros] = [fromMillis * MICROS_PER_MILLI, toMillis * MICROS_PER_MILLI];
+  const { healMicros } = system.phases;
+  if (atMicros < STARTUP_MICROS || atMicros >= endMicros || endMicros > healMicros)
+    throw new UsageError(
+      `invalid partition from ${fromMillis} to ${toMillis} ms: expected an interval between the startup at ` +
+        `${durationText(STARTUP_MICROS)} and the heal at ${durationText(healMicros)}.`,
+    );
+  return partitionOff({ id, atMicros, durationMicros: endMicros - atMicros }, side, topology);
+}

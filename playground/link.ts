@@ -1,0 +1,104 @@
+// The plan of a run as the fragment of a URL. A link holds only names and numbers, and names are only looked up.
+import { parseCount, parseName, parseSeed, UsageError } from '../src/cli/arguments.ts';
+import { show } from '../src/history/history-error.ts';
+import type { Targets } from '../src/nemesis/targets.ts';
+import { DEFAULT_OPERATIONS, type PlanRequest } from '../src/search/plan.ts';
+
+/** A partition between some servers and all others. Times are milliseconds from the start of the run. */
+export interface AddedPartition {
+  readonly side: Targets;
+  readonly fromMillis: number;
+  readonly toMillis: number;
+}
+
+/** The plan that a seed draws, and the user's changes to its faults. */
+export interface RunRequest extends Omit<PlanRequest, 'scenario'> {
+  /** Ids of drawn faults. */
+  readonly removed: readonly number[];
+  readonly added: readonly AddedPartition[];
+}
+
+export interface Link {
+  readonly request: RunRequest;
+  /** The digest of the run when the link was made. */
+  readonly digest?: string;
+}
+
+/** Larger runs take seconds, and their pages are slow in a frame. */
+export const MAX_OPERATIONS = 5_000;
+const MAX_PARTITIONS = 100;
+
+const FIELDS = [
+  'system',
+  'variant',
+  'faults',
+  'past-contract',
+  'seed',
+  'ops',
+  'remove',
+  'partition',
+  'digest',
+] as const;
+const PARTITION = /^([^,@]+(?:,[^,@]+)*)@(\d{1,9})-(\d{1,9})$/;
+
+/** Such as `#system=dynamo&faults=none&seed=1&ops=200&partition=n1,n2@1000-3000`. */
+export function formatLink({ request, digest }: Link): string {
+  const { system, variant, preset, pastContract, seed, operations, removed, added } = request;
+  const fields = new URLSearchParams({ system });
+  if (variant !== null) fields.set('variant', variant);
+  if (pastContract === null) fields.set('faults', preset);
+  else fields.set('past-contract', pastContract);
+  fields.set('seed', String(seed));
+  fields.set('ops', String(operations));
+  if (removed.length > 0) fields.set('remove', removed.join(','));
+  for (const { side, fromMillis, toMillis } of added)
+    fields.append('partition', `${[side].flat().join(',')}@${fromMillis}-${toMillis}`);
+  if (digest !== undefined) fields.set('digest', digest);
+  return `#${fields.toString().replaceAll('%2C', ',').replaceAll('%40', '@')}`;
+}
+
+/**
+ * Reverses `formatLink`. Checks the syntax only: `planOf` checks that the names exist.
+ *
+ * @returns undefined for a fragment without fields, such as the anchor of a skip link
+ * @throws UsageError or UnknownNameError for the first invalid field
+ */
+export function parseLink(fragment: string): Link | undefined {
+  if (!fragment.includes('=')) return undefined;
+  const fields = new URLSearchParams(fragment.replace(/^#/, ''));
+  for (const name of fields.keys())
+    if (parseName('field', name, FIELDS) !== 'partition' && fields.getAll(name).length > 1)
+      throw new UsageError(`field "${name}" occurs more than once.`);
+  const [system, pastContract, digest] = [fields.get('system'), fields.get('past-contract'), fields.get('digest')];
+  if (system === null) throw new UsageError('missing field "system".');
+  if (pastContract !== null && fields.has('faults'))
+    throw new UsageError('the fields "faults" and "past-contract" are mutually exclusive.');
+  if (digest !== null && !/^[0-9a-f]{16}$/.test(digest))
+    throw new UsageError(`invalid digest ${show(digest)}: expected 16 hexadecimal digits.`);
+  const partitions = fields.getAll('partition');
+  if (partitions.length > MAX_PARTITIONS) throw new UsageError(`more than ${MAX_PARTITIONS} partitions.`);
+  const request: RunRequest = {
+    system,
+    variant: fields.get('variant'),
+    preset: fields.get('faults') ?? (pastContract === null ? 'everything' : 'none'),
+    pastContract,
+    seed: parseSeed('seed', fields.get('seed') ?? '1'),
+    operations: parseCount('ops', fields.get('ops') ?? String(DEFAULT_OPERATIONS), MAX_OPERATIONS),
+    removed: (fields.get('remove')?.split(',') ?? []).map((id) => parseSeed('fault id', id)),
+    added: partitions.map(parsePartition),
+  };
+  return { request, ...(digest !== null && { digest }) };
+}
+
+function parsePartition(text: string): AddedPartition {
+  const [, side, from, to] = PARTITION.exec(text) ?? [];
+  if (side === undefined)
+    throw new UsageError(
+      `invalid partition ${show(text)}: expected SERVERS@FROM-TO in milliseconds, such as n1,n2@1000-3000.`,
+    );
+  return { side: side === 'primaries' ? side : side.split(','), fromMillis: Number(from), toMillis: Number(to) };
+}
+
+export function isEdited({ removed, added }: RunRequest): boolean {
+  return removed.length + added.length > 0;
+}

@@ -1,0 +1,92 @@
+// The messages between the page and its worker. All are plain data.
+import type { VerdictKind } from '../src/checkers/verdict.ts';
+import type { CheckOptions } from '../src/cli/check-types.ts';
+import type { Variant } from '../src/system/system.ts';
+import type { RunRequest } from './link.ts';
+
+export type Job =
+  | { readonly kind: 'run'; readonly request: RunRequest }
+  /** Runs seeds from that of the request on, until one violates a guarantee. */
+  | { readonly kind: 'search'; readonly request: RunRequest }
+  | { readonly kind: 'check'; readonly file: File; readonly options: HistoryOptions };
+
+export type HistoryOptions = Pick<
+  CheckOptions,
+  'spec' | 'isolation' | 'workload' | 'claim' | 'independent' | 'initial' | 'maxStaleness'
+>;
+
+export type WorkerMessage =
+  | { readonly kind: 'ready'; readonly catalog: Choices }
+  | { readonly kind: 'progress'; readonly progress: JobProgress }
+  | { readonly kind: 'done'; readonly outcome: Outcome }
+  | { readonly kind: 'failed'; readonly message: string };
+
+export interface JobProgress {
+  readonly text: string;
+  /** From 0 to 1, if it is known. */
+  readonly share?: number;
+}
+
+export interface Described {
+  readonly name: string;
+  readonly description: string;
+}
+
+export interface SystemChoice {
+  readonly name: string;
+  readonly title: string;
+  readonly cap: string | undefined;
+  readonly statement: string;
+  readonly variants: readonly Pick<Variant, 'name' | 'bug' | 'preset'>[];
+  readonly presets: readonly Described[];
+  readonly incidents: readonly Described[];
+  readonly pastContract: readonly Described[];
+  readonly defaults: Pick<RunRequest, 'preset' | 'operations'>;
+}
+
+/** Everything that can be selected. */
+export interface Choices {
+  readonly systems: readonly SystemChoice[];
+  readonly specs: readonly string[];
+  readonly levels: readonly string[];
+  /** Each with the options of `capcheck check` that it accepts. */
+  readonly workloads: readonly { readonly name: string; readonly options: readonly string[] }[];
+}
+
+/** The result of a job. */
+export interface Outcome {
+  readonly verdict: VerdictKind;
+  readonly guarantees: readonly { readonly name: string; readonly verdict: VerdictKind }[];
+  readonly operations: number;
+  /** Assumptions and hints, as sentences. */
+  readonly notes: readonly string[];
+  /** The report page, self-contained. */
+  readonly html: string;
+  /** The name of downloads, without extension. */
+  readonly name: string;
+  readonly run?: RunFacts;
+}
+
+export interface RunFacts {
+  readonly request: RunRequest;
+  readonly digest: string;
+  readonly events: number;
+  /** The content of the case file. */
+  readonly caseText: string;
+  readonly servers: readonly { readonly name: string; readonly region: string }[];
+  /** Faults lie between these times. */
+  readonly startupMicros: number;
+  readonly healMicros: number;
+  /** The faults that the seed draws, including removed ones. */
+  readonly drawn: readonly FaultRow[];
+}
+
+export interface FaultRow {
+  readonly id: number;
+  readonly kind: string;
+  readonly group: string;
+  /** The affected servers, in words. */
+  readonly where: string;
+  readonly atMicros: number;
+  readonly durationMicros: number;
+}

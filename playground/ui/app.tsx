@@ -1,0 +1,125 @@
+import type { VNode } from 'preact';
+import { useEffect, useState } from 'preact/hooks';
+import { formatLink, type Link, parseLink, type RunRequest } from '../link.ts';
+import type { Choices, HistoryOptions, RunFacts } from '../messages.ts';
+import { Engine, type Status } from './engine.ts';
+import { DEFAULT_RUN } from './examples.ts';
+import { FaultEditor } from './fault-editor.tsx';
+import { type HistoryChoice, HistoryForm } from './history-form.tsx';
+import { Result } from './result.tsx';
+import { RunForm } from './run-form.tsx';
+
+export function App(): VNode {
+  const [choices, setChoices] = useState<Choices>();
+  const [status, setStatus] = useState<Status>({ kind: 'idle' });
+  const [mode, setMode] = useState<'run' | 'check'>('run');
+  const [link, setLink] = useState<Link>({ request: DEFAULT_RUN });
+  /** Of the latest finished run. The fault editor keeps showing it during the next one. */
+  const [facts, setFacts] = useState<RunFacts>();
+  const [checked, setChecked] = useState<HistoryChoice>({ options: {} });
+  const [engine] = useState(() => new Engine(setChoices, receive));
+
+  function receive(next: Status): void {
+    setStatus(next);
+    const run = next.kind === 'done' ? next.outcome.run : undefined;
+    if (run === undefined) return;
+    setFacts(run);
+    setLink((before) => ({ ...before, request: run.request }));
+    setFragment(formatLink(run));
+  }
+
+  function simulate(next: Link): void {
+    setMode('run');
+    setLink(next);
+    engine.start({ kind: 'run', request: next.request });
+  }
+
+  function search(request: RunRequest): void {
+    setLink({ request: link.request });
+    engine.start({ kind: 'search', request });
+  }
+
+  function check(choice: HistoryChoice): void {
+    setMode('check');
+    setChecked(choice);
+    setFragment('');
+    const { file, options } = choice;
+    if (file !== undefined && isComplete(options)) return engine.start({ kind: 'check', file, options });
+    engine.cancel();
+    setStatus({ kind: 'idle' });
+  }
+
+  useEffect(() => {
+    const follow = (fallback?: Link): void => {
+      try {
+        const linked = parseLink(location.hash) ?? fallback;
+        if (linked !== undefined) simulate(linked);
+      } catch (error) {
+        engine.cancel();
+        setStatus({ kind: 'failed', message: `invalid link: ${(error as Error).message}` });
+      }
+    };
+    const onHashChange = (): void => follow();
+    engine.load();
+    follow(link);
+    addEventListener('hashchange', onHashChange);
+    return () => {
+      removeEventListener('hashchange', onHashChange);
+      engine.close();
+    };
+  }, []);
+
+  const { request } = link;
+  const change = (next: RunRequest): void => simulate({ request: next });
+  const drop = (event: DragEvent): void => {
+    event.preventDefault();
+    const file = event.dataTransfer?.files[0];
+    if (file !== undefined) check({ ...checked, file });
+  };
+  return (
+    <main class="playground" onDragOver={(event) => event.preventDefault()} onDrop={drop}>
+      <div class="controls">
+        <h1>Playground</h1>
+        <p class="help">The simulator and checkers of capcheck, running in your browser. Nothing is uploaded.</p>
+        <div class="modes" role="group" aria-label="Mode">
+          <button type="button" aria-pressed={mode === 'run'} onClick={() => change(request)}>
+            Simulate a system
+          </button>
+          <button type="button" aria-pressed={mode === 'check'} onClick={() => check(checked)}>
+            Check a history
+          </button>
+        </div>
+        {choices !== undefined && mode === 'run' && (
+          <RunForm systems={choices.systems} request={request} onChange={change} onSearch={search} />
+        )}
+        {choices !== undefined && mode === 'check' && (
+          <HistoryForm choices={choices} choice={checked} onChange={check} />
+        )}
+      </div>
+      <Result
+        status={status}
+        linkedDigest={mode === 'run' ? link.digest : undefined}
+        onCancel={() => engine.cancel()}
+        onReset={mode === 'run' ? () => change(DEFAULT_RUN) : undefined}
+      />
+      {mode === 'run' && facts !== undefined && drawsSamePlan(facts.request, request) && (
+        <FaultEditor facts={facts} request={request} onChange={change} />
+      )}
+    </main>
+  );
+}
+
+function isComplete({ spec, isolation, workload, claim }: HistoryOptions): boolean {
+  return (spec ?? isolation ?? workload ?? claim) !== undefined;
+}
+
+/** The variant and the user's changes do not influence what a seed draws. */
+function drawsSamePlan(one: RunRequest, other: RunRequest): boolean {
+  const fields = ['system', 'seed', 'preset', 'pastContract', 'operations'] as const;
+  return fields.every((field) => one[field] === other[field]);
+}
+
+/** The state belongs to the router of the site. */
+function setFragment(fragment: string): void {
+  history.replaceState(history.state, '', `${location.pathname}${location.search}${fragment}`);
+}

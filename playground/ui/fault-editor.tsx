@@ -1,0 +1,163 @@
+import type { VNode } from 'preact';
+import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../../src/units.ts';
+import { type AddedPartition, isEdited, type RunRequest } from '../link.ts';
+import type { FaultRow, RunFacts } from '../messages.ts';
+import { NumberField, numberIn } from './fields.tsx';
+
+interface Props {
+  readonly facts: RunFacts;
+  readonly request: RunRequest;
+  readonly onChange: (request: RunRequest) => void;
+}
+
+/** The faults of the plan on a time axis. Each can be switched off, and partitions can be added. */
+export function FaultEditor({ facts, request, onChange }: Props): VNode {
+  const { drawn, healMicros } = facts;
+  const { removed, added } = request;
+  const toggle = (id: number): void =>
+    onChange({ ...request, removed: removed.includes(id) ? removed.filter((one) => one !== id) : [...removed, id] });
+  return (
+    <section class="faults" aria-labelledby="fault-schedule">
+      <div class="heading">
+        <h2 id="fault-schedule">Fault schedule</h2>
+        {removed.length < drawn.length && (
+          <button
+            type="button"
+            class="link"
+            onClick={() => onChange({ ...request, removed: drawn.map(({ id }) => id) })}
+          >
+            Clear all
+          </button>
+        )}
+        {isEdited(request) && (
+          <button type="button" class="link" onClick={() => onChange({ ...request, removed: [], added: [] })}>
+            Reset
+          </button>
+        )}
+      </div>
+      <p class="help">
+        {drawn.length + added.length === 0
+          ? 'This plan has no faults.'
+          : `Clear a fault to run without it. The heal is at ${secondsOf(healMicros)} s.`}
+      </p>
+      <ul>
+        {added.map((partition, i) => (
+          <li key={`added ${i}`}>
+            <FaultLine fault={rowOf(partition)} healMicros={healMicros}>
+              <button
+                type="button"
+                class="link"
+                aria-label={`Remove added partition ${i + 1}`}
+                onClick={() => onChange({ ...request, added: added.toSpliced(i, 1) })}
+              >
+                ✕
+              </button>
+            </FaultLine>
+          </li>
+        ))}
+        {drawn.map((fault) => (
+          <li key={fault.id} class={removed.includes(fault.id) ? 'removed' : undefined}>
+            <label>
+              <FaultLine fault={fault} healMicros={healMicros}>
+                <input type="checkbox" checked={!removed.includes(fault.id)} onChange={() => toggle(fault.id)} />
+              </FaultLine>
+            </label>
+          </li>
+        ))}
+      </ul>
+      <PartitionForm facts={facts} onAdd={(partition) => onChange({ ...request, added: [...added, partition] })} />
+    </section>
+  );
+}
+
+function rowOf({ side, fromMillis, toMillis }: AddedPartition): Omit<FaultRow, 'id'> {
+  return {
+    kind: 'partition',
+    group: 'network',
+    where: `${[side].flat().join(', ')} cut off`,
+    atMicros: fromMillis * MICROS_PER_MILLI,
+    durationMicros: (toMillis - fromMillis) * MICROS_PER_MILLI,
+  };
+}
+
+interface LineProps {
+  readonly fault: Omit<FaultRow, 'id'>;
+  readonly healMicros: number;
+  /** The control that removes the fault. */
+  readonly children: VNode;
+}
+
+function FaultLine({ fault, healMicros, children }: LineProps): VNode {
+  const { kind, group, where, atMicros, durationMicros } = fault;
+  const percent = (micros: number): string => `${(100 * micros) / healMicros}%`;
+  return (
+    <span class="fault">
+      {children}
+      <span>
+        {kind} <span class="help">{where}</span>
+      </span>
+      <span class="help time">
+        {secondsOf(atMicros).toFixed(1)}–
+        {secondsOf(Math.min(atMicros + durationMicros, Math.max(healMicros, atMicros))).toFixed(1)} s
+      </span>
+      <span class="track">
+        <span class={group} style={{ left: percent(atMicros), width: percent(durationMicros) }} />
+      </span>
+    </span>
+  );
+}
+
+interface FormProps {
+  readonly facts: RunFacts;
+  readonly onAdd: (partition: AddedPartition) => void;
+}
+
+function PartitionForm({ facts: { servers, startupMicros, healMicros }, onAdd }: FormProps): VNode {
+  const heal = secondsOf(healMicros);
+  const range = { min: secondsOf(startupMicros), max: heal, step: 0.001 };
+  const hasRegions = new Set(servers.map(({ region }) => region)).size > 1;
+  const submit = (form: HTMLFormElement): void => {
+    const side = new FormData(form).getAll('side') as string[];
+    const millisIn = (name: string): number => Math.round(1000 * numberIn(form, name));
+    const [fromMillis, toMillis] = [millisIn('from'), millisIn('to')];
+    const isSplit = side.length > 0 && side.length < servers.length;
+    if (!isSplit) reject(form, 'side', 'Select some of the servers, but not all.');
+    else if (toMillis <= fromMillis) reject(form, 'to', 'The partition must end after it begins.');
+    else onAdd({ side, fromMillis, toMillis });
+  };
+  return (
+    <form
+      onSubmit={(event) => {
+        event.preventDefault();
+        submit(event.currentTarget);
+      }}
+    >
+      <fieldset>
+        <legend>Cut off these servers, with their clients</legend>
+        {servers.map(({ name, region }, i) => (
+          <label key={name} class="chip">
+            <input type="checkbox" name="side" value={name} defaultChecked={i === 0} /> {name}
+            {hasRegions && <span class="help">{region}</span>}
+          </label>
+        ))}
+      </fieldset>
+      <div class="row">
+        <NumberField label="From (s)" name="from" initial={Math.floor(heal / 4)} {...range} />
+        <NumberField label="To (s)" name="to" initial={Math.ceil(heal * 0.75)} {...range} />
+        <button>Add partition</button>
+      </div>
+    </form>
+  );
+}
+
+/** Shows a message at a field, until the user changes any field of the form. */
+function reject(form: HTMLFormElement, name: string, message: string): void {
+  const field = form.querySelector<HTMLInputElement>(`[name=${name}]`)!;
+  field.setCustomValidity(message);
+  field.reportValidity();
+  form.addEventListener('input', () => field.setCustomValidity(''), { once: true });
+}
+
+function secondsOf(micros: number): number {
+  return micros / MICROS_PER_SECOND;
+}

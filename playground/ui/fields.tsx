@@ -1,0 +1,79 @@
+import type { ComponentChildren, VNode } from 'preact';
+import { useId } from 'preact/hooks';
+
+interface SelectProps {
+  readonly label: string;
+  readonly value: string;
+  readonly help?: string | undefined;
+  readonly onChange: (value: string) => void;
+  readonly children: ComponentChildren;
+}
+
+export function Select({ label, value, help, onChange, children }: SelectProps): VNode {
+  const id = useId();
+  return (
+    <div class="field">
+      <label for={id}>{label}</label>
+      <select
+        id={id}
+        value={value}
+        aria-describedby={help === undefined ? undefined : `${id}-help`}
+        onChange={({ currentTarget }) => onChange(currentTarget.value)}
+      >
+        {children}
+      </select>
+      {help !== undefined && (
+        <p id={`${id}-help`} class="help">
+          {help}
+        </p>
+      )}
+    </div>
+  );
+}
+
+interface GroupProps {
+  readonly label: string;
+  /** The value of each option is `KIND:NAME`. */
+  readonly kind: string;
+  readonly names: readonly string[];
+}
+
+export function OptionGroup({ label, kind, names }: GroupProps): VNode | null {
+  if (names.length === 0) return null;
+  return (
+    <optgroup label={label}>
+      {names.map((name) => (
+        <option key={name} value={`${kind}:${name}`}>
+          {name}
+        </option>
+      ))}
+    </optgroup>
+  );
+}
+
+interface NumberProps {
+  readonly label: string;
+  readonly name: string;
+  readonly initial: number;
+  readonly min: number;
+  readonly max: number;
+  readonly step?: number;
+}
+
+/** A field that its form validates and reads. It keeps what the user types until `initial` changes. */
+export function NumberField({ label, initial, ...input }: NumberProps): VNode {
+  return (
+    <label class="field">
+      {label}
+      <input key={initial} type="number" required defaultValue={String(initial)} {...input} />
+    </label>
+  );
+}
+
+export function numberIn(form: HTMLFormElement, name: string): number {
+  return Number(new FormData(form).get(name));
+}
+
+export function namesOf(items: readonly { readonly name: string }[]): readonly string[] {
+  return items.map(({ name }) => name);
+}

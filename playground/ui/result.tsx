@@ -1,0 +1,158 @@
+import type { VNode } from 'preact';
+import { useEffect, useMemo, useState } from 'preact/hooks';
+import { VerdictMark } from '../../src/report/document.tsx';
+import { countOf, countText, listText } from '../../src/text/plain-text.ts';
+import { isEdited } from '../link.ts';
+import type { Outcome } from '../messages.ts';
+import type { Status } from './engine.ts';
+
+interface Props {
+  readonly status: Status;
+  /** The digest in the link that started the run. */
+  readonly linkedDigest: string | undefined;
+  readonly onCancel: () => void;
+  readonly onReset: (() => void) | undefined;
+}
+
+/** The progress, error or verdict of the latest job. An earlier verdict is never shown beside newer settings. */
+export function Result({ status, linkedDigest, onCancel, onReset }: Props): VNode {
+  return (
+    <section class="result" aria-label="Result" aria-busy={status.kind === 'busy'}>
+      <div role="status">
+        {status.kind === 'done' && <Summary {...status} linkedDigest={linkedDigest} />}
+        {status.kind === 'cancelled' && <p class="message">Cancelled. Last step: {status.progress.text}.</p>}
+        {status.kind === 'idle' && <p class="message">Choose a history and a check, or open an example.</p>}
+      </div>
+      {status.kind === 'busy' && (
+        <div class="message">
+          <p>{status.progress.text}…</p>
+          <progress aria-label="Progress" key={status.progress.share === undefined} value={status.progress.share} />
+          <button type="button" onClick={onCancel}>
+            Cancel
+          </button>
+        </div>
+      )}
+      {status.kind === 'failed' && (
+        <div class="message">
+          <p role="alert" class="error">
+            <strong>Error:</strong> {status.message}
+          </p>
+          {onReset !== undefined && (
+            <button type="button" onClick={onReset}>
+              Show the default run
+            </button>
+          )}
+        </div>
+      )}
+      {status.kind === 'done' && <Page outcome={status.outcome} />}
+    </section>
+  );
+}
+
+interface SummaryProps extends Pick<Props, 'linkedDigest'> {
+  readonly outcome: Outcome;
+  readonly millis: number;
+}
+
+function Summary({ outcome, millis, linkedDigest }: SummaryProps): VNode {
+  const { verdict, guarantees, operations, notes, run } = outcome;
+  const deciding = guarantees.filter((one) => one.verdict === verdict).map(({ name }) => name);
+  const isNamed = verdict === 'violated' || deciding.length <= 2;
+  const others = (['unknown', 'holds', 'vacuous'] as const).flatMap((kind) => {
+    const count = guarantees.filter((one) => one.verdict === kind).length;
+    if (kind === verdict || count === 0) return [];
+    return [
+      `${count} ${{ unknown: 'undecided', holds: count === 1 ? 'holds' : 'hold', vacuous: 'not exercised' }[kind]}`,
+    ];
+  });
+  return (
+    <div class="summary">
+      <p>
+        <VerdictMark verdict={verdict} />{' '}
+        <strong>{isNamed ? listText(deciding) : `${deciding.length} guarantees`}</strong>
+        {others.length > 0 && <span class="help"> Other guarantees: {others.join(', ')}.</span>}
+      </p>
+      <p class="help">
+        {countOf(operations, 'operation')}
+        {run !== undefined && `, ${countOf(run.events, 'event')}`} in {countText(Math.round(millis))} ms
+        {run !== undefined && (
+          <>
+            {' '}
+            · digest <code class="digest">{run.digest}</code>
+          </>
+        )}
+      </p>
+      {linkedDigest !== undefined && linkedDigest !== run?.digest && (
+        <p class="note">
+          This is not the run that was shared, whose digest was <code>{linkedDigest}</code>. The link was edited, or
+          made with another version of capcheck.
+        </p>
+      )}
+      {notes.map((note) => (
+        <p key={note} class="note">
+          {note}
+        </p>
+      ))}
+    </div>
+  );
+}
+
+function Page({ outcome: { html, name, run } }: { readonly outcome: Outcome }): VNode {
+  const page = useObjectUrl(html, 'text/html');
+  return (
+    <>
+      <div class="actions">
+        {run !== undefined && <CopyLink />}
+        {run !== undefined && <CaseLink text={run.caseText} name={name} />}
+        <a href={page} download={`${name}.html`}>
+          Download page
+        </a>
+        {run !== undefined && isEdited(run.request) && (
+          <span class="help">The faults were edited, so the command below needs the downloaded case.</span>
+        )}
+      </div>
+      {/* The page shows values from the user's file, so it gets no access to the site. A new frame adds no history entry. */}
+      <iframe
+        key={page}
+        title="Report page"
+        src={page}
+        sandbox="allow-scripts allow-downloads"
+        allow="clipboard-write *"
+      />
+    </>
+  );
+}
+
+function CaseLink({ text, name }: { readonly text: string; readonly name: string }): VNode {
+  return (
+    <a href={useObjectUrl(text, 'application/json')} download={`${name}.json`}>
+      Download case
+    </a>
+  );
+}
+
+function useObjectUrl(text: string, type: string): string {
+  const url = useMemo(() => URL.createObjectURL(new Blob([text], { type })), [text, type]);
+  useEffect(() => () => URL.revokeObjectURL(url), [url]);
+  return url;
+}
+
+const FEEDBACK_MILLIS = 1600;
+
+function CopyLink(): VNode {
+  const [feedback, setFeedback] = useState<string>();
+  const copy = async (): Promise<void> => {
+    try {
+      await navigator.clipboard.writeText(location.href);
+      setFeedback('Copied');
+    } catch {
+      setFeedback('Copy it from the address bar');
+    }
+    setTimeout(() => setFeedback(undefined), FEEDBACK_MILLIS);
+  };
+  return (
+    <button type="button" aria-live="polite" onClick={() => void copy()}>
+      {feedback ?? 'Copy link'}
+    </button>
+  );
+}

@@ -1,0 +1,89 @@
+import { measureProgress } from '../../src/checkers/progress/measure-progress.ts';
+import { overallVerdict } from '../../src/checkers/verdict.ts';
+import { labelFindings, labelSource } from '../../src/claims/labels.ts';
+import { chooseCheck } from '../../src/cli/choose-check.ts';
+import { HistoryError, locate } from '../../src/history/history-error.ts';
+import { History } from '../../src/history/history.ts';
+import { openChunks, visitOperations } from '../../src/history/input.ts';
+import type { Operation } from '../../src/history/operation.generated.ts';
+import { historyContent } from '../../src/report/case/case-page.tsx';
+import type { System } from '../../src/system/system.ts';
+import { commandLine, countOf, shellWord } from '../../src/text/plain-text.ts';
+import type { HistoryOptions, JobProgress, Outcome } from '../messages.ts';
+import { htmlOf } from './page.ts';
+
+/**
+ * `capcheck check FILE --out DIR`, for a file that the user has given to the page.
+ *
+ * @throws HistoryError with file and line; UsageError or UnknownNameError for invalid options
+ */
+export async function checkFile(
+  file: File,
+  options: HistoryOptions,
+  systems: readonly System[],
+  report: (progress: JobProgress) => void,
+): Promise<Outcome> {
+  const notes: string[] = [];
+  const check = await chooseCheck(options, () => Promise.resolve({ systems, defaults: [], modules: [] }), {
+    onAssumedTimeUnit({ unit, isConventional }) {
+      if (!isConventional || options.maxStaleness !== undefined) notes.push(`Assumed that times are in ${unit}.`);
+    },
+  });
+  const operations: Operation[] = [];
+  const lines: number[] = [];
+  try {
+    const { hasRealTime } = await visitOperations(await openChunks(chunksOf(file, report)), check.read, (one, line) => {
+      operations.push(one);
+      lines.push(line);
+    });
+    const history = new History(operations, { approximateTime: true, hasRealTime });
+    report({ text: `Checking ${countOf(history.invocations.length, 'operation')}` });
+    const guarantees = labelFindings(check.evaluate(history), labelSource(history));
+    const verdict = overallVerdict(guarantees.map((one) => one.verdict.verdict));
+    report({ text: `Verdict: ${verdict}. Drawing the page` });
+    const { spec, claim, rejections = [] } = check;
+    const command = commandLine(['check', shellWord(file.name), ...flagsOf(options)]);
+    const progress = measureProgress(history, { operations: claim.operations, expectedErrors: rejections });
+    const checked = { name: file.name, history, guarantees, claim, progress, command, ...(spec && { spec }) };
+    const hints = guarantees.flatMap((one) => (one.verdict.verdict === 'violated' ? (one.verdict.hints ?? []) : []));
+    return {
+      verdict,
+      guarantees: guarantees.map((one) => ({ name: one.name, verdict: one.verdict.verdict })),
+      operations: history.invocations.length,
+      notes: [...notes, ...[...new Set(hints)].map((hint) => `Hint: ${hint}`)],
+      html: await htmlOf(historyContent(checked)),
+      name: file.name,
+    };
+  } catch (error) {
+    const line = error instanceof HistoryError ? lines[error.place.operation ?? -1] : undefined;
+    throw locate(error, { file: file.name, ...(line !== undefined && { line }) });
+  }
+}
+
+async function* chunksOf(file: File, report: (progress: JobProgress) => void): AsyncGenerator<Uint8Array> {
+  const isCompressed = file.name.endsWith('.gz');
+  const reader = (
+    isCompressed ? file.stream().pipeThrough(new DecompressionStream('gzip')) : file.stream()
+  ).getReader();
+  for (let bytes = 0; ;) {
+    const { value } = await reader.read().catch(() => {
+      // Browsers give no usable reason.
+      throw new HistoryError(
+        isCompressed ? 'is not valid gzip data' : 'cannot be read: it is a folder, or has changed since it was chosen',
+      );
+    });
+    if (value === undefined) return;
+    bytes += value.length;
+    report({ text: `Reading ${file.name}`, ...(!isCompressed && { share: bytes / file.size }) });
+    yield value;
+  }
+}
+
+function flagsOf(options: HistoryOptions): readonly string[] {
+  return Object.entries(options).map(([name, value]) => {
+    const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+    if (value === true) return flag;
+    // `shellWord` would take a negative number for a path.
+    return /^-[\d.]+$/.test(value) ? `${flag}=${value}` : `${flag} ${shellWord(value)}`;
+  });
+}

@@ -1,0 +1,61 @@
+// The worker: runs one job at a time. The page cancels a job by terminating the worker.
+import { systems } from 'capcheck/systems';
+import { isolationLevels } from '../../src/checkers/isolation/level.ts';
+import { specNames } from '../../src/checkers/linearizability/specs/catalog.ts';
+import { workloadFlags } from '../../src/cli/workload-check.ts';
+import { DEFAULT_OPERATIONS } from '../../src/search/plan.ts';
+import { supportedPresets, systemNamed } from '../../src/system/look-up.ts';
+import type { System } from '../../src/system/system.ts';
+import { CATALOGUE } from '../../src/workloads/catalogue/catalogue.ts';
+import type { Described, Job, JobProgress, Outcome, SystemChoice, WorkerMessage } from '../messages.ts';
+import { checkFile } from './check.ts';
+import { runOnce, searchSeeds } from './run.ts';
+
+function send(message: WorkerMessage): void {
+  postMessage(message, {});
+}
+
+function perform(job: Job): Promise<Outcome> {
+  const report = (progress: JobProgress): void => send({ kind: 'progress', progress });
+  if (job.kind === 'check') return checkFile(job.file, job.options, systems, report);
+  const run = job.kind === 'run' ? runOnce : searchSeeds;
+  return run(systemNamed(systems, job.request.system), job.request, report);
+}
+
+async function answer(job: Job): Promise<void> {
+  try {
+    send({ kind: 'done', outcome: await perform(job) });
+  } catch (error) {
+    send({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
+  }
+}
+
+function choiceOf(system: System): SystemChoice {
+  const { name, title, claim, variants, incidents = [], defaults } = system;
+  const described = ({ name, description }: Described): Described => ({ name, description });
+  return {
+    name,
+    title,
+    cap: claim.cap,
+    statement: claim.statement,
+    variants: variants.map(({ name, bug, preset }) => ({ name, bug, preset })),
+    presets: supportedPresets(system).map(described),
+    incidents: incidents.map(described),
+    pastContract: claim.pastContract.map(described),
+    defaults: defaults ?? { preset: 'everything', operations: DEFAULT_OPERATIONS },
+  };
+}
+
+addEventListener('message', ({ data }: MessageEvent<Job>) => void answer(data));
+send({
+  kind: 'ready',
+  catalog: {
+    systems: systems.map(choiceOf),
+    specs: specNames,
+    levels: isolationLevels,
+    workloads: CATALOGUE.filter(({ transactions }) => transactions === undefined).map((entry) => ({
+      name: entry.name,
+      options: workloadFlags(entry).filter((flag) => flag !== 'independent' || entry.keys !== 'always'),
+    })),
+  },
+});

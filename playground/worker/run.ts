@@ -1,0 +1,79 @@
+import manifest from '../../package.json' with { type: 'json' };
+import { STARTUP_MICROS } from '../../src/nemesis/draw-faults.ts';
+import type { Fault } from '../../src/nemesis/faults/catalogue.ts';
+import type { PartitionShape } from '../../src/nemesis/partition-shapes.ts';
+import { caseContent } from '../../src/report/case/case-page.tsx';
+import { caseText } from '../../src/report/exports.ts';
+import { faultGroupOf } from '../../src/report/faults.ts';
+import { type FailureCase, isViolated } from '../../src/report/report-view.ts';
+import { caseName, replayCommand } from '../../src/reporters/text/reproduce.ts';
+import { runPlan } from '../../src/search/run-plan.ts';
+import type { System } from '../../src/system/system.ts';
+import { caseCommand, countOf } from '../../src/text/plain-text.ts';
+import { planOf } from '../edit-plan.ts';
+import { isEdited, type RunRequest } from '../link.ts';
+import type { FaultRow, JobProgress, Outcome } from '../messages.ts';
+import { htmlOf } from './page.ts';
+
+const MAX_SEARCHED_SEEDS = 1_000;
+
+type Report = (progress: JobProgress) => void;
+
+export async function runOnce(system: System, request: RunRequest, report: Report): Promise<Outcome> {
+  report({ text: `Running seed ${request.seed}` });
+  const { drawn, plan } = planOf(system, request);
+  const { run, result } = runPlan(system, plan, { trace: true });
+  const name = `${caseName(request).replace(/\.json$/, '')}${isEdited(request) ? '-edited' : ''}`;
+  const caseFile = `${name}.json`;
+  const command = isEdited(request) ? caseCommand('replay', caseFile) : replayCommand(request);
+  const failure: FailureCase = { caseFile, command, codeVersion: `${manifest.version}+playground`, result, run };
+  return {
+    verdict: result.claimResult.verdict,
+    guarantees: result.claimResult.guarantees.map(({ name, verdict }) => ({ name, verdict: verdict.verdict })),
+    operations: run.history.invocations.length,
+    notes: result.claimResult.caveats ?? [],
+    html: await htmlOf(caseContent(failure, system, { isAlone: true })),
+    name,
+    run: {
+      request,
+      digest: run.digest,
+      events: run.events,
+      caseText: caseText(failure),
+      servers: plan.topology.servers,
+      startupMicros: STARTUP_MICROS,
+      healMicros: system.phases.healMicros,
+      drawn: drawn.faults.map((fault) => rowOf(fault, plan.topology.servers.length)),
+    },
+  };
+}
+
+/** The first failing run from the seed of the request on or, if there is none, the last run. */
+export async function searchSeeds(system: System, first: RunRequest, report: Report): Promise<Outcome> {
+  for (let tried = 0; tried < MAX_SEARCHED_SEEDS; tried++) {
+    const request = { ...first, seed: first.seed + tried };
+    const past = tried === 0 ? '' : `; no violation in ${countOf(tried, 'run')}`;
+    report({ text: `Running seed ${request.seed}${past}`, share: tried / MAX_SEARCHED_SEEDS });
+    if (isViolated(runPlan(system, planOf(system, request).plan).result)) return runOnce(system, request, report);
+  }
+  const last = first.seed + MAX_SEARCHED_SEEDS - 1;
+  const outcome = await runOnce(system, { ...first, seed: last }, report);
+  return { ...outcome, notes: [`No seed from ${first.seed} to ${last} violates a guarantee.`, ...outcome.notes] };
+}
+
+function rowOf(fault: Fault, serverCount: number): FaultRow {
+  const { id, kind, atMicros, durationMicros } = fault;
+  return { id, kind, group: faultGroupOf(kind), where: whereOf(fault, serverCount), atMicros, durationMicros };
+}
+
+/** Shapes that split the cluster in two, at servers that are known before the run. */
+const SPLITS: readonly PartitionShape[] = ['halves', 'bisect', 'random-node', 'minority-third', 'zone', 'region'];
+
+function whereOf(fault: Fault, serverCount: number): string {
+  if (fault.kind === 'partition') {
+    const sides = Object.values(fault.deaf).sort((a, b) => a.length - b.length);
+    const [smaller = []] = sides;
+    return SPLITS.includes(fault.shape) && smaller.length > 0 ? `${smaller.toSorted().join(', ')} cut off` : fault.shape;
+  }
+  if (fault.targets === 'primaries') return fault.targets;
+  return fault.targets.length === serverCount ? 'all servers' : fault.targets.toSorted().join(', ');
+}
