@@ -72,7 +72,9 @@ function whereOf(fault: Fault, serverCount: number): string {
   if (fault.kind === 'partition') {
     const sides = Object.values(fault.deaf).sort((a, b) => a.length - b.length);
     const [smaller = []] = sides;
-    return SPLITS.includes(fault.shape) && smaller.length > 0 ? `${smaller.toSorted().join(', ')} cut off` : fault.shape;
+    return SPLITS.includes(fault.shape) && smaller.length > 0
+      ? `${smaller.toSorted().join(', ')} cut off`
+      : fault.shape;
   }
   if (fault.targets === 'primaries') return fault.targets;
   return fault.targets.length === serverCount ? 'all servers' : fault.targets.toSorted().join(', ');
