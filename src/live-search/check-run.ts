@@ -41,18 +41,17 @@ export function claimOf(test: LiveTest, ending: Ending): Pick<Claim, 'guarantees
 export function checkLiveRun(test: LiveTest, plan: LivePlan, { history: recorded, ending }: LiveRun): LiveVerdict {
   const claim = claimOf(test, ending);
   const history = declared(recorded, claim);
-  const faults = measureFaultEffects(history, plan.topology.clients.length);
-  const whyVacuous = plan.faults.length === 0 && plan.preset === 'none' ? undefined : describeUnnoticed(faults);
-  const check = (guarantee: Guarantee): Verdict => {
-    if (ending.type !== 'completed') return checkIncomplete(guarantee, history, ending);
-    const verdict = guarantee.check(history);
-    if (verdict.verdict !== 'holds' || whyVacuous === undefined) return verdict;
-    return { verdict: 'vacuous', exercised: verdict.exercised, reason: whyVacuous };
-  };
-  const guarantees = claim.guarantees.map((guarantee) => ({
-    ...guarantee,
-    check: () => orUnknown(() => check(guarantee)),
-  }));
+  const faults = measureFaultEffects(history);
+  const verdicts = claim.guarantees.map((guarantee) =>
+    orUnknown(() => (ending.type === 'completed' ? guarantee.check(history) : checkIncomplete(guarantee, history, ending))),
+  );
+  const wantsFaults = plan.faults.length > 0 || plan.preset !== 'none';
+  const reason = wantsFaults && verdicts.every(({ verdict }) => verdict !== 'violated') ? describeUnnoticed(faults) : undefined;
+  const guarantees = claim.guarantees.map((guarantee, i) => {
+    const { verdict, exercised } = verdicts[i]!;
+    const isVacuous = verdict === 'holds' && reason !== undefined;
+    return { ...guarantee, check: (): Verdict => (isVacuous ? { verdict: 'vacuous', exercised, reason } : verdicts[i]!) };
+  });
   const claimResult = checkClaim(history, { ...claim, guarantees, tradeoffs: [] });
   return { ...claimResult, faults, errors: countErrors(history).slice(0, MAX_ERRORS) };
 }

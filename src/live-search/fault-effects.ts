@@ -22,7 +22,7 @@ const SLICE_NANOS = 100 * NANOS_PER_MILLI;
 const SIGNIFICANCE = 0.001;
 /** A symptom must be this many times as frequent during faults as between them. */
 const MIN_RATIO = 2;
-/** A slice is slow if a client waited this many times as long as usual in it, and at least `MIN_SLOW_NANOS`. */
+/** A slice is slow if an operation took this many times as long as usual in it, and at least `MIN_SLOW_NANOS`. */
 const SLOW_FACTOR = 4;
 const MIN_SLOW_NANOS = 50 * NANOS_PER_MILLI;
 /** Kinds of errors that are compared separately, so that a constant one, such as a conflict, does not hide the others. */
@@ -30,12 +30,8 @@ const MAX_ERROR_GROUPS = 8;
 
 type Span = Pick<FaultInterval, 'fromNanos' | 'toNanos'>;
 
-/**
- * The effect of each kind of fault, in the order of their first occurrence.
- *
- * @param clients the number of clients; process `p` belongs to client `p % clients`
- */
-export function measureFaultEffects(history: History, clients: number): readonly FaultEffect[] {
+/** The effect of each kind of fault, in the order of their first occurrence. */
+export function measureFaultEffects(history: History): readonly FaultEffect[] {
   const faults = faultIntervals(history);
   const final = finalPhaseStart(history) ?? Infinity;
   const load = history.invocations.filter(({ invoke, completion }) => invoke.index < final && completion !== undefined);
@@ -43,14 +39,14 @@ export function measureFaultEffects(history: History, clients: number): readonly
   const errors = groupErrors(history, load);
   const symptoms = {
     errors: [errors.flat(), ...errors.slice(0, MAX_ERROR_GROUPS)].map((group) => slices.touchedBy(group.map(spanOf))),
-    latency: [slowSlices(slices, waitsOf(load, clients), faults)],
+    latency: [slowSlices(slices, load.map(spanOf), faults)],
   };
   return [...groupBy(faults, ({ kind }) => kind)].map(([kind, own]) => {
     const isCaused = (symptom: readonly boolean[]): boolean => {
       const [during, faulty] = [slices.during(own, symptom), slices.during(faults, symptom)];
       return isMoreFrequent(
-        symptom.filter((_, i) => during[i]),
-        symptom.filter((_, i) => !faulty[i]),
+        symptom.filter((_, i) => slices.isActive[i] && during[i]),
+        symptom.filter((_, i) => slices.isActive[i] && !faulty[i]),
       );
     };
     const effect = (['errors', 'latency'] as const).find((name) => symptoms[name].some(isCaused)) ?? 'none';
@@ -62,30 +58,26 @@ function spanOf({ invoke, completion }: Invocation): Span {
   return { fromNanos: invoke.time, toNanos: completion!.time };
 }
 
-/** The times between a client's completions. Unlike latencies, they include the time in which it could not connect. */
-function waitsOf(load: readonly Invocation[], clients: number): readonly Span[] {
-  return [...groupBy(load, ({ invoke }) => Number(invoke.process) % clients).values()].flatMap((own) =>
-    own.map((one, i) => ({ ...spanOf(one), ...(i > 0 && { fromNanos: own[i - 1]!.completion!.time }) })),
-  );
-}
-
-function slowSlices(slices: Slices, waits: readonly Span[], faults: readonly Span[]): readonly boolean[] {
-  const longest = slices.longestOf(waits);
+function slowSlices(slices: Slices, operations: readonly Span[], faults: readonly Span[]): readonly boolean[] {
+  const longest = slices.longestOf(operations);
   const faulty = slices.touchedBy(faults);
-  const quiet = longest.filter((_, i) => !faulty[i]).sort((a, b) => a - b);
+  const quiet = longest.filter((_, i) => slices.isActive[i] && !faulty[i]).sort((a, b) => a - b);
   // The lower quartile, since recovery can take most of the time between two faults.
   const usual = quiet[quiet.length >> 2] ?? Infinity;
   return longest.map((nanos) => nanos > Math.max(MIN_SLOW_NANOS, SLOW_FACTOR * usual));
 }
 
-/** The time in which clients were active, in equal slices. */
+/** The time from the first operation to the last, in equal slices. */
 class Slices {
+  /** Whether an operation was in progress. Other slices are no evidence, since the runner makes clients wait. */
+  readonly isActive: readonly boolean[];
   readonly #fromNanos: number;
   readonly #count: number;
 
   constructor(operations: readonly Span[]) {
     this.#fromNanos = operations[0]?.fromNanos ?? 0;
     this.#count = operations.reduce((count, { toNanos }) => Math.max(count, this.#indexOf(toNanos) + 1), 0);
+    this.isActive = this.touchedBy(operations);
   }
 
   /** For each slice, the length of the longest span that overlaps it; -1 if there is none. */
@@ -106,7 +98,7 @@ class Slices {
   /** The slices of these faults, and of the recovery from them: it lasts while the symptom continues. */
   during(faults: readonly Span[], symptom: readonly boolean[]): readonly boolean[] {
     const during = [...this.touchedBy(faults)];
-    for (let i = 1; i < during.length; i++) during[i] ||= during[i - 1]! && symptom[i]!;
+    for (let i = 1; i < during.length; i++) during[i] ||= during[i - 1]! && (symptom[i]! || !this.isActive[i]);
     return during;
   }
 

@@ -45,7 +45,7 @@ function describeFaults(label: string, runs: readonly NotedRun[]): readonly stri
   }));
   if (kinds.length === 0) return ['faults: none'];
   const unnoticed = kinds.filter(({ isNoticed }) => !isNoticed).map(({ text }) => text);
-  const remark = unnoticed.length === 0 ? '' : ` (no measurable effect on clients: ${listText(unnoticed)})`;
+  const remark = unnoticed.length === 0 ? '' : ` (without effect on errors or latency: ${listText(unnoticed)})`;
   return [`${label}: ${listText(kinds.map(({ text }) => text))}${remark}`];
 }
 

@@ -6,6 +6,8 @@ import type { Operation } from '../../../src/history/operation.generated.ts';
 export interface Reply {
   readonly millis?: number;
   readonly error?: string;
+  /** The time for which the client then sends nothing. */
+  readonly idleMillis?: number;
 }
 
 export interface MadeUpFault {
@@ -21,7 +23,7 @@ export interface MadeUpLoad {
   reply(now: number, client: number): Reply | undefined;
 }
 
-export const CLIENTS = 4;
+const CLIENTS = 4;
 const PAUSE_MILLIS = 10;
 
 type Entry = Pick<Operation, 'time' | 'process' | 'type' | 'f' | 'value' | 'error'>;
@@ -37,11 +39,12 @@ export function madeUpHistory({ millis, faults, reply }: MadeUpLoad): History {
   });
   for (let process = 0; process < CLIENTS; process++)
     for (let now = process; now < millis; now += PAUSE_MILLIS) {
-      const { millis: latency = 2, error } = reply(now, process) ?? {};
+      const { millis: latency = 2, error, idleMillis = 0 } = reply(now, process) ?? {};
       entries.push({ time: now, process, type: 'invoke', f: 'write', value: 1 });
       now += latency;
       const outcome = error === undefined ? ({ type: 'ok' } as const) : ({ type: 'fail', error } as const);
       entries.push({ time: now, process, f: 'write', value: 1, ...outcome });
+      now += idleMillis;
     }
   const operations = entries
     .sort((a, b) => a.time - b.time)

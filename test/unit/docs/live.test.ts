@@ -15,3 +15,8 @@ test.each(LIVE_KINDS)('the reference of live runs describes the fault %s', (kind
 test.each(DEFINITE_FAILURES)('the guide to the recorder has the error of $library: $error', ({ library, error }) => {
   expect(rowsOf('how-to/recorder.md')).toContain(`| ${library} | ${error} |`);
 });
+
+test('the tutorial shows the Python example as it is', () => {
+  const example = rowsOf('../examples/python/charges.ts').replaceAll(/^\/\/.*\n/gm, '');
+  expect(rowsOf('tutorials/cluster.md')).toContain(example);
+});

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { countErrors } from '../../../src/live-search/client-error-counts.ts';
 import { measureFaultEffects } from '../../../src/live-search/fault-effects.ts';
 import { Random } from '../../../src/workloads/random.ts';
-import { CLIENTS, madeUpHistory, type MadeUpLoad, type Reply } from '../../helpers/live/made-up-run.ts';
+import { madeUpHistory, type MadeUpLoad, type Reply } from '../../helpers/live/made-up-run.ts';
 
 const CRASH = { kind: 'crash', from: 1_000, to: 3_000 };
 const REFUSED: Reply = { error: 'connect ECONNREFUSED' };
@@ -11,7 +11,7 @@ const TIMEOUT: Reply = { error: 'timeout', millis: 40 };
 const within = (now: number, from: number = CRASH.from, to: number = CRASH.to): boolean => now >= from && now < to;
 
 function effectOf(reply: MadeUpLoad['reply']): string | undefined {
-  return measureFaultEffects(madeUpHistory({ millis: 5_000, faults: [CRASH], reply }), CLIENTS)[0]?.effect;
+  return measureFaultEffects(madeUpHistory({ millis: 5_000, faults: [CRASH], reply }))[0]?.effect;
 }
 
 test.each<[string, MadeUpLoad['reply'], string]>([
@@ -22,6 +22,7 @@ test.each<[string, MadeUpLoad['reply'], string]>([
   ['requests wait until the fault ends', (now) => (within(now) ? { millis: CRASH.to - now } : undefined), 'latency'],
   ['requests are retried at another node', (now) => (within(now) ? { millis: 150 } : undefined), 'latency'],
   ['latency rises by a few milliseconds', (now) => (within(now) ? { millis: 12 } : undefined), 'none'],
+  ['clients are idle during the fault', (now) => (within(now) ? { idleMillis: 1_000 } : undefined), 'none'],
   ['one client always fails', (_, client) => (client === 0 ? REFUSED : undefined), 'none'],
   ['all requests are slow', () => ({ millis: 300 }), 'none'],
   ['one stall of the machine falls into the fault', (now) => (within(now, 1_500, 1_700) ? TIMEOUT : undefined), 'none'],
@@ -47,7 +48,7 @@ test.each([2, 10, 40])('timeouts of a busy machine, in %i percent of the time, a
 test('each kind of fault has its own effect', () => {
   const faults = [CRASH, { kind: 'delay', from: 4_000, to: 6_000 }, { kind: 'crash', from: 7_000, to: 9_000 }];
   const history = madeUpHistory({ millis: 10_000, faults, reply: (now) => (within(now) ? REFUSED : undefined) });
-  expect(measureFaultEffects(history, CLIENTS)).toEqual([
+  expect(measureFaultEffects(history)).toEqual([
     { kind: 'crash', count: 2, effect: 'errors' },
     { kind: 'delay', count: 1, effect: 'none' },
   ]);

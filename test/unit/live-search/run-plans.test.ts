@@ -51,6 +51,11 @@ describe('a pass', () => {
   );
 });
 
+test('a violation shows that the faults had an effect, so the other guarantees are not vacuous', async () => {
+  const { runs } = await run(fakeSession({ ...FORGETFUL, errorOf: () => undefined }));
+  expect(runs[0]!.guarantees.map(({ verdict }) => verdict.verdict)).toEqual(['violated', 'holds']);
+});
+
 test.each([
   ['holds', FORGETFUL, true],
   ['violated', {}, true],
