@@ -43,14 +43,20 @@ export function checkLiveRun(test: LiveTest, plan: LivePlan, { history: recorded
   const history = declared(recorded, claim);
   const faults = measureFaultEffects(history);
   const verdicts = claim.guarantees.map((guarantee) =>
-    orUnknown(() => (ending.type === 'completed' ? guarantee.check(history) : checkIncomplete(guarantee, history, ending))),
+    orUnknown(() =>
+      ending.type === 'completed' ? guarantee.check(history) : checkIncomplete(guarantee, history, ending),
+    ),
   );
   const wantsFaults = plan.faults.length > 0 || plan.preset !== 'none';
-  const reason = wantsFaults && verdicts.every(({ verdict }) => verdict !== 'violated') ? describeUnnoticed(faults) : undefined;
+  const reason =
+    wantsFaults && verdicts.every(({ verdict }) => verdict !== 'violated') ? describeUnnoticed(faults) : undefined;
   const guarantees = claim.guarantees.map((guarantee, i) => {
     const { verdict, exercised } = verdicts[i]!;
     const isVacuous = verdict === 'holds' && reason !== undefined;
-    return { ...guarantee, check: (): Verdict => (isVacuous ? { verdict: 'vacuous', exercised, reason } : verdicts[i]!) };
+    return {
+      ...guarantee,
+      check: (): Verdict => (isVacuous ? { verdict: 'vacuous', exercised, reason } : verdicts[i]!),
+    };
   });
   const claimResult = checkClaim(history, { ...claim, guarantees, tradeoffs: [] });
   return { ...claimResult, faults, errors: countErrors(history).slice(0, MAX_ERRORS) };
