@@ -4,26 +4,28 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { Random } from '../src/workloads/random.ts';
 import { killLive, STAGES } from '../test/helpers/live/kill-live.ts';
 
-const kills = Number(process.argv[2] ?? 50);
+const kills = Number(process.argv[2] ?? 20);
 const random = new Random(`kill-live/${process.argv[3] ?? '1'}`);
-const STORES: readonly (readonly string[])[] = [
+const example = (path: string): string => fileURLToPath(new URL(`../examples/${path}`, import.meta.url));
+const TESTS: readonly (readonly string[])[] = [
+  [example('payments/payments-fixed.ts')],
+  [example('lock/lock-fixed.ts')],
+  [example('python/charges.ts'), '--faults', 'power-loss'],
+  [example('payments/payments-fixed.ts'), '--faults', 'pause', '--proxies'],
   ['etcd'],
-  ['redis'],
-  ['postgres'],
-  ['etcd', '--faults', 'power-loss'],
-  ['redis', '--proxies'],
 ];
-/** Approximate duration of each stage. */
-const MAX_MILLIS = 4_000;
+/** Approximate duration of a stage. */
+const MAX_MILLIS = 2_000;
 
 const cwd = mkdtempSync(join(tmpdir(), 'capcheck-kill-'));
 try {
   let left = 0;
   for (let i = 1; i <= kills; i++) {
-    const args = [...random.pick(STORES), '--time', '5s'];
+    const args = [...random.pick(TESTS), '--time', '5s'];
     const moment = { stage: random.pick(STAGES), millis: random.below(MAX_MILLIS) };
     const { processes, namespaces, remains } = await killLive(args, cwd, moment);
     const when = `${moment.millis} ms after "${moment.stage}"`;

@@ -24,7 +24,7 @@ export async function runLive(test: LiveTest, plan: LivePlan, options: LiveRunOp
   const { signal, onOperation, onProgress, shouldKeepData, proxies = whyNoNamespaces() !== undefined } = options;
   const directory = resolve(options.directory);
   const evidence = new Evidence(directory);
-  const missing = missingFor(test);
+  const missing = process.platform === 'linux' ? missingFor(test) : ['Linux'];
   if (missing.length > 0)
     return evidence.run({ type: 'failed-to-start', message: `${test.name} requires ${missing.join(', ')}.` });
   if (signal?.aborted === true) return evidence.run({ type: 'stopped' });

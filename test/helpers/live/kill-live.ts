@@ -11,8 +11,8 @@ export interface Killed {
   readonly remains: readonly string[];
 }
 
-/** Progress messages of a run, in order. */
-export const STAGES = ['are starting', 'clients, ', 'all faults healed'] as const;
+/** Parts of the progress messages of a run, in order. The third is the time of the first fault. */
+export const STAGES = ['preparing ', 'starting ', ' s  ', 'waiting until'] as const;
 
 /**
  * Starts `capcheck live` in a separate directory, kills it with SIGKILL some time after a progress message, and looks

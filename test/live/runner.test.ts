@@ -1,0 +1,161 @@
+// No test waits for a time: a fault lasts until its effect shows, and the test then stops the run.
+import { existsSync, readFileSync, symlinkSync, mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test, type TestContext } from 'vitest';
+import type { Operation } from '../../src/history/operation.generated.ts';
+import { missingFor, unsupportedFaults } from '../../src/live/doctor.ts';
+import { LIVE_KINDS, type LiveKind } from '../../src/live/fault-kinds.ts';
+import type { LiveRun } from '../../src/live/live-run.ts';
+import { loadLiveTests } from '../../src/live/live-test.ts';
+import { whyNoNamespaces } from '../../src/live/machine.ts';
+import { planLive } from '../../src/live/plan-live.ts';
+import { runLive } from '../../src/live/run-live.ts';
+import type { Scenario } from '../../src/nemesis/scenario.generated.ts';
+import { killLive, STAGES } from '../helpers/live/kill-live.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const FILE = fileURLToPath(new URL('../fixtures/live/probe.ts', import.meta.url));
+const SETTINGS = await loadLiveTests(FILE);
+const NO_NAMESPACES = whyNoNamespaces();
+const FOREVER_MILLIS = 600_000;
+
+type FaultStep = readonly [kind: LiveKind, servers: readonly string[], amounts?: Readonly<Record<string, number>>];
+
+interface Script {
+  readonly faults?: readonly FaultStep[];
+  readonly proxies?: boolean;
+  readonly directory?: string;
+  /** With it, the faults last until an entry after their start matches. Without it, they are brief. */
+  readonly until?: (entry: Operation) => boolean;
+}
+
+async function run(context: TestContext, setting: string, script: Script = {}): Promise<LiveRun> {
+  const { faults = [], proxies = false, until, directory = temporaryFolder(context.onTestFinished) } = script;
+  const live = SETTINGS.find((one) => one.setting === setting)!;
+  const unsupported = unsupportedFaults(live, proxies);
+  const reasons = [proxies ? [] : (NO_NAMESPACES ?? []), missingFor(live), faults.flatMap(([kind]) => unsupported.get(kind) ?? [])].flat();
+  context.skip(reasons.length > 0, reasons.join('; '));
+  const steps = faults.map(([fault, servers, amounts = {}], i) => {
+    return { at: `${300 * i}ms`, for: `${until ? FOREVER_MILLIS : 200}ms`, fault, target: { servers }, with: amounts };
+  });
+  const scenario = { format: 'capcheck-scenario/1', name: 'probe', description: '', steps } as unknown as Scenario;
+  const plan = planLive(live, { seed: 1, scenario, durationMillis: until ? FOREVER_MILLIS : 300 * faults.length + 1 });
+  const found = new AbortController();
+  let hasBegun = faults.length === 0;
+  const onOperation = (entry: Operation): void => {
+    hasBegun ||= entry.f.startsWith('start-');
+    if (hasBegun && until?.(entry) === true) found.abort();
+  };
+  return runLive(live, plan, { directory, proxies, signal: AbortSignal.any([found.signal, context.signal]), onOperation });
+}
+
+const fails = (f: string, pattern: RegExp) => (entry: Operation) => entry.f === f && pattern.test(String(entry.error));
+const returns = (f: string, value: unknown) => (entry: Operation) => entry.f === f && entry.value === value;
+const resultsOf = ({ history }: LiveRun, f: string): readonly Operation[] =>
+  history.operations.filter((entry) => entry.f === f && entry.type === 'ok');
+
+const ALWAYS = { perMillion: 1_000_000 };
+const NETWORK: readonly (readonly [FaultStep, string, Script['until']])[] = [
+  [['partition', ['back']], 'chain', fails('relay', /back is silent/)],
+  [['partition', ['clients', 'front']], 'chain', fails('started', /timeout/)],
+  [['lost-reply', ['back'], ALWAYS], 'chain', fails('relay', /ECONNRESET/)],
+  [['reset', ['front']], 'waiting', returns('pending', 'broken')],
+  [['delay', ['back'], { micros: 400_000 }], 'chain', fails('relay', /back is silent/)],
+];
+const OTHERS: typeof NETWORK = [
+  [['pause', ['back']], 'chain', fails('relay', /back is silent/)],
+  [['crash', ['back']], 'chain', fails('relay', /ECONNREFUSED/)],
+  [['full-disk', ['front']], 'chain', fails('sync', /ENOSPC/)],
+  [['slow-disk', ['front'], { micros: 1_500_000 }], 'chain', fails('sync', /timeout/)],
+  [['sync-error', ['front']], 'chain', fails('sync', /EIO/)],
+  [['clock-offset', ['front'], { amount: 3_600_000_000 }], 'chain', returns('minutes-ahead', 60)],
+];
+
+describe.for([false, true])('with proxies: %s', (proxies) => {
+  test.for(proxies ? NETWORK : [...NETWORK, ...OTHERS])('%j has its effect', async ([fault, setting, until], context) => {
+    const { ending } = await run(context, setting, { faults: [fault], proxies, ...(until && { until }) });
+    expect(ending).toEqual({ type: 'stopped' });
+  });
+
+  test('every fault ends, and the final operations succeed', async (context) => {
+    const unsupported = unsupportedFaults(SETTINGS[0]!, proxies);
+    const faults = LIVE_KINDS.filter((kind) => !unsupported.has(kind)).map((kind): FaultStep => [kind, ['front']]);
+    const directory = temporaryFolder();
+    const ran = await run(context, 'chain', { faults, proxies, directory });
+    expect(ran.ending).toEqual({ type: 'completed' });
+    const { operations } = ran.history;
+    expect(operations.filter(({ f }) => f.startsWith('stop-'))).toHaveLength(faults.length);
+    const final = operations.slice(operations.findIndex(({ f }) => f === 'final'));
+    expect(final.filter(({ type }) => type === 'ok')).toHaveLength(8);
+    expect(resultsOf(ran, 'minutes-ahead').at(-1)!.value).toBe(0);
+    expect(new Set(resultsOf(ran, 'started').map(({ value }) => value)).size, 'a restart').toBeGreaterThan(1);
+    expect([resultsOf(ran, 'started')[0]!['node'], resultsOf(ran, 'relay')[0]!['node']]).toEqual(['front', undefined]);
+    const signs = ran.logs.filter(({ text }) => text === 'front listens').map(({ micros }) => Math.sign(micros));
+    expect([signs[0], signs.at(-1)]).toEqual([-1, 1]);
+    expect(readFileSync(join(directory, 'history.jsonl'), 'utf8').trim().split('\n')).toHaveLength(operations.length);
+    expect(readFileSync(join(directory, 'logs', 'back.log'), 'utf8')).toMatch(/^ *-\d+\.\d{3} {2}back listens$/m);
+  });
+});
+
+test("a host's writes to the folder of the test go to its own disk", async (context) => {
+  const notes = resultsOf(await run(context, 'notes'), 'note');
+  expect(new Set(notes.map(({ node, value }) => `${String(node)}: ${String(value)}`))).toEqual(new Set(['api1: api1', 'api2: api2']));
+  expect(existsSync(join(FILE, '..', 'notes.txt'))).toBe(false);
+});
+
+test('postgres() and redis() behave as in the simulation, also after a crash', async (context) => {
+  const ran = await run(context, 'stores', { faults: [['crash', ['db', 'cache']]] });
+  expect(ran.ending).toEqual({ type: 'completed' });
+  expect(resultsOf(ran, 'charges').at(-1)!.value).toBe(0);
+  const [before, after] = [0, -1].map((i) => resultsOf(ran, 'first-run').at(i)!.value as Record<string, string>);
+  expect(after!['first']).toBe(before!['current']);
+  expect(after!['current']).not.toBe(before!['current']);
+});
+
+test('a client with close is created again after an error', async (context) => {
+  const ran = await run(context, 'closing');
+  expect(new Set(resultsOf(ran, 'note').map(({ value }) => value))).toEqual(new Set([1, 2]));
+  expect(ran.logs.map(({ node, text }) => `${node}: ${text}`)).toContain('clients: closed 1 after 3');
+});
+
+describe('the evidence survives', () => {
+  test('an unhandled error event, and the death of the clients', async (context) => {
+    const ran = await run(context, 'unruly', { until: () => false });
+    expect(ran.ending).toEqual({ type: 'failed', message: expect.stringMatching(/ended unexpectedly.*connection lost/s) });
+    expect(resultsOf(ran, 'note').map(({ value }) => value)).toContain(29);
+  });
+
+  test('a server that does not restart', async (context) => {
+    const { ending, history } = await run(context, 'starts-once', { faults: [['crash', ['api']]] });
+    const message = expect.stringMatching(/^api exited 3 times in a row, last with code 3.*corrupt state$/s);
+    expect(ending).toEqual({ type: 'not-recovered', host: 'api', message });
+    expect(history.observations('exit')[0]).toMatchObject({ process: 'api', value: { code: 3 } });
+  });
+
+  test('a full disk', async (context) => {
+    const directory = temporaryFolder();
+    mkdirSync(join(directory, 'logs'));
+    symlinkSync('/dev/full', join(directory, 'logs', 'api1.log'));
+    const { ending, logs } = await run(context, 'notes', { directory, until: () => false });
+    expect(ending).toEqual({ type: 'failed', message: expect.stringContaining('api1.log: the disk is full') });
+    expect(logs.map(({ text }) => text)).toContain('api1 listens');
+  });
+});
+
+test.for([
+  ['missing-program', /^api exited 3 times in a row, last with code 127.*no-such-program: not found/s],
+  ['typo', /does not work even without faults: note threw TypeError: .*hots is not a function at .*probe\.ts/],
+] as const)('the setting %s fails to start', async ([setting, message], context) => {
+  const { ending } = await run(context, setting);
+  expect(ending).toEqual({ type: 'failed-to-start', message: expect.stringMatching(message) });
+});
+
+test.for([
+  [STAGES[1], []],
+  [STAGES[2], ['--faults', 'pause', '--proxies']],
+] as const)('a run that is killed after "%s" leaves nothing behind, with %j', async ([stage, flags]) => {
+  const killed = await killLive([FILE, '--setting', 'chain', ...flags], temporaryFolder(), { stage, millis: 0 });
+  expect(killed.processes).toBeGreaterThan(1);
+  expect(killed.remains).toEqual([]);
+});
