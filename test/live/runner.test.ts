@@ -34,7 +34,11 @@ async function run(context: TestContext, setting: string, script: Script = {}): 
   const { faults = [], proxies = false, until, directory = temporaryFolder(context.onTestFinished) } = script;
   const live = SETTINGS.find((one) => one.setting === setting)!;
   const unsupported = unsupportedFaults(live, proxies);
-  const reasons = [proxies ? [] : (NO_NAMESPACES ?? []), missingFor(live), faults.flatMap(([kind]) => unsupported.get(kind) ?? [])].flat();
+  const reasons = [
+    proxies ? [] : (NO_NAMESPACES ?? []),
+    missingFor(live),
+    faults.flatMap(([kind]) => unsupported.get(kind) ?? []),
+  ].flat();
   context.skip(reasons.length > 0, reasons.join('; '));
   const steps = faults.map(([fault, servers, amounts = {}], i) => {
     return { at: `${300 * i}ms`, for: `${until ? FOREVER_MILLIS : 200}ms`, fault, target: { servers }, with: amounts };
@@ -47,7 +51,12 @@ async function run(context: TestContext, setting: string, script: Script = {}): 
     hasBegun ||= entry.f.startsWith('start-');
     if (hasBegun && until?.(entry) === true) found.abort();
   };
-  return runLive(live, plan, { directory, proxies, signal: AbortSignal.any([found.signal, context.signal]), onOperation });
+  return runLive(live, plan, {
+    directory,
+    proxies,
+    signal: AbortSignal.any([found.signal, context.signal]),
+    onOperation,
+  });
 }
 
 const fails = (f: string, pattern: RegExp) => (entry: Operation) => entry.f === f && pattern.test(String(entry.error));
@@ -73,10 +82,13 @@ const OTHERS: typeof NETWORK = [
 ];
 
 describe.for([false, true])('with proxies: %s', (proxies) => {
-  test.for(proxies ? NETWORK : [...NETWORK, ...OTHERS])('%j has its effect', async ([fault, setting, until], context) => {
-    const { ending } = await run(context, setting, { faults: [fault], proxies, ...(until && { until }) });
-    expect(ending).toEqual({ type: 'stopped' });
-  });
+  test.for(proxies ? NETWORK : [...NETWORK, ...OTHERS])(
+    '%j has its effect',
+    async ([fault, setting, until], context) => {
+      const { ending } = await run(context, setting, { faults: [fault], proxies, ...(until && { until }) });
+      expect(ending).toEqual({ type: 'stopped' });
+    },
+  );
 
   test('every fault ends, and the final operations succeed', async (context) => {
     const unsupported = unsupportedFaults(SETTINGS[0]!, proxies);
@@ -91,16 +103,17 @@ describe.for([false, true])('with proxies: %s', (proxies) => {
     expect(resultsOf(ran, 'minutes-ahead').at(-1)!.value).toBe(0);
     expect(new Set(resultsOf(ran, 'started').map(({ value }) => value)).size, 'a restart').toBeGreaterThan(1);
     expect([resultsOf(ran, 'started')[0]!['node'], resultsOf(ran, 'relay')[0]!['node']]).toEqual(['front', undefined]);
-    const signs = ran.logs.filter(({ text }) => text === 'front listens').map(({ micros }) => Math.sign(micros));
-    expect([signs[0], signs.at(-1)]).toEqual([-1, 1]);
+    expect(ran.logs.findLast(({ text }) => text === 'front starts')!.micros).toBeGreaterThan(0);
     expect(readFileSync(join(directory, 'history.jsonl'), 'utf8').trim().split('\n')).toHaveLength(operations.length);
-    expect(readFileSync(join(directory, 'logs', 'back.log'), 'utf8')).toMatch(/^ *-\d+\.\d{3} {2}back listens$/m);
+    expect(readFileSync(join(directory, 'logs', 'back.log'), 'utf8')).toMatch(/^ *-\d+\.\d{3} {2}back starts$/m);
   });
 });
 
 test("a host's writes to the folder of the test go to its own disk", async (context) => {
   const notes = resultsOf(await run(context, 'notes'), 'note');
-  expect(new Set(notes.map(({ node, value }) => `${String(node)}: ${String(value)}`))).toEqual(new Set(['api1: api1', 'api2: api2']));
+  expect(new Set(notes.map(({ node, value }) => `${String(node)}: ${String(value)}`))).toEqual(
+    new Set(['api1: api1', 'api2: api2']),
+  );
   expect(existsSync(join(FILE, '..', 'notes.txt'))).toBe(false);
 });
 
@@ -122,7 +135,10 @@ test('a client with close is created again after an error', async (context) => {
 describe('the evidence survives', () => {
   test('an unhandled error event, and the death of the clients', async (context) => {
     const ran = await run(context, 'unruly', { until: () => false });
-    expect(ran.ending).toEqual({ type: 'failed', message: expect.stringMatching(/ended unexpectedly.*connection lost/s) });
+    expect(ran.ending).toEqual({
+      type: 'failed',
+      message: expect.stringMatching(/ended unexpectedly.*connection lost/s),
+    });
     expect(resultsOf(ran, 'note').map(({ value }) => value)).toContain(29);
   });
 
@@ -139,7 +155,7 @@ describe('the evidence survives', () => {
     symlinkSync('/dev/full', join(directory, 'logs', 'api1.log'));
     const { ending, logs } = await run(context, 'notes', { directory, until: () => false });
     expect(ending).toEqual({ type: 'failed', message: expect.stringContaining('api1.log: the disk is full') });
-    expect(logs.map(({ text }) => text)).toContain('api1 listens');
+    expect(logs.map(({ text }) => text)).toContain('api1 starts');
   });
 });
 

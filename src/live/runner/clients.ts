@@ -37,7 +37,13 @@ export class Clients {
     this.#paceMillis = live.paceMicros / 1000;
     this.#timeoutMillis = test.timeoutMillis;
     this.warmUp = new WarmUp(test.timeoutMillis);
-    const run = { test, journal, warmUp: this.warmUp, count: topology.clients.length };
+    const run = {
+      test,
+      journal,
+      warmUp: this.warmUp,
+      count: topology.clients.length,
+      pending: new Set<ReadonlySet<string>>(),
+    };
     this.#clients = topology.clients.map(({ name }, i) => new Client(run, i, this.#random.stream(name)));
   }
 
@@ -70,6 +76,8 @@ interface Shared {
   readonly warmUp: WarmUp;
   /** The number of clients. */
   readonly count: number;
+  /** For each operation in progress, the hosts that it has named. */
+  readonly pending: Set<ReadonlySet<string>>;
 }
 
 interface Attempt {
@@ -88,25 +96,24 @@ class Client {
   readonly #shared: Shared;
   readonly #contract: ClientContract;
   readonly #context: ClientContext;
+  readonly #random: Random;
   #process: number;
   #session: Session | undefined;
-  /** The draws of `pick` in the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
-  #draws: number[] = [];
-  #drawn = 0;
+  /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
+  #picks: string[] = [];
+  #picked = 0;
 
   constructor(shared: Shared, index: number, random: Random) {
     this.#shared = shared;
     this.#contract = new ClientContract(shared.test);
-    this.#context = this.#contract.context(
-      index,
-      (bound) => (this.#draws[this.#drawn++] ??= random.below(bound)) % bound,
-    );
+    this.#context = this.#contract.context(index, (bound) => random.below(bound));
+    this.#random = random;
     this.#process = index;
   }
 
   /** @throws ServiceError if the test's client is invalid */
   async perform([f, value]: DrawnOperation, timeoutMillis: number, isFinal = false): Promise<Attempt> {
-    const { journal, warmUp, count } = this.#shared;
+    const { journal, warmUp, count, pending } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
     const complete = ({ type, value: result, error }: Completion, outcome: Outcome, fields = {}): Attempt => {
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...fields });
@@ -117,8 +124,8 @@ class Client {
       else warmUp.answered(f);
       return { type, hasFailed };
     };
-    if (!isFinal) this.#draws = [];
-    this.#drawn = 0;
+    if (!isFinal) this.#picks = [];
+    this.#picked = 0;
     warmUp.invoked(f);
     const setup = await this.#connect(timeoutMillis);
     this.#contract.assertValid();
@@ -132,7 +139,9 @@ class Client {
     const call = this.#contract.callOf(functions, f, value);
     const named = new Set<string>();
     invoke();
+    pending.add(named);
     const outcome = await settle(timeoutMillis, async () => namedHosts.run(named, call));
+    pending.delete(named);
     const [node, ...others] = new Set([...homes, ...named]);
     if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
     const fields = node !== undefined && others.length === 0 ? { node } : {};
@@ -146,7 +155,7 @@ class Client {
     this.#disconnect();
     for (const operation of operations) {
       const deadline = performance.now() + FINAL_MILLIS;
-      this.#draws = [];
+      this.#picks = [];
       for (let attempt = 1; ; attempt++) {
         const { type } = await this.perform(operation, Math.max(timeoutMillis, deadline - performance.now()), true);
         if (isAnswer(type, workload.operations[operation[0]]!)) break;
@@ -172,13 +181,26 @@ class Client {
       (namedHosts.getStore() ?? fallback)?.add(host);
       return host;
     };
-    const { pick, home } = this.#context;
+    const { home } = this.#context;
     const context: ClientContext = {
       ...this.#context,
-      pick: (role) => note(pick(role)),
+      pick: (role) => note(this.#pick(role)),
       home: (role) => note(home(role), homes),
     };
     return { functions: this.#contract.accept(await this.#shared.test.client(context)), homes };
+  }
+
+  /**
+   * Balances by the least outstanding requests. With random picks, a host that hangs would soon hold all clients, and
+   * the others would be idle just when they take over.
+   */
+  #pick(role: string): string {
+    const hosts = this.#context.hosts(role);
+    const loads = hosts.map((host) => [...this.#shared.pending].filter((named) => named.has(host)).length);
+    const idlest = hosts.filter((_, i) => loads[i] === Math.min(...loads));
+    const position = this.#picked++;
+    if (!hosts.includes(this.#picks[position] ?? '')) this.#picks[position] = this.#random.pick(idlest);
+    return this.#picks[position]!;
   }
 
   #disconnect(): void {

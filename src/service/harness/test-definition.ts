@@ -8,6 +8,7 @@ import type { NodeDefinition } from '../node-definition.ts';
 export interface ClientContext<Role extends string = string> {
   /**
    * The host name of a random node of a role, as a load balancer would choose it. The node may be down or unreachable.
+   * Live runs prefer the nodes with the fewest operations in progress.
    *
    * @throws UnknownNameError for an unknown role, which also ends the test
    */

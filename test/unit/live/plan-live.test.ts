@@ -27,7 +27,12 @@ function scripted(fault: string, servers: readonly string[]): readonly Fault[] {
 
 test.for(SEEDS)('seed %i has every kind before any repeats, one at a time, within the default duration', (seed) => {
   const { faults, live } = planLive(testWith(), { seed, faults: LIVE_KINDS });
-  expect(faults.slice(0, LIVE_KINDS.length).map(({ kind }) => liveKindOf(kind)!).sort()).toEqual(LIVE_KINDS.toSorted());
+  expect(
+    faults
+      .slice(0, LIVE_KINDS.length)
+      .map(({ kind }) => liveKindOf(kind)!)
+      .sort(),
+  ).toEqual(LIVE_KINDS.toSorted());
   for (const [i, { atMicros, durationMicros }] of faults.entries())
     expect(atMicros + durationMicros).toBeLessThan(faults[i + 1]?.atMicros ?? live.durationMicros);
 });

@@ -4,8 +4,15 @@ import type { Argv, LiveHost, LiveRole, ProcessCommand, Requirement } from '../.
 
 export const REDIS_SERVER: Requirement = { program: 'redis-server', install: 'apt-get install redis-server' };
 
-/** Takes the data of the replica `$0`, as soon as that is reachable, and then runs the server. */
-const FAILOVER = 'until timeout 10 redis-cli -h "$0" --rdb dump.rdb; do sleep 0.2; done; exec "$@"';
+/**
+ * Takes the data of the replica `$0` as soon as that is reachable, and then runs the server at address `$1`. A replica
+ * without a primary refuses to send its data, so it is promoted meanwhile.
+ */
+const FAILOVER = `
+replica() { timeout 10 redis-cli -h "$0" "$@"; }
+until replica replicaof no one && replica --rdb dump.rdb && replica replicaof "$1" 6379; do sleep 0.2; done
+shift
+exec "$@"`;
 
 /** The flags of every Redis server in a live run: open to all hosts, without snapshots, and quick to replicate. */
 export function redisFlags({ bind }: LiveHost): Argv {
@@ -36,7 +43,10 @@ export function liveRedis(options: { password?: string; persistence?: string; re
         configure(hostsOf(replica)[0]!, { replicaof: `${host!.address} 6379`, masterauth: quoted });
     },
     processes: ({ host, hostsOf, isFirstStart }) =>
-      server(host, replica === undefined || isFirstStart ? [] : ['sh', '-c', FAILOVER, hostsOf(replica)[0]!.address]),
+      server(
+        host,
+        replica === undefined || isFirstStart ? [] : ['sh', '-c', FAILOVER, hostsOf(replica)[0]!.address, host.address],
+      ),
   };
 }
 
