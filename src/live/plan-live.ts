@@ -15,7 +15,7 @@ import type { LiveTest } from './live-test.ts';
 
 export interface PlanOptions {
   readonly seed: number;
-  /** Duration of the workload. Default: 25 seconds, or as long as the scenario or one fault of each kind takes. */
+  /** Duration of the workload. Default: 45 seconds, or as long as the scenario or one fault of each kind takes. */
   readonly durationMillis?: number | undefined;
   /** Default: those of the test's `faults` that live runs have. Leave out those that `unsupportedFaults` names. */
   readonly faults?: readonly LiveKind[] | undefined;
@@ -23,7 +23,7 @@ export interface PlanOptions {
   readonly scenario?: Scenario | undefined;
 }
 
-const DEFAULTS = { durationMillis: 25_000, faultMillis: 2_000, paceMillis: 20 };
+const DEFAULTS = { durationMillis: 45_000, faultMillis: 2_000, paceMillis: 20 };
 const SLOW_SYNC_MICROS = 500_000;
 /** Ranges from shorter than any timeout to longer than any lease. */
 const CLOCK_OFFSETS_SECONDS: readonly number[] = [-3_600, -60, -1, 1, 60, 3_600];

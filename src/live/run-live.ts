@@ -92,7 +92,9 @@ export async function runLive(test: LiveTest, plan: LivePlan, options: LiveRunOp
 
 function startRunner(proxies: boolean): ChildProcess {
   const node = nodeArgv(fileURLToPath(entryFile(PROGRAMS.liveRunner)));
-  const [program = '', ...args] = [...endWithThisProcess(), ...(proxies ? [] : inNamespaces()), ...node];
+  // Without a process namespace, the runner must live long enough to kill the descendants of its hosts.
+  const prefix = proxies ? endWithThisProcess('SIGTERM') : [...endWithThisProcess(), ...inNamespaces()];
+  const [program = '', ...args] = [...prefix, ...node];
   return spawn(program, args, {
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
     env: { ...process.env, PATH: SEARCH_PATH },

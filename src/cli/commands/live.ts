@@ -30,7 +30,7 @@ const OPTIONS: readonly OptionEntry[] = [
   },
   {
     flags: '--time <length>',
-    help: "duration of each run, such as 30s (default: the test's, usually 25s); a run of over a minute stops at the first violation",
+    help: "duration of each run, such as 30s (default: the test's, usually 45s); a run of over a minute stops at the first violation",
   },
   { flags: '--seed <n>', help: 'a single seed, which determines the faults and the operations (default: 1)' },
   { flags: '--seeds <a..b>', help: 'run each seed of this inclusive range, until the first violation' },

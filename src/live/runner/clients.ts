@@ -9,6 +9,7 @@ import type { OperationGenerator } from '../../workloads/workload.ts';
 import { isRejection } from '../client-errors.ts';
 import type { LivePlan } from '../live-run.ts';
 import type { LiveTest } from '../live-test.ts';
+import { within } from '../within.ts';
 import type { Journal } from './journal.ts';
 import { WarmUp } from './warm-up.ts';
 
@@ -30,6 +31,7 @@ export class Clients {
   readonly #timeoutMillis: number;
   #nextId = 0;
   #isStopped = false;
+  #lull: Promise<unknown> = Promise.resolve();
 
   constructor(test: LiveTest, { seed, topology, live }: LivePlan, journal: Journal) {
     this.#random = new Random(`${test.name}/${seed}/live`);
@@ -55,9 +57,15 @@ export class Clients {
           const { hasFailed } = await client.perform(this.#generator.next(this.#nextId++, i), this.#timeoutMillis);
           const millis = hasFailed ? AFTER_ERROR_MILLIS : this.#random.below(2 * this.#paceMillis + 1);
           await (millis > 0 ? sleep(millis) : yieldTurn());
+          await this.#lull;
         }
       }),
     );
+  }
+
+  /** Clients invoke no further operations until the promise has resolved. */
+  waitFor(promise: Promise<unknown>): void {
+    this.#lull = Promise.all([this.#lull, promise]);
   }
 
   stop(): void {
@@ -86,7 +94,7 @@ interface Attempt {
   readonly hasFailed: boolean;
 }
 
-/** What `client` returned, and the hosts that it named as its home. */
+/** The functions that `client` returned, and the hosts that it named as its home. */
 interface Session {
   readonly functions: Functions;
   readonly homes: ReadonlySet<string>;
@@ -140,7 +148,10 @@ class Client {
     const named = new Set<string>();
     invoke();
     pending.add(named);
-    const outcome = await settle(timeoutMillis, async () => namedHosts.run(named, call));
+    const outcome = await settle(
+      timeoutMillis,
+      namedHosts.run(named, async () => call()),
+    );
     pending.delete(named);
     const [node, ...others] = new Set([...homes, ...named]);
     if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
@@ -169,7 +180,7 @@ class Client {
   async #connect(timeoutMillis: number): Promise<Outcome<Session>> {
     if (this.#session !== undefined) return { status: 'fulfilled', value: this.#session };
     const creating = this.#create();
-    const setup = await settle(timeoutMillis, () => creating);
+    const setup = await settle(timeoutMillis, creating);
     if (setup?.status === 'fulfilled') this.#session = setup.value;
     else creating.then((late) => this.#close(late)).catch(() => undefined);
     return setup;
@@ -216,12 +227,7 @@ class Client {
 }
 
 /** The outcome of an action; undefined after the timeout. The action itself continues. */
-function settle<T>(timeoutMillis: number, action: () => Promise<T>): Promise<Outcome<T>> {
-  return new Promise((resolve) => {
-    const timer = setTimeout(() => resolve(undefined), timeoutMillis);
-    void Promise.allSettled([action()]).then(([outcome]) => {
-      clearTimeout(timer);
-      resolve(outcome);
-    });
-  });
+async function settle<T>(timeoutMillis: number, promise: Promise<T>): Promise<Outcome<T>> {
+  const settled = await within(timeoutMillis, Promise.allSettled([promise])).catch(() => undefined);
+  return settled?.[0];
 }

@@ -51,6 +51,8 @@ export class Cluster {
   /** Only if the plan shifts clocks. */
   readonly clocks: Clocks | undefined;
   readonly #journal: Journal;
+  /** In the order of their start: stores first, otherwise as in the test. */
+  readonly #roles: readonly string[];
   readonly #lost = new Set<string>();
   readonly #haveListened = new Set<string>();
   readonly #disturbances = new Set<Disturbance>();
@@ -60,6 +62,8 @@ export class Cluster {
     this.test = test;
     this.proxies = proxies;
     this.#journal = journal;
+    const rank = (role: string): number => (test.nodes[role]!.isStore === true ? 0 : 1);
+    this.#roles = Object.keys(test.nodes).sort((a, b) => rank(a) - rank(b));
     this.hosts = Object.keys(test.nodes).flatMap((role) =>
       hostsOf(test, role).map((name) => new Host(name, role, (isFirst) => this.#launchesOf(name, isFirst), journal)),
     );
@@ -77,13 +81,11 @@ export class Cluster {
   }
 
   /**
-   * Starts one role after the other: stores first, otherwise in the order of the test.
+   * Starts one role after the other.
    *
    * @throws NotReadyError; Error if a hook fails
    */
   async start(): Promise<void> {
-    const { nodes } = this.test;
-    const roles = Object.keys(nodes).sort((a, b) => Number(nodes[b]!.isStore ?? 0) - Number(nodes[a]!.isStore ?? 0));
     this.#journal.progress(`preparing ${this.hosts.map(({ name }) => name).join(', ')}`);
     await Promise.all([
       this.network.open(),
@@ -91,9 +93,9 @@ export class Cluster {
     ]);
     // Before and after, since `prepare` may both run programs as `nobody` and write files as root.
     await this.disks.handOver();
-    for (const role of roles) await this.#call(role, 'prepare');
+    for (const role of this.#roles) await this.#call(role, 'prepare');
     await this.disks.handOver();
-    for (const role of roles) {
+    for (const role of this.#roles) {
       this.#journal.progress(`starting ${role}`);
       const hosts = this.hosts.filter((host) => host.role === role);
       for (const host of hosts) host.start();
@@ -106,9 +108,8 @@ export class Cluster {
   /** @throws NotReadyError */
   async awaitReady(): Promise<void> {
     // One role after the other, since an application may exit until its database is back.
-    const hosts = this.hosts.filter(({ name }) => !this.#lost.has(name));
-    const isStore = ({ role }: Host): number => Number(this.test.nodes[role]!.isStore ?? 0);
-    for (const host of hosts.sort((a, b) => isStore(b) - isStore(a))) await this.#awaitReady(host);
+    for (const role of this.#roles)
+      await Promise.all(this.#contextOf(role).hosts.map(({ name }) => this.#awaitReady(this.host(name))));
   }
 
   /** @throws UnknownNameError for an unknown host */
@@ -126,10 +127,11 @@ export class Cluster {
   async leader(): Promise<string> {
     const { nodes, targets } = this.test;
     const roles = [...targets, ...Object.keys(nodes)];
-    const role = roles.find((name) => this.#liveOf(name).leader !== undefined) ?? roles[0]!;
+    const role = roles.find((one) => this.#liveOf(one).leader !== undefined) ?? roles[0]!;
     const context = this.#contextOf(role);
     const asking = (async () => this.#liveOf(role).leader?.(context))();
-    return (await within(PROBE_MILLIS, asking).catch(() => undefined)) ?? context.hosts[0]!.name;
+    const name = await within(PROBE_MILLIS, asking).catch(() => undefined);
+    return this.host(name ?? context.hosts[0]!.name).name;
   }
 
   /** Removes a host for good, and promotes another one of its role. */
@@ -151,8 +153,7 @@ export class Cluster {
   }
 
   async kill(): Promise<void> {
-    // Twice, so that hosts stay down even if the end of a fault starts them.
-    await Promise.all(this.hosts.flatMap((host) => [host.kill(), host.kill()]));
+    await Promise.all(this.hosts.map((host) => host.kill()));
   }
 
   async #awaitReady(host: Host): Promise<void> {

@@ -45,7 +45,8 @@ function messageOf(error: unknown): string {
 }
 
 process.on('message', (request: Request) => void handle(request));
-process.on('disconnect', () => process.exit());
+for (const event of ['disconnect', 'SIGTERM']) process.on(event, () => process.exit());
+process.on('exit', () => void cluster?.kill());
 // Many client libraries report a lost connection as an `error` event. The operations on it fail or time out anyway.
 process.on('uncaughtException', (error) => {
   if (!hasEnded) console.error(`uncaught ${error instanceof Error ? error.stack : inspect(error)}`);

@@ -5,7 +5,7 @@ import type { LiveTest } from '../live-test.ts';
 import { Clients } from './clients.ts';
 import { type Cluster, NotReadyError } from './cluster.ts';
 import type { Journal } from './journal.ts';
-import { injectFaults } from './nemesis.ts';
+import { injectFaults, withSupportedFaults } from './nemesis.ts';
 
 /** Clients continue for this long after the heal, as in the simulation. */
 const LOAD_AFTER_HEAL_MILLIS = 500;
@@ -15,9 +15,16 @@ const LOAD_AFTER_HEAL_MILLIS = 500;
  *
  * @throws ServiceError for an invalid client; Error if a fault cannot be injected
  */
-export async function runPhases(test: LiveTest, plan: LivePlan, cluster: Cluster, journal: Journal): Promise<Ending> {
+export async function runPhases(
+  test: LiveTest,
+  planned: LivePlan,
+  cluster: Cluster,
+  journal: Journal,
+): Promise<Ending> {
+  const { plan, caveats } = withSupportedFaults(planned, cluster);
   const clients = new Clients(test, plan, journal);
   journal.open(plan.topology, declarationsFor(test.workload));
+  if (caveats.length > 0) journal.observe('nemesis', 'caveats', caveats);
   const load = clients.start();
   // The load ends early only with an error, which must end the run at once.
   const underLoad = <T>(phase: Promise<T>): Promise<T> => Promise.race([phase, load.then(() => phase)]);
@@ -30,7 +37,7 @@ export async function runPhases(test: LiveTest, plan: LivePlan, cluster: Cluster
   }
   const seconds = plan.live.durationMicros / 1e6;
   journal.progress(`${plan.topology.clients.length} clients run ${test.workload.name} for ${seconds} s`);
-  await underLoad(injectFaults(plan, cluster, journal));
+  await underLoad(injectFaults(plan, cluster, clients, journal));
   journal.observe('nemesis', 'heal', null);
   await underLoad(sleep(LOAD_AFTER_HEAL_MILLIS));
   clients.stop();

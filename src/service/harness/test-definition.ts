@@ -79,7 +79,7 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
 
 /** The settings that only `capcheck live` uses. */
 export interface LiveSettings<Role extends string = string> {
-  /** Duration of the workload. Default: 25,000, or as long as one fault of each kind takes. */
+  /** Duration of the workload. Default: 45,000, or as long as one fault of each kind takes. */
   readonly durationMillis?: number;
   /** Duration of a fault; the pause after it is half as long. Choose twice the time of an election. Default: 2,000. */
   readonly faultMillis?: number;
