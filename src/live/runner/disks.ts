@@ -24,6 +24,8 @@ export class Disks {
   readonly #testDirectory: string;
   readonly #mebibytes = new Map<string, number>();
   readonly #hasView = new Set<string>();
+  /** The last change of each disk. */
+  readonly #changes = new Map<string, Promise<unknown>>();
 
   constructor(type: DiskType, testDirectory: string) {
     this.#type = type;
@@ -78,30 +80,37 @@ export class Disks {
   async fill(host: string): Promise<() => Promise<void>> {
     const disk = this.#diskOf(host);
     const ballast = join(disk, 'ballast');
-    const { bsize, blocks, bfree, bavail } = statfsSync(disk);
     const resize = async (bytes: number): Promise<unknown> =>
       this.#type === 'tmpfs' && execute(['mount', '-o', `remount,size=${bytes}`, 'tmpfs', disk]);
-    // Writing all of the ballast would take that much time and memory.
-    await resize(Math.min(blocks * bsize, (blocks - bfree) * bsize + MARGIN_BYTES));
-    const reserved = this.#type === 'ext4' ? Math.max(1, bavail * bsize - MARGIN_BYTES) : 1;
-    // The writes end with an error. A sync may free some space, so they are repeated.
-    const script = 'fallocate -l "$1" "$0"; for _ in 1 2 3; do cat /dev/zero >> "$0"; sync "$0"; done; true';
-    await execute(['sh', '-c', script, ballast, String(reserved)]);
-    return async () => {
-      rmSync(ballast, { force: true });
-      await resize(this.#mebibytes.get(host)! * MEBIBYTE);
-    };
+    await this.#change(host, async () => {
+      const { bsize, blocks, bfree, bavail } = statfsSync(disk);
+      // Writing all of the ballast would take that much time and memory.
+      await resize(Math.min(blocks * bsize, (blocks - bfree) * bsize + MARGIN_BYTES));
+      const reserved = this.#type === 'ext4' ? Math.max(1, bavail * bsize - MARGIN_BYTES) : 1;
+      // The writes end with an error. A sync may free some space, so they are repeated.
+      const script = 'fallocate -l "$1" "$0"; for _ in 1 2 3; do head -c "$2" /dev/zero >> "$0"; sync "$0"; done; true';
+      await execute(['sh', '-c', script, ballast, String(reserved), String(2 * MARGIN_BYTES)]);
+    });
+    return () =>
+      this.#change(host, async () => {
+        rmSync(ballast, { force: true });
+        await resize(this.#mebibytes.get(host)! * MEBIBYTE);
+        // Otherwise a power loss would bring the ballast back.
+        await execute(['sync', disk]);
+      });
   }
 
   /** Copies the image while it is mounted: the copy has only data that was written back or synced. */
-  async loseUnsynced(host: string): Promise<void> {
+  loseUnsynced(host: string): Promise<void> {
     const disk = this.#diskOf(host);
-    await execute(['cp', '--sparse=always', `${disk}.ext4`, `${disk}.copy`]);
-    // Killed processes may still hold the old file system.
-    await execute(['umount', '--lazy', ...(this.#hasView.delete(host) ? [`${disk}.view`] : []), disk]);
-    await execute(['mv', `${disk}.copy`, `${disk}.ext4`]);
-    await this.#mountImage(host);
-    await this.#mountView(host);
+    return this.#change(host, async () => {
+      await execute(['cp', '--sparse=always', `${disk}.ext4`, `${disk}.copy`]);
+      // Killed processes may still hold the old file system.
+      await execute(['umount', '--lazy', ...(this.#hasView.delete(host) ? [`${disk}.view`] : []), disk]);
+      await execute(['mv', `${disk}.copy`, `${disk}.ext4`]);
+      await this.#mountImage(host);
+      await this.#mountView(host);
+    });
   }
 
   /** Saves the disks in an archive, since servers allocate much more space than they use. */
@@ -109,6 +118,13 @@ export class Disks {
     const folders = [...this.#mebibytes.keys()].flatMap((host) => [`${host}/data`, `${host}/changes`]);
     const flags = ['--create', '--use-compress-program=gzip -1', '--warning=no-file-ignored'];
     await execute(['tar', ...flags, '--file', path, '--directory', this.root, ...folders]);
+  }
+
+  /** Faults may overlap, but their changes to a disk must not: during a power loss, it is not mounted. */
+  #change(host: string, change: () => Promise<void>): Promise<void> {
+    const changed = Promise.resolve(this.#changes.get(host)).then(change);
+    this.#changes.set(host, changed);
+    return changed;
   }
 
   #diskOf(host: string): string {
