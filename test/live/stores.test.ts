@@ -6,7 +6,7 @@ import type { LiveResult, LiveRunResult } from '../../src/live-search/live-resul
 import { missingFor, unsupportedFaults } from '../../src/live/doctor.ts';
 import { plannedKindOf } from '../../src/live/fault-kinds.ts';
 import { loadLiveTests } from '../../src/live/live-test.ts';
-import { NOBODY } from '../../src/live/machine.ts';
+import { NOBODY, whyNoNamespaces } from '../../src/live/machine.ts';
 import { storeFile } from '../../src/live/stores/catalogue.ts';
 import { type ShortFault, STORE_CASES, type StoreCase } from '../helpers/live/store-cases.ts';
 import { runBuiltCli } from '../helpers/run-built-cli.ts';
@@ -18,8 +18,8 @@ vi.setConfig({ maxConcurrency: 3 });
 const GAP_SECONDS = 2;
 
 /**
- * On a busy machine an election can outlast a short fault, and clients may not tell a fault from the load. Such a run
- * shows nothing, so it is repeated with all times multiplied by the next of these factors.
+ * On a busy machine an election can outlast a short fault, clients may not tell a fault from the load, and they may time
+ * out during the warm-up. Such a run shows nothing, so it is repeated with its times multiplied by the next factor.
  */
 const STRETCHES = [1, 2, 3, 5];
 
@@ -40,6 +40,7 @@ function flagsOf(faults: readonly ShortFault[], stretch: number, cwd: string): r
 }
 
 async function whyNot({ store, setting, faults }: StoreCase): Promise<string | undefined> {
+  if (whyNoNamespaces() !== undefined) return `network namespaces are not available: ${whyNoNamespaces()}`;
   const live = (await loadLiveTests(storeFile(store))).find((one) => one.setting === setting)!;
   const missing = missingFor(live);
   if (missing.length > 0) return `${store} requires ${missing.join(', ')}`;
@@ -72,10 +73,10 @@ test.concurrent.for(STORE_CASES)('$store $setting has its documented verdict', a
     expect(out, err).not.toBe('');
     const run = (JSON.parse(out) as LiveResult).runs[0]!;
     const verdicts = run.guarantees.map(({ name, verdict }) => `${name}: ${JSON.stringify(verdict).slice(0, 800)}`);
-    outputs.push([err, ...verdicts, JSON.stringify(run.errors)].join('\n'));
-    expect(run.ending, outputs.at(-1)).toEqual({ type: 'completed' });
+    outputs.push([err, JSON.stringify(run.ending), ...verdicts, JSON.stringify(run.errors)].join('\n'));
+    expect(['completed', 'failed-to-start'], outputs.at(-1)).toContain(run.ending.type);
     if (known.violates === undefined) expect(run.verdict, outputs.at(-1)).not.toBe('violated');
-    if (isConclusive(run, known)) return;
+    if (run.ending.type === 'completed' && isConclusive(run, known)) return;
   }
   expect.fail(`no run was conclusive:\n${outputs.join('\n\n')}`);
 });

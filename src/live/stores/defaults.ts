@@ -1,4 +1,4 @@
-import type { ServiceTest, TestDefinition } from '../../service/index.ts';
+import type { RoleContext, ServiceTest, TestDefinition } from '../../service/index.ts';
 
 /** A setting of a store. */
 export type Setting = ServiceTest<string, object>;
@@ -23,4 +23,10 @@ export function defaults(electionMillis: number): Defaults {
     recoveryMillis: 1_000,
     live: { faultMillis: 2 * electionMillis, paceMillis: 10 },
   };
+}
+
+/** For stores whose nodes must listen on the addresses under which their peers know them. */
+export function requireNamespaces({ hosts }: RoleContext): void {
+  if (hosts.some(({ address, bind }) => address !== bind))
+    throw new Error('this store does not work behind proxies; it requires network namespaces (see --doctor)');
 }

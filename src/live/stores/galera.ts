@@ -2,7 +2,7 @@ import type * as Mysql from 'mysql2/promise';
 import { command, defineTest, type NodeDefinition, Refused } from '../../service/index.ts';
 import { outcomeOf } from '../client-errors.ts';
 import type { Argv } from '../live-role.ts';
-import { type Claim, defaults, type Setting } from './defaults.ts';
+import { type Claim, defaults, requireNamespaces, type Setting } from './defaults.ts';
 import { lists, type Step, transact } from './lists.ts';
 import {
   connect,
@@ -49,7 +49,10 @@ function servers(options: Argv): NodeDefinition {
         { program: PROVIDER, install: 'apt-get install galera-4' },
         { program: 'rsync', install: 'apt-get install rsync' },
       ],
-      prepare,
+      prepare(context) {
+        requireNamespaces(context);
+        return prepare(context);
+      },
       ready: async ({ host }) => (await query(host.name, STATE)) === 'Synced',
       setUp: createTables,
     },

@@ -1,5 +1,3 @@
-import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type * as KafkaJs from 'kafkajs';
 import type { ClientFunctions } from '../../service/harness/test-definition.ts';
 import { importPackage } from '../machine.ts';
@@ -10,18 +8,27 @@ export const TOPIC = 'records';
 const SEND_MILLIS = 1_500;
 /** Brokers that have just started can take many seconds to answer. */
 const ADMIN_MILLIS = 10_000;
+const FETCH_BYTES = 2 ** 20;
 
-/** Records by partition. */
-type Records = Record<string, (readonly [offset: number, value: number])[]>;
+type PlacedRecord = readonly [offset: number, value: number];
+
+interface Fetched {
+  readonly highWatermark: string;
+  readonly messages: readonly { readonly offset: string; readonly value: Buffer | null }[];
+}
 
 /** The next offset to poll, by client and partition. It outlives connections, as a consumer must not move back. */
-const positions = new Map<number, ReadonlyMap<number, number>>();
+const positions = new Map<string, number>();
+
+async function kafkajs(): Promise<typeof KafkaJs> {
+  return (await importPackage<{ default: typeof KafkaJs }>('kafkajs')).default;
+}
 
 async function kafkaAt(host: string, timeoutMillis: number): Promise<KafkaJs.Kafka> {
-  const { default: kafkajs } = await importPackage<{ default: typeof KafkaJs }>('kafkajs');
-  return new kafkajs.Kafka({
+  const { Kafka, logLevel } = await kafkajs();
+  return new Kafka({
     brokers: [`${host}:${PORT}`],
-    logLevel: kafkajs.logLevel.NOTHING,
+    logLevel: logLevel.NOTHING,
     connectionTimeout: timeoutMillis,
     requestTimeout: timeoutMillis,
     // A retry could append a record twice.
@@ -44,7 +51,7 @@ export async function administer<T>(host: string, work: (admin: KafkaJs.Admin) =
 export async function kafkaClient(host: string, client: number, acks: number): Promise<ClientFunctions<object>> {
   const producer = (await kafkaAt(host, SEND_MILLIS)).producer({ allowAutoTopicCreation: false });
   await producer.connect();
-  const closed = new AbortController();
+  let isClosed = false;
   return {
     // Every client reads all partitions.
     assign: () => undefined,
@@ -54,54 +61,65 @@ export async function kafkaClient(host: string, client: number, acks: number): P
       return [['send', partition, [Number(reply?.baseOffset), value]]];
     },
     async poll() {
-      const offsets = await administer(host, (admin) => admin.fetchTopicOffsets(TOPIC));
-      const ends = new Map(offsets.map(({ partition, high }) => [partition, Number(high)]));
-      const starts = positions.get(client) ?? new Map<number, number>();
-      const records = await consume(host, starts, ends, closed.signal);
+      const logs = await readLogs(host, (partition) => positions.get(`${client}/${partition}`) ?? 0);
       // The records of a poll that has timed out are not in the history.
-      closed.signal.throwIfAborted();
-      positions.set(client, new Map([...ends].map(([at, end]) => [at, Math.max(end, starts.get(at) ?? 0)])));
-      return [['poll', records]];
+      if (isClosed) throw new Error('the client was closed');
+      for (const [partition, records] of logs)
+        if (records.length > 0) positions.set(`${client}/${partition}`, records.at(-1)![0] + 1);
+      return [['poll', Object.fromEntries(logs)]];
     },
     close() {
-      closed.abort();
+      isClosed = true;
       return producer.disconnect();
     },
   };
 }
 
-/** Reads the records between two offsets of each partition. kafkajs can only do that in a consumer group. */
-async function consume(
+/**
+ * The consumers of kafkajs always join a group, which takes seconds. Its connections to the brokers can fetch without
+ * one, but only a partition assigner is given them.
+ */
+async function clusterAt(host: string): Promise<KafkaJs.Cluster> {
+  const kafka = await kafkaAt(host, ADMIN_MILLIS);
+  const { PartitionAssigners } = await kafkajs();
+  return new Promise((resolve) => {
+    const assigner: KafkaJs.PartitionAssigner = (config) => {
+      resolve(config.cluster);
+      return PartitionAssigners.roundRobin(config);
+    };
+    kafka.consumer({ groupId: 'unused', partitionAssigners: [assigner] });
+  });
+}
+
+/** The records of each partition, from an offset to the end. */
+async function readLogs(
   host: string,
-  starts: ReadonlyMap<number, number>,
-  ends: ReadonlyMap<number, number>,
-  signal: AbortSignal,
-): Promise<Records> {
-  const records: Records = {};
-  const nextOf = (partition: number): number => {
-    const last = records[partition]?.at(-1);
-    return last === undefined ? (starts.get(partition) ?? 0) : last[0] + 1;
-  };
-  const isDone = (): boolean => [...ends].every(([partition, end]) => nextOf(partition) >= end);
-  if (isDone()) return records;
-  // A consumer that is disconnected while it recovers from an error would otherwise restart.
-  const retry = { retries: 10, restartOnFailure: async () => !isDone() && !signal.aborted };
-  const consumer = (await kafkaAt(host, ADMIN_MILLIS)).consumer({ groupId: randomUUID(), maxWaitTimeInMs: 100, retry });
+  startOf: (partition: number) => number,
+): Promise<ReadonlyMap<number, readonly PlacedRecord[]>> {
+  const cluster = await clusterAt(host);
   try {
-    await consumer.connect();
-    await consumer.subscribe({ topic: TOPIC, fromBeginning: true });
-    await consumer.run({
-      autoCommit: false,
-      async eachBatch({ batch: { partition, messages } }) {
-        // A consumer that rejoins its group starts over.
-        for (const { offset, value } of messages)
-          if (Number(offset) >= nextOf(partition) && Number(offset) < ends.get(partition)!)
-            (records[partition] ??= []).push([Number(offset), Number(value?.toString())]);
-      },
-    });
-    while (!isDone()) await sleep(50, undefined, { signal });
-    return records;
+    await cluster.connect();
+    await cluster.addTargetTopic(TOPIC);
+    const logs = new Map<number, readonly PlacedRecord[]>();
+    for (const { partitionId, leader } of cluster.findTopicPartitionMetadata(TOPIC)) {
+      const broker = await cluster.findBroker({ nodeId: String(leader) });
+      logs.set(partitionId, await readLog(broker, partitionId, startOf(partitionId)));
+    }
+    return logs;
   } finally {
-    await consumer.disconnect();
+    await cluster.disconnect();
+  }
+}
+
+async function readLog(leader: KafkaJs.Broker, partition: number, start: number): Promise<readonly PlacedRecord[]> {
+  const records: PlacedRecord[] = [];
+  for (let next = start; ;) {
+    const partitions = [{ partition, fetchOffset: String(next), maxBytes: FETCH_BYTES }];
+    const reply = await leader.fetch({ maxWaitTime: 0, topics: [{ topic: TOPIC, partitions }] });
+    const { highWatermark, messages }: Fetched = reply.responses[0].partitions[0];
+    for (const { offset, value } of messages) records.push([Number(offset), Number(value?.toString())]);
+    next = (records.at(-1)?.[0] ?? start - 1) + 1;
+    if (next >= Number(highWatermark)) return records;
+    if (messages.length === 0) throw new Error(`partition ${partition} ends at ${next}, before its high watermark`);
   }
 }

@@ -31,9 +31,6 @@ function configOf({ host, hosts }: HostContext): string {
     'log.dirs=data',
     'default.replication.factor=3',
     'min.insync.replicas=2',
-    'offsets.topic.replication.factor=3',
-    'offsets.topic.num.partitions=1',
-    'group.initial.rebalance.delay.ms=0',
     // The cleaner's buffer is too large for this heap.
     'log.cleaner.enable=false',
     // Kafka allocates its indexes in advance, by default with ten megabytes each.

@@ -68,7 +68,8 @@ const server = command(
   },
 );
 
-const BASE = { ...defaults(4_000), nodes: { n: server } };
+/** The timeout includes the setup of a client, which opens several connections. */
+const BASE = { ...defaults(4_000), timeoutMillis: 2_500, nodes: { n: server } };
 
 /** Connects to the primary that one of the hosts names. */
 async function connectToPrimary({ hosts, index }: ClientContext<'n'>, w?: Mongo.W) {

@@ -97,8 +97,7 @@ function servers(standbys: number, config: readonly string[] = []): NodeDefiniti
       prepare: ({ hosts }) => prepare(hosts, config),
       ready: async ({ host }) => (await isPrimary(host.name)) || (await query(host.name, RECEIVER)) === 'streaming',
       setUp: ({ hosts }) => query(hosts[0]!.name, 'create table lists (key int primary key, elements int[] not null)'),
-      leader: ({ hosts }) => findHost(hosts, isPrimary),
-      ...(standbys > 0 && { promote }),
+      ...(standbys > 0 && { promote, leader: ({ hosts }: RoleContext) => findHost(hosts, isPrimary) }),
     },
   );
 }

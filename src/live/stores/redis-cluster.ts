@@ -1,5 +1,5 @@
 import { command, defineTest, type RoleContext, set } from '../../service/index.ts';
-import { type Claim, defaults, type Setting } from './defaults.ts';
+import { type Claim, defaults, requireNamespaces, type Setting } from './defaults.ts';
 import { call, connect, isInSync, PORT, REQUIREMENTS, serverArgv } from './redis-connection.ts';
 import { classified, waitUntil } from './requests.ts';
 
@@ -54,6 +54,7 @@ const server = command(
     count: 2 * SHARDS,
     cwd: 'data',
     requires: REQUIREMENTS,
+    prepare: requireNamespaces,
     async ready({ host: { name } }) {
       const isAlone = /cluster_known_nodes:1\s/.test(await call(name, PORT, 'CLUSTER', 'INFO'));
       return isAlone || isHealthy(name);

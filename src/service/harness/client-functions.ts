@@ -117,5 +117,6 @@ function rejectLossy(this: unknown, _key: string, value: unknown): unknown {
 /** The message of an error and of its cause, which is where `fetch` puts the reason. */
 function textOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  return error.cause instanceof Error ? `${error.message}: ${error.cause.message}` : error.message;
+  const { message, cause } = error;
+  return cause instanceof Error && !message.includes(cause.message) ? `${message}: ${cause.message}` : message;
 }
