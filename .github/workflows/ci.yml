@@ -4,6 +4,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: '0 3 * * 1'
 
 permissions:
   contents: read
@@ -26,3 +28,6 @@ jobs:
       - name: Allow the user namespaces in which real stores run
         run: sudo sysctl --write kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
+        env:
+          # The weekly run tries all seeds and random inputs.
+          CAPCHECK_TEST_SCALE: ${{ github.event_name == 'schedule' && '1' || '' }}
