@@ -1,7 +1,7 @@
 import type { Invocation, Outcome } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import { isSteps, operationResult, registerCall, type Step, stepsText } from './operation-sentence.ts';
-import { counterWords, listText, stampText } from './plain-text.ts';
+import { countedWords, counterWords, listText, stampText } from './plain-text.ts';
 import { isFields, phrase, shown, valueText } from './values.ts';
 
 /**
@@ -47,6 +47,9 @@ export function extraFields(operation: Operation): Readonly<Record<string, unkno
   return extra.length === 0 ? undefined : Object.fromEntries(extra);
 }
 
+/** Names of fields that count something. Other numbers, such as a `status`, follow their name. */
+const COUNTER = /^(?:attempts|retries|throttled)$/;
+
 /**
  * Such fields in words: `commit timestamp 5.852162 s, replica n3`. Omits false and empty ones. The fields that general
  * checkers read have their own wording.
@@ -61,9 +64,12 @@ export function extraText(fields: Readonly<Record<string, unknown>>, isSimulated
       if (name === 'unasked') return 'no request was sent';
       if (name === 'node') return phrase`served by ${value}`;
       if (name === 'underLease' && Array.isArray(value)) return `under ${listText(value.map(leaseText))}`;
-      if (value === true) return counterWords(name).replace(/\?$/, '');
-      if (isSimulated && /Timestamps?$/.test(name) && value !== null)
-        return `${counterWords(name)} ${listText([value].flat().map(Number).map(stampText))}`;
+      if (value === true) return counterWords(name).replace(/^is |\?$/g, '');
+      if (isSimulated && /Timestamps?$/.test(name) && value !== null) {
+        const stamps = [value].flat().map(Number).map(stampText);
+        return `${countedWords(stamps.length, name)} ${listText(stamps)}`;
+      }
+      if (typeof value === 'number' && COUNTER.test(name)) return `${value} ${countedWords(value, name)}`;
       return `${counterWords(name)} ${phrase`${value}`}`;
     })
     .join(', ');

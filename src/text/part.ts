@@ -1,4 +1,4 @@
-import { clipped, countOf, durationText, instantText, listText } from './plain-text.ts';
+import { clipped, countOf, durationText, instantText, listText, stampText } from './plain-text.ts';
 import { found, isFields, plainValue, shown } from './values.ts';
 
 /** One piece of a sentence: fixed text, or a typed fact from the history. Plain data. */
@@ -34,6 +34,11 @@ const ELEMENTS_AFTER_FOCUS = 2;
 /** Renders parts as plain text, in which history entries are cited by their index. */
 export function formatParts(parts: readonly Part[]): string {
   return parts.map(formatPart).join('');
+}
+
+/** Like {@link formatParts}, for a simulated run: timestamps of servers are shown as times of the run. */
+export function formatSimulated(parts: readonly Part[]): string {
+  return parts.map((part) => (part.kind === 'timestamp' ? stampText(part.micros) : formatPart(part))).join('');
 }
 
 /** Renders one part as plain text. Long values are truncated. */

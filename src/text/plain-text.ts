@@ -2,6 +2,7 @@ import { MICROS_PER_MILLI, MICROS_PER_SECOND, NANOS_PER_MILLI } from '../units.t
 /** The reading of all simulated clocks at the start of a run. */
 export const CLOCKS_BEGIN_MICROS = 1_000_000_000;
 const LONG_MILLIS = 120_000;
+const MICROS_PER_HOUR = 3600 * MICROS_PER_SECOND;
 
 /** Such as `12,345`. */
 export function countText(count: number): string {
@@ -32,11 +33,12 @@ export function shareText(part: number, whole: number): string {
   return `${percent === 0 || percent === 100 ? percent : percent.toFixed(1)} %`;
 }
 
-/** Such as `850 µs`, `12.5 ms` or `3.20 s`. */
+/** Such as `850 µs`, `12.5 ms`, `3.20 s` or `9.5 h`. */
 export function durationText(micros: number): string {
   if (Math.abs(micros) < MICROS_PER_MILLI) return `${micros} µs`;
   if (Math.abs(micros) < MICROS_PER_SECOND) return `${trimmed(micros / MICROS_PER_MILLI, 1)} ms`;
-  return `${trimmed(micros / MICROS_PER_SECOND, 2)} s`;
+  if (Math.abs(micros) < MICROS_PER_HOUR) return `${trimmed(micros / MICROS_PER_SECOND, 2)} s`;
+  return `${trimmed(micros / MICROS_PER_HOUR, 1)} h`;
 }
 
 /** Milliseconds since the start of the run with three decimals, such as `3,204.518`. */
@@ -66,6 +68,11 @@ function trimmed(value: number, digits: number): string {
 /** Replaces hyphens by spaces: `lost-update` becomes `lost update`. */
 export function words(name: string): string {
   return name.replaceAll('-', ' ');
+}
+
+/** Adds the capital letter and the full stop of a sentence. */
+export function asSentence(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
 }
 
 /** Such as `a`, `a and b` or `a, b and c`. */

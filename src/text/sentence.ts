@@ -63,7 +63,7 @@ export interface Cite {
   operation(this: void, entry: Entry, description: string): Sentence;
   /** Refers to the entries that support the preceding words: ` (operation 3)`, ` (observations 7 and 9)`. */
   entries(this: void, ...entries: readonly Entry[]): Sentence;
-  /** How an operation ended: `failed (operation 7): no quorum`. */
+  /** How an operation ended: `failed with "no quorum" (operation 7)`. */
   outcome(this: void, invocation: Invocation): Sentence;
   /** `a, b and c`. Items after the first `max` (default: 8) are only counted, but remain part of the evidence. */
   list(this: void, items: readonly Citable[], max?: number): Sentence;
@@ -93,11 +93,14 @@ export const cite: Cite = {
   },
   outcome({ completion, outcome }) {
     if (completion === undefined) return sentence`never completed`;
-    const ended = { ok: sentence`succeeded`, fail: sentence`failed`, info: sentence`ended with an unknown outcome` };
     const { error } = completion;
-    const cause =
-      error === undefined ? sentence`` : sentence`: ${typeof error === 'string' ? error : cite.value(error)}`;
-    return sentence`${ended[outcome]}${cite.entries(completion)}${cause}`;
+    const cause = typeof error === 'string' ? sentence`"${error}"` : cite.value(error);
+    const ended = {
+      ok: sentence`succeeded`,
+      fail: error === undefined ? sentence`failed` : sentence`failed with ${cause}`,
+      info: sentence`ended with ${error === undefined ? sentence`` : sentence`${cause} and `}an unknown outcome`,
+    };
+    return sentence`${ended[outcome]}${cite.entries(completion)}`;
   },
   list(items, max = MAX_LISTED) {
     const all = items.map(toSentence);

@@ -11,7 +11,7 @@ export const LEASE_DISJOINTNESS: Guarantee = {
   promise: 'A group never has two leaders at the same time: their leases do not overlap.',
   evidence: 'white-box',
   anomalies: {
-    'overlapping-leases': 'Two servers were leader of the same group at the same time.',
+    'overlapping-leases': 'Two servers led the same group at the same time.',
     'answer-without-lease': 'A server answered as the leader of a group after its lease had ended.',
   },
   check: checkLeaseDisjointness,

@@ -34,6 +34,10 @@ export interface Spec<State = unknown> {
   step(state: State, call: Call): readonly State[];
   /** Distinguishes states; equal keys mean equal states. Default: the canonical JSON text of the state. */
   key?(state: State): string | number;
+  /** A call with its result, as a noun phrase for messages. Default: the recorded values, as in `read → 3`. */
+  describeCall?(call: Call): string;
+  /** A state, as a noun phrase for messages. Default: its value. */
+  describeState?(state: State): string;
 
   /** Whether the calling process is the default argument, as for the owner of a lock. */
   readonly byProcess?: boolean;

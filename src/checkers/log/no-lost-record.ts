@@ -86,8 +86,8 @@ function describeMissing(
   offset: number | undefined,
   passed: ReportedOffset | undefined,
 ): Sentence {
-  const place = offset === undefined ? sentence`in` : sentence`at offset ${offset} of`;
-  const missing = sentence`${send} was acknowledged with ${cite.value(value)} ${place} ${cite.key(partition)}, but no poll returned that record`;
+  const place = offset === undefined ? sentence`to` : sentence`at offset ${offset} of`;
+  const missing = sentence`${send} wrote ${cite.value(value)} ${place} ${cite.key(partition)} and was acknowledged, but no poll returned that record`;
   if (passed === undefined) return sentence`${missing}, not even the final polls of the partition.`;
   return passed.offset === offset
     ? sentence`${missing}, and ${passed.operation} returned a different one at that offset.`

@@ -21,7 +21,7 @@ export const NO_DUPLICATE_RECORD: LogGuarantee = {
         findings.add('duplicate', () => {
           const places = offsets.map(({ offset }) => offset).sort((a, b) => a - b);
           const senders = cite.list(sends.map(({ operation }) => operation));
-          const source = sends.length === 0 ? sentence`` : sentence` It was sent by ${senders}.`;
+          const source = sends.length === 0 ? sentence`` : sentence` It came from ${senders}.`;
           return withEvidence(
             sentence`Record ${cite.value(value)} is at offsets ${cite.list(places)} of ${cite.key(name)}.${source}`,
             ...[...sends, ...offsets].map(({ operation }) => operation),
@@ -79,7 +79,7 @@ export const OFFSET_AGREEMENT: LogGuarantee = {
         exercised.seenAgain -= records.length;
         if (records.length < 2) continue;
         findings.add('inconsistent-offsets', () => {
-          const [a, b] = records.map(({ record, operation }) => sentence`${cite.value(record.value)} in ${operation}`);
+          const [a, b] = records.map(({ record, operation }) => sentence`${cite.value(record.value)} according to ${operation}`);
           return sentence`The record at offset ${offset} of ${cite.key(partition)} is ${a!}, but ${b!}.`;
         });
       }

@@ -137,7 +137,7 @@ export class HistoryServer implements Program {
         return shard.change(workflow, (execution) => {
           const { cancellation } = execution;
           if (cancellation === request) return [];
-          if (cancellation !== undefined) return { refused: 'cancelled before' };
+          if (cancellation !== undefined) return { refused: 'already cancelled' };
           return refusalOf(execution) ?? [{ type: 'cancel-requested', request, at }];
         });
       }
@@ -166,7 +166,7 @@ export class HistoryServer implements Program {
   ): Change {
     const news = eventsOfRun.slice(seen);
     if (isClosed || run !== ofRun || news.some(({ type }) => type === 'decision-completed'))
-      return { refused: 'decided before' };
+      return { refused: 'already decided' };
     const last = commands.at(-1);
     const isEnd = last?.type === 'complete-workflow' || last?.type === 'continue-as-new';
     this.#host.sometimes('cadence: a run was about to end with an unhandled signal', isEnd && news.length > 0);
@@ -252,7 +252,7 @@ export class HistoryServer implements Program {
 /** The reason why a workflow accepts no more events; undefined if it does. */
 function refusalOf({ run, isClosed }: Execution): Extract<Change, { refused: string }> | undefined {
   if (run === 0) return { refused: 'no such workflow' };
-  return isClosed ? { refused: 'workflow is over' } : undefined;
+  return isClosed ? { refused: 'workflow already completed' } : undefined;
 }
 
 /** Equal for all retries of one result; undefined for other requests. */

@@ -10,13 +10,13 @@ export const VOCABULARY: Vocabulary = {
     },
     'signal-workflow': {
       access: 'write',
-      rejections: ['no such workflow', 'workflow is over'],
-      describe: ({ workflow, signal }: Fields) => phrase`signal ${signal} to ${workflow}`,
+      rejections: ['no such workflow', 'workflow already completed'],
+      describe: ({ workflow, signal }: Fields) => phrase`signal "${signal}" to ${workflow}`,
       keyFields: ['workflow'],
     },
     'cancel-workflow': {
       access: 'write',
-      rejections: ['no such workflow', 'workflow is over', 'cancelled before'],
+      rejections: ['no such workflow', 'workflow already completed', 'already cancelled'],
       describe: ({ workflow }: Fields) => phrase`cancellation of ${workflow}`,
       keyFields: ['workflow'],
     },

@@ -23,7 +23,7 @@ type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unkn
 /** Minimum number of attempts for a read, even after its deadline. */
 const MIN_TURNS = 5;
 const CANCELLED = 'transaction cancelled';
-const NO_ANSWER = 'no answer, or an internal server error';
+const NO_ANSWER = 'timeout or internal server error';
 
 /**
  * An application. `read` and `get` are GetItem with and without `ConsistentRead`, `query` is Query of the secondary index, `write` is PutItem,

@@ -4,7 +4,7 @@ export const VOCABULARY: Vocabulary = {
   operations: {
     locate: {
       access: 'write',
-      rejections: ['no such place'],
+      rejections: ['invalid coordinates'],
       describe: ({ driver, cell }: Fields) =>
         cell === null ? phrase`sign-off of ${driver}` : `location update of ${shown(driver)} to ${cellText(cell)}`,
       keyFields: ['driver'],

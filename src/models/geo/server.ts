@@ -149,7 +149,7 @@ export class GeoServer implements Configurable {
       yield* this.#store.accept({ driver, version, at, cell: null });
       return { status: 'accepted' };
     }
-    if (this.#mechanisms.arePointsChecked && !isOnEarth(at)) return { status: 'invalid', why: 'no such place' };
+    if (this.#mechanisms.arePointsChecked && !isOnEarth(at)) return { status: 'invalid', why: 'invalid coordinates' };
     yield* this.#store.accept({ driver, version, at, cell: latLngToCell(...at, CELL_RESOLUTION) });
     return { status: 'accepted' };
   }

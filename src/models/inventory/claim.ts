@@ -25,7 +25,7 @@ export const CLAIM: Claim = {
     idempotentReplies({
       f: ['reserve', 'confirm', 'cancel'],
       key: ({ request }: { request: string }, { f }) => [f, request],
-      finalErrors: ['sold out', 'withdrawn before it came', 'no such reservation', 'its time is over'],
+      finalErrors: ['sold out', 'cancelled before it arrived', 'no such reservation', 'reservation timed out'],
     }),
     nothingStranded({ returnMicros: 2_000_000 }),
     LEASE_DISJOINTNESS,

@@ -71,7 +71,7 @@ export type Answer = Extract<ShopReply, { readonly status: 'done' | 'refused' | 
 type Reply = ShopReply | Reconnect | undefined;
 
 const SILENCE: Answer = { status: 'retry', why: 'timeout' };
-const CUT_OFF: Answer = { status: 'retry', why: 'the shop went down' };
+const CUT_OFF: Answer = { status: 'retry', why: 'the shop crashed' };
 
 /** A customer's connections to the shops. Numbers requests, follows redirects to the lock's holder, and retries. */
 export class ShopSession {
@@ -93,7 +93,7 @@ export class ShopSession {
    */
   *ask(question: CustomerRequest, timeoutMicros: number, retriesUnavailable: boolean): Task<Answer> {
     const deadline = this.#host.now() + timeoutMicros;
-    let answer: Answer = { status: 'unavailable', why: 'no shop took the order' };
+    let answer: Answer = { status: 'unavailable', why: 'no shop accepted the request' };
     for (let attempt = 0; this.#host.now() < deadline; attempt++) {
       const reply = yield* this.#try(question, Math.min(SHOP_TRY_MICROS, deadline - this.#host.now()));
       if (reply?.status === 'done' || reply?.status === 'refused') return reply;

@@ -78,8 +78,8 @@ function decideReserve(
 
 /** The answer that a reservation got when it was made. */
 function answerAgain(row: Reservation, units: number): Answer {
-  if (row.status === 'refused' && row.units === 0) return { why: 'withdrawn before it came' };
-  if (row.units !== units) return { why: 'parameters differ from those first used' };
+  if (row.status === 'refused' && row.units === 0) return { why: 'cancelled before it arrived' };
+  if (row.units !== units) return { why: 'request id reused with different parameters' };
   if (row.status === 'refused') return { why: 'sold out' };
   return { value: () => ({ request: row.reservation, item: row.item, units, until: endOf(row) }) };
 }

@@ -3,19 +3,19 @@ import { LEASE } from 'capcheck/parts';
 
 const REFUSALS = [
   'no such reservation',
-  'its time is over',
+  'reservation timed out',
   'reservation is cancelled',
   'reservation is expired',
   'reservation is refused',
   'reservation is sold',
-  'parameters differ from those first used',
+  'request id reused with different parameters',
 ];
 
 export const VOCABULARY: Vocabulary = {
   operations: {
     reserve: {
       access: 'write',
-      rejections: ['sold out', 'withdrawn before it came', 'parameters differ from those first used'],
+      rejections: ['sold out', 'cancelled before it arrived', 'request id reused with different parameters'],
       describe: ({ request, units, item }: Fields) =>
         `reservation ${shown(request)} of ${unitsText(units)} of ${shown(item)}`,
       keyFields: ['item'],

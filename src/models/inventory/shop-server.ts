@@ -6,7 +6,7 @@ import type { GetStock, InventoryMessage, Order, Reserve, ShopMessage, ShopReply
 import { type Answer, decide, type Decision, type Rules, type Supply } from './decide.ts';
 import { ANY_TIME, HeldStripe, NO_CHANGE, Stripes } from './stripes.ts';
 
-const WHY = 'the store or the locks did not answer';
+const WHY = 'store or lock service unavailable';
 const UNSURE: ShopReply = { status: 'retry', why: WHY };
 /** The reply if no change was requested from the store. */
 const UNAVAILABLE: ShopReply = { status: 'unavailable', why: WHY };
@@ -120,7 +120,7 @@ export class ShopServer implements Program {
     this.#host.reachable('inventory: a reservation is closed while its expiry is uncertain');
     const draft = { free: [], reservations: [{ ...row, status: 'closing' as const }] };
     const reply = yield* this.#stripes.change([[held, draft]], ANY_TIME);
-    return reply?.status === 'changed' ? { status: 'refused', why: 'its time is over' } : UNSURE;
+    return reply?.status === 'changed' ? { status: 'refused', why: 'reservation timed out' } : UNSURE;
   }
 
   #stripeOf(order: Order): number {

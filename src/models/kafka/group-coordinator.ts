@@ -196,7 +196,7 @@ export class CommittedOffsets {
   *answer({ partition }: CommittedOffset): Task<CommittedOffsetReply> {
     if (!(yield* this.#state.load())) return { status: 'not-leader', leader: null };
     const isCurrent = yield* this.#state.write(null);
-    if (!isCurrent) return { status: 'unsure', why: 'not known to lead' };
+    if (!isCurrent) return { status: 'unsure', why: 'leadership unconfirmed' };
     const stable = this.#replica.lastStableOffset;
     let offset = 0;
     for (const [i, { type, value }] of this.#replica.log.slice(0).entries()) {

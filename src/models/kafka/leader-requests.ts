@@ -29,7 +29,7 @@ export function* produce(context: BrokerContext, replica: Replica, request: Prod
   const last = Math.max(...offsets);
   if (mechanisms.acks === 'leader' || (yield* replica.awaitCommit(last, config.commitTimeoutMicros)))
     return { status: 'ok', offsets, leader: context.host.name };
-  return { status: 'unsure', why: 'appended, but not known to be replicated' };
+  return { status: 'unsure', why: 'appended, but replication unconfirmed' };
 }
 
 /** Appends new records. Repeated ones keep their offsets (idempotent producer). */

@@ -9,13 +9,13 @@ export const VOCABULARY: Vocabulary = {
     abort: {
       access: 'write',
       requires: 'dependency',
-      rejections: ['aborted on purpose'],
+      rejections: ['aborted by the client'],
       describe: () => 'aborted transaction',
     },
     process: {
       access: 'write',
       requires: 'quorum-to-write',
-      rejections: ['no partition is its own'],
+      rejections: ['no partition assigned'],
       readSteps: ['poll'],
       describe: () => 'processing round',
     },

@@ -24,7 +24,7 @@ export class Producer {
   *send(partition: string, values: readonly unknown[], deadline: number): Task<Answer<ProduceReply>> {
     const id = this.#id ?? (yield* this.#begin(deadline));
     if (id === undefined)
-      return { status: 'refused', why: 'no producer id was given', mayRetry: true } satisfies Refused;
+      return { status: 'refused', why: 'could not get a producer id', mayRetry: true } satisfies Refused;
     const first = this.#sequences.get(partition) ?? 0;
     const records = values.map((value, i) => ({ producer: { id, epoch: 0, sequence: first + i }, value }));
     const answer = yield* this.#session.ask(partition, deadline, (connection) => ({
@@ -132,7 +132,7 @@ export class TransactionalProducer {
     }));
     if (ended.status === 'ok') {
       this.#stamp = { id: stamp.id, epoch: stamp.epoch + 1 };
-      return isCommit ? { is: 'committed', offsets } : { is: 'aborted', why: 'aborted on purpose' };
+      return isCommit ? { is: 'committed', offsets } : { is: 'aborted', why: 'aborted by the client' };
     }
     return { is: ended.status === 'refused' || !isCommit ? 'aborted' : 'unknown', why: ended.why };
   }

@@ -22,7 +22,7 @@ type AnyReply = { readonly status: 'ok' } | Refused | Unsure | Redirect;
 export type Answer<R> =
   Extract<R, { readonly status: 'ok' }> | Refused | (Unsure & { readonly isRefusedNow?: boolean });
 
-const CUT_OFF: Unsure = { status: 'unsure', why: 'the broker went down' };
+const CUT_OFF: Unsure = { status: 'unsure', why: 'the broker crashed' };
 
 /** A client's connections to the brokers: finds leaders, numbers requests, and retries until the deadline. */
 export class Session {

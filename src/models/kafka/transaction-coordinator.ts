@@ -29,9 +29,9 @@ function ending(state: TransactionState, isCommit: boolean): TransactionState {
   return { ...state, epoch: state.epoch + 1, status, wasCommitted: isCommit };
 }
 
-const BUSY: Refused = { status: 'refused', why: 'the last transaction is still ending', mayRetry: true };
-const FENCED: Refused = { status: 'refused', why: 'another producer took over', mayRetry: false };
-const UNSURE: Unsure = { status: 'unsure', why: 'not known to be replicated' };
+const BUSY: Refused = { status: 'refused', why: 'the previous transaction is still completing', mayRetry: true };
+const FENCED: Refused = { status: 'refused', why: 'producer fenced', mayRetry: false };
+const UNSURE: Unsure = { status: 'unsure', why: 'replication unconfirmed' };
 const RETRY_MICROS = 60_000;
 
 /**
@@ -190,5 +190,5 @@ export function* writeMarker(
       value: null,
     });
   const isCommitted = yield* replica.awaitCommit(replica.log.end - 1, config.commitTimeoutMicros);
-  return isCommitted ? { status: 'ok' } : { status: 'unsure', why: 'not known to be replicated' };
+  return isCommitted ? { status: 'ok' } : { status: 'unsure', why: 'replication unconfirmed' };
 }

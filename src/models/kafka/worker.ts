@@ -53,13 +53,13 @@ export class Worker {
     yield* this.#member.awaitPartitions(deadline);
     const { partitions, generation } = this.#member;
     const partition = partitions[this.#turn++ % Math.max(1, partitions.length)];
-    if (partition === undefined) return { type: 'fail', value, error: 'no partition is its own' };
+    if (partition === undefined) return { type: 'fail', value, error: 'no partition assigned' };
     const holding = this.#holdingOf(partition);
     // A worker that was fenced but still owns the partition claims its transactional id again, and reloads the
     // committed offset.
     for (;;) {
       const from = yield* this.#position(partition, holding, deadline);
-      if (from === undefined) return { type: 'fail', value, error: 'the partition can’t be had' };
+      if (from === undefined) return { type: 'fail', value, error: 'could not take over the partition' };
       const read = yield* this.#read(partition, from, deadline);
       if (read === undefined) return { type: 'fail', value, error: 'no leader answered' };
       const orders = phase === 'final' ? read : read.slice(0, ORDERS_AT_ONCE);

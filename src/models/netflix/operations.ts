@@ -1,11 +1,12 @@
-import { type Fields, found, phrase, shown, type Vocabulary } from 'capcheck/checkers';
+import { type Fields, found, listText, phrase, shown, type Vocabulary } from 'capcheck/checkers';
 
 export const VOCABULARY: Vocabulary = {
   operations: {
     browse: {
       access: 'read',
       describe: ({ profile }: Fields) => phrase`request for the home page of ${profile}`,
-      describeResult: ({ titles }: Fields) => found(titles),
+      describeResult: ({ titles }: { titles: readonly string[] }) =>
+        titles.length === 0 ? 'no titles' : listText(titles.map((title) => `"${title}"`)),
       keyFields: ['profile'],
     },
     play: {

@@ -28,7 +28,7 @@ export const VOCABULARY: Vocabulary = {
     'find-cells': {
       access: 'read',
       requires: 'dependency',
-      describe: ({ driver }: Fields) => phrase`index lookup of ${driver}`,
+      describe: ({ driver }: Fields) => phrase`index lookup for ${driver}`,
       describeResult: ({ cells }: { cells: readonly string[] }) => listText(cells) || 'nothing',
       keyFields: ['driver'],
     },

@@ -118,7 +118,7 @@ export class SpannerClient implements Client {
       this.#host.reachable('spanner: client retries an aborted transaction');
       yield* this.#host.sleep(RETRY_MICROS + this.#host.randomBelow(RETRY_MICROS));
     }
-    return { type: 'fail', value, error: 'aborted until the time was over' };
+    return { type: 'fail', value, error: 'aborted repeatedly until the timeout' };
   }
 
   /** A read-only transaction: all keys at one timestamp, without locks. `at` null means now. */

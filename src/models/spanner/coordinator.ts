@@ -94,7 +94,7 @@ export class Coordinator {
     this.#manager.assigned(timestamp);
     if (!(yield* this.#decide(transaction.id, timestamp, own.writes))) return NOT_LEADING;
     if (replica.tablet.outcomes.get(transaction.id) === null)
-      return yield* this.#abort(transaction.id, participants, 'somebody who asked for its ending had it aborted');
+      return yield* this.#abort(transaction.id, participants, 'aborted by a status inquiry');
     yield* this.#commitWait(timestamp);
     locks.release(transaction.id);
     this.#notifyParticipants(participants, transaction.id, timestamp);
@@ -154,7 +154,7 @@ export class Coordinator {
   }
 
   *#announce(outcome: number | null): Task<CommitReply> {
-    if (outcome === null) return { status: 'aborted', why: 'it was aborted before' };
+    if (outcome === null) return { status: 'aborted', why: 'already aborted' };
     yield* this.#commitWait(outcome);
     return { status: 'committed', timestamp: outcome };
   }

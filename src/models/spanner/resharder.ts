@@ -44,7 +44,7 @@ export class Resharder {
     this.#isMoving = undefined;
     if (!isChosen) return { status: 'not-leading', leader: null };
     host.sometimes('spanner: tablet split', !tablet.owns(at));
-    return tablet.owns(at) ? { status: 'refused', why: 'keys stay in use' } : { status: 'ok' };
+    return tablet.owns(at) ? { status: 'refused', why: 'keys still in use' } : { status: 'ok' };
   }
 
   /** Moves all keys to the group below. This group owns nothing afterwards. */
@@ -57,7 +57,7 @@ export class Resharder {
       const isChosen = yield* replica.propose({ type: 'freeze', floor: this.#floor() });
       this.#isMoving = undefined;
       if (!isChosen) return { status: 'not-leading', leader: null };
-      if (!tablet.isFrozen) return { status: 'refused', why: 'keys stay in use' };
+      if (!tablet.isFrozen) return { status: 'refused', why: 'keys still in use' };
     }
     return yield* this.#handOver();
   }
@@ -98,7 +98,7 @@ export class Resharder {
    */
   #undrained(): DoneReply {
     return this.#manager.isServing
-      ? { status: 'refused', why: 'keys stay in use' }
+      ? { status: 'refused', why: 'keys still in use' }
       : { status: 'not-leading', leader: null };
   }
 

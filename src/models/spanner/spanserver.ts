@@ -156,7 +156,7 @@ export class Spanserver implements Program {
 
   /** A lock-free snapshot read. It waits until the timestamp is safe, so every replica returns the same values. */
   *#snapshot({ keys, at, stalenessMicros, isForwarded }: SnapshotRequest): Task<SnapshotReply> {
-    if (!this.#clock.isReady) return { status: 'refused', why: 'no time' };
+    if (!this.#clock.isReady) return { status: 'refused', why: 'clock not synchronized' };
     const now = this.#clock.now();
     const timestamp = at ?? (stalenessMicros === 0 ? now.latest : now.earliest - stalenessMicros);
     const values: unknown[] = [];
@@ -170,7 +170,7 @@ export class Spanserver implements Program {
         continue;
       }
       if (!(yield* replica.awaitSafe(timestamp, SAFE_TIMEOUT_MICROS)))
-        return { status: 'refused', why: 'not safe yet' };
+        return { status: 'refused', why: 'timestamp beyond safe time' };
       if (!replica.tablet.owns(key)) return { status: 'refused', why: `${key} moved` };
       this.#host.sometimes('spanner: snapshot read at a follower', replica.log.leadership === undefined);
       values.push(replica.tablet.valueAt(key, timestamp));

@@ -85,7 +85,7 @@ export class TransactionManager implements Leader {
     if (!this.#accepts(key)) return { status: 'not-leading', leader: null };
     const { mechanisms, clock } = this.replica.environment;
     if (mechanisms.areReadsLocked && !(yield* this.locks.acquire(transaction, key, 'shared', LOCK_TIMEOUT_MICROS)))
-      return { status: 'refused', why: 'no lock' };
+      return { status: 'refused', why: 'lock not granted' };
     if (!this.isServing || !this.#accepts(key)) return { status: 'not-leading', leader: null };
     const value = this.replica.tablet.latest(key);
     const underLease = { group: this.replica.group, ballot: this.#ballot, at: clock.now().earliest };
@@ -101,7 +101,7 @@ export class TransactionManager implements Leader {
     const { tablet } = this.replica;
     const known = tablet.prepared.get(transaction.id);
     if (known !== undefined) return isShareOf(known, request) ? preparedAt(known) : OTHER_KEYS;
-    if (tablet.outcomes.has(transaction.id)) return { status: 'refused', why: 'it has ended' };
+    if (tablet.outcomes.has(transaction.id)) return { status: 'refused', why: 'transaction already ended' };
     const obstacle = yield* this.lockAll(transaction, reads, writes);
     if (obstacle !== undefined) return { status: 'refused', why: obstacle };
     if (!this.isServing) return { status: 'not-leading', leader: null };
@@ -119,7 +119,7 @@ export class TransactionManager implements Leader {
     const prepared = tablet.prepared.get(transaction.id);
     if (prepared !== undefined) return isShareOf(prepared, request) ? preparedAt(prepared) : OTHER_KEYS;
     this.locks.release(transaction.id);
-    return { status: 'refused', why: 'it ended before it was prepared' };
+    return { status: 'refused', why: 'transaction ended before it was prepared' };
   }
 
   /** Phase two at a participant. */
@@ -149,7 +149,7 @@ export class TransactionManager implements Leader {
     const { tablet } = this.replica;
     if (!tablet.hasAbsorbed(from) && !(yield* this.replica.propose({ type: 'absorb', from, handover })))
       return { status: 'not-leading', leader: null };
-    return tablet.hasAbsorbed(from) ? { status: 'ok' } : { status: 'refused', why: 'it is not the group below' };
+    return tablet.hasAbsorbed(from) ? { status: 'ok' } : { status: 'refused', why: 'groups are not adjacent' };
   }
 
   /**
@@ -166,7 +166,7 @@ export class TransactionManager implements Leader {
     for (const key of keys) {
       if (!this.#accepts(key)) return `key ${key} moved`;
       const isLocked = yield* this.locks.acquire(transaction, key, 'exclusive', LOCK_TIMEOUT_MICROS);
-      if (!isLocked) return 'no lock';
+      if (!isLocked) return 'lock not granted';
     }
     const isHeld = [...reads.map(({ key }) => key), ...keys].every(
       (key) => this.#accepts(key) && this.#isHeld(transaction.id, key),

@@ -127,7 +127,7 @@ function completionOf(value: unknown, result: SdkResult): Completion {
     case 'declined':
       return { type: 'fail', value, error: result.why };
     case 'mismatch':
-      return { type: 'fail', value, error: 'parameters differ from those first used with the key' };
+      return { type: 'fail', value, error: 'key reused with different parameters' };
     case 'refused':
       return { type: 'fail', value, error: result.why };
     case 'unknown':

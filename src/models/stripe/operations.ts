@@ -1,46 +1,43 @@
-import { countOf, type Fields, type OperationDeclaration, phrase, type Vocabulary } from 'capcheck/checkers';
+import { countOf, type Fields, listText, type OperationDeclaration, phrase, type Vocabulary } from 'capcheck/checkers';
 import { BACKLOG, LEASE } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
   operations: {
     charge: {
       access: 'write',
-      rejections: ['card declined', 'parameters differ from those first used with the key'],
+      rejections: ['card declined', 'key reused with different parameters'],
       idempotencyKey: 'key',
       ...payment('charge'),
     },
     authorize: {
       access: 'write',
-      rejections: ['card declined', 'parameters differ from those first used with the key'],
+      rejections: ['card declined', 'key reused with different parameters'],
       idempotencyKey: 'key',
       ...payment('authorization'),
     },
     capture: {
       access: 'write',
-      rejections: ['no open authorization', 'parameters differ from those first used with the key'],
+      rejections: ['no open authorization', 'key reused with different parameters'],
       idempotencyKey: 'key',
       ...payment('capture'),
     },
     void: {
       access: 'write',
-      rejections: ['no open authorization', 'parameters differ from those first used with the key'],
+      rejections: ['no open authorization', 'key reused with different parameters'],
       idempotencyKey: 'key',
       ...payment('void'),
     },
     refund: {
       access: 'write',
-      rejections: [
-        'no such charge',
-        'more than is left of the charge',
-        'parameters differ from those first used with the key',
-      ],
+      rejections: ['no such charge', 'refund exceeds the remaining amount', 'key reused with different parameters'],
       idempotencyKey: 'key',
       ...payment('refund'),
     },
     balances: {
       access: 'read',
       describe: () => 'read of all balances',
-      describeResult: (balances) => phrase`${balances}`,
+      describeResult: (balances: Fields) =>
+        listText(Object.entries(balances).map(([account, amount]) => `${cents(amount)} for ${account}`)),
     },
     journal: {
       access: 'read',

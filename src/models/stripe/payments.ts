@@ -56,7 +56,7 @@ export function* openPayment(
   if (charge?.merchant !== order.merchant) return 'no such charge';
   const refunds = yield* tx.rows<number>(refundsOf(order));
   const refunded = refunds.reduce((sum, amount) => sum + amount, 0);
-  if (refunded + order.amount > charge.captured) return 'more than is left of the charge';
+  if (refunded + order.amount > charge.captured) return 'refund exceeds the remaining amount';
   if (mechanisms.arePendingRefundsCounted) yield* tx.put(refundsOf(order), id, order.amount);
   return null;
 }
@@ -71,7 +71,7 @@ function* takeAuthorization(
   if (authorization?.merchant !== order.merchant) return 'no open authorization';
   if (order.type === 'capture') {
     if (now >= authorization.expiresAt) return 'the authorization has expired';
-    if (order.amount > authorization.amount) return 'more than was authorized';
+    if (order.amount > authorization.amount) return 'capture exceeds the authorized amount';
   }
   if (isAuthorizationTakenFirst) yield* tx.put(AUTHORIZATIONS, order.order, null);
   return null;

@@ -83,7 +83,7 @@ export class TwitterServer implements Program {
 
   *#post({ author, text }: Post): Task<PostReply> {
     const tweet = this.#posted.get(text) ?? this.#tweets.get(text) ?? this.#write(author, text);
-    if (tweet === undefined) return { status: 'refused', why: 'there are no ids now' };
+    if (tweet === undefined) return { status: 'refused', why: 'no tweet id available' };
     this.#posted.set(text, tweet);
     yield* this.#accept({ type: 'tweet', ...tweet });
     return { status: 'posted', id: tweet.id };

@@ -143,7 +143,7 @@ export class Device implements Client {
     const isUntouched = entries.every(({ isTried }) => !isTried);
     if (isUntouched) this.#outbox.withdraw(entries);
     this.#host.sometimes('whatsapp: message withdrawn before it left the device', isUntouched);
-    if (!isUntouched) return { type: 'info', value: sent, error: 'no tick' };
+    if (!isUntouched) return { type: 'info', value: sent, error: 'not acknowledged' };
     // If the device was connected, a message before this one blocked it. Without a connection, no request was sent.
     const extra = this.#link.server === undefined ? { unasked: true } : {};
     return { type: 'fail', value: sent, error: 'never left the device', extra };

@@ -40,5 +40,5 @@ export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'nam
     };
   },
   describe: ({ who, duration, resolved }) =>
-    `An operator transfers leadership among ${who}, once every ${duration(Number(resolved['micros']))}.`,
+    `An operator asks ${who} to transfer leadership, every ${duration(Number(resolved['micros']))}.`,
 };

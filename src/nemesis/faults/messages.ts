@@ -172,7 +172,7 @@ export const BANDWIDTH: MessageFault<'bandwidth'> = disturbing({
 
 export const MALFORMED_RESPONSE: MessageFault<'malformed-response'> = disturbing({
   kind: 'malformed-response',
-  nouns: ['case of malformed responses', 'cases of malformed responses'],
+  nouns: ['burst of malformed responses', 'bursts of malformed responses'],
   effect: "a fraction of the targets' responses is malformed and dropped",
   family: 'link',
   frequency: 'rare',
@@ -185,7 +185,7 @@ export const MALFORMED_RESPONSE: MessageFault<'malformed-response'> = disturbing
 /** For services. It belongs to no family, so a fault model has it only by name. */
 export const LOST_REPLY: MessageFault<'lost-reply'> = disturbing({
   kind: 'lost-reply',
-  nouns: ['case of lost replies', 'cases of lost replies'],
+  nouns: ['burst of lost replies', 'bursts of lost replies'],
   effect: "a fraction of the targets' replies is lost after the work was done; a TCP connection is reset instead",
   frequency: 'rare',
   share: [100_000, 600_000],

@@ -4,7 +4,7 @@ import { faultsName } from '../../claims/faults-name.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { systemPageName, Terms, VerdictMark } from '../document.tsx';
 import { type FailureCase, isViolated, type CheckedHistory, type SystemFacts } from '../report-view.ts';
-import { caseCommand, countOf, durationText, listText, printable, words } from '../../text/plain-text.ts';
+import { asSentence, caseCommand, countOf, durationText, listText, printable, words } from '../../text/plain-text.ts';
 import type { CaseView } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
@@ -112,11 +112,6 @@ function pastContractStanding({ system: name, pastContract }: RunResult, system:
     title: 'Outside the fault model',
     text: `${what} ${name} does not claim to tolerate this, so the violation is expected.`,
   };
-}
-
-/** Adds the capital letter and the full stop of a sentence. */
-function asSentence(text: string): string {
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}${/[.!?]$/.test(text) ? '' : '.'}`;
 }
 
 interface HeaderProps {

@@ -28,6 +28,7 @@ export interface CaseView extends Pick<CheckedHistory, 'history' | 'guarantees' 
   /** Whether the anomaly of the page cites a key, name or value. */
   readonly isCited: IsCited;
   readonly faults: readonly FaultInterval[];
+  /** The end of all faults; undefined if there were none. */
   readonly healNanos: number | undefined;
   readonly endNanos: number;
   /** False for a history without times, in which each entry is shown as one millisecond. */
@@ -48,6 +49,7 @@ export function caseViewOf(checked: FailureCase | CheckedHistory, system: System
   const topology = topologyOf(history);
   const wording = new Wording(history.operations, claim);
   const citations = new Citations(history, witness?.anomaly.operations ?? []);
+  const faults = faultIntervals(history);
   const citedKeys = citations.cited.flatMap(({ invocation }) => (invocation ? wording.keys(invocation) : []));
   return {
     failure,
@@ -63,8 +65,8 @@ export function caseViewOf(checked: FailureCase | CheckedHistory, system: System
     wording,
     isSimulated: failure !== undefined,
     isCited: citedBy(witness?.anomaly, citedKeys),
-    faults: faultIntervals(history),
-    healNanos: healOf(history)?.time,
+    faults,
+    healNanos: faults.length === 0 ? undefined : healOf(history)?.time,
     endNanos: history.operations.reduce((latest, { time }) => Math.max(latest, time), 0),
     isTimed,
     witness,

@@ -21,7 +21,7 @@ export function scenarioText(view: CaseView): readonly string[] {
     };
   });
   const heal = healOf(history);
-  const healed = heal === undefined ? [] : [{ line: heal, sentence: 'All faults end.' }];
+  const healed = heal === undefined || faults.length === 0 ? [] : [{ line: heal, sentence: 'All faults end.' }];
   return [...faults, ...operations, ...healed]
     .sort((a, b) => a.line.index - b.line.index)
     .map(({ line, sentence }, i) => `${i + 1}. ${instantText(line.time)}  ${sentence}`);

@@ -5,7 +5,7 @@ import type { Explanation } from '../../search/explain/explanation.ts';
 import { faultText } from '../faults.ts';
 import { extraFields, extraText } from '../../text/operation-text.ts';
 import { formatPart } from '../../text/part.ts';
-import { caseCommand, clipped, countOf, durationText, listText, words } from '../../text/plain-text.ts';
+import { asSentence, caseCommand, clipped, countOf, durationText, listText, words } from '../../text/plain-text.ts';
 import { clientName, overlaps } from '../timeline/layout.ts';
 import { type CaseView, momentText } from './case-view.ts';
 import type { Cited } from './citations.ts';
@@ -49,7 +49,7 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
           <li key={name}>
             <span class="when">and</span>
             <span>
-              {name} is required: the run passes when {without}.
+              it requires {name}: the run passes when {without}.
             </span>
           </li>
         ))}
@@ -57,7 +57,7 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
           <li class="verdict-step">
             <span class="when">so</span>
             <span>
-              the guarantee <b>{words(witness.guarantee)}</b> is violated
+              the guarantee <code>{witness.guarantee}</code> is violated
               {promise !== undefined && (
                 <>
                   : <q>{promise}</q>
@@ -279,15 +279,15 @@ function citedStep(view: CaseView, group: Alike): StoryEntry {
 function GroupSentence({ view, group }: { readonly view: CaseView; readonly group: Alike }): VNode {
   const [one] = group;
   const names = [...new Set(group.map(({ first }) => view.wording.client(first.process)))];
-  const isEach = one.invocation === undefined && names.length > 1;
+  const isEach = names.length === group.length;
   const times = [...new Set(group.map(({ first }) => momentText(view, first.time)))];
   return (
     <>
-      {isEach && 'Each of '}
+      {one.invocation === undefined && names.length > 1 && 'Each of '}
       <b>{listText(names)}</b>
-      {one.invocation !== undefined && ':'} {clipped(contentOf(view, one), TEXT_LENGTH)}
-      {!isEach && (group.length === 2 ? ', twice' : `, ${group.length} times`)}
-      {times.length > 1 && ` (at ${listText(times)})`}. <span class="quiet">{meanwhileOf(view, one)}</span>
+      {one.invocation !== undefined && (isEach ? ', once each:' : ':')} {clipped(contentOf(view, one), TEXT_LENGTH)}
+      {!isEach && `, ${group.length === 2 ? 'twice' : `${group.length} times`}${names.length > 1 ? ' in total' : ''}`}
+      {times.length > 1 && ` (at ${listText(times)})`}. <Remarks remarks={[meanwhileOf(view, one)]} />
     </>
   );
 }
@@ -322,7 +322,7 @@ function OperationSentence({ view, operation }: OperationProps): VNode {
     return (
       <>
         <b>{String(first.process)}</b> {clipped(contentOf(view, operation), TEXT_LENGTH)}.{' '}
-        <span class="quiet">{meanwhile}</span>
+        <Remarks remarks={[meanwhile]} />
       </>
     );
   const extra = invocation.completion === undefined ? undefined : extraFields(invocation.completion);
@@ -330,13 +330,17 @@ function OperationSentence({ view, operation }: OperationProps): VNode {
     <>
       <b>{clientName(view, Number(first.process))}</b>:{' '}
       {clipped(view.wording.operation(invocation, view.isTimed), 2 * TEXT_LENGTH)}.{' '}
-      <span class="quiet">
-        {[...(extra === undefined ? [] : [clipped(extraText(extra, view.isSimulated), TEXT_LENGTH)]), meanwhile]
-          .filter(Boolean)
-          .join('; ')}
-      </span>
+      <Remarks
+        remarks={[extra === undefined ? '' : clipped(extraText(extra, view.isSimulated), TEXT_LENGTH), meanwhile]}
+      />
     </>
   );
+}
+
+/** Details after a step, as a sentence of their own. */
+function Remarks({ remarks }: { readonly remarks: readonly string[] }): VNode | null {
+  const text = remarks.filter(Boolean).join('; ');
+  return text === '' ? null : <span class="quiet">{asSentence(text)}</span>;
 }
 
 /**
@@ -349,9 +353,7 @@ function meanwhileOf(view: CaseView, operation: StoryOperation): string {
     .map(({ number }) => String(number));
   const parts = [
     ...(faults.length > 0 ? [`during ${faults.length === 1 ? 'fault' : 'faults'} ${listText(faults)}`] : []),
-    ...(view.faults.length > 0 && view.healNanos !== undefined && operation.first.time >= view.healNanos
-      ? ['after all faults ended']
-      : []),
+    ...(view.healNanos !== undefined && operation.first.time >= view.healNanos ? ['after all faults ended'] : []),
   ];
   return parts.join(', ');
 }

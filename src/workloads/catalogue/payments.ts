@@ -1,3 +1,4 @@
+import { found, phrase } from '../../text/values.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
@@ -49,8 +50,16 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
         idempotencyKey: fields.id,
         rejections: [DECLINED, 'idempotency key reused'],
         keyFields: [fields.scope],
+        describe: ({ idempotencyKey, account, amount }: Charge) =>
+          phrase`charge ${idempotencyKey} of ${amount} ${amount === 1 ? 'cent' : 'cents'} to ${account}`,
+        describeResult: (reply) => phrase`${reply}`,
       },
-      'list-charges': { access: 'read', keyFields: [fields.scope] },
+      'list-charges': {
+        access: 'read',
+        keyFields: [fields.scope],
+        describe: ({ account }: Charge) => phrase`read of the charges to ${account}`,
+        describeResult: (charges: readonly Charge[]) => found(charges.map(({ idempotencyKey }) => idempotencyKey)),
+      },
     },
     guarantees: [
       exactlyOnce({ requests: { f: 'charge', ...fields }, reads: { f: 'list-charges', ...fields } }),

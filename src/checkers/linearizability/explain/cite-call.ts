@@ -28,10 +28,13 @@ function showEnds(value: unknown): string {
 }
 
 /** Formats a call with its result: `read → 3`, `write 5`, `dequeue of unknown outcome`. */
-export function describeCall({ returnsNothing, readOnly }: Spec, { f, argument, result, known }: Call): string {
-  const request = argument === null || argument === undefined ? f : `${f} ${showEnds(argument)}`;
+export function describeCall(spec: Spec, call: Call): string {
+  const { returnsNothing, readOnly } = spec;
+  const { f, argument, result, known } = call;
+  const own = spec.describeCall?.(call);
+  const request = own ?? (argument === null || argument === undefined ? f : `${f} ${showEnds(argument)}`);
   if (!known) return `${request} of unknown outcome`;
-  if (returnsNothing?.includes(f) === true) return request;
+  if (own !== undefined || returnsNothing?.includes(f) === true) return request;
   // Knossos fills in the argument of a read from its result.
   if (readOnly?.includes(f) === true && sameValue(argument, result)) return `${f} → ${showEnds(result)}`;
   if (sameValue(argument, result) && argument !== null) return request;
@@ -54,8 +57,12 @@ export function citeState(state: unknown): Sentence {
 }
 
 /** Cites alternative states: `3, 4 or 5`. */
-export function citeStates(states: readonly unknown[]): Sentence {
-  const shown = states.slice(0, MAX_STATES).map(citeState);
+export function citeStates(spec: Spec, states: readonly unknown[]): Sentence {
+  const shown = states
+    .slice(0, MAX_STATES)
+    .map((state) =>
+      spec.describeState === undefined ? citeState(state) : sentence`${clipped(spec.describeState(state), MAX_LENGTH)}`,
+    );
   const last = states.length > MAX_STATES ? sentence`one of ${states.length - MAX_STATES} more` : shown.pop();
   if (last === undefined) return sentence`none`;
   return shown.length === 0 ? last : sentence`${cite.join(shown, ', ')} or ${last}`;

@@ -57,7 +57,11 @@ export function explainCore(
   const roots = configurations[rank]!;
   const states = statesOf(roots);
   const name = (position: number): Sentence => citeRow(calls[position]!.row);
-  const shown = (ids: readonly number[]): Sentence => citeStates(ids.map((id) => model.states[id]));
+  const shown = (ids: readonly number[]): Sentence =>
+    citeStates(
+      model.spec,
+      ids.map((id) => model.states[id]),
+    );
   const windowStart = subhistory.begin < 0 ? undefined : citeRow(table.ret.indexOf(subhistory.begin));
   const steps = [
     subhistory.overwrite !== undefined && windowStart === undefined

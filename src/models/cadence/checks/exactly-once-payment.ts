@@ -37,7 +37,7 @@ export function checkPayments(history: History): Verdict {
     entries.add(String(entry));
     const first = payments.get(workflow);
     if (first === undefined) payments.set(workflow, report);
-    else findings.add('double-payment', () => sentence`Trip ${workflow} was paid twice${cite.entries(first, report)}.`);
+    else findings.add('double-payment', () => sentence`${workflow} was paid twice${cite.entries(first, report)}.`);
   }
   for (const { workflow, read, events } of readFinalWorkflows(history).values())
     if (events.some(({ result }) => result === PAID) && !payments.has(workflow))

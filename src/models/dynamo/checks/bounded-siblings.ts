@@ -123,7 +123,7 @@ function describeExplosion({ operation, siblings }: SiblingsRead, twice: string 
   const why =
     twice === undefined
       ? sentence`although only ${cite.count(begun, 'write')} had begun`
-      : sentence`including ${citeSibling(operation, siblings, twice)} more than once`;
+      : sentence`among which the value ${citeSibling(operation, siblings, twice)} is repeated`;
   return {
     kind: 'sibling-explosion',
     ...sentence`${operation} returned ${cite.count(siblings.length, 'sibling')}, ${why}.`,

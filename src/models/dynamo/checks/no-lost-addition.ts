@@ -133,7 +133,9 @@ function describeLostItem(
   const owners = cite.list(missingOn.map(({ source }) => cite.node(source.process)));
   const where = [
     ...(missingIn.length > 0 ? [sentence`from ${missingIn.length} of ${cite.count(reads, 'final read')}`] : []),
-    ...(missingOn.length > 0 ? [sentence`on ${missingOn.length} of ${cite.count(replicas, 'owner')} (${owners})`] : []),
+    ...(missingOn.length > 0
+      ? [sentence`from ${missingOn.length} of ${cite.count(replicas, 'owner')} (${owners})`]
+      : []),
   ];
   return {
     kind: 'lost-addition',

@@ -105,7 +105,7 @@ function check(history: History, toleranceMeters: number): Verdict {
 
 function checkValidation(history: History, report: Invocation, [latitude, longitude]: Point, findings: Findings): void {
   const exists = Math.abs(latitude) <= 90 && Math.abs(longitude) <= 180;
-  if (exists ? resultOf(report)['error'] !== 'no such place' : report.outcome !== 'ok') return;
+  if (exists ? resultOf(report)['error'] !== 'invalid coordinates' : report.outcome !== 'ok') return;
   findings.add(exists ? 'refused-location' : 'impossible-location', () => {
     const { driver, version } = fieldsOf(report.invoke, '{ driver, version, at }');
     const kept = history.observations('locations').find((observation) => {

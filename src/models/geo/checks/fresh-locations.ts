@@ -26,7 +26,8 @@ export function freshLocations(bounds: FreshnessBounds): Guarantee {
     evidence: 'black-box',
     parameters: bounds,
     anomalies: {
-      'late-location': "An index lacked a driver's report for longer than the bound, although there was no fault.",
+      'late-location':
+        "An index lacked a driver's report for longer than the bound, although no server or link had failed.",
     },
     check: (history) => check(history, bounds),
   };

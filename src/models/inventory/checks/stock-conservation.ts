@@ -55,10 +55,14 @@ function checkReading(
   const expected = stock.get(item);
   if (expected === undefined) return;
   const total = available + totalOf(reserved) + totalOf(sold);
-  const describe = (): Sentence => {
+  const describe = (problem: Sentence): Sentence => {
     const source = typeof entry.process === 'string' ? cite.node(entry.process) : cite.client(entry.process);
-    return sentence`${source}${cite.entries(entry)} saw ${cite.count(available, 'unit')} of ${cite.key(item)} free, ${totalOf(reserved)} reserved and ${totalOf(sold)} sold: ${total} in total, but the stock is ${expected}.`;
+    return sentence`${source}${cite.entries(entry)} saw ${cite.count(available, 'unit')} of ${cite.key(item)} free, ${totalOf(reserved)} reserved and ${totalOf(sold)} sold${problem}.`;
   };
-  if (available < 0) findings.add('negative-stock', describe);
-  if (total !== expected) findings.add(total > expected ? 'units-invented' : 'units-lost', describe);
+  if (available < 0)
+    findings.add('negative-stock', () => describe(sentence`, but the number of free units cannot be negative`));
+  if (total !== expected)
+    findings.add(total > expected ? 'units-invented' : 'units-lost', () =>
+      describe(sentence`: ${total} in total, but the stock is ${expected}`),
+    );
 }

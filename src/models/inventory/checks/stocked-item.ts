@@ -1,4 +1,4 @@
-import type { Call, Spec } from 'capcheck/checkers';
+import { type Call, countOf, type Spec } from 'capcheck/checkers';
 import type { StockReading, Units } from './readings.ts';
 
 /** The state of a reservation, and the request that ended it. */
@@ -18,6 +18,8 @@ interface Argument {
   readonly stock: number;
 }
 
+const ENDINGS: Readonly<Record<string, string>> = { confirm: 'confirmation', cancel: 'cancellation', expire: 'expiry' };
+
 /**
  * Sequential specification of one item. `reserve` takes units if enough are available, `confirm` sells them, `cancel`
  * and `expire` return them, and `stock` lists the reservations. A repeated request gets the same reply.
@@ -32,6 +34,22 @@ export const stockedItem: Spec<Rows> = {
       .sort()
       .map((name) => `${name} ${rows[name]?.units} ${rows[name]?.status} ${String(rows[name]?.by)}`)
       .join(),
+  describeCall({ f, argument, result, known }: Call): string {
+    if (f === 'stock')
+      return known
+        ? `stock check with ${countOf((result as StockReading).available, 'unit')} available`
+        : 'stock check';
+    const { reservation, units } = argument as Argument;
+    return f === 'reserve'
+      ? `reservation ${reservation} of ${countOf(units, 'unit')}`
+      : `${ENDINGS[f]} of ${reservation}`;
+  },
+  describeState: (rows: Rows) =>
+    `(${
+      Object.entries(rows)
+        .map(([name, { units, status }]) => `${name}: ${units} ${status}`)
+        .join(', ') || 'no reservations'
+    })`,
   step(rows: Rows, { f, argument, result }: Call): readonly Rows[] {
     if (f === 'stock') return isShown(rows, result as StockReading) ? [rows] : [];
     const request = argument as Argument;

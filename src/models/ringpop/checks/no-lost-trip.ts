@@ -67,8 +67,10 @@ function contradictionOf(known: TripReport, later: TripReport): string | undefin
 }
 
 function describeContradiction(kind: string, known: TripReport, later: TripReport): Anomaly {
-  const show = ({ driver, status }: TripReport): Sentence =>
-    driver === null ? sentence`status ${status}` : sentence`status ${status} with driver ${driver}`;
+  const show = ({ driver, status }: TripReport): Sentence => {
+    if (status === 'unknown') return sentence`no such trip`;
+    return driver === null ? sentence`a trip without a driver` : sentence`driver ${driver} (${status})`;
+  };
   return {
     kind,
     ...sentence`${known.invocation} returned ${show(known)}, but ${later.invocation}, which began later, returned ${show(later)}.`,

@@ -24,7 +24,7 @@ export const RING_AGREEMENT: Guarantee = {
   promise: 'Once the system has recovered, all nodes form one ring and agree on who owns each key.',
   evidence: 'white-box',
   anomalies: {
-    'dead-for-ever': 'A running node was still considered dead after the recovery.',
+    'still-dead': 'A running node was still considered dead after the recovery.',
     'kept-though-dead': 'A dead node was still in the ring after the recovery, and still owned keys.',
     'diverged-checksum': 'Two nodes with the same ring had different member lists after the recovery.',
     'disputed-owner': 'Two nodes with the same ring members disagree on who owns a key.',
@@ -60,7 +60,7 @@ export function checkRingAgreement(history: History): Verdict {
     const missing = running.filter((name) => !members.includes(name)).map(cite.node);
     if (missing.length > 0)
       findings.add(
-        'dead-for-ever',
+        'still-dead',
         () =>
           sentence`After the recovery, the ring of ${node} still lacked ${cite.list(missing)}, although ${missing.length === 1 ? sentence`it was` : sentence`they were`} running.`,
       );

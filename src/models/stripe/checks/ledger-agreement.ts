@@ -83,7 +83,10 @@ export function checkLedgerAgreement(history: History): Verdict {
 function checkBalances(read: Invocation, findings: Findings): void {
   const sum = sumOf(Object.values(fieldsOf(resultOf(read), '{ account: cents, … }')) as number[]);
   if (sum === 0) return;
-  findings.add('unbalanced-reading', () => sentence`${read} returned balances that add up to ${sum} instead of 0.`);
+  findings.add(
+    'unbalanced-reading',
+    () => sentence`${read} returned balances that add up to ${cite.count(sum, 'cent')} instead of 0.`,
+  );
 }
 
 function checkEntry({ read }: Journal, { reference, postings }: JournalEntry, findings: Findings): void {

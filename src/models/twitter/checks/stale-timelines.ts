@@ -63,8 +63,9 @@ export function freshTimelines(bounds: FreshnessBounds): Guarantee {
     evidence: 'white-box',
     parameters: bounds,
     anomalies: {
-      'late-tweet': 'A timeline lacked a tweet for longer than the bound, although there was no fault.',
-      'late-deletion': 'A timeline showed a deleted tweet for longer than the bound, although there was no fault.',
+      'late-tweet': 'A timeline lacked a tweet for longer than the bound, although no server or link had failed.',
+      'late-deletion':
+        'A timeline showed a deleted tweet for longer than the bound, although no server or link had failed.',
     },
     check: (history) => checkFreshTimelines(history, bounds),
   };

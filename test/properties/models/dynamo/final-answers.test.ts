@@ -9,7 +9,7 @@ import { Recording } from '../../../helpers/recording.ts';
 const checkIdempotentReplies = idempotentReplies({
   f: 'reserve',
   key: 'request',
-  finalErrors: ['sold out', 'its time is over'],
+  finalErrors: ['sold out', 'reservation timed out'],
 }).check;
 
 const outcomes = fc.constantFrom('ok', 'ok', 'fail', 'fail', 'info');
@@ -19,7 +19,7 @@ test('refused-and-accepted: of two equal requests, one succeeds and one is refus
     request: fc.constantFrom('r1', 'r2'),
     units: fc.constantFrom(1, 2),
     outcome: outcomes,
-    error: fc.constantFrom('sold out', 'its time is over', 'busy'),
+    error: fc.constantFrom('sold out', 'reservation timed out', 'busy'),
   });
   expectSameAnomaly(
     'refused-and-accepted',

@@ -90,7 +90,7 @@ function check(story: Story): ReturnType<typeof checkExactGeometry> {
   for (const [version, report] of reports.entries())
     recording
       .invoke(version, 'locate', { driver: report.driver, version, at: pointOf(story, report), cell: 'x' })
-      .complete(version, report.outcome, undefined, report.outcome === 'fail' ? { error: 'no such place' } : {});
+      .complete(version, report.outcome, undefined, report.outcome === 'fail' ? { error: 'invalid coordinates' } : {});
   if (isFinal) recording.heal().final();
   const drivers = reports.flatMap(({ driver, isShown }, version) => (isShown ? [[driver, version]] : []));
   const query = { cell: 'x', at, radiusMeters };

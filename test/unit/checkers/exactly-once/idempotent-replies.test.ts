@@ -46,7 +46,7 @@ test('is vacuous if each key is used once', () => {
 
 test.each([
   ['sold out', 'violated refused-and-accepted'],
-  ['no shop took the order', 'vacuous'],
+  ['no shop accepted the request', 'vacuous'],
 ])('a success after the refusal "%s": %s', (error, summary) => {
   const wish = { request: 'r', item: 'a', units: 2 };
   const recording = new Recording().invoke(0, 'reserve', wish).complete(0, 'fail', wish, { error });

@@ -107,7 +107,7 @@ describe('no-duplicate-record', () => {
     const verdict = checkNoDuplicateRecord(recording.history());
     expect(summaryOf(verdict)).toBe('violated duplicate');
     expect(messageOf(verdict)).toBe(
-      "Record 7 is at offsets 0 and 1 of p. It was sent by client 0's send of 7 to p (operation 1).",
+      "Record 7 is at offsets 0 and 1 of p. It came from client 0's send of 7 to p (operation 1).",
     );
   });
 

@@ -36,7 +36,7 @@ test('a latitude that is none is refused, although H3 has a cell for it', () => 
   expect(latLngToCell(91, 0, CELL_RESOLUTION)).toMatch(/^89/);
   const simulation = start(locate('d1', 1, 91, 0));
   simulation.kernel.runUntil(SECOND);
-  expect(completions(simulation)).toMatchObject([{ type: 'fail', error: 'no such place' }]);
+  expect(completions(simulation)).toMatchObject([{ type: 'fail', error: 'invalid coordinates' }]);
   simulation.report();
   expect(simulation.recorder.operations.at(-1)?.value).toEqual({ stored: {}, indexed: {} });
 });

@@ -102,7 +102,7 @@ describe('an end', () => {
     const refused = ['no such reservation', [], [['refused', null]]];
     expect(describeAnswer(decide(stripe(1), ending('cancel'), rules, 'unknown'))).toEqual(refused);
     const withdrawn = { ...row('refused'), units: 0 };
-    expect(describeAnswer(decide(stripe(9, withdrawn), reserve, rules, 'unknown'))).toBe('withdrawn before it came');
+    expect(describeAnswer(decide(stripe(9, withdrawn), reserve, rules, 'unknown'))).toBe('cancelled before it arrived');
   });
 
   test('by time returns units once the reservation has certainly expired, and only if it is still held', () => {

@@ -58,5 +58,5 @@ test('a refusal is sure only if no broker went down since a copy of the request 
     return answer;
   };
   expect(refusal(0)).toEqual({ status: 'refused', why: 'no', mayRetry: false });
-  expect(refusal(0, 1)).toEqual({ status: 'unsure', why: 'the broker went down', isRefusedNow: true });
+  expect(refusal(0, 1)).toEqual({ status: 'unsure', why: 'the broker crashed', isRefusedNow: true });
 });

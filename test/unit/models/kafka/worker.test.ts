@@ -92,7 +92,11 @@ test('a commit that is answered after its partition was taken away leaves no pos
   const simulation = clusterWithTask(work, (request) => broker.receive(request), { names: ['n1', BROKER] });
   simulation.kernel.runUntil(10_000_000);
 
-  expect(completions.map(({ type, error }) => error ?? type)).toEqual(['ok', 'the partition can’t be had', 'ok']);
+  expect(completions.map(({ type, error }) => error ?? type)).toEqual([
+    'ok',
+    'could not take over the partition',
+    'ok',
+  ]);
   expect(broker.readFrom).toEqual([0, 5]);
 });
 
@@ -117,8 +121,7 @@ function fencingBroker(readFrom: number[]): (request: Request) => void {
       case 'init-transactions':
         return request.reply({ status: 'ok', id: -1, epoch: 2 * claims++ });
       case 'add-partitions':
-        if (message.epoch === 0)
-          return request.reply({ status: 'refused', why: 'another producer took over', mayRetry: false });
+        if (message.epoch === 0) return request.reply({ status: 'refused', why: 'producer fenced', mayRetry: false });
         return request.reply({ status: 'ok' });
       case 'committed-offset':
         return request.reply({ status: 'ok', offset: claims === 1 ? 0 : 5 });

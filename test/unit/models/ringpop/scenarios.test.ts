@@ -102,7 +102,7 @@ test('the fault outside the fault model breaks the ring by its clock jump, not b
     operations: 10,
   });
   expect(checkRingAgreement(simulate(plan).history)).toMatchObject({
-    anomalies: expect.arrayContaining([expect.objectContaining({ kind: 'dead-for-ever' })]) as unknown,
+    anomalies: expect.arrayContaining([expect.objectContaining({ kind: 'still-dead' })]) as unknown,
   });
   const faults = plan.faults.filter(({ kind }) => kind === 'pause');
   expect(checkRingAgreement(simulate({ ...plan, faults }).history).verdict).toBe('holds');

@@ -120,7 +120,7 @@ describe('refunds of a charge of 100', () => {
   test('reserve their amounts as long as they are in progress', () => {
     const database = charged();
     expect(claim(database, 'a', 0, refund('refund-a', 60)).status).toBe('claimed');
-    const declined = { status: 'answered', answer: { error: 'more than is left of the charge' } };
+    const declined = { status: 'answered', answer: { error: 'refund exceeds the remaining amount' } };
     expect(claim(database, 'b', 0, refund('refund-b', 41))).toMatchObject(declined);
     expect(claim(database, 'c', 0, refund('refund-c', 40)).status).toBe('claimed');
     expect(claim(database, 'd', 0, refund('refund-b', 41))).toMatchObject(declined);
@@ -147,7 +147,7 @@ describe('an authorization of 100', () => {
 
   test('is captured once, as soon as the capture begins', () => {
     const database = authorized();
-    const beyond = { status: 'answered', answer: { error: 'more than was authorized' } };
+    const beyond = { status: 'answered', answer: { error: 'capture exceeds the authorized amount' } };
     expect(claim(database, 'a', 0, capture('capture-a', 101))).toMatchObject(beyond);
     expect(claim(database, 'b', 0, capture('capture-b', 50)).status).toBe('claimed');
     const late = { status: 'answered', answer: { error: 'no open authorization' } };

@@ -204,7 +204,7 @@ test('another amount under the same key is refused, a declined card is a definit
   const ends = linesOf(simulation, 'charge').filter(({ type }) => type !== 'invoke');
   expect(ends.map(({ type, error }) => [type, error])).toEqual([
     ['ok', undefined],
-    ['fail', 'parameters differ from those first used with the key'],
+    ['fail', 'key reused with different parameters'],
     ['fail', 'card declined'],
     ['fail', 'card declined'],
   ]);

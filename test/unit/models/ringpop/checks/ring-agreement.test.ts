@@ -20,7 +20,7 @@ test('two rings that hold each other for dead', () => {
     .observe('s2', 'ring', ring(['s2', 's3']))
     .observe('s3', 'ring', ring(['s2', 's3']));
   const verdict = checkRingAgreement(recording.history());
-  expect(summaryOf(verdict)).toBe('violated dead-for-ever dead-for-ever dead-for-ever');
+  expect(summaryOf(verdict)).toBe('violated still-dead still-dead still-dead');
   expect(messageOf(verdict)).toBe(
     'After the recovery, the ring of s1 (observation 1) still lacked s2 and s3, although they were running.',
   );
