@@ -89,7 +89,6 @@ summary { cursor: pointer; padding: .35rem 0; color: var(--link); }
 .failures.bug { border-color: var(--bad); }
 .failures h3 { margin-top: 0; }
 .failures h3 .quiet { font-weight: 400; }
-.citation { white-space: nowrap; }
 .letter { display: inline-block; min-width: 1.35rem; text-align: center; font: 700 .8rem/1.35rem system-ui, sans-serif; color: var(--bad); border: 1.5px solid var(--bad); border-radius: 3px; margin-right: .45rem; text-decoration: none; }
 :target { outline: 2px solid var(--focus); outline-offset: 2px; }
 @media (max-width: 60rem) {
@@ -205,8 +204,11 @@ const TIMELINE = `
 .tools { display: flex; flex-wrap: wrap; align-items: center; gap: .4rem; margin: .4rem 0; font-size: .875rem; }
 .tools .where { margin-left: .5rem; font-variant-numeric: tabular-nums; }
 .hint { font-size: .8rem; min-height: 1.5em; margin: .2rem 0; max-width: none; white-space: nowrap; overflow: hidden; text-overflow: ellipsis; }
-/* On a phone it is wider than the screen, and the picture below it begins with the same. */
-@media (max-width: 640px) { .ready .still { display: none; } }
+@media screen { .ready .still.fallback { display: none; } }
+/* On a phone it is wider than the screen, and the picture below it has the same operations. */
+@media (max-width: 640px) { .ready .still.optional { display: none; } }
+.still:has(+ .explore) { margin-bottom: 0; }
+.explore { margin-bottom: .75rem; }
 @media (max-width: 640px) { .hint { min-height: 3em; white-space: normal; } }
 .filters { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem 1rem; font-size: .875rem; margin: .75rem 0 .25rem; }
 .filters label > span, .filters legend { display: block; color: var(--quiet); font-size: .8rem; padding: 0; }

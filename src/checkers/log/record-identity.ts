@@ -79,7 +79,9 @@ export const OFFSET_AGREEMENT: LogGuarantee = {
         exercised.seenAgain -= records.length;
         if (records.length < 2) continue;
         findings.add('inconsistent-offsets', () => {
-          const [a, b] = records.map(({ record, operation }) => sentence`${cite.value(record.value)} according to ${operation}`);
+          const [a, b] = records.map(
+            ({ record, operation }) => sentence`${cite.value(record.value)} according to ${operation}`,
+          );
           return sentence`The record at offset ${offset} of ${cite.key(partition)} is ${a!}, but ${b!}.`;
         });
       }

@@ -99,6 +99,13 @@ export function momentText({ isTimed }: Pick<CaseView, 'isTimed'>, nanos: number
   return isTimed ? instantText(nanos) : `#${Math.round(nanos / NANOS_PER_LINE)}`;
 }
 
+const MAX_SMALL_OPERATIONS = 12;
+
+/** Whether a run has so few operations that it needs no overview. Most shrunk runs do. */
+export function isSmallRun({ history }: Pick<CaseView, 'history'>): boolean {
+  return history.invocations.length <= MAX_SMALL_OPERATIONS;
+}
+
 /** The anomaly of the page as plain text; empty without a violation. */
 export function witnessText({ witness, isSimulated }: CaseView): string {
   return witness === undefined ? '' : sentenceText(witness.anomaly.parts, isSimulated);

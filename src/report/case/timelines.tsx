@@ -3,7 +3,7 @@ import { countOf, instantText } from '../../text/plain-text.ts';
 import { Legend, type RowSizes } from '../timeline/lane-view.tsx';
 import { lanesOf, panelsOf, type Window } from '../timeline/layout.ts';
 import { layoutOf, PANEL_GAP, Patterns, PLOT_WIDTH, Timeline } from '../timeline/timeline.tsx';
-import type { CaseView } from './case-view.ts';
+import { type CaseView, isSmallRun } from './case-view.ts';
 
 const ZOOMED: RowSizes = { lane: 40, bar: 11 };
 
@@ -13,17 +13,27 @@ interface TimelinesProps {
   readonly windows: readonly Window[];
 }
 
-/** Two pictures of the run: the time around the violation, and the whole run, which the script draws. */
+/**
+ * The run as a picture of the time around the violation, and an interactive one, which the script draws. Readers see both
+ * only if they differ: the still one gives way unless it skips pauses, and a small run has nothing else to explore.
+ */
 export function Timelines({ view, windows }: TimelinesProps): VNode {
   const lanes = lanesOf(view);
   const layout = layoutOf(panelsOf(windows, PLOT_WIDTH, PANEL_GAP), lanes, view, ZOOMED);
   const size = `${countOf(view.history.invocations.length, 'operation')} in ${countOf(lanes.length, 'lane')}`;
+  const isFolded = windows.length > 1 && isSmallRun(view);
+  const interactive = (
+    <>
+      <div id="filter-place" class="filters" />
+      <div id="timeline-place" class="picture" />
+    </>
+  );
   return (
     <section aria-labelledby="timeline">
       <h2 id="timeline">Timeline</h2>
       <Patterns />
       {windows.length > 0 && (
-        <figure class="still">
+        <figure class={isFolded ? 'still' : windows.length > 1 ? 'still optional' : 'still fallback'}>
           <figcaption>
             <b>Around the violation</b>
             {view.isTimed
@@ -34,14 +44,20 @@ export function Timelines({ view, windows }: TimelinesProps): VNode {
           <Timeline layout={layout} label="Operations around the violation, by client" hasLabels />
         </figure>
       )}
-      <figure>
-        <figcaption>
-          <b>The whole run</b>, {size}.
-        </figcaption>
-        <div id="filter-place" class="filters" />
-        <div id="timeline-place" class="picture" />
-        <aside id="pin-place" class="pin" aria-label="The pinned operation" aria-live="polite" hidden />
-      </figure>
+      {isFolded ? (
+        <details class="explore">
+          <summary>Explore the whole run ({size})</summary>
+          {interactive}
+        </details>
+      ) : (
+        <figure>
+          <figcaption>
+            <b>The run</b>, {size}.{!view.isTimed && ' The history has no times, so entries are evenly spaced.'}
+          </figcaption>
+          {interactive}
+        </figure>
+      )}
+      <aside id="pin-place" class="pin" aria-label="The pinned operation" aria-live="polite" hidden />
       <Legend />
     </section>
   );

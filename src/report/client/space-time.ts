@@ -1,11 +1,13 @@
 import { clipped, countOf, instantText } from '../../text/plain-text.ts';
 import { overlaps, ticksOf, type Window } from '../timeline/layout.ts';
+import { ArrowPainter } from './arrow-painter.ts';
+import { Labels, LINE } from './labels.ts';
 import { button, element } from './dom.ts';
 import { type PageState, pin, zoomed } from './page-state.ts';
 import { ElasticScale } from './scale.ts';
 import { type Arrow, type Leadership, SpaceTimeModel } from './space-time-model.ts';
-import { ArrowPainter, drawMarks, drawNodes, LEADERSHIP, leadershipLeft } from './space-time-painter.ts';
-import { FONT, LabelPlaces, listen, Surface } from './surface.ts';
+import { drawMarks, drawNodes, LEADERSHIP, leadershipLeft } from './space-time-painter.ts';
+import { FONT, listen, Surface } from './surface.ts';
 import { colourOfFault } from './timeline-picture.ts';
 import { step } from './timeline.ts';
 
@@ -89,13 +91,13 @@ function kindList(model: SpaceTimeModel, picture: SpaceTimePicture, redraw: () =
   return element('details', { class: 'kinds' }, element('summary', {}, 'Message types'), ...boxes);
 }
 
-const HEIGHT = 560;
+const MIN_HEIGHT = 560;
+/** Height for each message with content, which needs a line of text and some space around it. */
+const ROW = 32;
 const HEAD = 26;
 const GUTTER = 62;
 /** Maximum number of messages outside the selected operations. More would cover the picture. */
 const MAX_OTHERS = 1200;
-/** Height of a line of text. */
-const LINE = 13;
 /** Messages that took longer than this multiple of the usual delay don't stretch the time scale. */
 const USUAL_TIMES = 4;
 /**
@@ -112,17 +114,21 @@ class SpaceTimePicture {
   scale: ElasticScale;
   /** Number of messages in the window, and the sampling rate of those outside the selected operations. */
   counts: { readonly all: number; readonly oneIn: number } = { all: 0, oneIn: 1 };
+  readonly #height: number;
   #width = 0;
   #painter: ArrowPainter | undefined;
 
   constructor(state: PageState, model: SpaceTimeModel) {
     this.#state = state;
     this.#model = model;
-    this.scale = new ElasticScale(state.window, HEAD, HEIGHT - HEAD, []);
+    const cited = [...this.#chosen()].flatMap((operation) => model.ofOperation(operation));
+    const withContent = cited.filter(({ message }) => message.text !== undefined).length;
+    this.#height = Math.max(MIN_HEIGHT, ROW * Math.min(MAX_STRETCHED, withContent));
+    this.scale = new ElasticScale(state.window, HEAD, this.#height - HEAD, []);
   }
 
   draw(surface: Surface): void {
-    surface.resize(HEIGHT);
+    surface.resize(this.#height);
     this.#width = surface.width;
     const { window } = this.#state;
     const chosen = this.#chosen();
@@ -133,29 +139,31 @@ class SpaceTimePicture {
     const { all, oneIn, arrows } = this.#model.within(window, MAX_OTHERS);
     this.counts = { all, oneIn };
     const others = arrows.filter(({ message }) => !this.hidden.has(message.kind) && !chosen.has(message.operation));
-    this.scale = new ElasticScale(window, HEAD, HEIGHT - HEAD - 4, stretchesOf(own.slice(-MAX_STRETCHED)));
+    this.scale = new ElasticScale(window, HEAD, this.#height - HEAD - 4, stretchesOf(own.slice(-MAX_STRETCHED)));
     const painter = new ArrowPainter(surface, this.scale, (column) => this.#xOf(column));
     this.#painter = painter;
-    this.#drawFaults(surface);
+    const labels = new Labels(surface, { left: GUTTER, top: HEAD, right: this.#width, bottom: this.#height });
+    this.#drawFaults(surface, labels);
     this.#drawTime(surface);
     const { context } = surface;
     context.save();
     context.beginPath();
-    context.rect(0, HEAD, this.#width, HEIGHT);
+    context.rect(0, HEAD, this.#width, this.#height);
     context.clip();
     painter.drawOthers(others);
-    const places = new LabelPlaces();
     const grid = {
       scale: this.scale,
       window,
       top: HEAD,
-      bottom: HEIGHT,
-      left: GUTTER,
+      bottom: this.#height,
+      labels,
       xOf: (column: number): number => this.#xOf(column),
     };
     drawNodes(surface, this.#model, grid);
-    painter.drawChosen(own.slice(0, -MAX_STRETCHED), own.slice(-MAX_STRETCHED), places);
-    drawMarks(surface, this.#model, grid, chosen, places);
+    painter.drawChosen(own.slice(0, -MAX_STRETCHED), own.slice(-MAX_STRETCHED));
+    painter.label(own.slice(-MAX_STRETCHED), labels, (operation) => this.#letterOf(operation));
+    drawMarks(surface, this.#model, grid, chosen);
+    labels.draw();
     context.restore();
     this.#drawHeads(surface);
   }
@@ -164,6 +172,11 @@ class SpaceTimePicture {
   #chosen(): ReadonlySet<number> {
     const { pinned, model } = this.#state;
     return new Set(pinned === undefined ? model.view.citations.cited.map(({ first }) => first.index) : [pinned]);
+  }
+
+  /** The letter of a cited operation, which distinguishes the statements of concurrent requests. */
+  #letterOf(operation: number): string | undefined {
+    return this.#state.model.view.citations.cited.find(({ first }) => first.index === operation)?.letter;
   }
 
   /** Describes the mark at a point, or the nearest arrow. */
@@ -208,31 +221,26 @@ class SpaceTimePicture {
   }
 
   /** Draws faults as faint bands with their numbers. */
-  #drawFaults({ context, palette }: Surface): void {
-    context.font = FONT;
-    context.textBaseline = 'top';
-    context.textAlign = 'right';
-    let labelledTo = 0;
+  #drawFaults({ context, palette }: Surface, labels: Labels): void {
     for (const { fromNanos, toNanos, number, kind } of this.#state.model.view.faults) {
       const top = Math.max(HEAD, this.scale.at(fromNanos));
-      const bottom = Math.min(HEIGHT, this.scale.at(toNanos));
-      if (bottom < HEAD || top > HEIGHT) continue;
+      const bottom = Math.min(this.#height, this.scale.at(toNanos));
+      if (bottom < HEAD || top > this.#height) continue;
       context.fillStyle = palette[colourOfFault(kind)];
       context.globalAlpha = 0.08;
       context.fillRect(GUTTER, top, this.#width - GUTTER, Math.max(2, bottom - top));
       context.globalAlpha = 1;
-      if (bottom - top < LINE || top < labelledTo) continue;
-      context.fillText(`fault ${number} ${kind}`, this.#width - 4, top + 2);
-      labelledTo = top + LINE;
+      const text = `fault ${number} ${kind}`;
+      if (bottom - top >= LINE)
+        labels.add(text, this.#width - 2 - labels.widthOf(text), top + LINE / 2, colourOfFault(kind));
     }
-    context.textAlign = 'left';
   }
 
   /** Draws ticks at round times. Stretched intervals have more ticks and a line beside them. */
   #drawTime({ context, palette }: Surface): void {
     context.font = FONT;
     context.textBaseline = 'middle';
-    let reached = -Infinity;
+    let reached = HEAD - LINE;
     for (const { start, length, isStretched, ...window } of this.scale.parts()) {
       if (isStretched) {
         context.fillStyle = palette.focus;
@@ -242,7 +250,7 @@ class SpaceTimePicture {
       }
       for (const { nanos, label } of ticksOf({ ...window, left: 0, width: 2 * length })) {
         const y = Math.round(this.scale.at(nanos)) + 0.5;
-        if (y < reached + LINE) continue;
+        if (y < reached + LINE || y > this.#height - LINE / 2) continue;
         reached = y;
         context.fillStyle = palette.rule;
         context.fillRect(GUTTER, y, this.#width - GUTTER, 1);
@@ -266,7 +274,9 @@ class SpaceTimePicture {
     context.textAlign = 'center';
     context.textBaseline = 'middle';
     const room = (this.#width - GUTTER) / Math.max(1, this.#model.columns.length);
-    this.#model.columns.forEach((name, i) => context.fillText(clipped(name, 10), this.#xOf(i), HEAD / 2, room - 4));
+    this.#model.columns.forEach((name, i) =>
+      context.fillText(clipped(name, Math.max(6, Math.floor(room / 6))), this.#xOf(i), HEAD / 2, room - 4),
+    );
     context.textAlign = 'left';
   }
 }

@@ -33,9 +33,11 @@ export class Surface {
     new IntersectionObserver(([entry]) => {
       const wasSeen = this.#isSeen;
       this.#isSeen = entry?.isIntersecting ?? true;
-      if (this.#isSeen && !wasSeen) this.#draw();
+      if (!wasSeen) this.redraw();
     }).observe(this.canvas);
-    addEventListener('beforeprint', () => this.#draw());
+    addEventListener('beforeprint', () => {
+      if (this.width > 0) this.#draw();
+    });
   }
 
   /** Sets the height in CSS pixels and clears the canvas. The width is that of its parent. */
@@ -54,7 +56,7 @@ export class Surface {
 
   /** Redraws the canvas, or postpones this until it is visible. */
   redraw(): void {
-    if (this.#isSeen) this.#draw();
+    if (this.#isSeen && this.width > 0) this.#draw();
   }
 
   /** Cached, since reading the width in each frame would force a layout of the page. */
@@ -99,31 +101,6 @@ function readPalette(): Palette {
     ColourName,
     string
   >;
-}
-
-/** Position of a text, in pixels. */
-interface TextPosition {
-  readonly left: number;
-  readonly top: number;
-  readonly right: number;
-  readonly bottom: number;
-}
-
-/** Prevents overlapping texts in a picture. Earlier texts have priority. */
-export class LabelPlaces {
-  readonly #taken: TextPosition[] = [];
-
-  /** Reserves a rectangle if it is free. Returns whether it was. */
-  take(left: number, top: number, width: number, height: number): boolean {
-    const place = { left, top, right: left + width, bottom: top + height };
-    if (this.#taken.some((taken) => covers(taken, place))) return false;
-    this.#taken.push(place);
-    return true;
-  }
-}
-
-function covers(a: TextPosition, b: TextPosition): boolean {
-  return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom;
 }
 
 /** A scrollable picture. The canvas has the size of the visible part, and only this part is drawn. */

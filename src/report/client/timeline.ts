@@ -1,5 +1,5 @@
 import { OUTCOME_TEXT } from '../../text/operation-text.ts';
-import { momentText } from '../case/case-view.ts';
+import { isSmallRun, momentText } from '../case/case-view.ts';
 import { button, element } from './dom.ts';
 import { type PageModel, rowText } from './page-model.ts';
 import { centred, type PageState, pin, zoomed } from './page-state.ts';
@@ -66,7 +66,7 @@ export function startTimeline(host: HTMLElement, state: PageState): void {
     onStep: (direction) => step(state, direction),
   });
   hint.textContent = HINT;
-  drawOverview(host, state);
+  if (!isSmallRun(model.view)) drawOverview(host, state);
   state.onChange(() => {
     if (state.pinned !== shownPin) showLane();
     shownPin = state.pinned;

@@ -1,4 +1,4 @@
-import { found, phrase } from '../../text/values.ts';
+import { found, isFields, phrase, plainValue } from '../../text/values.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
@@ -52,7 +52,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
         keyFields: [fields.scope],
         describe: ({ idempotencyKey, account, amount }: Charge) =>
           phrase`charge ${idempotencyKey} of ${amount} ${amount === 1 ? 'cent' : 'cents'} to ${account}`,
-        describeResult: (reply) => phrase`${reply}`,
+        describeResult: describeReply,
       },
       'list-charges': {
         access: 'read',
@@ -85,4 +85,10 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
       };
     },
   };
+}
+
+/** A reply without the fields that repeat the request. */
+function describeReply(reply: unknown): string {
+  if (!isFields(reply)) return found(reply);
+  return plainValue({ ...reply, idempotencyKey: null, account: null, amount: null }) || 'the charge';
 }

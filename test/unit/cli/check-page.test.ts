@@ -60,7 +60,7 @@ describe('capcheck check --out', () => {
       .build();
     const { html } = await pageOf(history, '--spec', 'mutex', '--only', 'acquire');
     const story = textOf(between(html, 'id="story"', '</section>'));
-    expect(story).toMatch(/client 0 and client 1: acquire succeeded, twice/);
+    expect(story).toMatch(/client 0 and client 1, once each: acquire succeeded/);
     expect(story).not.toContain('Refused');
   });
 

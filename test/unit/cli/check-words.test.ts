@@ -40,7 +40,7 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     'both holders of a lock are named',
     '--spec mutex',
     '0|acquire; 1|acquire',
-    /client 0 and client 1: acquire succeeded, twice/,
+    /client 0 and client 1, once each: acquire succeeded/,
   ],
   [
     'a fault is told before what follows it',

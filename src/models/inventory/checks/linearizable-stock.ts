@@ -1,9 +1,13 @@
 import {
+  type Anomaly,
   checkLinearizability,
   fieldsOf,
   type Guarantee,
   History,
   type Operation,
+  type Part,
+  type Sentence,
+  sentenceOf,
   type Verdict,
 } from 'capcheck/checkers';
 import { earliestEndNanos, indexAtTime } from './moments.ts';
@@ -38,14 +42,29 @@ export function checkLinearizableStock(history: History): Verdict {
   const clients = history.operations
     .filter(({ f, process }) => names.includes(f) && typeof process === 'number')
     .map((operation): Placed => ({ at: operation.index, operation: keyed(operation, read) }));
-  let process = clients.reduce((max, { operation }) => Math.max(max, Number(operation.process)), 0);
+  const lastClient = clients.reduce((max, { operation }) => Math.max(max, Number(operation.process)), 0);
+  let process = lastClient;
   const ends = [...read.bookings.values()].flatMap((booking) => placeExpiry(history, booking, ++process));
   const placed = [...clients, ...ends].toSorted((a, b) => a.at - b.at).map(({ operation }) => operation);
-  return checkLinearizability(new History(placed, { approximateTime: true }), {
+  const verdict = checkLinearizability(new History(placed, { approximateTime: true }), {
     spec: stockedItem,
     independent: true,
     requireConcurrency: true,
   });
+  if (verdict.verdict !== 'violated') return verdict;
+  const [first, ...others] = verdict.anomalies;
+  const reword = (anomaly: Anomaly): Anomaly => ({
+    ...anomaly,
+    ...withoutClient(anomaly, lastClient),
+    ...(anomaly.steps && { steps: anomaly.steps.map((step) => withoutClient(step, lastClient)) }),
+  });
+  return { ...verdict, anomalies: [reword(first), ...others.map(reword)] };
+}
+
+/** Expiries have process numbers above those of clients, which would otherwise be shown as a client's name. */
+function withoutClient({ parts, operations }: Sentence, lastClient: number): Sentence {
+  const reworded = parts.map((part): Part => part.kind === 'operation' && Number(part.process) > lastClient ? { kind: 'text', text: `the ${part.description}` } : part);
+  return sentenceOf(reworded, operations);
 }
 
 /** Keys the operation by item and adds the arguments that the specification `stocked-item` needs. */

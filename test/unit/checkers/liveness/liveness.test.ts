@@ -30,7 +30,7 @@ describe('liveness', () => {
     const verdict = checkLiveness(recording.complete(0, 'fail', undefined, { error: 'no leader' }).history());
     expect(summaryOf(verdict)).toBe('violated not-recovered');
     expect(messageOf(verdict)).toBe(
-      "client 0's read of x (operation 3) failed (operation 4): no leader, although all faults had ended and the recovery time had passed.",
+      'client 0\'s read of x (operation 3) failed with "no leader" (operation 4), although all faults had ended and the recovery time had passed.',
     );
   });
 

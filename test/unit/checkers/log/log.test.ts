@@ -27,7 +27,7 @@ describe('no-lost-record', () => {
     expect(summaryOf(verdict)).toBe('violated lost-write');
     expect(verdict.exercised).toMatchObject({ acknowledged: 2, missing: 1 });
     expect(messageOf(verdict)).toBe(
-      "client 0's send of 7 to p (operation 1) was acknowledged with 7 at offset 0 of p, but no poll returned that record, although client 1's poll (operation 5) reached offset 1.",
+      "client 0's send of 7 to p (operation 1) wrote 7 at offset 0 of p and was acknowledged, but no poll returned that record, although client 1's poll (operation 5) reached offset 1.",
     );
   });
 
@@ -260,7 +260,7 @@ describe('log-agreement', () => {
     const verdict = checkLogAgreement(state(behind, 's3', 1, 9).history());
     expect(summaryOf(verdict)).toBe('violated diverged-logs');
     expect(messageOf(verdict)).toBe(
-      'At offset 1 of p, below both high watermarks, s3 has 9 (observation 3), but s1 has 2 (observation 1).',
+      'At offset 1 of p, below both high watermarks, s3 has record 9 (observation 3), but s1 has record 2 (observation 1).',
     );
   });
 

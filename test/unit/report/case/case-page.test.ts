@@ -87,11 +87,11 @@ test('the story lists faults and cited operations in time order, then the violat
   const story = textOf(between(STALE_READ, 'What happened', '</ol>'));
   const reported = [
     'Fault 2 Partition (halves): n1 and n2 on one side, n3, n4 and n5 on the other.',
-    'Ac3 (at n3): write of 17 to key 3 succeeded after 22 ms. during fault 2',
+    'Ac3 (at n3): write of 17 to key 3 succeeded after 22 ms. During fault 2',
     'Fault 3 On n5 the clock is set 350 µs back.',
     'Bc4 (at n4): write of 41 to key 3 succeeded',
-    'Cc1 (at n1): read of key 3 returned 17 after 18.7 ms. during faults 2 and 3',
-    'linearizable registers is violated: Each read or write of a key behaves as if',
+    'Cc1 (at n1): read of key 3 returned 17 after 18.7 ms. During faults 2 and 3',
+    'linearizable-registers is violated: Each read or write of a key behaves as if',
   ];
   const places = reported.map((line) => story.indexOf(line));
   expect(places).not.toContain(-1);
@@ -100,7 +100,7 @@ test('the story lists faults and cited operations in time order, then the violat
 
 test('identical entries are described once', () => {
   const story = textOf(between(LOST_ADDITION, 'What happened', '</ol>'));
-  expect(story).toContain('after all faults ended');
+  expect(story).toContain('After all faults ended.');
   expect(story.match(/read of c2 returned/g)).toHaveLength(1);
 });
 

@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { casePage } from '../../../../src/report/page-html.ts';
 import { loadFailureCase } from '../../../../src/cli/failing-case.ts';
+import { violationsOf } from '../../../../src/search/campaign/failure-groups.ts';
 import { explanationPath } from '../../../../src/search/explain/explanation.ts';
 import { probe, evidenceOf } from '../../../../src/search/shrink/probe.ts';
 import { withoutFault, withoutOperation } from '../../../../src/search/explain/explain-plan.ts';
@@ -31,6 +32,18 @@ const GOLDEN = ALL_SYSTEMS.flatMap(({ name }) => {
  */
 const RAW =
   /\bprocess \d|\boperations? \d|\bobservations? \d|\d µs from|\bnil\b|undefined|\[object|[{}]|\b1\d{9}\b|\bafter the heal\b/;
+
+/** Kinds of garbled sentences, each of which templates produce easily. */
+const GARBLED: Readonly<Record<string, RegExp>> = {
+  'a plural after 1':
+    /(?<![\w.,/-])1 (?:in-sync )?(?:unit|cent|replica|record|request|event|message|attempt|driver|time|call|write|owner|sibling)s\b/,
+  'a singular after another number':
+    /(?<![\w.,/-])(?:[02-9]|\d{2,}) (?:unit|cent|replica|request|event|message|attempt|driver|time|owner|sibling)\b(?! \w+s\b)/,
+  'two prepositions': /\b(?:of|by|to|with|at|from) (?:of|by|to|with|at|from) /,
+  'a repeated word': /\b([a-z]{2,}) \1\b(?!-)/i,
+  'doubled punctuation': /[.,;:] ?[,;:]|[,;:] ?\.(?!\w)|(?<!\.)\.\.(?!\.)/,
+  'hours in seconds': /\b\d{4,}(?:\.\d+)? s\b/,
+};
 
 /** The text of some markup. The records that kafka's workers send are objects, which pages quote as they were sent. */
 function textOf(markup: string): string {
@@ -88,6 +101,18 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
 
   test('has no sentence with an object, or with something undefined', () => {
     expect(said.filter((sentence) => /\{|\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
+  });
+
+  test('has no garbled headline, step or anomaly', () => {
+    const steps = between(html, '<ol class="story-steps">', '</ol>').split('</li>');
+    const anomalies = violationsOf(result).map(({ anomaly }) => anomaly.message);
+    const texts = [between(html, '<h1 class="sentence">', '</h1>'), ...steps].map((markup) =>
+      textOf(markup.replace(/<span class="when">.*?<\/span>|<a class="(?:letter|fault-number)".*?<\/a>/g, '')),
+    );
+    const found = Object.entries(GARBLED).flatMap(([kind, pattern]) =>
+      [...texts, ...anomalies].filter((text) => pattern.test(text)).map((text) => `${kind}: ${text}`),
+    );
+    expect(found).toEqual([]);
   });
 
   test('has an explanation if one stands beside it', () => {

@@ -3,6 +3,8 @@ import { citeStates, describeCall } from '../../../../../src/checkers/linearizab
 import type { Call } from '../../../../../src/checkers/linearizability/spec.ts';
 import { type SpecName, specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
 
+const REGISTER = specOf('register');
+
 const called = (f: string, argument: unknown, result: unknown, known = true): Call => ({ f, argument, result, known });
 
 test.each<[string, SpecName, Call]>([
@@ -20,15 +22,26 @@ test.each<[string, SpecName, Call]>([
 });
 
 test('states are listed, up to five of them', () => {
-  expect(citeStates([]).message).toBe('none');
-  expect(citeStates([1]).message).toBe('1');
-  expect(citeStates([1, 2]).message).toBe('1 or 2');
-  expect(citeStates([1, 2, 3, 4, 5]).message).toBe('1, 2, 3, 4 or 5');
-  expect(citeStates([1, 2, 3, 4, 5, 6, 7]).message).toBe('1, 2, 3, 4, 5 or one of 2 more');
+  expect(citeStates(REGISTER, []).message).toBe('none');
+  expect(citeStates(REGISTER, [1]).message).toBe('1');
+  expect(citeStates(REGISTER, [1, 2]).message).toBe('1 or 2');
+  expect(citeStates(REGISTER, [1, 2, 3, 4, 5]).message).toBe('1, 2, 3, 4 or 5');
+  expect(citeStates(REGISTER, [1, 2, 3, 4, 5, 6, 7]).message).toBe('1, 2, 3, 4, 5 or one of 2 more');
 });
 
 test('both ends of a long string are shown', () => {
   const text = (length: number): string => `${'a'.repeat(length - 1)}z`;
-  expect(citeStates([text(50)]).message).toContain('a'.repeat(49));
-  expect(citeStates([text(57)]).message).toBe(`"${'a'.repeat(28)}…${'a'.repeat(27)}z"`);
+  expect(citeStates(REGISTER, [text(50)]).message).toContain('a'.repeat(49));
+  expect(citeStates(REGISTER, [text(57)]).message).toBe(`"${'a'.repeat(28)}…${'a'.repeat(27)}z"`);
+});
+
+test('a spec can describe its calls and states itself', () => {
+  const spec = {
+    ...REGISTER,
+    describeCall: ({ f }: Call) => `${f} of x`,
+    describeState: (state: unknown) => `x = ${String(state)}`,
+  };
+  expect(describeCall(spec, called('read', null, 3))).toBe('read of x');
+  expect(describeCall(spec, called('write', 5, undefined, false))).toBe('write of x of unknown outcome');
+  expect(citeStates(spec, [1, 2]).message).toBe('x = 1 or x = 2');
 });

@@ -31,7 +31,7 @@ test('a value that is its own sibling', () => {
   );
   expect(summaryOf(verdict)).toBe('violated sibling-explosion');
   expect(messageOf(verdict)).toBe(
-    "client 0's read of x (operation 5) returned 3 siblings, including 1 more than once.",
+    "client 0's read of x (operation 5) returned 3 siblings, among which the value 1 is repeated.",
   );
 });
 

@@ -26,7 +26,7 @@ test('a trip that is no longer known', () => {
   const verdict = checkNoLostTrip(history.history());
   expect(summaryOf(verdict)).toBe('violated lost-trip');
   expect(messageOf(verdict)).toMatch(
-    /\(operation 1\) returned status under-way with driver d1, but .*, which began later, returned status unknown\.$/,
+    /\(operation 1\) returned driver d1 \(under-way\), but .*, which began later, returned no such trip\.$/,
   );
 });
 
