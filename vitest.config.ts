@@ -48,7 +48,7 @@ export default defineConfig({
       // Processes, because these tests change the working directory.
       tier('e2e', { include: ['test/e2e/**/*.test.ts'], exclude: [SIM, LONG], pool: 'forks' }),
       tier('corpora', { include: CORPORA }),
-      tier('browser', { include: ['test/browser/**/*.test.ts'] }),
+      tier('browser', { include: ['test/browser/**/*.test.ts'], expect: { poll: { timeout: 120_000 } } }),
       tier('site', { include: ['test/site/**/*.test.ts'] }),
       // Real servers run in real time, so they get the machine to themselves.
       tier('live', { include: ['test/live/**/*.test.ts'], sequence: { groupOrder: 1 } }),

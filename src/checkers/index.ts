@@ -10,7 +10,8 @@ export { HistoryError } from '../history/history-error.ts';
 export { History, type Invocation } from '../history/history.ts';
 export type { Operation } from '../history/operation.generated.ts';
 export { countOf, durationText, listText, stampText } from '../text/plain-text.ts';
-export { cite, type Sentence, sentence } from '../text/sentence.ts';
+export type { Part } from '../text/part.ts';
+export { cite, type Sentence, sentence, sentenceOf } from '../text/sentence.ts';
 export { type Fields, found, isFields, phrase, plainValue, shown } from '../text/values.ts';
 export type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from '../text/vocabulary.ts';
 export {

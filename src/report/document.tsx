@@ -1,10 +1,7 @@
 import type { ComponentChildren, VNode } from 'preact';
 import { renderToStaticMarkup } from 'preact-render-to-string';
-import { crc32 } from '../history/bytes.ts';
 import type { Exercised, VerdictKind } from '../checkers/verdict.ts';
-import { faultsName } from '../claims/faults-name.ts';
 import type { GuaranteeScore } from '../claims/scorecard.ts';
-import type { RunResult } from '../search/run-result.ts';
 import { type GuaranteeTerms, termsText } from '../text/guarantee-terms.ts';
 import { STYLESHEET } from './stylesheet.ts';
 import { clipped, countedWords, countOf, countText, printable } from '../text/plain-text.ts';
@@ -52,39 +49,6 @@ export function renderDocument(
     </html>
   );
   return printable(`<!doctype html>\n${renderToStaticMarkup(page)}\n`);
-}
-
-const SAFE = /^[a-z0-9][a-z0-9-]*$/;
-const LONGEST = 48;
-
-/** File name of a system's page. */
-export function systemPageName(system: string): string {
-  return `system-${safePart(system)}.html`;
-}
-
-/** File name of a failing run's page. Valid on all file systems and in links. */
-export function casePageName(result: RunResult): string {
-  const { system, variant, pastContract, seed } = result;
-  const faults = pastContract === null ? faultsName(result) : `past-${pastContract}`;
-  const parts = [system, variant ?? 'correct', faults].map(safePart);
-  return `case-${parts.join('-')}-${seed}.html`;
-}
-
-/** File name of the page for a history from elsewhere, such as `history-store-queue-edn.html` for `store/queue.edn`. */
-export function historyPageName(name: string): string {
-  const plain = name.replace(/[./]+/g, '-').replace(/^-/, '');
-  return `history-${safePart(plain)}.html`;
-}
-
-/**
- * A name as part of a file name: unchanged if it is plain, otherwise its plain characters and a digest that makes it
- * unique.
- */
-function safePart(name: string): string {
-  if (SAFE.test(name) && name.length <= LONGEST) return name;
-  const plain = name.toLowerCase().replace(/[^a-z0-9]+/g, '-');
-  const digest = crc32(new TextEncoder().encode(name)).toString(16).padStart(8, '0');
-  return `${plain.slice(0, LONGEST).replace(/^-+|-+$/g, '') || 'x'}-${digest}`;
 }
 
 interface ScrollTableProps {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { RunResult } from '../search/run-result.ts';
 import { writeAtomically } from '../write-atomically.ts';
 import { casePage, historyPage } from './page-html.ts';
-import { casePageName, historyPageName, systemPageName } from './document.tsx';
+import { casePageName, historyPageName, systemPageName } from './page-names.ts';
 import { indexPage } from './overview/index-page.tsx';
 import { systemPage } from './overview/system-page.tsx';
 import {

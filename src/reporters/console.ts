@@ -1,4 +1,6 @@
+import { dirname, join } from 'node:path';
 import { groupBy } from '../group-by.ts';
+import { casePageName } from '../report/page-names.ts';
 import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../search/campaign/summary.ts';
 import { partOf } from '../text/plain-text.ts';
 import { describeGroup } from './text/group-text.ts';
@@ -66,13 +68,19 @@ function summarize(system: SystemScore, { settings }: CampaignSummary): readonly
 }
 
 /** For each system, its most frequent kind of failure among those that have a page of their own. */
-function describeExamples({ systems, failures }: CampaignSummary): readonly string[] {
+function describeExamples({ systems, failures, report }: CampaignSummary): readonly string[] {
   const hasPage = ({ headline }: KeptGroup): number => Number(headline !== undefined);
   const ranked = failures.toSorted((a, b) => hasPage(b) - hasPage(a) || b.runs - a.runs);
   const examples = systems.flatMap((system) => ranked.find(({ signature }) => isOf(signature, system)) ?? []);
   const others = failures.length - examples.length;
   return [
-    ...examples.flatMap((group) => [...runLines(group, [`${group.signature.anomaly}: ${group.message}`]), '']),
+    ...examples.flatMap((group) => [
+      ...runLines(group, [`${group.signature.anomaly}: ${group.message}`]),
+      ...(report === null || group.caseFile === null
+        ? []
+        : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),
+      '',
+    ]),
     `Add --verbose for ${others === 0 ? '' : `${count(others, 'more kind')} of failure and `}all verdicts.`,
   ];
 }

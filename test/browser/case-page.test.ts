@@ -1,29 +1,28 @@
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { AxeBuilder } from '@axe-core/playwright';
-import { chromium, type Browser, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { readFileSync } from 'node:fs';
+import type { Page } from 'playwright-core';
+import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../src/history/read.ts';
-import { hostilePages } from '../helpers/report/hostile-pages.ts';
+import {
+  axeViolations,
+  CHROMIUM,
+  HAS_CHROMIUM,
+  overflowOf,
+  overlapping,
+  type Screen,
+  type TextBox,
+  useReport,
+} from '../helpers/report/browser.ts';
 import { makeSampleReport } from '../helpers/report/sample-report.ts';
-import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const CHROMIUM = '/usr/bin/chromium';
-const FOLDER = temporaryFolder(afterAll);
-const SAMPLES = pathToFileURL(`${FOLDER}/`);
-const { pages: PAGES } = existsSync(CHROMIUM) ? await makeSampleReport() : { pages: [] };
-for (const { file, html } of PAGES) writeFileSync(join(FOLDER, file), html);
-const CASES = PAGES.map(({ file }) => file).filter((name) => name.startsWith('case-'));
-const CART = CASES.find((name) => name.includes('last-writer-wins-everything-1')) ?? '';
-const ORDER = CASES.find((name) => name.includes('synod')) ?? '';
-const EXPLAINED = CASES.find((name) => name.includes('no-commit-wait')) ?? '';
-const CYCLE = CASES.find((name) => name.includes('no-read-locks')) ?? '';
-
-const WHOLE = CASES.find((name) => name.includes('last-writer-wins-everything-3')) ?? '';
-const INCIDENT = CASES.find((name) => name.includes('controller-without-epoch')) ?? '';
-const MENDED = CASES.find((name) => name.includes('kafka-correct')) ?? '';
-const LEASES = CASES.find((name) => name.includes('hasty-lease')) ?? '';
+const { pages: PAGES } = HAS_CHROMIUM ? await makeSampleReport() : { pages: [] };
+const caseNamed = (part: string): string =>
+  PAGES.find(({ file }) => file.startsWith('case-') && file.includes(part))?.file ?? '';
+const CART = caseNamed('last-writer-wins-everything-1');
+const ORDER = caseNamed('synod');
+const CYCLE = caseNamed('no-read-locks');
+const WHOLE = caseNamed('last-writer-wins-everything-3');
+const LEASES = caseNamed('hasty-lease');
+const REFUSAL = caseNamed('strict-quorum');
 
 /** One page of each kind. */
 const KINDS: ReadonlyMap<string, string> = new Map([
@@ -32,75 +31,67 @@ const KINDS: ReadonlyMap<string, string> = new Map([
   ['a shrunk case', CART],
   ['a case with a cycle', CYCLE],
   ['a case without an order', ORDER],
-  ['an explained case', EXPLAINED],
-  ['a case that servers state', LEASES],
+  ['an explained case', caseNamed('no-commit-wait')],
+  ['a case with observations of servers', LEASES],
   ['a run in full', WHOLE],
-  ['an incident that diverges', INCIDENT],
-  ['the same incident, mended', MENDED],
+  ['an incident with its bug', caseNamed('controller-without-epoch')],
+  ['the same incident after the fix', caseNamed('kafka-correct')],
 ]);
 
-let browser: Browser;
+// Layout and colours are independent, so two of the four combinations cover everything.
+const DESKTOP: Screen = { width: 1440, colorScheme: 'light' };
+const PHONE: Screen = { width: 390, colorScheme: 'dark' };
 
-interface Visit {
-  readonly page: Page;
-  /** Console messages, errors of the page, and requests for anything but files of the report. */
-  readonly troubles: string[];
-  close(): Promise<void>;
-}
+describe.skipIf(!HAS_CHROMIUM)(`samples in a browser (skipped where there is no ${CHROMIUM})`, () => {
+  const visit = useReport(() => PAGES);
 
-async function visit(file: string, colorScheme: 'light' | 'dark' = 'light', width = 1280): Promise<Visit> {
-  const context = await browser.newContext({ viewport: { width, height: 900 }, colorScheme, acceptDownloads: true });
-  await context.grantPermissions(['clipboard-read', 'clipboard-write']);
-  const page = await context.newPage();
-  const troubles: string[] = [];
-  page.on('console', (message) => troubles.push(`${message.type()}: ${message.text()}`));
-  page.on('pageerror', (error) => troubles.push(error.message));
-  page.on('request', (request) => {
-    if (!request.url().startsWith(SAMPLES.href) && !request.url().startsWith('blob:')) troubles.push(request.url());
-  });
-  await page.goto(`${SAMPLES.href}${file}`);
-  if (file.startsWith('case-')) await page.waitForSelector('html.ready');
-  return { page, troubles, close: () => context.close() };
-}
+  /** Visits a page, and unfolds its interactive timeline if the run is small. */
+  async function explore(file: string, screen?: Screen): Promise<Page> {
+    const page = await visit(file, screen);
+    for (const summary of await page.locator('.explore > summary').all()) await summary.click();
+    return page;
+  }
 
-describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where there is no ${CHROMIUM})`, () => {
-  beforeAll(async () => {
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
-  });
-  afterAll(() => browser.close());
-
-  // Layout and colours are independent, so two of the four combinations cover everything.
-  describe.each([
-    ['light', 1280],
-    ['dark', 390],
-  ] as const)('%s, %d wide', (scheme, width) => {
+  describe.each([DESKTOP, PHONE])('$colorScheme, $width wide', (screen) => {
     test.each([...KINDS])('%s: no axe findings, console messages, external requests or overflow', async (_, file) => {
-      const { page, troubles, close } = await visit(file, scheme, width);
-      const { violations } = await new AxeBuilder({ page }).exclude('.history tbody').setLegacyMode().analyze();
-      expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
-      expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(
-        0,
-      );
-      const cutOff = await page.evaluate(`[...document.querySelectorAll('table.signatures, svg.linearization text')]
+      const page = await explore(file, screen);
+      expect(await axeViolations(page)).toEqual([]);
+      expect(await overflowOf(page)).toBe(0);
+      const cutOff =
+        await page.evaluate(`[...document.querySelectorAll('table.signatures, svg.linearization text, .cap-chart text')]
         .filter((part) => part.getBoundingClientRect().right > part.closest('svg, .scroll').getBoundingClientRect().right + 1)
         .map((part) => part.textContent)`);
       expect(cutOff).toEqual([]);
-      expect(troubles).toEqual([]);
-      await close();
+    });
+
+    test('the chart of the index names several systems, and none of its texts overlap', async () => {
+      const page = await visit('index.html', screen);
+      const texts = await page.evaluate<TextBox[]>(`[...document.querySelectorAll('.cap-chart text')]
+        .map((text) => ({ ...text.getBoundingClientRect().toJSON(), text: text.textContent }))
+        .filter(({ width }) => width > 0)`);
+      expect(texts.filter(({ text }) => /\(\d+\)$/.test(text)).length).toBeGreaterThan(4);
+      expect(overlapping(texts)).toEqual([]);
     });
   });
 
+  test.each([
+    ['with a pause between its two operations', ORDER],
+    ['with two concurrent operations', CYCLE],
+  ])('a small case %s has one timeline and no overview', async (_, file) => {
+    const page = await visit(file);
+    expect(await page.locator('.still:visible, #timeline-place:visible').count()).toBe(1);
+    expect(await page.locator('.overview').count()).toBe(0);
+  });
+
   test('a pinned operation and an open message list also pass axe', async () => {
-    const { page, close } = await visit(CART, 'dark', 390);
+    const page = await explore(CART, PHONE);
     await page.locator('.story a.letter').first().click();
     await page.locator('#pin-place details summary').click();
-    const { violations } = await new AxeBuilder({ page }).exclude('.history tbody').setLegacyMode().analyze();
-    expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
-    await close();
+    expect(await axeViolations(page)).toEqual([]);
   });
 
   test('a step of the story pins its operation, in the pictures and the table', async () => {
-    const { page, troubles, close } = await visit(CART);
+    const page = await explore(CART);
     await page.locator('.story a.letter').first().click();
     const pin = page.locator('#pin-place');
     await pin.locator('h3').waitFor();
@@ -110,12 +101,10 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await page.keyboard.press('Tab');
     await pin.getByRole('button', { name: 'Unpin' }).click();
     await pin.waitFor({ state: 'hidden' });
-    expect(troubles).toEqual([]);
-    await close();
   });
 
   test('the timeline zooms and pans by button, keyboard and pointer', async () => {
-    const { page, close } = await visit(CART);
+    const page = await explore(CART);
     const where = page.locator('#timeline-place .where');
     const first = await where.innerText();
     await page.getByRole('button', { name: 'Whole run' }).click();
@@ -126,28 +115,27 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await page.keyboard.press('+');
     await expect.poll(() => where.innerText()).not.toBe(whole);
     const zoomed = await where.innerText();
+    await canvas.scrollIntoViewIfNeeded();
     const box = await canvas.boundingBox();
     if (box === null) throw new Error('the timeline has no size');
-    await page.mouse.move(box.x + 700, box.y + 90);
+    await page.mouse.move(box.x + 700, box.y + 20);
     await page.mouse.down();
-    await page.mouse.move(box.x + 500, box.y + 90, { steps: 4 });
+    await page.mouse.move(box.x + 500, box.y + 20, { steps: 4 });
     await page.mouse.up();
     await expect.poll(() => where.innerText()).not.toBe(zoomed);
     await canvas.focus();
     await page.keyboard.press('v');
     await expect.poll(() => where.innerText()).toBe(first);
-    await close();
   });
 
   test('a filter reduces the table and shows the remaining count', async () => {
-    const { page, close } = await visit(CART);
+    const page = await explore(CART);
     const rows = page.locator('.history tbody tr');
     const all = await rows.count();
     await page.locator('#filter-place select').first().selectOption({ label: 'add' });
     await expect.poll(() => rows.count()).toBeLessThan(all);
     expect(await page.locator('#filter-place output').innerText()).toMatch(/^\d+ of \d+$/);
     for (const row of await rows.allInnerTexts()) expect(row).toContain('add ');
-    await close();
   });
 
   test.each([
@@ -155,7 +143,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     ['Operation', 'put', 'put'],
     ['Lane', 'c2', ''],
   ])('operations are filtered by %s', async (name, choice, said) => {
-    const { page, close } = await visit(WHOLE);
+    const page = await visit(WHOLE);
     const output = page.locator('#filter-place output');
     await page.locator('#filter-place label', { hasText: name }).locator('select').selectOption({ label: choice });
     await expect.poll(() => output.innerText()).toMatch(/^\d+ of \d+$/);
@@ -164,11 +152,10 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     expect(shown).toBeLessThan(all);
     for (const row of (await page.locator('.history tbody tr').allInnerTexts()).slice(0, 20))
       expect(row).toContain(said);
-    await close();
   });
 
   test('operations are filtered by outcome, and searched by their text', async () => {
-    const { page, close } = await visit(CYCLE);
+    const page = await explore(CYCLE);
     const rows = page.locator('.history tbody tr', { has: page.locator('.outcome') });
     await page.getByRole('checkbox', { name: 'ok' }).uncheck();
     await expect.poll(() => rows.count()).toBe(0);
@@ -176,11 +163,10 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     // Only one of the two transactions reads.
     await page.getByRole('searchbox').fill('"r"');
     await expect.poll(() => rows.count()).toBe(1);
-    await close();
   });
 
   test('a pin shows the full value, the outcome and the messages; keys move to the next one', async () => {
-    const { page, troubles, close } = await visit(WHOLE);
+    const page = await visit(WHOLE);
     await page.locator('#timeline-place .lanes canvas').focus();
     await page.keyboard.press('n');
     const pin = page.locator('#pin-place');
@@ -195,19 +181,16 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await expect.poll(() => pin.locator('h3').innerText()).not.toBe(first);
     await page.keyboard.press('Escape');
     await pin.waitFor({ state: 'hidden' });
-    expect(troubles).toEqual([]);
-    await close();
   });
 
   test('a refused operation shows its error', async () => {
-    const { page, close } = await visit(CASES.find((name) => name.includes('strict-quorum')) ?? '');
+    const page = await visit(REFUSAL);
     await page.locator('.story a.letter').first().click();
     expect(await page.locator('#pin-place dl').innerText()).toContain('fewer than R replicas answered');
-    await close();
   });
 
   test('scrubbing shows what replicas held at that time, and where they differ', async () => {
-    const { page, troubles, close } = await visit(CART);
+    const page = await explore(CART);
     const replicas = page.locator('#replicas-place');
     const held = replicas.locator('table.replicas tbody');
     await page.getByRole('button', { name: 'Whole run' }).click();
@@ -220,86 +203,65 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     const steps = await replicas.locator('ol li').allInnerTexts();
     expect(steps.length).toBeGreaterThan(2);
     for (const step of steps) expect(step).toMatch(/^[\d.]+ s: n\d holds .* \(by \w+, for operation \d+\)$/);
-    expect(troubles).toEqual([]);
-    await close();
   });
 
   test('replicas in a full run differ at some time, which the text points out', async () => {
-    const { page, close } = await visit(WHOLE);
+    const page = await visit(WHOLE);
     await page.getByRole('button', { name: 'Whole run' }).click();
     const differing = page.locator('table.replicas tr.cited th');
     const scrub = page.getByRole('slider');
-    const said = new Set<string>();
-    for (let step = 0; step < 1000; step += 20) {
-      await scrub.fill(`${step}`);
-      await page.evaluate('new Promise((done) => requestAnimationFrame(done))');
-      for (const text of await differing.allInnerTexts()) said.add(text);
-    }
+    // Inside the page, since each call from here takes several frames.
+    const said = await page.evaluate<string[]>(`(async () => {
+      const slider = document.querySelector('input[type=range]');
+      const said = [];
+      for (let step = 0; step < 1000; step += 20) {
+        slider.value = step;
+        slider.dispatchEvent(new Event('input'));
+        await new Promise(requestAnimationFrame);
+        said.push(...[...document.querySelectorAll('table.replicas tr.cited th')].map((cell) => cell.innerText));
+      }
+      return said;
+    })()`);
     // They differ while a write is in flight, and agree at the end.
-    expect(said.size).toBeGreaterThan(0);
+    expect(said.length).toBeGreaterThan(0);
     for (const text of said) expect(text).toContain('≠ differ');
     await scrub.fill('1000');
     await expect.poll(() => differing.count()).toBe(0);
-    await close();
   });
 
   test('the space-time diagram describes what is under the pointer: leaders, arrows', async () => {
-    const { page, close } = await visit(LEASES);
+    const page = await visit(LEASES);
     const canvas = page.locator('#space-time-place > canvas');
-    const box = await canvas.boundingBox();
-    if (box === null) throw new Error('the diagram has no size');
-    const hint = page.locator('#space-time-place .hint');
-    const said = new Set<string>();
     await canvas.scrollIntoViewIfNeeded();
-    for (let x = 10; x < box.width / 2; x += 4) {
-      await canvas.hover({ position: { x, y: box.height * 0.6 } });
-      said.add(await hint.innerText());
-    }
-    expect([...said].join()).toMatch(/n\d leads g\d, ballot \d+/);
-    await close();
+    const said = await page.evaluate<string[]>(`{
+      const canvas = document.querySelector('#space-time-place > canvas');
+      const { left, top, width, height } = canvas.getBoundingClientRect();
+      Array.from({ length: width / 8 }, (_, i) => {
+        canvas.dispatchEvent(new PointerEvent('pointermove', { clientX: left + 4 * i, clientY: top + 0.6 * height }));
+        return document.querySelector('#space-time-place .hint').textContent;
+      });
+    }`);
+    expect(said.join()).toMatch(/n\d leads g\d, ballot \d+/);
   });
 
   test("the attempted orders show the key's possible states after each prefix", async () => {
-    const { page, close } = await visit(ORDER);
+    const page = await visit(ORDER);
     const section = page.locator('section[aria-labelledby=linearization]');
     expect(await section.locator('svg.linearization .point').count()).toBeGreaterThan(0);
     expect(await section.innerText()).toMatch(/no value|nothing is left|can’t follow|can follow/i);
-    await close();
-  });
-
-  test('hostile keys and values do nothing in a browser', async () => {
-    const folder = temporaryFolder();
-    for (const { file, html } of hostilePages()) writeFileSync(join(folder, file), html);
-    const page = await browser.newPage();
-    const troubles: string[] = [];
-    page.on('dialog', (dialog) => troubles.push(dialog.message()));
-    page.on('console', (message) => troubles.push(message.text()));
-    page.on('pageerror', (error) => troubles.push(error.message));
-    page.on('request', (request) => troubles.push(...(request.url().startsWith('file:') ? [] : [request.url()])));
-    for (const { file } of hostilePages()) {
-      await page.goto(pathToFileURL(join(folder, file)).href);
-      if (!file.startsWith('case-')) continue;
-      await page.waitForSelector('html.ready');
-      await page.locator('.story a.letter').first().click();
-      await page.locator('#pin-place h3').waitFor();
-      expect(await page.locator('#pin-place').innerText()).toContain('alert(1)');
-    }
-    expect(troubles).toEqual([]);
-    await page.close();
   });
 
   test('the command is copied', async () => {
-    const { page, close } = await visit(CYCLE);
+    const page = await visit(CYCLE);
     await page.getByRole('button', { name: 'Copy' }).click();
     await page.getByText('Copied').waitFor();
     expect(await page.evaluate('navigator.clipboard.readText()')).toBe(
       'npx capcheck replay histories/spanner/no-read-locks.case.json',
     );
-    await close();
   });
 
   test('the EDN and the JSON lines that are downloaded hold the same history', async () => {
-    const { page, close } = await visit(CYCLE);
+    const page = await visit(CYCLE);
     const histories = [];
     for (const name of ['history.edn', 'history.jsonl']) {
       const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name }).click()]);
@@ -311,7 +273,6 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
       invocations.map(({ invoke, completion, outcome }) => [invoke.process, invoke.f, completion?.value, outcome]),
     );
     expect(said[0]).toEqual(said[1]);
-    await close();
   });
 
   test.each([
@@ -319,15 +280,14 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     ['trace.json', /"traceEvents":\[\{/],
     ['case.json', /"format":\s*"capcheck-case\/1"/],
   ])('%s is downloaded', async (name, content) => {
-    const { page, close } = await visit(CYCLE);
+    const page = await visit(CYCLE);
     const button = page.getByRole('button', { name });
     const [download] = await Promise.all([page.waitForEvent('download'), button.click()]);
     expect(readFileSync(await download.path(), 'utf8')).toMatch(content);
-    await close();
   });
 
   test('navigates from the index to a case; failures can be filtered, and the view shared', async () => {
-    const { page, troubles, close } = await visit('index.html#filter=dynamo');
+    const page = await visit('index.html#filter=dynamo');
     const rows = page.locator('tr[data-filter]:visible');
     expect(await rows.count()).toBeGreaterThan(1);
     const looked = await rows.evaluateAll((all) =>
@@ -337,15 +297,12 @@ describe.skipIf(!existsSync(CHROMIUM))(`samples in a browser (skipped where ther
     await page.locator('.signatures tr[data-filter]:visible').first().getByRole('link').first().click();
     await page.waitForSelector('html.ready');
     expect(await page.locator('h1').count()).toBe(1);
-    expect(troubles).toEqual([]);
-    await close();
   });
 
   test('the cycle is drawn with a reason on each arrow', async () => {
-    const { page, close } = await visit(CYCLE);
+    const page = await visit(CYCLE);
     const picture = page.locator('svg.cycle');
     expect(await picture.locator('.transaction').count()).toBe(2);
     expect((await picture.locator('.edge text').allTextContents()).join()).toContain('rw: misses the write of');
-    await close();
   });
 });

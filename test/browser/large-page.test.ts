@@ -1,31 +1,18 @@
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { AxeBuilder } from '@axe-core/playwright';
-import { chromium, type Browser, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Page } from 'playwright-core';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { casePage } from '../../src/report/page-html.ts';
+import { axeViolations, CHROMIUM, HAS_CHROMIUM, useReport } from '../helpers/report/browser.ts';
 import { foreignCase } from '../helpers/report/foreign-case.ts';
-import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
-const CHROMIUM = '/usr/bin/chromium';
-const VIEWPORT = { width: 1280, height: 800 };
 const CLIENTS = 40;
 const EACH = 400;
 
-let browser: Browser;
-let page: Page;
-
-describe.skipIf(!existsSync(CHROMIUM))(`a large run in a browser (skipped where there is no ${CHROMIUM})`, () => {
+describe.skipIf(!HAS_CHROMIUM)(`a large run in a browser (skipped where there is no ${CHROMIUM})`, () => {
+  const visit = useReport(() => [{ file: 'case.html', html: casePage(foreignCase(CLIENTS, EACH), undefined) }]);
+  let page: Page;
   beforeAll(async () => {
-    const file = join(temporaryFolder(afterAll), 'case-large.html');
-    writeFileSync(file, casePage(foreignCase(CLIENTS, EACH), undefined));
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
-    page = await browser.newPage({ viewport: VIEWPORT });
-    await page.goto(pathToFileURL(file).href);
-    await page.waitForSelector('html.ready');
+    page = await visit('case.html');
   });
-  afterAll(() => browser.close());
 
   const scrolled = (): Promise<number> => page.evaluate('document.querySelector("#timeline-place .lanes").scrollTop');
 
@@ -34,7 +21,7 @@ describe.skipIf(!existsSync(CHROMIUM))(`a large run in a browser (skipped where 
     expect(await lanes.count()).toBe(CLIENTS + 1);
     const canvas = page.locator('#timeline-place .lanes canvas');
     const box = await canvas.boundingBox();
-    expect(box?.height).toBeLessThanOrEqual(0.8 * VIEWPORT.height);
+    expect(box?.height).toBeLessThanOrEqual(0.8 * page.viewportSize()!.height);
     await canvas.focus();
     await page.keyboard.press('ArrowDown');
     await expect.poll(scrolled).toBeGreaterThan(0);
@@ -66,7 +53,6 @@ describe.skipIf(!existsSync(CHROMIUM))(`a large run in a browser (skipped where 
   });
 
   test('axe finds nothing', async () => {
-    const { violations } = await new AxeBuilder({ page }).exclude('.history tbody').setLegacyMode().analyze();
-    expect(violations.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
+    expect(await axeViolations(page)).toEqual([]);
   });
 });

@@ -1,25 +1,19 @@
-import { existsSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { chromium, type Browser, type Locator, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Locator, Page } from 'playwright-core';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { casePage } from '../../src/report/page-html.ts';
 import { HistoryBuilder } from '../helpers/report/history-builder.ts';
 import { caseOf, SAMPLE_TOPOLOGY } from '../helpers/report/sample-cases.ts';
 import { sampleResult } from '../helpers/report/sample-results.ts';
-import { temporaryFolder } from '../helpers/temporary-folder.ts';
+import { CHROMIUM, HAS_CHROMIUM, useReport } from '../helpers/report/browser.ts';
 import { prose } from '../helpers/anomalies.ts';
 
-const CHROMIUM = '/usr/bin/chromium';
-
-let browser: Browser;
 let page: Page;
 
-describe.skipIf(!existsSync(CHROMIUM))(
+describe.skipIf(!HAS_CHROMIUM)(
   `attempts at an order, worked out by hand (skipped where there is no ${CHROMIUM})`,
   () => {
     // c1 writes 1; while c2 writes 2, c3 reads 2, and after that c1 reads 1.
-    beforeAll(async () => {
+    const visit = useReport(() => {
       const history = new HistoryBuilder()
         .topology(SAMPLE_TOPOLOGY)
         .operation(10, 10, 0, 'write', ['x', 1], 'ok')
@@ -29,14 +23,11 @@ describe.skipIf(!existsSync(CHROMIUM))(
         .build();
       const anomaly = { kind: 'not-linearizable', ...prose('operation 5 read 1', [1, 3, 4, 6]) };
       const made = caseOf(sampleResult(), history, 'linearizable-registers', [anomaly], 'by-hand.case.json');
-      const file = join(temporaryFolder(afterAll), 'case-by-hand.html');
-      writeFileSync(file, casePage(made, undefined));
-      browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
-      page = await browser.newPage();
-      await page.goto(pathToFileURL(file).href);
-      await page.waitForSelector('html.ready');
+      return [{ file: 'case.html', html: casePage(made, undefined) }];
     });
-    afterAll(() => browser.close());
+    beforeAll(async () => {
+      page = await visit('case.html');
+    });
 
     const section = (): Locator => page.locator('section[aria-labelledby=linearization]');
 

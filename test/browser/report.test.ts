@@ -1,126 +1,128 @@
-import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { chromium, type Browser, type Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { Page } from 'playwright-core';
+import { describe, expect, test } from 'vitest';
+import { casePage } from '../../src/report/page-html.ts';
 import { renderReport } from '../../src/report/write-report.ts';
+import { CHROMIUM, HAS_CHROMIUM, overflowOf, overlapping, type TextBox, useReport } from '../helpers/report/browser.ts';
+import { hostilePages } from '../helpers/report/hostile-pages.ts';
+import { RACE_TEXTS, raceCase } from '../helpers/report/race-case.ts';
 import { lostAdditionCase, staleReadCase } from '../helpers/report/sample-cases.ts';
 import { sampleDynamoResult, sampleResult } from '../helpers/report/sample-results.ts';
 import { SAMPLE_SYSTEMS } from '../helpers/report/sample-systems.ts';
 
-const CHROMIUM = '/usr/bin/chromium';
 const CASES = [staleReadCase(), lostAdditionCase()];
 const RESULTS = [sampleResult(), sampleDynamoResult(), ...CASES.map(({ result }) => result)];
 const PAGES = renderReport(SAMPLE_SYSTEMS, RESULTS, CASES);
+const HOSTILE = hostilePages().map(({ file, html }) => ({ file: `hostile-${file}`, html }));
+const RACE = { file: 'race.html', html: casePage(raceCase(), undefined) };
 const STALE_READ = 'case-spanner-unsafe-snapshot-split-brain-17.html';
 
-let directory = '';
-let browser: Browser;
-
-interface Visit {
-  readonly page: Page;
-  /** Console messages, errors of the page, and requests for anything but files of the report. */
-  readonly troubles: readonly string[];
+/** Redraws the message diagram, and returns the ink of each text that it writes. */
+function textsOfDiagram(page: Page): Promise<TextBox[]> {
+  return page.evaluate(`{
+    const canvas = document.querySelector('#space-time-place > canvas');
+    const context = canvas.getContext('2d');
+    const texts = [];
+    context.fillText = (text, x, y, maxWidth = Infinity) => {
+      const ink = context.measureText(text);
+      const squeeze = Math.min(1, maxWidth / ink.width);
+      const [a, b] = [
+        { x: x - squeeze * ink.actualBoundingBoxLeft, y: y - ink.actualBoundingBoxAscent },
+        { x: x + squeeze * ink.actualBoundingBoxRight, y: y + ink.actualBoundingBoxDescent },
+      ].map((corner) => context.getTransform().transformPoint(corner));
+      texts.push({ text, left: Math.min(a.x, b.x), right: Math.max(a.x, b.x), top: Math.min(a.y, b.y), bottom: Math.max(a.y, b.y) });
+    };
+    dispatchEvent(new Event('beforeprint'));
+    texts;
+  }`);
 }
 
-async function visit(target: string, width: number, colorScheme: 'light' | 'dark' = 'light'): Promise<Visit> {
-  const context = await browser.newContext({ viewport: { width, height: 800 }, colorScheme });
-  const page = await context.newPage();
-  const troubles: string[] = [];
-  const home = pathToFileURL(directory).href;
-  page.on('console', (message) => troubles.push(`${message.type()}: ${message.text()}`));
-  page.on('pageerror', (error) => troubles.push(error.message));
-  page.on('request', (request) => {
-    if (!request.url().startsWith(`${home}/`)) troubles.push(request.url());
-  });
-  await page.goto(`${home}/${target}`);
-  return { page, troubles };
-}
+describe.skipIf(!HAS_CHROMIUM)(`in a browser (skipped where there is no ${CHROMIUM})`, () => {
+  const visit = useReport(() => [...PAGES, ...HOSTILE, RACE]);
 
-describe.skipIf(!existsSync(CHROMIUM))(`in a browser (skipped where there is no ${CHROMIUM})`, () => {
-  beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), 'capcheck-report-'));
-    for (const { file, html } of PAGES) writeFileSync(join(directory, file), html);
-    browser = await chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox'] });
-  });
-  afterAll(async () => {
-    await browser.close();
-    rmSync(directory, { recursive: true, force: true });
-  });
+  /** A case with the still picture that readers see without the script. */
+  async function visitStill(width = 1440): Promise<Page> {
+    const page = await visit(STALE_READ, { width });
+    await page.evaluate('document.documentElement.classList.remove("ready")');
+    return page;
+  }
 
-  test.each(PAGES.map(({ file }) => file))('%s loads nothing else, logs nothing, and fits a phone', async (file) => {
-    for (const scheme of ['light', 'dark'] as const) {
-      const { page, troubles } = await visit(file, 390, scheme);
-      const overflow = await page.evaluate(
-        'document.documentElement.scrollWidth - document.documentElement.clientWidth',
-      );
-      expect(overflow).toBe(0);
-      expect(troubles).toEqual([]);
-      await page.context().close();
-    }
-  });
-
-  test('the stylesheet is allowed by the policy, in both colour schemes', async () => {
-    const grounds: unknown[] = [];
-    for (const scheme of ['light', 'dark'] as const) {
-      const { page } = await visit('index.html', 1280, scheme);
-      grounds.push(await page.evaluate('getComputedStyle(document.body).backgroundColor'));
-      await page.context().close();
-    }
-    expect(grounds).toEqual(['rgb(253, 253, 252)', 'rgb(20, 21, 23)']);
-  });
-
-  test('headings descend step by step, and everything that scrolls has a name and takes the focus', async () => {
-    for (const { file } of PAGES) {
-      const { page } = await visit(file, 390);
+  test.each(PAGES.map(({ file }) => file))(
+    '%s fits a phone, its headings descend step by step, and everything that scrolls has a name and takes the focus',
+    async (file) => {
+      const page = await visit(file, { width: 390 });
+      expect(await overflowOf(page)).toBe(0);
       const levels = (await page.locator('h1, h2, h3').evaluateAll((all) => all.map((one) => one.tagName))).map(
         (name) => Number(name.slice(1)),
       );
       expect(levels.filter((level) => level === 1)).toHaveLength(1);
       levels.forEach((level, i) => expect(level - (levels[i - 1] ?? 0)).toBeLessThanOrEqual(1));
-      const nameless = page.locator('.scroll:not([tabindex="0"][role="region"][aria-label])');
-      expect(await nameless.count()).toBe(0);
-      await page.context().close();
+      expect(await page.locator('.scroll:not([tabindex="0"][role="region"][aria-label])').count()).toBe(0);
+      await page.emulateMedia({ colorScheme: 'dark' });
+      expect(await overflowOf(page)).toBe(0);
+    },
+  );
+
+  test.each([1440, 390])(
+    '%d wide, every message of two racing requests has a label, and no texts overlap',
+    async (width) => {
+      const page = await visit(RACE.file, { width });
+      const texts = await textsOfDiagram(page);
+      expect(overlapping(texts)).toEqual([]);
+      expect(texts.filter(({ left, right }) => left < -1 || right > width - 32)).toEqual([]);
+      for (const letter of ['A', 'B'])
+        expect(texts.filter(({ text }) => new RegExp(`^${letter}[ :]`).test(text))).toHaveLength(RACE_TEXTS.length);
+      expect(await overflowOf(page)).toBe(0);
+    },
+  );
+
+  test.each(HOSTILE.map(({ file }) => file))('%s: hostile keys and values do nothing', async (file) => {
+    const page = await visit(file);
+    if (!file.startsWith('hostile-case-')) return;
+    await page.locator('.story a.letter').first().click();
+    await page.locator('#pin-place h3').waitFor();
+    expect(await page.locator('#pin-place').innerText()).toContain('alert(1)');
+  });
+
+  test('the stylesheet is allowed by the policy, in both colour schemes', async () => {
+    const grounds: unknown[] = [];
+    for (const scheme of ['light', 'dark'] as const) {
+      const page = await visit('index.html', { colorScheme: scheme });
+      grounds.push(await page.evaluate('getComputedStyle(document.body).backgroundColor'));
     }
+    expect(grounds).toEqual(['rgb(253, 253, 252)', 'rgb(20, 21, 23)']);
   });
 
   test('keyboard navigation starts at the content and stops only at cited operations', async () => {
-    const { page } = await visit(STALE_READ, 1280);
+    const page = await visit(STALE_READ);
     await page.keyboard.press('Tab');
     expect(await page.evaluate('document.activeElement.textContent.trim()')).toBe('Skip to content');
     const stops = page.locator('.plot a:not([tabindex="-1"])');
     expect(await stops.evaluateAll((all) => all.map((one) => one.getAttribute('data-cited')))).toEqual([
       ...['C', 'A', 'B'],
     ]);
-    await page.context().close();
   });
 
   test('a cited operation leads to its row', async () => {
-    const { page } = await visit(STALE_READ, 1280);
+    const page = await visitStill();
     await page.locator('.plot a[data-cited="B"]').first().click();
     const row = page.locator('tr:target');
     expect(await row.getAttribute('id')).toBe('near-64');
     expect(await row.innerText()).toContain('[3 41]');
-    await page.context().close();
   });
 
   test('from the index to a case and back to its system', async () => {
-    const { page, troubles } = await visit('index.html', 1280);
+    const page = await visit('index.html');
     await page.getByRole('link', { name: 'seed 17', exact: true }).click();
     expect(await page.locator('h1').innerText()).toContain('already been overwritten');
     await page.getByRole('navigation').getByRole('link', { name: 'spanner' }).click();
     expect(await page.locator('h1').innerText()).toContain('spanner');
-    expect(troubles).toEqual([]);
-    await page.context().close();
   });
 
   test('the names of the lanes stay in sight when a picture is scrolled on a phone', async () => {
-    const { page } = await visit(STALE_READ, 390);
+    const page = await visitStill(390);
     const picture = page.locator('.timeline').first();
     await picture.evaluate((element) => element.scrollTo(400, 0));
-    const left = (await picture.locator('.names').boundingBox())?.x;
-    expect(left).toBe((await picture.boundingBox())?.x);
-    await page.context().close();
+    const left = (await picture.locator('.names').boundingBox())!.x;
+    expect(left).toBe((await picture.boundingBox())!.x);
   });
 });

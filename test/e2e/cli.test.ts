@@ -39,6 +39,7 @@ describe('capcheck run', () => {
     expect(out).toMatch(/^dynamo\S+ \(AP\): 4 of 4 runs failed .*\n +bounded-siblings violated in 4 runs\n\n/);
     expect(out).toMatch(/; this seed also shows it without faults\.\n +sibling-explosion: c\d's read of register-[xy]/);
     expect(out).not.toContain('availability:');
+    expect(existsSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!))).toBe(true);
     const cases = readdirSync(join(cwd, 'found/cases'));
     const reproduced = cases.map((name) => `reproduce: npx capcheck replay found/cases/${name}`);
     expect(out.split('\n').filter((line) => line.startsWith('reproduce: '))).toEqual(reproduced);

@@ -87,11 +87,14 @@ export class ArrowPainter {
     for (const { message, line } of lines) {
       const { operation, from, to, kind, text = kind } = message;
       const length = Math.abs(line.endX - line.x);
-      const isAside = labels.roomFrom(rightEnd(line).x + ASIDE) > length;
+      const prefixed = (...names: readonly (string | undefined)[]): string => {
+        const prefix = names.filter(Boolean).join(' ');
+        return labels.fit(`${prefix}${prefix && ': '}${clipped(text, MAX_TEXT_WIDTH)}`, MAX_TEXT_WIDTH);
+      };
       const direction = line.x > line.endX ? `to ${to}` : `from ${from}`;
-      const prefix = [letterOf(operation), isAside ? direction : undefined].filter(Boolean).join(' ');
-      const label = labels.fit(`${prefix}${prefix && ': '}${clipped(text, MAX_TEXT_WIDTH)}`, MAX_TEXT_WIDTH);
-      if (!(isAside && this.#labelAside(line, label, labels))) labelOn(line, labels.fit(label, length - 8), labels);
+      const aside = (): boolean => this.#labelAside(line, prefixed(letterOf(operation), direction), labels);
+      const on = (): boolean => labelOn(line, labels.fit(prefixed(letterOf(operation)), length - 8), labels);
+      (labels.roomFrom(rightEnd(line).x + ASIDE) > length ? [aside, on] : [on, aside]).some((place) => place());
     }
   }
 
@@ -145,6 +148,7 @@ export class ArrowPainter {
   #labelAside(line: Line, text: string, labels: Labels): boolean {
     const { context, palette } = this.#surface;
     const { x, y } = rightEnd(line);
+    if (labels.roomFrom(x + ASIDE) < MIN_ROOM) return false;
     const shown = labels.fit(text, labels.roomFrom(x + ASIDE));
     for (let middle = y; middle <= y + MAX_SHIFT * LINE; middle += LINE / 5) {
       if (!labels.add(shown, x + ASIDE, middle, 'ink')) continue;
@@ -164,11 +168,13 @@ function rightEnd({ x, y, endX, endY }: Line): { readonly x: number; readonly y:
   return x > endX ? { x, y } : { x: endX, y: endY };
 }
 
-/** Puts a text on an arrow that is long enough for it. */
-function labelOn({ x, y, endX, endY }: Line, text: string, labels: Labels): void {
+/** Puts a text on an arrow that is long enough for it. Returns whether there was a place. */
+function labelOn({ x, y, endX, endY }: Line, text: string, labels: Labels): boolean {
   const width = labels.widthOf(text);
-  if (Math.abs(endX - x) < Math.max(MIN_ROOM, width + 4)) return;
-  LABEL_SHARES.some((share) => labels.add(text, x + share * (endX - x) - width / 2, y + share * (endY - y), 'ink'));
+  if (Math.abs(endX - x) < Math.max(MIN_ROOM, width + 4)) return false;
+  return LABEL_SHARES.some((share) =>
+    labels.add(text, x + share * (endX - x) - width / 2, y + share * (endY - y), 'ink'),
+  );
 }
 
 function quietLook({ delivery, isDelayed, message }: Arrow): ArrowStyle {

@@ -5,7 +5,8 @@ import { PRESETS } from '../../nemesis/preset.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { caseViewOf, witnessOf, witnessText } from '../case/case-view.ts';
 import { failureHeadline } from '../case/headline.ts';
-import { ScrollTable, systemPageName } from '../document.tsx';
+import { ScrollTable } from '../document.tsx';
+import { systemPageName } from '../page-names.ts';
 import { type CaseLink, isViolated, type ReportView } from '../report-view.ts';
 import { clipped, countOf, countText, shareText, words } from '../../text/plain-text.ts';
 

@@ -1,7 +1,8 @@
 import type { VNode } from 'preact';
 import { type GuaranteeScore, scoreRuns } from '../../claims/scorecard.ts';
 import type { CapChoice } from '../../claims/vocabulary.ts';
-import { ExercisedList, RunCounts, systemPageName, Terms, VerdictMark } from '../document.tsx';
+import { ExercisedList, RunCounts, Terms, VerdictMark } from '../document.tsx';
+import { systemPageName } from '../page-names.ts';
 import type { ReportView, SystemFacts } from '../report-view.ts';
 import { words } from '../../text/plain-text.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { casePageName, systemPageName } from '../../../src/report/document.tsx';
+import { casePageName, systemPageName } from '../../../src/report/page-names.ts';
 import { contentSecurityPolicy } from '../../../src/report/page-html.ts';
 import { sampleResult } from '../../helpers/report/sample-results.ts';
 

@@ -63,7 +63,11 @@ export function checkLinearizableStock(history: History): Verdict {
 
 /** Expiries have process numbers above those of clients, which would otherwise be shown as a client's name. */
 function withoutClient({ parts, operations }: Sentence, lastClient: number): Sentence {
-  const reworded = parts.map((part): Part => part.kind === 'operation' && Number(part.process) > lastClient ? { kind: 'text', text: `the ${part.description}` } : part);
+  const reworded = parts.map((part): Part =>
+    part.kind === 'operation' && Number(part.process) > lastClient
+      ? { kind: 'text', text: `the ${part.description}` }
+      : part,
+  );
   return sentenceOf(reworded, operations);
 }
 

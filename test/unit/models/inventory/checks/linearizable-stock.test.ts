@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { checkLinearizableStock } from '../../../../../src/models/inventory/checks/linearizable-stock.ts';
-import { summaryOf } from '../../../../helpers/anomalies.ts';
+import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import type { Recording } from '../../../../helpers/recording.ts';
 import { ending, expired, ITEM, level, LIFE_MILLIS, reserve, reserved, shop } from '../../../../helpers/stock.ts';
 
@@ -72,4 +72,11 @@ test('distinguishes states that differ only in units', () => {
     .complete(2, 'info');
   expect(checked(both.perform(1, 'stock', ITEM, level([['r1', 2]])))).toBe('holds');
   expect(checked(both.perform(1, 'stock', ITEM, level([['r1', 1]])))).toBe('violated non-linearizable');
+});
+
+test('an expiry is not attributed to a client', () => {
+  const late = expired(made().wait(LIFE_MILLIS), 'r1').perform(1, 'stock', ITEM, level([['r1', 2]]));
+  expect(messageOf(checkLinearizableStock(late.history()))).toContain(
+    'after the expiry of r1 the state can only be (r1: 2 expired)',
+  );
 });
