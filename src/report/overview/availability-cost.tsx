@@ -48,8 +48,8 @@ export function CostSection({ view }: { readonly view: ReportView }): VNode | nu
         A rejection that the system declares, such as a failed precondition, counts as an answer.
         {hasSplit &&
           ' A client is cut off if its side of a partition lacks a majority of the voters for the whole request. A CP ' +
-            'system answers there only requests that need no majority by design, such as reads of committed data, ' +
-            'aborted transactions or buffered writes. Anomalies are documented trade-offs, counted in the runs that cut off a client.'}
+            'system answers there only requests that need no majority by design, such as reads of committed data or ' +
+            'buffered writes. Anomalies are documented trade-offs, counted in the runs that cut off a client.'}
       </p>
     </section>
   );

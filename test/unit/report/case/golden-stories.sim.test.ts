@@ -42,7 +42,7 @@ const GARBLED: Readonly<Record<string, RegExp>> = {
   'two prepositions': /\b(?:of|by|to|with|at|from) (?:of|by|to|with|at|from) /,
   'a repeated word': /\b([a-z]{2,}) \1\b(?!-)/i,
   'doubled punctuation': /[.,;:] ?[,;:]|[,;:] ?\.(?!\w)|(?<!\.)\.\.(?!\.)/,
-  'hours in seconds': /\b\d{4,}(?:\.\d+)? s\b/,
+  'hours in seconds': /(?<![\d.])\d{4,}(?:\.\d+)? s\b/,
 };
 
 /** The text of some markup. The records that kafka's workers send are objects, which pages quote as they were sent. */
@@ -107,7 +107,9 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
     const steps = between(html, '<ol class="story-steps">', '</ol>').split('</li>');
     const anomalies = violationsOf(result).map(({ anomaly }) => anomaly.message);
     const texts = [between(html, '<h1 class="sentence">', '</h1>'), ...steps].map((markup) =>
-      textOf(markup.replace(/<span class="when">.*?<\/span>|<a class="(?:letter|fault-number)".*?<\/a>/g, '')),
+      textOf(
+        markup.replace(/<span class="when">.*?<\/span>|<a class="(?:letter|fault-number)".*?<\/a>/g, ''),
+      ).replaceAll('&quot;', '"'),
     );
     const found = Object.entries(GARBLED).flatMap(([kind, pattern]) =>
       [...texts, ...anomalies].filter((text) => pattern.test(text)).map((text) => `${kind}: ${text}`),
