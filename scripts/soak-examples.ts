@@ -9,6 +9,8 @@ import type * as Capcheck from '../src/index.ts';
 const [seeds = '1000', ...given] = process.argv.slice(2);
 const names = given.length > 0 ? given : ['payments', 'lock', 'jobs', 'cache'];
 const SEEDS_PER_TURN = 25;
+/** The other runs may be vacuous: faults can make all of their few operations fail. */
+const MIN_TESTED = 0.98;
 /** Heaps grow and shrink between collections, so the peak of the second half is compared with that of the first. */
 const MAX_GROWTH = 1.25;
 
@@ -31,13 +33,14 @@ for (let first = 1; first <= Number(seeds); first += SEEDS_PER_TURN) {
       const { verdict } = example.run(seed).result.claimResult;
       if (verdict === 'holds') example.held++;
       else console.log(`${example.name}-fixed: seed ${seed} is ${verdict}`);
+      if (verdict !== 'holds' && verdict !== 'vacuous') process.exitCode = 1;
     }
   mebibytes.push(Math.round(process.memoryUsage.rss() / 2 ** 20));
   const { user, system } = process.cpuUsage();
   const held = fixed.map((example) => `${example.name} ${example.held}`).join(', ');
   console.log(`of ${last} seeds hold: ${held}; ${mebibytes.at(-1)} MiB, ${Math.round((user + system) / 1e6)} CPU s`);
 }
-for (const { name, held } of fixed) assert.equal(held, Number(seeds), `${name}-fixed: some seeds do not hold`);
+for (const { name, held } of fixed) assert(held >= MIN_TESTED * Number(seeds), `${name}-fixed: too few seeds hold`);
 const early = mebibytes.splice(0, Math.ceil(mebibytes.length / 2));
 assert(Math.max(...mebibytes) <= MAX_GROWTH * Math.max(...early), 'memory grows');
 

@@ -42,7 +42,7 @@ export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 
 }
 
 /** The recorded caveats, and each process that ended by itself: no guarantee forbids that, but it is rarely intended. */
-function caveatsOf(history: History): readonly string[] {
+export function caveatsOf(history: History): readonly string[] {
   const recorded = history
     .nemesis()
     .flatMap(({ f, value }) => (f === 'caveats' && Array.isArray(value) ? value.map(String) : []));

@@ -26,14 +26,16 @@ const STORES = [
     factory: 'postgres',
     role: 'db',
     comment: " // To create tables first: postgres({ schema: './schema.sql' })",
-    variable: "DATABASE_URL: 'postgres://postgres@db/app'",
+    url: ['DATABASE_URL', 'postgres://postgres@db/app'],
+    settings: /^(PG|POSTGRES|DB|DATABASE)/,
   },
   {
     packages: ['ioredis', 'redis', '@redis/client', 'bullmq'],
     factory: 'redis',
     role: 'redis',
     comment: '',
-    variable: "REDIS_URL: 'redis://redis'",
+    url: ['REDIS_URL', 'redis://redis'],
+    settings: /^(REDIS|CACHE)/,
   },
 ];
 
@@ -53,7 +55,8 @@ export function composeFirstTest(folder: string, { entry: given, port, path }: F
   const entry = findEntry(folder, manifest, given);
   const stores = STORES.filter(({ packages }) => packages.some((name) => name in (manifest.dependencies ?? {})));
   const imports = ['defineTest', 'healthCheck', 'node', ...stores.map(({ factory }) => factory)];
-  const env = [`PORT: '${port}'`, ...stores.map(({ variable }) => variable)];
+  const used = variablesIn(folder);
+  const env = [`PORT: '${port}'`, ...stores.flatMap((store) => variablesFor(store, used))];
   const name =
     manifest.name
       ?.toLowerCase()
@@ -86,6 +89,21 @@ ${stores.map(({ role, factory, comment }) => `    ${role}: ${factory}(),${commen
 `;
 }
 
+/** The names of the variables in the service's `.env` files. Their values may be secrets, so they are not copied. */
+function variablesIn(folder: string): readonly string[] {
+  const files = ['.env', '.env.example'].map((name) => join(folder, name)).filter((path) => existsSync(path));
+  const names = files.flatMap((path) => readFileSync(path, 'utf8').match(/(?<=^(?:export )?)\w+(?==)/gm) ?? []);
+  return [...new Set(names)];
+}
+
+/** Entries of `env` that point the service to a store: for the variables that it uses, or else the usual one. */
+function variablesFor({ role, url, settings }: (typeof STORES)[number], used: readonly string[]): readonly string[] {
+  const entries = used
+    .filter((name) => settings.test(name) && /(HOST|URL|URI)$/.test(name))
+    .map((name) => `${name}: '${name.endsWith('HOST') ? role : url[1]}'`);
+  return entries.length > 0 ? entries : [`${url[0]}: '${url[1]}'`];
+}
+
 function readPackage(folder: string): Manifest {
   const path = join(folder, 'package.json');
   try {
@@ -96,8 +114,9 @@ function readPackage(folder: string): Manifest {
 }
 
 function findEntry(folder: string, { scripts = {}, main = '' }: Manifest, given: string | undefined): string {
-  // The last file of a script is its main module; earlier ones are preloaded.
-  const started = ['start', 'dev'].flatMap((name) => scripts[name]?.split(/\s+/).findLast(isSourceFile) ?? []);
+  // The last file of a script is its main module; earlier ones are preloaded. express-generator's has no extension.
+  const isProgram = (word: string): boolean => isSourceFile(word) || /(^|\/)bin\/[\w-]+$/.test(word);
+  const started = ['start', 'dev'].flatMap((name) => scripts[name]?.split(/\s+/).findLast(isProgram) ?? []);
   const candidates = given === undefined ? [...started, ...[main].filter(isSourceFile), ...USUAL_ENTRIES] : [given];
   const found = candidates.find((candidate) => existsSync(resolve(folder, candidate)));
   if (found !== undefined) return `./${relative(folder, resolve(folder, found)).replaceAll('\\', '/')}`;

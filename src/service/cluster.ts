@@ -52,6 +52,11 @@ export class Cluster {
     return this.#stacks.get(server)!.hasAccepted;
   }
 
+  /** Sentences about connections to ports on which nothing has listened so far. */
+  describeWrongPorts(): readonly string[] {
+    return [...this.#stacks.values()].flatMap((stack) => stack.describeWrongPorts());
+  }
+
   /**
    * Calls `simulate` with the platform installed. Afterwards it stops all machines and restores the real globals.
    *

@@ -35,9 +35,11 @@ function edit(cwd: string, file: string, from: string, to: string): void {
 const GENERATE = "generate: () => post('http://api:3000/ids')";
 
 test('a test that does not work without faults is reported once, as bad input', async () => {
-  const cwd = project("generate: () => post('http://api:3000/id')");
+  const cwd = project("generate: () => post('http://api:4000/ids')");
   const { code, err } = await runBuiltCli(['run', 'test.ts'], { cwd });
-  expect(err).toMatch(/^capcheck: .* without faults:\n  generate never succeeded; .*: POST \/id returned 404\n$/);
+  expect(err).toMatch(
+    /^capcheck: .* without faults:\n  generate never succeeded; .*: ECONNREFUSED .*\n  note: .* api listens on port 3000\.\n$/,
+  );
   expect(code).toBe(254);
 });
 

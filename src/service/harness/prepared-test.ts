@@ -65,7 +65,7 @@ class PreparedTest {
       simulation.kernel.watch(options.onEvent);
       const cluster = this.#build(simulation, plan);
       cluster.run(phases);
-      this.#noteUnusedStores(simulation, cluster);
+      this.#noteWiring(simulation, cluster);
     });
     const engines = [...this.#nodes].flatMap(([role, { engine }]) =>
       engine === undefined ? [] : [[role, engine] as const],
@@ -79,13 +79,14 @@ class PreparedTest {
   }
 
   /** A service that misses its store, for example because it reads another variable, may still answer. */
-  #noteUnusedStores({ recorder }: Simulation, cluster: Cluster): void {
-    const caveats = Object.entries(this.#test.nodes)
+  #noteWiring({ recorder }: Simulation, cluster: Cluster): void {
+    const unused = Object.entries(this.#test.nodes)
       .flatMap(([role, { isStore }]) => (isStore === true ? hostsOf(this.#test, role) : []))
       .filter((host) => !cluster.hasAccepted(host))
       .map(
         (host) => `Nothing connected to "${host}". Check the service's env, and that some operation uses this store.`,
       );
+    const caveats = [...cluster.describeWrongPorts(), ...unused];
     if (caveats.length > 0) recorder.observe('nemesis', 'caveats', caveats);
   }
 

@@ -1,4 +1,5 @@
 import type { Guarantee } from '../../checkers/guarantee.ts';
+import { caveatsOf } from '../../claims/check-claim.ts';
 import { groupBy } from '../../group-by.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
@@ -52,6 +53,7 @@ export function checkTrialRun(test: Test, { history, trace }: Pick<Run, 'history
   const distinct = [...new Set(output)].slice(0, LOG_LINES_SHOWN);
   const lines = [
     ...problems.map((problem) => `  ${problem}`),
+    ...caveatsOf(history).map((note) => `  note: ${note}`),
     ...(distinct.length > 0 ? ['Output:', ...distinct] : []),
   ];
   throw new ModuleError([`test ${test.name} does not work even without faults:`, ...lines].join('\n'));

@@ -28,6 +28,9 @@ export class TcpStack implements EndpointOwner {
   readonly #endpoints = new Map<string, Endpoint>();
   readonly #listeners = new Map<number, Acceptor>();
   readonly #unflushed = new Set<Endpoint>();
+  readonly #everListened = new Set<number>();
+  /** The first host that was refused on each port. */
+  readonly #refused = new Map<number, string>();
   #program: ((action: () => void) => void) | undefined = undefined;
   #nextPort = FIRST_EPHEMERAL_PORT;
   #isPowered = true;
@@ -44,6 +47,20 @@ export class TcpStack implements EndpointOwner {
   /** Whether any boot has accepted a connection. */
   get hasAccepted(): boolean {
     return this.#hasAccepted;
+  }
+
+  /** A sentence for each port that a host has connected to, but on which no boot has listened. */
+  describeWrongPorts(): readonly string[] {
+    const { name } = this.#node;
+    const ports = [...this.#everListened].join(', ');
+    const hint = ports === '' ? `${name} never listens.` : `${name} listens on port ${ports}.`;
+    return [...this.#refused]
+      .filter(([port]) => !this.#everListened.has(port))
+      .map(([port, peer]) =>
+        peer === name
+          ? `${name} connects to localhost:${port}, where nothing listens. Give it the other node's host name in env.`
+          : `Connections to ${name}:${port} are refused: ${hint}`,
+      );
   }
 
   /** Attaches a new boot of the program. `schedule` runs an action as one of its events. */
@@ -86,6 +103,7 @@ export class TcpStack implements EndpointOwner {
       throw Object.assign(new Error(`listen EADDRINUSE: address already in use :::${port}`), details);
     }
     this.#listeners.set(port, accept);
+    this.#everListened.add(port);
     return () => void (this.#listeners.get(port) === accept && this.#listeners.delete(port));
   }
 
@@ -158,6 +176,7 @@ export class TcpStack implements EndpointOwner {
   #answerSyn(address: EndpointAddress, segment: Segment): void {
     const endpoint = this.#add(address);
     const accept = this.#listeners.get(address.port);
+    if (accept === undefined && !this.#refused.has(address.port)) this.#refused.set(address.port, address.peer);
     if (accept === undefined || segment.kind !== 'syn') return endpoint.reset();
     this.#hasAccepted = true;
     endpoint.receive(segment);
