@@ -38,7 +38,7 @@ test('a test that does not work without faults is reported once, as bad input', 
   const cwd = project("generate: () => post('http://api:4000/ids')");
   const { code, err } = await runBuiltCli(['run', 'test.ts'], { cwd });
   expect(err).toMatch(
-    /^capcheck: .* without faults:\n  generate never succeeded; .*: ECONNREFUSED .*\n  note: .* api listens on port 3000\.\n$/,
+    /^capcheck: .* without faults:\n  generate never succeeded; .* ECONNREFUSED .*\n  note: .* api listens on port 3000\.\n$/,
   );
   expect(code).toBe(254);
 });
@@ -79,7 +79,7 @@ test('a case shrinks, is explained, and holds once the service is fixed', async 
   edit(cwd, 'server.mjs', '++last', 'randomUUID()');
   expect(await capcheck('replay', 'small.json')).toMatchObject({
     code: 0,
-    err: expect.stringContaining('probably changed'),
+    err: expect.stringContaining('It was recorded by code version'),
   });
 });
 
