@@ -111,14 +111,8 @@ function Page({ outcome: { html, name, run } }: { readonly outcome: Outcome }): 
           <span class="help">The faults were edited, so the command below needs the downloaded case.</span>
         )}
       </div>
-      {/* The page shows values from the user's file, so it gets no access to the site. A new frame adds no history entry. */}
-      <iframe
-        key={page}
-        title="Report page"
-        src={page}
-        sandbox="allow-scripts allow-downloads"
-        allow="clipboard-write *"
-      />
+      {/* Not sandboxed, which would break the links within the page. Its own security policy allows only its script. */}
+      <iframe key={page} title="Report page" src={page} />
     </>
   );
 }
