@@ -10,7 +10,7 @@ export interface Load {
   /** Number of calls that never return. */
   readonly crashed?: number;
   /** Calls that one more client makes in a row after 80 % of the others, on key 0. The object does not apply them. */
-  readonly planted?: readonly (Request & { readonly result?: unknown })[];
+  readonly injected?: readonly (Request & { readonly result?: unknown })[];
 }
 
 /** A client's request. */
@@ -29,7 +29,7 @@ export interface Workload {
 
 export const FAILED: unique symbol = Symbol('failed');
 
-const PLANTED_AT = 0.8;
+const INJECTED_AT = 0.8;
 
 interface Open {
   readonly process: number;
@@ -41,7 +41,7 @@ interface Open {
 }
 
 /**
- * A linearizable history, apart from planted calls: each call takes effect at a random instant before it returns. The same load generates the
+ * A linearizable history, apart from injected calls: each call takes effect at a random instant before it returns. The same load generates the
  * same history.
  */
 export function generate(load: Load, workload: Workload): Columns {
@@ -71,9 +71,9 @@ export function generate(load: Load, workload: Workload): Columns {
     const choice = random();
     if (open.length > 0 && choice < 0.3) apply(open[below(open.length)]!);
     else if (started < load.operations && idle.length > 0 && choice < 0.7) {
-      if (load.planted !== undefined && started === Math.floor(PLANTED_AT * load.operations)) {
+      if (load.injected !== undefined && started === Math.floor(INJECTED_AT * load.operations)) {
         const process = nextProcess++;
-        for (const request of load.planted) {
+        for (const request of load.injected) {
           push({ process, request, key: 0 }, INVOKE, request.argument);
           push({ process, request, key: 0 }, OK, request.result ?? request.argument);
         }

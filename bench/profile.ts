@@ -11,7 +11,7 @@ const PARTS: readonly (readonly [name: string, files: RegExp])[] = [
   ['tasks and waits', /^simulation\//],
   ['models and clients', /^(models|workloads)\//],
   ['nemesis', /^nemesis\//],
-  ['judging', /^(checkers|claims|history)\//],
+  ['checking', /^(checkers|claims|history)\//],
 ];
 const COLLECTOR = 'garbage collector';
 const REST = 'start, results';

@@ -41,7 +41,7 @@ function crowded(system: System): System {
 
 interface Round {
   readonly simulating: number;
-  readonly judging: number;
+  readonly checking: number;
   readonly operations: number;
   readonly events: number;
   readonly verdict: string;
@@ -53,7 +53,7 @@ function measureRound(plan: Plan, system: System): Round {
   const checked = cpuSeconds(() => checkClaim(history, system.claim));
   return {
     simulating: simulated.seconds,
-    judging: checked.seconds,
+    checking: checked.seconds,
     operations: history.invocations.length,
     events,
     verdict: checked.result.verdict,
@@ -72,12 +72,12 @@ for (const system of (named.length > 0 ? named : SYSTEMS).map(crowded)) {
   const plan = drawPlan(system, { ...request, operations: OPERATIONS });
   measureRound(plan, system);
   const rounds = Array.from({ length: ROUNDS }, () => measureRound(plan, system));
-  const seconds = median(rounds.map(({ simulating, judging }) => simulating + judging));
-  const judging = median(rounds.map((round) => round.judging));
-  const ratio = median(rounds.map((round) => round.judging / round.simulating));
+  const seconds = median(rounds.map(({ simulating, checking }) => simulating + checking));
+  const checking = median(rounds.map((round) => round.checking));
+  const ratio = median(rounds.map((round) => round.checking / round.simulating));
   const [{ operations, events, verdict } = { operations: 0, events: 0, verdict: 'none' }] = rounds;
   console.log(
     `${system.name}: ${operations} operations, ${events} events, ${verdict}: ${seconds.toFixed(2)} CPU s, ` +
-      `${judging.toFixed(2)} of it checking (simulate : check = 1 : ${ratio.toFixed(2)})`,
+      `${checking.toFixed(2)} of it checking (simulate : check = 1 : ${ratio.toFixed(2)})`,
   );
 }

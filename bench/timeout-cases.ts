@@ -11,48 +11,48 @@ export interface TimeoutCase {
   history(): Columns;
 }
 
-type Planted = NonNullable<Load['planted']>;
+type Injected = NonNullable<Load['injected']>;
 
 const VALUES = 5;
 const CLIENTS = 10;
 
-const write = (argument: number): Planted[number] => ({ f: 'write', argument });
-const read = (result: number): Planted[number] => ({ f: 'read', argument: null, result });
-const put = (argument: string): Planted[number] => ({ f: 'put', argument });
-const append = (argument: string): Planted[number] => ({ f: 'append', argument });
-const get = (result: string): Planted[number] => ({ f: 'get', argument: null, result });
+const write = (argument: number): Injected[number] => ({ f: 'write', argument });
+const read = (result: number): Injected[number] => ({ f: 'read', argument: null, result });
+const put = (argument: string): Injected[number] => ({ f: 'put', argument });
+const append = (argument: string): Injected[number] => ({ f: 'append', argument });
+const get = (result: string): Injected[number] => ({ f: 'get', argument: null, result });
 
 /** A cas-register on which 5 % of the calls time out, without and with each kind of violation. */
 export function registerCases(operations: number, seed: number): readonly TimeoutCase[] {
   const crashed = operations / 20;
   // Only a crashed or pending call can explain each of these reads, and there are more reads than such calls.
   const staleReads = Array.from({ length: crashed + CLIENTS + 1 }, () => [write(1), read(2)]).flat();
-  const kinds: Readonly<Record<string, Planted>> = {
+  const kinds: Readonly<Record<string, Injected>> = {
     correct: [],
     'stale read': [write(-1), write(1), read(-1)],
     'lost cas': [write(-1), { f: 'cas', argument: [-1, 1] }, read(-1)],
     'stale reads of a repeated value': staleReads,
   };
-  return Object.entries(kinds).map(([kind, planted]) => ({
+  return Object.entries(kinds).map(([kind, injected]) => ({
     name: `cas-register, ${operations} operations, ${crashed} timeouts, ${kind}`,
     spec: 'cas-register',
-    expected: planted.length === 0 ? 'holds' : 'violated',
-    history: () => generate({ operations, clients: CLIENTS, seed, crashed, planted }, registers(VALUES, true)),
+    expected: injected.length === 0 ? 'holds' : 'violated',
+    history: () => generate({ operations, clients: CLIENTS, seed, crashed, injected }, registers(VALUES, true)),
   }));
 }
 
 /** A text with repeated appends, of which 2 % time out. */
 export function textCases(operations: number, seed: number): readonly TimeoutCase[] {
   const crashed = operations / 50;
-  const kinds: Readonly<Record<string, Planted>> = {
+  const kinds: Readonly<Record<string, Injected>> = {
     correct: [],
     'stale read': [put('old '), put('new '), get('old ')],
     'lost append': [put('old '), append('x1 '), get('old ')],
   };
-  return Object.entries(kinds).map(([kind, planted]) => ({
+  return Object.entries(kinds).map(([kind, injected]) => ({
     name: `key-value, ${operations} operations, ${crashed} timeouts, ${kind}`,
     spec: 'key-value',
-    expected: planted.length === 0 ? 'holds' : 'violated',
-    history: () => generate({ operations, clients: CLIENTS, seed, crashed, planted }, texts(VALUES)),
+    expected: injected.length === 0 ? 'holds' : 'violated',
+    history: () => generate({ operations, clients: CLIENTS, seed, crashed, injected }, texts(VALUES)),
   }));
 }

@@ -50,11 +50,11 @@ function composeSuites({ settings, failures, broken, canary }: CiSummary): reado
     const guarantees = scored.score.guarantees.map((guarantee) => composeCase(guarantee, scored, failures));
     return { name: nameSetting(scored.setting), cases: [...guarantees, ...own.map(composeBroken)] };
   });
-  const unjudged = [...brokenRuns.values()].map((runs): Suite => ({
+  const unchecked = [...brokenRuns.values()].map((runs): Suite => ({
     name: runs.slice(0, 1).map(nameOfBroken).join(''),
     cases: runs.map(composeBroken),
   }));
-  return [...checked, ...unjudged, ...(canary === null ? [] : [composeCanary(canary)])];
+  return [...checked, ...unchecked, ...(canary === null ? [] : [composeCanary(canary)])];
 }
 
 function nameOfBroken({ request }: BrokenRun): string {

@@ -75,7 +75,7 @@ function summarize(differences: readonly Difference[]): string[] {
     .map(([why, names]) => `${[...names].sort((a, b) => (a < b ? -1 : 1)).join(' ')}: ${why}`);
 }
 
-describe.skipIf(missing !== undefined)(`anomalies told here and by Elle${reason}`, () => {
+describe.skipIf(missing !== undefined)(`anomalies reported here and by Elle${reason}`, () => {
   it.each(['list-append', 'rw-register'] as const)(
     '%s: every difference on the random histories is explained',
     (workload) => {

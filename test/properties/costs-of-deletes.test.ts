@@ -11,7 +11,7 @@ import { scaled } from '../helpers/scale.ts';
 const RESURRECTED_ENTRIES = resurrectedEntries(REGISTER_OPERATIONS);
 
 /** An operation on an item, from one step of a story to another. A read finds `value`, or nothing if that is negative. */
-interface Told {
+interface Access {
   readonly does: 'write' | 'delete' | 'read';
   readonly item: string;
   readonly value: number;
@@ -25,15 +25,15 @@ const STORIES = fc
   .array(
     fc.tuple(
       fc.nat(2),
-      fc.constantFrom<Told['does']>('write', 'delete', 'read', 'read'),
+      fc.constantFrom<Access['does']>('write', 'delete', 'read', 'read'),
       fc.constantFrom('x', 'y'),
       fc.nat(5),
     ),
     { minLength: 20, maxLength: 50 },
   )
   .map((steps) => {
-    const story: Told[] = [];
-    const open = new Map<number, Told>();
+    const story: Access[] = [];
+    const open = new Map<number, Access>();
     steps.forEach(([client, does, item, pick], i) => {
       const begun = open.get(client);
       if (open.delete(client)) return void Object.assign(begun!, { until: i, isOk: pick > 0 });
@@ -44,20 +44,20 @@ const STORIES = fc
     return story;
   });
 
-const isBefore = (a: Told, b: Told): boolean => a.isOk && a.item === b.item && a.until < b.from;
-const isHit = ({ does, isOk, value }: Told): boolean => does === 'read' && isOk && value >= 0;
-const isDeletion = ({ does, isOk }: Told): boolean => does === 'delete' && isOk;
+const isBefore = (a: Access, b: Access): boolean => a.isOk && a.item === b.item && a.until < b.from;
+const isHit = ({ does, isOk, value }: Access): boolean => does === 'read' && isOk && value >= 0;
+const isDeletion = ({ does, isOk }: Access): boolean => does === 'delete' && isOk;
 
 /** Whether a read returns what was written before an update that was acknowledged before the read. */
-function undoes(story: readonly Told[], read: Told, update: Told): boolean {
+function undoes(story: readonly Access[], read: Access, update: Access): boolean {
   const write = story.find(({ from }) => from === read.value);
   return isHit(read) && update.does !== 'read' && isBefore(write!, update) && isBefore(update, read);
 }
 
 function expectSameMeasure(
   tradeoff: Tradeoff,
-  lineOf: (reported: Told) => readonly [f: string, value: unknown],
-  count: (story: readonly Told[]) => readonly boolean[],
+  lineOf: (reported: Access) => readonly [f: string, value: unknown],
+  count: (story: readonly Access[]) => readonly boolean[],
 ): void {
   let total = 0;
   fc.assert(
@@ -78,7 +78,7 @@ function expectSameMeasure(
   expect(total).toBeGreaterThan(scaled(20));
 }
 
-function cacheLineOf({ does, item, value }: Told): readonly [string, unknown] {
+function cacheLineOf({ does, item, value }: Access): readonly [string, unknown] {
   if (does === 'read') return ['get', [item, value < 0 ? [] : [value]]];
   if (does === 'delete') return ['delete', [item, null]];
   return ['put', [item, value]];

@@ -118,7 +118,7 @@ function inOrder(earlier: Placed, later: Placed, commits: readonly Placed[]): bo
   return later.draft.kind === 'strong' ? floor <= later.at! : floor < later.at!;
 }
 
-function judge(placed: readonly Placed[]): string {
+function checkPlaced(placed: readonly Placed[]): string {
   const steps = placed.map(({ draft, accesses }, client): Step => {
     const { kind, timestamp } = draft;
     const from = startOf(draft);
@@ -135,7 +135,7 @@ describe('external consistency', () => {
     fc.assert(
       fc.property(drafts(['commit', 'commit', 'strong', 'stale']), (all) => {
         const placed = place(all, isList, []);
-        expect(judge(placed)).toBe(isConsistent(placed, isList) ? 'holds' : 'violated');
+        expect(checkPlaced(placed)).toBe(isConsistent(placed, isList) ? 'holds' : 'violated');
       }),
       { numRuns: scaled(3000) },
     );
@@ -154,7 +154,7 @@ describe('external consistency', () => {
           fc.array(guess, { minLength: 4, maxLength: 4 }),
           (all, guesses) => {
             const placed = place(all, isList, guesses);
-            if (isConsistent(placed, isList)) expect(judge(placed)).not.toBe('violated');
+            if (isConsistent(placed, isList)) expect(checkPlaced(placed)).not.toBe('violated');
           },
         ),
         { numRuns: scaled(3000) },

@@ -37,7 +37,7 @@ function twoRegions(): Recording {
   );
 }
 
-function tell(
+function recordStory(
   story: readonly Step[],
   act: (it: Recording, step: Step, i: number) => unknown,
   recording = twoRegions(),
@@ -72,7 +72,7 @@ test('fresh-locations agrees with its definition', () => {
   expectSameAnomaly(
     'late-location',
     STORIES,
-    (story) => FRESH_LOCATIONS.check(tell(story, act)),
+    (story) => FRESH_LOCATIONS.check(recordStory(story, act)),
     (story) =>
       someDue(story, ({ pick }, step, i, before) =>
         pick === 0 ? step.does === 'write' && before.findLastIndex(isReport) === i : isReport(step) && pick < i,
@@ -112,7 +112,7 @@ test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the defi
   expectSameAnomaly(
     kind,
     STORIES,
-    (story) => FRESH_TIMELINES.check(tell(story, act, following())),
+    (story) => FRESH_TIMELINES.check(recordStory(story, act, following())),
     (story) =>
       someDue(story, (read, step, i, before) => {
         if (kind === 'late-deletion') return step.does === 'remove' && step.pick === read.pick;
@@ -128,7 +128,7 @@ test('local-quorum agrees with its definition', () => {
   expectSameAnomaly(
     'stale-in-region',
     STORIES,
-    (story) => LOCAL_QUORUM.check(tell(story, act)),
+    (story) => LOCAL_QUORUM.check(recordStory(story, act)),
     (story) =>
       story.some(
         (read, at) =>

@@ -117,7 +117,7 @@ const MUTATIONS: readonly Mutation[] = [
   { name: 'an application is stated twice', guarantee: 'event-delivery', ...HARMLESS, at: events, apply: repeat() },
   { name: 'events of one charge change places', guarantee: 'event-delivery', ...ANOMALY, ...swapEvents(isOfCharge) },
   {
-    name: 'an event tells of the wrong ending',
+    name: 'an event reports the wrong outcome',
     guarantee: 'event-delivery',
     ...ANOMALY,
     at: events,

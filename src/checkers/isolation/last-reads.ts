@@ -5,7 +5,7 @@ import { READ, shows, type Transactions } from './transactions.ts';
 
 /**
  * Describes the first key whose last read lacks a write that had been acknowledged before the read began. Such a write
- * is lost, unless the read was stale, which the history cannot tell. Levels without real time allow both. O(n).
+ * is lost, unless the read was stale, which the history does not show. Levels without real time allow both. O(n).
  */
 export function describeMissingAtEnd(transactions: Transactions): Sentence | undefined {
   const { hasRealTime, keys, opKind, opKey, opTransaction, outcome, invokedAt, completedAt } = transactions;

@@ -46,8 +46,8 @@ export class TaskQueue {
   }
 
   /** Assigns a task to a worker. Undefined if there was none in time. */
-  *poll(patienceMicros: number): Task<TaskOffer | undefined> {
-    const until = this.#host.now() + patienceMicros;
+  *poll(timeoutMicros: number): Task<TaskOffer | undefined> {
+    const until = this.#host.now() + timeoutMicros;
     for (;;) {
       const offer = this.#take();
       const timeout = until - this.#host.now();

@@ -14,7 +14,7 @@ export interface Config {
   readonly requestTimeoutMicros: number;
   readonly gossipMicros: number;
   /** Number of gossip rounds without news after which a node is suspected. */
-  readonly patienceRounds: number;
+  readonly timeoutRounds: number;
   readonly handoffMicros: number;
   readonly antiEntropyMicros: number;
 }
@@ -28,7 +28,7 @@ export const DEFAULT_CONFIG: Config = {
   tryTimeoutMicros: 500_000,
   requestTimeoutMicros: 6_000_000,
   gossipMicros: 400_000,
-  patienceRounds: 6,
+  timeoutRounds: 6,
   handoffMicros: 500_000,
   antiEntropyMicros: 800_000,
 };

@@ -32,7 +32,7 @@ export class Membership {
     this.#config = config;
     this.#mechanisms = mechanisms;
     this.#seeds = seeds;
-    this.detector = new FailureDetector(config.patienceRounds);
+    this.detector = new FailureDetector(config.timeoutRounds);
     this.#table = new MemberTable(
       seeds.map(({ name, status }) => ({ name, order: 0, changes: 0, generation: 0, heartbeat: 0, status })),
     );

@@ -107,10 +107,10 @@ export class ShopSession {
   }
 
   /** Sends a request to one shop, and selects the shop for the next try. */
-  *#try(question: CustomerRequest, patienceMicros: number): Task<Reply> {
+  *#try(question: CustomerRequest, timeoutMicros: number): Task<Reply> {
     const shop = this.#shop;
     const message = { connection: this.#connector.next(shop), ...question };
-    const reply = yield* this.#host.call(shop, message, patienceMicros);
+    const reply = yield* this.#host.call(shop, message, timeoutMicros);
     if (reply?.status === 'reconnect') return this.#connector.reconnect(shop, reply) ? CUT_OFF : reply;
     if (reply?.status === 'not-leading') this.#shop = reply.leader ?? this.#nextAfter(shop);
     else if (reply === undefined || reply.status === 'unavailable') this.#shop = this.#nextAfter(shop);

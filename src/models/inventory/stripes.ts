@@ -153,8 +153,8 @@ export class Stripes {
 
   /** Sends a request to the lock service, with a shorter timeout while it does not answer. */
   *#ask(message: LockMessage): Task<Served<LockReply> | undefined> {
-    const patienceMicros = this.#isInDoubt ? STOCK_TRY_MICROS : STOCK_TIMEOUT_MICROS;
-    const reply = yield* this.#locks.ask(message, STOCK_TRY_MICROS, patienceMicros);
+    const timeoutMicros = this.#isInDoubt ? STOCK_TRY_MICROS : STOCK_TIMEOUT_MICROS;
+    const reply = yield* this.#locks.ask(message, STOCK_TRY_MICROS, timeoutMicros);
     this.#isInDoubt = reply === undefined;
     return reply;
   }

@@ -62,7 +62,7 @@ function isNewer(a: Member<string>, b: Member<string>): boolean {
 
 /**
  * Suspects a node that did not answer a request in time and has sent nothing since, or whose entry gossip has not
- * renewed for `patienceRounds` rounds. Counts rounds instead of reading a clock, which may jump. Suspicion is local and
+ * renewed for `timeoutRounds` rounds. Counts rounds instead of reading a clock, which may jump. Suspicion is local and
  * only avoids timeouts; correctness does not depend on it.
  */
 export class FailureDetector {
@@ -71,8 +71,8 @@ export class FailureDetector {
   readonly #silent = new Set<string>();
   #round = 0;
 
-  constructor(patienceRounds: number) {
-    this.#timeoutRounds = patienceRounds;
+  constructor(timeoutRounds: number) {
+    this.#timeoutRounds = timeoutRounds;
   }
 
   /** Called for each gossip round of this node. */

@@ -98,8 +98,8 @@ export class Device implements Client {
     const { f, value } = operation;
     switch (f) {
       case 'send': {
-        const patienceMicros = timeoutOf(operation, SEND_TIMEOUT_MICROS, this.#impatientTimeoutMicros);
-        return yield* this.#send(value as SendValue, patienceMicros);
+        const timeoutMicros = timeoutOf(operation, SEND_TIMEOUT_MICROS, this.#impatientTimeoutMicros);
+        return yield* this.#send(value as SendValue, timeoutMicros);
       }
       case 'open':
         return yield* this.#open(value as OpenValue);
@@ -123,7 +123,7 @@ export class Device implements Client {
   }
 
   /** Sends messages. Completes with the tick of the last one; fails if no message left the device. */
-  *#send(value: SendValue, patienceMicros: number): Task<Completion> {
+  *#send(value: SendValue, timeoutMicros: number): Task<Completion> {
     const { from, to, bodies } = value;
     const conversation = conversationOf(from, to);
     const outgoing = bodies.map((body) => {
@@ -135,7 +135,7 @@ export class Device implements Client {
       return { id, entry };
     });
     const sent = { ...value, ids: outgoing.map(({ id }) => id) };
-    const deadline = this.#host.now() + patienceMicros;
+    const deadline = this.#host.now() + timeoutMicros;
     for (const { entry } of outgoing)
       yield* this.#host.wait(entry.accepted, Math.max(0, deadline - this.#host.now()), 'a server to take the message');
     const entries = outgoing.map(({ entry }) => entry);

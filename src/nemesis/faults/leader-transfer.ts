@@ -10,7 +10,7 @@ const CHOICES = 1 << 16;
 export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'names'; micros: 'micros' }> = {
   kind: 'leader-transfer',
   nouns: ['leader transfer', 'leader transfers'],
-  effect: 'servers are told to transfer leadership, one at a time',
+  effect: 'servers are instructed to transfer leadership, one at a time',
   end: 'the transfers stop',
   frequency: 'common',
   group: 'process',

@@ -24,7 +24,7 @@ export function isRemark(name: string): boolean {
 }
 
 /**
- * Whether one of the kinds found says at least what another one says: a cycle of the same or a more telling kind that needs no more order beyond the
+ * Whether one of the kinds found says at least what another one says: a cycle of the same or a more specific kind that needs no more order beyond the
  * data, or anything that refutes every level that the other refutes.
  */
 function isCovered(kind: string, found: readonly string[]): boolean {

@@ -22,8 +22,8 @@ type Fate = 'ok' | 'fail' | 'info';
 
 interface Running {
   readonly process: number;
-  readonly asked: readonly Micro[];
-  readonly told: Micro[];
+  readonly requested: readonly Micro[];
+  readonly returned: Micro[];
   readonly fate: Fate;
   /** Whether the store keeps what it wrote; of an unknown outcome either may be. */
   readonly commits: boolean;
@@ -85,7 +85,7 @@ class RandomStore {
         if (left === 0) continue;
         left--;
         this.#running[client] = this.#begin(client);
-      } else if (running.told.length < running.asked.length && this.#kind !== 'serial') this.#step(running);
+      } else if (running.returned.length < running.requested.length && this.#kind !== 'serial') this.#step(running);
       else this.#end(client, running);
     }
     if (this.#kind === 'any-state' || this.#kind === 'broken') this.#readAnything();
@@ -94,16 +94,16 @@ class RandomStore {
 
   #begin(client: number): Running {
     const random = this.#random;
-    const asked = this.#isSplit ? this.#askSplit() : this.#askAnything();
+    const requested = this.#isSplit ? this.#askSplit() : this.#askAnything();
     const process = this.#processes[client]!;
-    this.#record('invoke', process, asked);
+    this.#record('invoke', process, requested);
     const roll = random.below(10);
     const fate: Fate = roll === 0 ? 'info' : roll === 1 ? 'fail' : 'ok';
     const lag = this.#kind === 'stale-snapshots' ? random.below(3) : 0;
     return {
       process,
-      asked,
-      told: [],
+      requested,
+      returned: [],
       fate,
       commits: fate === 'ok' || (fate === 'info' && random.chance(50)),
       snapshot: new Map(this.#keys.map((key) => [key, Math.max(0, this.#lists[key]!.length - lag)])),
@@ -131,17 +131,17 @@ class RandomStore {
 
   /** One micro-operation, between those of others. */
   #step(running: Running): void {
-    const [f, key, value] = running.asked[running.told.length]!;
+    const [f, key, value] = running.requested[running.returned.length]!;
     if (f !== 'r') {
       if (this.#kind === 'uncommitted') this.#lists[key]!.push(value);
-      running.told.push([f, key, value]);
+      running.returned.push([f, key, value]);
       return;
     }
     const list = this.#lists[key]!;
     const visible = list.slice(0, this.#visible(running, key));
     if (this.#kind !== 'uncommitted')
-      visible.push(...running.told.filter(([g, k]) => g !== 'r' && k === key).map(([, , own]) => own));
-    running.told.push([f, key, this.#shown(visible)]);
+      visible.push(...running.returned.filter(([g, k]) => g !== 'r' && k === key).map(([, , own]) => own));
+    running.returned.push([f, key, this.#shown(visible)]);
   }
 
   #visible({ snapshot, replica }: Running, key: string): number {
@@ -162,9 +162,9 @@ class RandomStore {
   }
 
   #end(client: number, running: Running): void {
-    const { process, told, asked, snapshot, replica } = running;
-    while (told.length < asked.length) this.#step(running);
-    const writes = told.filter(([f]) => f !== 'r');
+    const { process, returned, requested, snapshot, replica } = running;
+    while (returned.length < requested.length) this.#step(running);
+    const writes = returned.filter(([f]) => f !== 'r');
     const keepsFirst = this.#kind.endsWith('snapshots') && this.#isTidy;
     const loses = keepsFirst && writes.some(([, key]) => this.#lists[key]!.length !== snapshot.get(key));
     const fate = loses && running.fate === 'ok' ? 'fail' : running.fate;
@@ -178,8 +178,8 @@ class RandomStore {
     this.#running[client] = undefined;
     if (fate === 'info') {
       this.#processes[client] = process + this.#processes.length;
-      if (this.#random.chance(50)) this.#record('info', process, asked);
-    } else this.#record(fate, process, fate === 'ok' ? told : asked);
+      if (this.#random.chance(50)) this.#record('info', process, requested);
+    } else this.#record(fate, process, fate === 'ok' ? returned : requested);
   }
 
   #record(type: Operation['type'], process: number, value: readonly Micro[]): void {

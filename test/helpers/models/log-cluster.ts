@@ -108,8 +108,8 @@ export class LogCluster {
     return [...this.applied].filter(([, commands]) => commands.size > 1).map(([slot]) => slot);
   }
 
-  /** Cuts or mends both ways between two servers. */
-  setLink(a: string, b: string, state: 'cut' | 'mended'): void {
+  /** Cuts or heals both directions between two servers. */
+  setLink(a: string, b: string, state: 'cut' | 'healed'): void {
     const { network } = this.simulation.kernel;
     for (const [from, to] of [
       [a, b],

@@ -59,8 +59,8 @@ export class PairCluster {
     return log;
   }
 
-  /** Cuts or mends a server off from all others. */
-  setReach(name: string, state: 'cut' | 'mended'): void {
+  /** Cuts or heals all links of a server. */
+  setReach(name: string, state: 'cut' | 'healed'): void {
     const { network } = this.simulation.kernel;
     for (const other of this.names.filter((server) => server !== name))
       for (const [from, to] of [

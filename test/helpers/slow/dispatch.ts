@@ -1,6 +1,6 @@
 import type { History, Invocation } from '../../../src/history/history.ts';
 
-interface Told {
+interface TripValue {
   readonly trip: string;
   readonly driver: string | null;
 }
@@ -37,8 +37,9 @@ function decide(
   { invoke, completion }: Invocation,
   busy: ReadonlyMap<string, string>,
 ): ReadonlyMap<string, string> | undefined {
-  if (invoke.f === 'end-trip') return new Map([...busy].filter(([, trip]) => trip !== (invoke.value as Told).trip));
-  const { trip, driver } = (completion ?? invoke).value as Told;
+  if (invoke.f === 'end-trip')
+    return new Map([...busy].filter(([, trip]) => trip !== (invoke.value as TripValue).trip));
+  const { trip, driver } = (completion ?? invoke).value as TripValue;
   if (driver === null) return busy;
   return busy.has(driver) ? undefined : new Map([...busy, [driver, trip]]);
 }
@@ -53,12 +54,12 @@ export function isDriverIdle(history: History): boolean {
     .of('dispatch', 'end-trip')
     .flatMap(({ outcome, completion }) =>
       outcome === 'ok' && completion !== undefined
-        ? [{ ...(completion.value as Told & { status: string }), index: completion.index }]
+        ? [{ ...(completion.value as TripValue & { status: string }), index: completion.index }]
         : [],
     );
   const mayDrive = (driver: string | null, line: number): boolean =>
     history.of('dispatch').some(({ invoke }) => {
-      const reported = answers.filter(({ trip }) => trip === (invoke.value as Told).trip);
+      const reported = answers.filter(({ trip }) => trip === (invoke.value as TripValue).trip);
       const isRuledOut = reported.some(
         (answer) =>
           answer.status === 'unmatched' ||
@@ -71,12 +72,12 @@ export function isDriverIdle(history: History): boolean {
     if (!answers.some(({ index, status }) => index === completion.index && status === 'unmatched')) return false;
     const during = history.operations.slice(invoke.index, completion.index);
     return history.of('locate').some((report) => {
-      const { driver } = report.invoke.value as Told;
+      const { driver } = report.invoke.value as TripValue;
       const isLast = history
         .of('locate')
         .every(
           ({ invoke: { index, value } }) =>
-            (value as Told).driver !== driver || index <= report.invoke.index || index > completion.index,
+            (value as TripValue).driver !== driver || index <= report.invoke.index || index > completion.index,
         );
       const isNear = isLast && report.invoke.index > final && report.invoke.index < invoke.index;
       return isNear && during.every(({ index }) => !mayDrive(driver, index));

@@ -8,7 +8,7 @@ import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 const fixture = (name: string): string => fileURLToPath(new URL(`../../fixtures/histories/${name}`, import.meta.url));
 
-interface Told {
+interface Reported {
   readonly verdict: string;
   readonly reason?: string;
   readonly hints?: readonly string[];
@@ -20,10 +20,10 @@ interface Told {
 }
 
 /** The verdict of the first check on a file. */
-async function judge(file: string, ...flags: readonly string[]): Promise<Told> {
+async function checkFile(file: string, ...flags: readonly string[]): Promise<Reported> {
   const { out, err } = await runCliHere('check', file, ...flags, '--json');
   if (out === '') throw new Error(err);
-  const { results } = JSON.parse(out) as { results: { guarantees: { verdict: Told }[] }[] };
+  const { results } = JSON.parse(out) as { results: { guarantees: { verdict: Reported }[] }[] };
   return results[0]!.guarantees[0]!.verdict;
 }
 
@@ -63,13 +63,13 @@ test.each<readonly [file: string, flags: string, verdict: string, kind: string |
   ['gossip-broadcast.edn', '--workload set-full', 'holds', undefined],
   ['set-lacks-an-item.jsonl', '--workload set-full', 'violated', 'lost'],
 ])('%s %s: %s', async (file, flags, verdict, kind) => {
-  const reported = await judge(fixture(file), ...flags.split(' '));
+  const reported = await checkFile(fixture(file), ...flags.split(' '));
   expect(reported.verdict).toBe(verdict);
   expect(reported.anomalies?.[0]?.kind).toBe(kind);
 });
 
 test('suggests that a single value that was never written may be the initial one', async () => {
-  const { hints } = await judge(fixture('seeded-with-zero.jsonl'), '--isolation', 'serializable');
+  const { hints } = await checkFile(fixture('seeded-with-zero.jsonl'), '--isolation', 'serializable');
   expect(hints).toEqual([expect.stringContaining('--initial 0')]);
 });
 
@@ -136,7 +136,7 @@ test('fractional amounts are rejected, with a remedy', async () => {
 });
 
 test('an operation that the workload does not declare is an error', async () => {
-  await expect(judge(fixture('account-by-credits.jsonl'), '--workload', 'bank')).rejects.toThrow(
+  await expect(checkFile(fixture('account-by-credits.jsonl'), '--workload', 'bank')).rejects.toThrow(
     'unknown operation "credit" in workload bank',
   );
 });

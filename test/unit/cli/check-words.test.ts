@@ -5,7 +5,7 @@ import { checkContent } from '../../helpers/check-content.ts';
 import { temporaryFolder } from '../../helpers/temporary-folder.ts';
 
 /** The first two lines and the page for calls `process|f|argument|result` in EDN, one at a time. */
-async function told(flags: string, calls: string): Promise<string> {
+async function outputOf(flags: string, calls: string): Promise<string> {
   const lines = calls.split('; ').flatMap((call) => {
     const [process, f, argument = 'nil', result = argument] = call.split('|');
     const types = process === ':nemesis' ? ['info', 'info'] : ['invoke', 'ok'];
@@ -31,7 +31,7 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     /addition of 3.*read returned 1 and 2/,
   ],
   [
-    'a write is told by its argument, a client by its name',
+    'a write is described by its argument, a client by its name',
     '--spec register',
     '"ann"|write|1|"OK"; "bob"|read',
     /ann: write of 1.*bob: read returned nothing/,
@@ -43,7 +43,7 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     /client 0 and client 1, once each: acquire succeeded/,
   ],
   [
-    'a fault is told before what follows it',
+    'a fault is reported before what follows it',
     '--spec mutex',
     `0|acquire; ${SPLIT}; 1|acquire`,
     /0: acquire.*Fault 1.*1: acquire/,
@@ -80,13 +80,13 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     /n1\/1 was issued/,
   ],
   [
-    'accounts and amounts are told apart',
+    'accounts and amounts are distinguished',
     '--workload bank',
     '0|read|nil|{0 5, 1 5}; 1|read|nil|{0 4, 1 5}',
     /account 0 has 4.*read returned 0 = 4, 1 = 5/,
   ],
   [
-    'a range is told in words',
+    'a range is described in words',
     '--isolation :serializable',
     '0|txn|[[:range 1 9 []] [:w 2 1]]; 1|txn|[[:range 1 9 []] [:w 3 1]]',
     /read keys 1 to 9 → no rows/,
@@ -117,5 +117,5 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
   ],
   ['a pattern in a fault is read', '--spec register', ':nemesis|kill|#"db\\d"; 0|read|nil|1', /db\\d/],
 ])('%s', async (_, flags, calls, words) => {
-  expect(await told(flags, calls)).toMatch(words);
+  expect(await outputOf(flags, calls)).toMatch(words);
 });

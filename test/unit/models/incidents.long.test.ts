@@ -64,11 +64,11 @@ test('the index shows both runs of one plan side by side, on the same axes', () 
     return index?.html.match(/id="incidents".*?<\/section>/s)?.[0];
   };
   const plan = planOf('twitter', 'unbounded-fan-out', 'world-cup-2014');
-  const [shipped = '', mended = ''] = sectionOf(plan, { ...plan, variant: null })?.split('>Fixed<') ?? [];
+  const [shipped = '', fixed = ''] = sectionOf(plan, { ...plan, variant: null })?.split('>Fixed<') ?? [];
   expect(shipped).toMatch(/With the bug \(unbounded-fan-out\).*did not recover within the promised time/s);
-  expect(mended).toContain('it recovered');
+  expect(fixed).toContain('it recovered');
   const ticksOf = (html: string): readonly string[] => html.match(/<text.*?<\/text>/g) ?? [];
   expect(ticksOf(shipped)).not.toEqual([]);
-  expect(ticksOf(shipped)).toEqual(ticksOf(mended));
+  expect(ticksOf(shipped)).toEqual(ticksOf(fixed));
   expect(sectionOf(plan, planOf('twitter', null, 'world-cup-2014', 2))).toBeUndefined();
 });

@@ -14,7 +14,7 @@ import { REGISTER } from '../../helpers/register-system.ts';
 import { runPlan, systemNamed } from '../../helpers/bundled.ts';
 
 /** Servers that acknowledge a write once `before` has finished. */
-function planted(before: (host: Host<Message>) => Task<unknown>): System {
+function withInjectedTask(before: (host: Host<Message>) => Task<unknown>): System {
   const build = (simulation: Simulation, { topology, operations }: SystemPlan): void => {
     for (const { name, ...place } of topology.servers)
       simulation.addNode(name, place, 'server', (host) => ({
@@ -57,7 +57,7 @@ function livenessOf(system: System): Verdict {
 
 describe('an injected stuck task', () => {
   test('is detected if its wait can never end, and the finding shows who waits for whom', () => {
-    const verdict = livenessOf(planted(waitForNobody));
+    const verdict = livenessOf(withInjectedTask(waitForNobody));
     if (verdict.verdict !== 'violated') expect.fail(verdict.verdict);
     const [{ kind, steps = [] }] = verdict.anomalies;
     expect(kind).toBe('stuck');
@@ -69,7 +69,7 @@ describe('an injected stuck task', () => {
   });
 
   test('is excused if it waits for the server outside the core', () => {
-    const verdict = livenessOf(planted(waitForTheThird));
+    const verdict = livenessOf(withInjectedTask(waitForTheThird));
     expect(verdict.verdict).toBe('vacuous');
     expect(verdict.exercised['excused']).toBeGreaterThan(0);
   });

@@ -25,9 +25,9 @@ const histories: fc.Arbitrary<History> = fc
       switch (phone.next) {
         case 'ask':
           recording.invoke(phone.process, 'dispatch', { trip });
-          phone.next = 'be told';
+          phone.next = 'be notified';
           break;
-        case 'be told':
+        case 'be notified':
           recording.complete(phone.process, 'ok', { trip, driver: `d${driver}`, status: 'under-way' });
           phone.next = 'end';
           break;

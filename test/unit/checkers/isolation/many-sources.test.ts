@@ -52,12 +52,12 @@ function historyOf(transactions: readonly (readonly Step[])[]): History {
   return new History(operations);
 }
 
-const judge = (history: History): ReturnType<typeof checkIsolation> =>
+const checkHistory = (history: History): ReturnType<typeof checkIsolation> =>
   checkIsolation(history, { level: 'serializable', workload: 'key-value', onlyRequested: true });
 
 test.each([1, 2, 3, 4])('forty transactions whose values repeat are decided, with an order that holds (%i)', (seed) => {
   const history = historyOf(shuffled(seed, 40));
-  const verdict = judge(history);
+  const verdict = checkHistory(history);
   if (verdict.verdict !== 'holds') throw new Error(verdict.verdict);
   expect(replaySerialOrder(history, (verdict.certificate as SerialOrderCertificate).operations, false)).toBeUndefined();
 });
@@ -76,7 +76,7 @@ test.each([1, 2, 3, 4])(
         ['w', 'x', 1],
       ],
     ];
-    const verdict = judge(historyOf([...others.slice(0, 19), skew[0]!, ...others.slice(19), skew[1]!]));
+    const verdict = checkHistory(historyOf([...others.slice(0, 19), skew[0]!, ...others.slice(19), skew[1]!]));
     if (verdict.verdict !== 'violated') throw new Error(verdict.verdict);
     expect(verdict.anomalies[0]).toMatchObject({ kind: 'G2-item', operations: [39, 79] });
   },

@@ -5,7 +5,7 @@ import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { errorOf } from '../../../helpers/error-of.ts';
 
-interface Told {
+interface Recorded {
   readonly asked: unknown;
   readonly done: unknown;
   readonly f?: string;
@@ -13,7 +13,7 @@ interface Told {
 }
 
 /** Checks one transaction of one client. */
-function check({ asked, done, f = 'txn', type = 'ok' }: Told, workload: TransactionKind): unknown {
+function check({ asked, done, f = 'txn', type = 'ok' }: Recorded, workload: TransactionKind): unknown {
   const operations = [
     { index: 0, time: 0, process: 0, type: 'invoke', f, value: asked },
     { index: 1, time: 1, process: 0, type, f, value: done },

@@ -21,7 +21,7 @@ function taskOf(task: Partial<WaitingTask> & Pick<WaitingTask, 'task' | 'node'>)
   return { ...rest, task: number, node, operation, nodes, next, need: task.need ?? nodes.length };
 }
 
-function judge(tasks: readonly WaitingTask[]): Verdict {
+function checkTasks(tasks: readonly WaitingTask[]): Verdict {
   return checkLiveness(stuckWrite().nemesis('wait-for', { tasks }).final().perform(1, 'read', ['x', null]).history());
 }
 
@@ -30,13 +30,13 @@ const asks = (node: string, next: readonly number[] = []): WaitingTask =>
 
 describe('being stuck', () => {
   test('is legitimate if the task waits for a server outside the core', () => {
-    const verdict = judge([asks('s3')]);
+    const verdict = checkTasks([asks('s3')]);
     expect(summaryOf(verdict)).toBe('holds');
     expect(verdict.exercised).toMatchObject({ excused: 1, remainingFaults: 1 });
   });
 
   test('is not if a core server received the request and no task is working on it', () => {
-    const verdict = judge([asks('s1')]);
+    const verdict = checkTasks([asks('s1')]);
     expect(messageOf(verdict)).toBe(
       "client 0's write of 1 to x (operation 2) had not completed by the end of the recovery time, although s1 and s2 had healed and it depends on no other server.",
     );
@@ -47,11 +47,11 @@ describe('being stuck', () => {
 
   test('follows the wait-for chain through the core to its legitimate end outside', () => {
     const quorum = { task: 1, node: 's1', nodes: ['s2', 's3'] };
-    expect(summaryOf(judge([asks('s1', [1]), taskOf({ ...quorum, need: 2 })]))).toBe('holds');
+    expect(summaryOf(checkTasks([asks('s1', [1]), taskOf({ ...quorum, need: 2 })]))).toBe('holds');
     // One of the two is enough, and s2 could answer.
-    expect(summaryOf(judge([asks('s1', [1]), taskOf({ ...quorum, need: 1 })]))).toBe('violated stuck');
+    expect(summaryOf(checkTasks([asks('s1', [1]), taskOf({ ...quorum, need: 1 })]))).toBe('violated stuck');
     const behind = taskOf({ task: 2, node: 's2', nodes: ['s3'] });
-    expect(summaryOf(judge([asks('s1', [1]), taskOf({ ...quorum, need: 1, next: [2] }), behind]))).toBe('holds');
+    expect(summaryOf(checkTasks([asks('s1', [1]), taskOf({ ...quorum, need: 1, next: [2] }), behind]))).toBe('holds');
   });
 
   test('in a cycle is a deadlock, however many tasks it has', () => {
@@ -60,18 +60,18 @@ describe('being stuck', () => {
       taskOf({ task: 1, node: 's1', next: [2] }),
       taskOf({ task: 2, node: 's1', next: [1] }),
     ];
-    expect(summaryOf(judge(tasks))).toBe('violated stuck');
-    expect(stepsOf(judge(tasks))).toHaveLength(3);
+    expect(summaryOf(checkTasks(tasks))).toBe('violated stuck');
+    expect(stepsOf(checkTasks(tasks))).toHaveLength(3);
   });
 
   test('without a wait-for graph is a violation', () => {
-    expect(summaryOf(judge([]))).toBe('violated stuck');
+    expect(summaryOf(checkTasks([]))).toBe('violated stuck');
   });
 
   test('handles a long chain', () => {
     const chain = Array.from({ length: 20_000 }, (_, i) => taskOf({ task: i + 1, node: 's1', next: [i + 2] }));
     const last = taskOf({ task: 20_001, node: 's1', nodes: ['s3'] });
-    expect(summaryOf(judge([asks('s1', [1]), ...chain, last]))).toBe('holds');
+    expect(summaryOf(checkTasks([asks('s1', [1]), ...chain, last]))).toBe('holds');
   });
 });
 

@@ -40,7 +40,7 @@ function asks(replies: readonly (ShopReply | Reconnect | undefined)[], retriesUn
   return { status: answer?.status, asked, isAtOnce: tookMicros < SECOND / 2 };
 }
 
-test('who is impatient takes the first word that there is nothing to be had, for sure', () => {
+test('a client with a short timeout accepts the first reply that the item is unavailable as definite', () => {
   expect(asks([UNAVAILABLE])).toEqual({ status: 'unavailable', asked: ['n2'], isAtOnce: true });
 });
 

@@ -25,7 +25,7 @@ test('a leader that is cut off stops before another serves, and nothing acknowle
   }
   const [second = ''] = cluster.serving();
   expect(second).not.toBe(first);
-  cluster.setReach(first, 'mended');
+  cluster.setReach(first, 'healed');
   const before = cluster.acknowledged.size;
   cluster.runUntil(6 * SECOND);
   expect(cluster.acknowledged.size).toBeGreaterThan(before);

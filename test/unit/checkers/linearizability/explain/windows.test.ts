@@ -21,14 +21,14 @@ const columns = columnsOf(
   ),
 );
 
-interface Told {
+interface Reported {
   readonly begin: number;
   readonly before: readonly string[];
   readonly after: readonly number[];
 }
 
 /** Of a core: its position, the additions that may have taken effect before, and those that may still. */
-function coreWith(bytes: number): Told {
+function coreWith(bytes: number): Reported {
   const subhistory = subhistoryOfHistory(columns, 'counter');
   const { begin, roots, calls: left } = minimize(subhistory, new Oracle(PLENTY, bytes), { steps: 0 });
   return {

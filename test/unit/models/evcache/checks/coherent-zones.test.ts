@@ -22,11 +22,11 @@ test('copies may miss an entry, but not differ in one', () => {
 test('nothing is shown by copies that have nothing in common, and the last statement counts', () => {
   const apart = new Recording().observe('a', 'cached', cached({ x: 1 })).observe('b', 'cached', cached({ y: 2 }));
   expect(summaryOf(checkCoherentZones(apart.history()))).toBe('vacuous');
-  const mended = new Recording()
+  const repaired = new Recording()
     .observe('a', 'cached', cached({ x: 1 }))
     .observe('b', 'cached', cached({ x: 2 }))
     .observe('b', 'cached', cached({ x: 1 }));
-  expect(summaryOf(checkCoherentZones(mended.history()))).toBe('holds');
+  expect(summaryOf(checkCoherentZones(repaired.history()))).toBe('holds');
 });
 
 test('outside of the core that healed nothing is promised', () => {

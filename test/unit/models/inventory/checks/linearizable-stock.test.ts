@@ -55,14 +55,14 @@ test('more than there is can not be reserved', () => {
 });
 
 test('a request with the same id but other units may be the granted one, although no client saw the grant', () => {
-  const mistaken = shop().invoke(0, 'reserve', reserve('r1', 3)).complete(0, 'info');
-  mistaken
+  const conflicting = shop().invoke(0, 'reserve', reserve('r1', 3)).complete(0, 'info');
+  conflicting
     .invoke(5, 'stock', ITEM)
     .invoke(1, 'reserve', reserve('r1'))
     .complete(1, 'fail')
     .complete(5, 'ok', level([]));
-  expect(checked(mistaken.perform(2, 'stock', ITEM, level([['r1', 3]])))).toBe('holds');
-  expect(checked(mistaken.perform(2, 'stock', ITEM, level([['r1', 2]])))).toBe('violated non-linearizable');
+  expect(checked(conflicting.perform(2, 'stock', ITEM, level([['r1', 3]])))).toBe('holds');
+  expect(checked(conflicting.perform(2, 'stock', ITEM, level([['r1', 2]])))).toBe('violated non-linearizable');
 });
 
 test('distinguishes states that differ only in units', () => {

@@ -138,7 +138,7 @@ function disagreesAfterLostPromise(seed: number, mechanisms: LogMechanisms): boo
   const elected = cluster.leaders().find((name) => name !== old) ?? '';
   const voter = others.find((name) => name !== elected) ?? '';
   cluster.losePower(voter);
-  cluster.setLink(old, voter, 'mended');
+  cluster.setLink(old, voter, 'healed');
   cluster.runUntil(cluster.simulation.kernel.nowMicros + 100_000);
   cluster.restart(voter);
   cluster.runUntil(cluster.simulation.kernel.nowMicros + 2_000_000);

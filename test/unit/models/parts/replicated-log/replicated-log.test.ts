@@ -40,7 +40,7 @@ describe('a replicated log', () => {
     const { cluster, leader, others } = ledCluster();
     for (const other of others) cluster.setLink(leader, other, 'cut');
     expect(cluster.runUntilTrue(() => cluster.leaders().length === 2)).toBe(true);
-    for (const other of others) cluster.setLink(leader, other, 'mended');
+    for (const other of others) cluster.setLink(leader, other, 'healed');
     expect(cluster.runUntilTrue(() => cluster.leaders().length === 1)).toBe(true);
     expect(cluster.leaders()).not.toEqual([leader]);
     expect(cluster.conflicts).toEqual([]);
@@ -93,7 +93,7 @@ describe('a replicated log', () => {
     for (const other of cluster.names.filter((name) => name !== late)) cluster.setLink(late, other, 'cut');
     cluster.runUntil(2 * SECOND);
     const missing = cluster.logOf(late).chosenUpTo;
-    for (const other of cluster.names.filter((name) => name !== late)) cluster.setLink(late, other, 'mended');
+    for (const other of cluster.names.filter((name) => name !== late)) cluster.setLink(late, other, 'healed');
     cluster.runUntil(3 * SECOND);
     expect(cluster.logOf(late).chosenUpTo).toBeGreaterThan(missing + 30);
     expect(cluster.simulation.kernel.coverage.counts()['log: replica caught up by fetching']).toBeGreaterThan(0);
@@ -169,7 +169,7 @@ test.each([Infinity, 1])(
     for (let i = 0; i < 5; i++) log.host.spawn('propose', log.propose('ghost'));
     const second = elect();
     for (const name of cluster.names) cluster.losePower(name);
-    for (const other of others) cluster.setLink(first, other, 'mended');
+    for (const other of others) cluster.setLink(first, other, 'healed');
     for (const name of cluster.names) if (name !== second) cluster.restart(name);
     elect();
     expect([...cluster.applied.values()].flatMap((commands) => [...commands])).not.toContain('ghost');
