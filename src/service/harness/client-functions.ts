@@ -4,7 +4,7 @@ import type { Completion } from '../../workloads/planned-operation.ts';
 import { ServiceError } from '../service-error.ts';
 import { type ClientContext, functionNameOf, hostsOf, type Test } from './test-definition.ts';
 
-/** What a test's `client` returns. */
+/** The result of a test's `client`. */
 export type Functions = Readonly<Record<string, (value?: unknown) => unknown>>;
 
 /** The result of a call; undefined after a timeout. */
