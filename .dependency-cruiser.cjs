@@ -35,7 +35,7 @@ const layers = {
     'text',
     'history',
   ],
-  service: ['search', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
+  service: ['search', 'claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   search: ['claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   reporters: [
     'search',
