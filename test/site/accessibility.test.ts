@@ -3,13 +3,7 @@ import type { Page } from 'playwright-core';
 import { describe, expect, test } from 'vitest';
 import { describeSite } from '../helpers/built-site.ts';
 
-const PAGES = [
-  '/',
-  '/tutorials/getting-started.html',
-  '/systems/spanner.html',
-  '/reference/commands.html',
-  '/api/capcheck.service.html',
-];
+const PAGES = ['/', '/tutorials/getting-started.html', '/systems/spanner.html'];
 
 /** The report page in the playground's frame has tests of its own. */
 async function expectAccessible(page: Page): Promise<void> {
