@@ -8,7 +8,7 @@ import { missingFor, unsupportedFaults } from '../../src/live/doctor.ts';
 import { LIVE_KINDS, type LiveKind } from '../../src/live/fault-kinds.ts';
 import type { LiveRun } from '../../src/live/live-run.ts';
 import { loadLiveTests } from '../../src/live/live-test.ts';
-import { whyNoNamespaces } from '../../src/live/machine.ts';
+import { hasProgram, whyNoNamespaces } from '../../src/live/machine.ts';
 import { planLive } from '../../src/live/plan-live.ts';
 import { runLive } from '../../src/live/run-live.ts';
 import type { Scenario } from '../../src/nemesis/scenario.generated.ts';
@@ -174,4 +174,24 @@ test.for([
   const killed = await killLive([FILE, '--setting', 'chain', ...flags], temporaryFolder(), { stage, millis: 0 });
   expect(killed.processes).toBeGreaterThan(1);
   expect(killed.remains).toEqual([]);
+});
+
+test('the Python example charges twice when a reply of the bank is lost', async (context) => {
+  context.skip(NO_NAMESPACES !== undefined || !hasProgram('python3'), NO_NAMESPACES ?? 'python3 is not installed');
+  const [example] = await loadLiveTests(fileURLToPath(new URL('../../examples/python/charges.ts', import.meta.url)));
+  const plan = planLive(example!, { seed: 1, faults: [], durationMillis: FOREVER_MILLIS });
+  const timing = { id: 1, atMicros: 0, durationMicros: 1000 * FOREVER_MILLIS };
+  const faults = [{ kind: 'lost-reply', ...timing, targets: ['bank'], perMillion: 300_000, micros: 0 }] as const;
+  const directory = temporaryFolder();
+  const found = new AbortController();
+  const chargedKeys = (): readonly string[] =>
+    readFileSync(join(directory, 'logs', 'bank.log'), 'utf8').match(/key-\d+$/gm) ?? [];
+  const onOperation = ({ f, type }: Operation): void => {
+    // The bank logs a charge before it replies, but the line may arrive later.
+    if (f !== 'charge' || type !== 'ok' || !existsSync(join(directory, 'logs', 'bank.log'))) return;
+    if (new Set(chargedKeys()).size < chargedKeys().length) found.abort();
+  };
+  const signal = AbortSignal.any([found.signal, context.signal]);
+  const { ending } = await runLive(example!, { ...plan, faults }, { directory, signal, onOperation });
+  expect(ending).toEqual({ type: 'stopped' });
 });

@@ -1,9 +1,9 @@
-import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const NAMESPACES: readonly string[] = ['net', 'mnt', 'pid', 'user'];
 /** The kernel releases mounts and loop devices shortly after the last process exits. */
-const WAIT_TIMEOUT_MILLIS = 10_000;
+const WAIT_TIMEOUT_MILLIS = 60_000;
 
 /** The resources that a run uses: processes, namespaces, mounts, loop devices, and files in its working directory. */
 export class Footprint {
@@ -12,8 +12,10 @@ export class Footprint {
   readonly #ours: ReadonlySet<string> = new Set(namespacesOf('self'));
   /** Namespaces in which a process of the run was seen. */
   readonly #namespaces = new Set<string>();
-  /** Loop devices that were mounted in those. */
-  readonly #loops = new Set<string>();
+  /** They are kept open, since the kernel would give their numbers to the namespaces of concurrent runs. */
+  readonly #descriptors: number[] = [];
+  /** Loop devices that were mounted in those, each with the number that changes when the device is released. */
+  readonly #loops = new Map<string, string>();
 
   /** @param folder the run's private working directory, also used for its temporary files */
   constructor(folder: string) {
@@ -35,9 +37,9 @@ export class Footprint {
         if (!linkOf(`/proc/${pid}/cwd`).startsWith(this.#folder) && !own.some((one) => this.#namespaces.has(one)))
           continue;
         found.add(pid);
-        for (const namespace of own) if (!this.#ours.has(namespace)) this.#namespaces.add(namespace);
+        for (const kind of NAMESPACES) this.#pin(`/proc/${pid}/ns/${kind}`);
         for (const [, loop = ''] of textOf(`/proc/${pid}/mountinfo`).matchAll(/ \/dev\/(loop\d+) /g))
-          this.#loops.add(loop);
+          if (!textOf('/proc/self/mountinfo').includes(` /dev/${loop} `)) this.#loops.set(loop, attachmentOf(loop));
       }
     }
     return [...found].map((pid) => `process ${pid}: ${textOf(`/proc/${pid}/cmdline`).replaceAll('\0', ' ')}`);
@@ -45,13 +47,23 @@ export class Footprint {
 
   /** The resources that remain once the kernel has had time to release them. */
   async remains(): Promise<readonly string[]> {
-    const end = Date.now() + WAIT_TIMEOUT_MILLIS;
-    for (;;) {
-      const things = [...this.#things()].filter((thing) => !this.#before.has(thing));
-      const loops = [...this.#loops].filter((name) => existsSync(`/sys/block/${name}/loop`));
-      const found = [...this.processes(), ...things, ...loops];
-      if (found.length === 0 || Date.now() > end) return found;
-      await sleep(50);
+    const processes = await untilEmpty(() => this.processes());
+    for (const descriptor of this.#descriptors.splice(0)) closeSync(descriptor);
+    const others = await untilEmpty(() => [
+      ...[...this.#things()].filter((thing) => !this.#before.has(thing)),
+      ...[...this.#loops].flatMap(([name, seen]) => (seen !== '' && attachmentOf(name) === seen ? [name] : [])),
+    ]);
+    return [...processes, ...others];
+  }
+
+  #pin(path: string): void {
+    if (this.#ours.has(linkOf(path)) || this.#namespaces.has(linkOf(path))) return;
+    try {
+      this.#descriptors.push(openSync(path, 'r'));
+      const namespace = linkOf(`/proc/self/fd/${this.#descriptors.at(-1)}`);
+      if (!this.#ours.has(namespace)) this.#namespaces.add(namespace);
+    } catch {
+      // The process has exited.
     }
   }
 
@@ -62,6 +74,21 @@ export class Footprint {
       ...readdirSync(this.#folder).filter((name) => name.startsWith('capcheck-live-')),
     ]);
   }
+}
+
+async function untilEmpty(find: () => readonly string[]): Promise<readonly string[]> {
+  const end = Date.now() + WAIT_TIMEOUT_MILLIS;
+  for (;;) {
+    const found = find();
+    if (found.length === 0 || Date.now() > end) return found;
+    await sleep(50);
+  }
+}
+
+/** Identifies the current use of a loop device; empty if it is free. */
+function attachmentOf(loop: string): string {
+  const file = textOf(`/sys/block/${loop}/loop/backing_file`);
+  return file === '' ? '' : file + textOf(`/sys/block/${loop}/diskseq`);
 }
 
 function namespacesOf(pid: string): readonly string[] {
