@@ -56,7 +56,7 @@ const exceptions = {
   // A vocabulary is pure data: names of guarantees, kinds of faults, the shape of a claim.
   nemesis: ['^src/claims/vocabulary\\.ts$'],
   service: [
-    '^src/live/(client-errors|data-folders|fault-kinds|live-role|machine|postgres-programs|preload|processes|server-process)\\.ts$',
+    '^src/live/(client-errors|fault-kinds|live-role|machine|postgres-programs|preload|processes)\\.ts$',
   ],
   // A report names every preset, and describes faults in their own words.
   report: ['^src/nemesis/preset\\.ts$', '^src/nemesis/faults/catalogue\\.ts$'],
