@@ -19,6 +19,11 @@ export interface Guarantee {
   readonly check: (history: History) => Verdict;
   /** The same check for a history that is still being recorded (see `createMonitor`). Absent if it needs all of it. */
   readonly online?: OnlineCheck;
+  /**
+   * Set if no later operation can undo a violation, so that one in a live run that ended early counts. Leave it out if
+   * `check` relies on final operations, or takes the last read for a final one. Not needed with `online`.
+   */
+  readonly isPrefixClosed?: boolean;
 }
 
 /** The number of times that a trade-off was observed, the number of opportunities for it, and an example in words. */

@@ -64,8 +64,9 @@ export function checkLiveRun(test: LiveTest, plan: LivePlan, { history: recorded
 
 function describeUnnoticed(faults: readonly FaultEffect[]): string | undefined {
   if (faults.length === 0) return 'no fault was injected; make the run longer, or disable faults explicitly';
-  // A correct system gives clients no sign of a wrong clock.
-  if (faults.some(({ kind, effect }) => effect !== 'none' || findFault(kind)?.group === 'clock')) return undefined;
+  if (faults.some(({ effect }) => effect !== 'none')) return undefined;
+  // A correct system gives clients no sign of a wrong clock. That does not excuse other faults without an effect.
+  if (faults.every(({ kind }) => findFault(kind)?.group === 'clock')) return undefined;
   return 'clients noticed no fault: errors and latency were the same during faults as between them';
 }
 
@@ -83,7 +84,11 @@ function checkIncomplete(
   { type }: Exclude<Ending, { type: 'completed' }>,
 ): Verdict {
   const verdict = guarantee.online === undefined ? guarantee.check(history) : findLastingViolation(guarantee, history);
-  if (verdict?.verdict === 'violated') return verdict;
+  if (verdict?.verdict === 'violated') {
+    if (guarantee.online !== undefined || guarantee.isPrefixClosed === true) return verdict;
+    const reason = `${EARLY_ENDS[type]}, so a suspected violation (${verdict.anomalies[0].kind}) could not be confirmed`;
+    return { verdict: 'unknown', exercised: verdict.exercised, reason };
+  }
   const reason = `${EARLY_ENDS[type]}; no violation in the ${countOf(history.invocations.length, 'operation')} until then`;
   return { verdict: 'unknown', exercised: verdict?.exercised ?? {}, reason };
 }

@@ -20,6 +20,7 @@ export function isolation(options: IsolationOptions): Guarantee {
     name: options.level,
     promise: `Transactions show no anomaly that the isolation level ${options.level} forbids.`,
     evidence: 'black-box',
+    isPrefixClosed: true,
     anomalies: ISOLATION_ANOMALIES,
     check: (history) => checkIsolation(history, options),
   };

@@ -40,6 +40,7 @@ export function strictSerializability({ txn }: { readonly txn: string }): Guaran
     name: 'strict-serializability',
     promise: 'Transactions behave as if they ran one at a time, in an order consistent with real time.',
     evidence: 'black-box',
+    isPrefixClosed: true,
     anomalies: SERIALIZABILITY_ANOMALIES,
     check(history) {
       const transactions = new History(withStandardNames(history, { txn }).operations.filter(({ f }) => f === 'txn'));

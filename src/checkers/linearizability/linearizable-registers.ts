@@ -43,6 +43,7 @@ export function linearizableRegisters({ read = 'read', write = 'write', ignore =
     name: 'linearizable-registers',
     promise: 'Each read or write of a key behaves as if it took effect at one instant between its call and its return.',
     evidence: 'black-box',
+    isPrefixClosed: true,
     anomalies: REGISTER_ANOMALIES,
     check: ({ operations }) =>
       checkLinearizability(new History(operations.filter(isOfRegister).map(renamed)), {

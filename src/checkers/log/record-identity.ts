@@ -11,6 +11,7 @@ export const NO_DUPLICATE_RECORD: LogGuarantee = {
   promise: 'A record is in the log once, however often its producer retried.',
   anomalies: { duplicate: 'A record that was sent once is in the log more than once.' },
   usesRetention: false,
+  isPrefixClosed: true,
   check({ partitions }) {
     const findings = new Findings();
     let records = 0;
@@ -41,6 +42,7 @@ export const NO_PHANTOM_RECORD: LogGuarantee = {
     G1a: 'A consumer read a record of a failed send or transaction.',
   },
   usesRetention: false,
+  isPrefixClosed: true,
   check({ partitions }) {
     const findings = new Findings();
     let polled = 0;
@@ -69,6 +71,7 @@ export const OFFSET_AGREEMENT: LogGuarantee = {
   promise: 'An offset of a partition always identifies the same record, for all producers and consumers.',
   anomalies: { 'inconsistent-offsets': 'Clients saw different records at the same offset of a partition.' },
   usesRetention: false,
+  isPrefixClosed: true,
   check({ partitions }) {
     const findings = new Findings();
     const exercised = { offsets: 0, seenAgain: 0 };

@@ -22,6 +22,7 @@ export const RECORD_ORDER: LogGuarantee = {
     'int-nonmonotonic-send': 'The records of one send are not in the order in which they were sent.',
   },
   usesRetention: true,
+  isPrefixClosed: true,
   check: checkRecordOrder,
 };
 

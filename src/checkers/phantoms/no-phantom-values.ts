@@ -18,6 +18,7 @@ export function noPhantomValues(operations: KeyOperations = REGISTER_OPERATIONS)
     name: 'no-phantom-values',
     promise: 'Reads return only values that a client wrote, and none whose write failed.',
     evidence: 'black-box',
+    isPrefixClosed: true,
     anomalies: {
       'phantom-value': 'A read returned a value that had never been written.',
       'failed-value': 'A read returned the value of a failed write.',

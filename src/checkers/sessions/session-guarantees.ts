@@ -26,6 +26,7 @@ export function sessionGuarantees(operations: KeyOperations = REGISTER_OPERATION
     name,
     promise: TEXTS[name][0],
     evidence: 'black-box',
+    isPrefixClosed: true,
     anomalies: { [name]: TEXTS[name][1] },
     check: (history) => history.view(checkAll)[name],
   }));

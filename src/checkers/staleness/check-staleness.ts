@@ -24,6 +24,7 @@ export function boundedStaleness(
     name: 'bounded-staleness',
     promise: 'Reads lag behind writes by no more than a fixed time or number of versions.',
     evidence: 'black-box',
+    isPrefixClosed: true,
     parameters: 'micros' in bound ? { maxStalenessMicros: bound.micros } : { maxStalenessVersions: bound.versions },
     anomalies: { [KIND]: 'A read returned data that was staler than the bound allows.' },
     check: (history) => checkStaleness(history, options),

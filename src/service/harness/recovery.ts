@@ -27,6 +27,7 @@ export const RECOVERY: Guarantee = {
   name: 'recovery',
   promise: 'The service answers again after all faults have ended.',
   evidence: 'black-box',
+  isPrefixClosed: true,
   anomalies: { 'no-recovery': 'The service did not recover after the faults had ended.' },
   check(history) {
     if (readCore(history) !== undefined) return verdictOf([], {}, 'some faults never ended');

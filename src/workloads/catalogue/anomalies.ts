@@ -56,6 +56,7 @@ export function bank(options: BankWorkloadOptions = {}): Workload {
         name: 'bank',
         promise: 'Transfers neither create nor destroy money, and every read sees a consistent set of balances.',
         evidence: 'black-box',
+        isPrefixClosed: true,
         parameters: { negativeBalances },
         anomalies: {
           'wrong-total': 'The balances did not add up to the total.',
@@ -94,6 +95,7 @@ export function longFork(options: LevelOptions = {}): Workload {
         name: 'long-fork',
         promise: 'All reads agree on the order of writes to different keys.',
         evidence: 'black-box',
+        isPrefixClosed: true,
         anomalies: {
           'long-fork': 'Two reads disagree about which of two writes came first (long fork).',
           ...BAD_READS,
@@ -123,6 +125,7 @@ export function causalReverse(options: LevelOptions = {}): Workload {
         name: 'causal-reverse',
         promise: 'A read that sees a write also sees every write that was acknowledged before that one began.',
         evidence: 'black-box',
+        isPrefixClosed: true,
         anomalies: {
           'causal-reverse': 'A read saw a write, but not another one that was acknowledged before that write began.',
           ...BAD_READS,
@@ -153,6 +156,7 @@ export function g2(options: LevelOptions = {}): Workload {
         name: 'g2',
         promise: "Of two transactions that each insert a row unless the other's exists, at most one succeeds.",
         evidence: 'black-box',
+        isPrefixClosed: true,
         anomalies: { G2: "Two transactions each inserted a row because neither saw the other's row." },
         check: (history) => checkPredicateG2(history, level),
       },

@@ -35,6 +35,12 @@ describe('a pass', () => {
   test.each<[string, FakeServer, Partial<PlanOptions>, string]>([
     ['no write succeeds', { errorOf: (f) => (f === 'add' ? 'status 404' : undefined) }, {}, 'add never succeeded'],
     ['the faults have no effect', { errorOf: () => undefined }, {}, 'clients noticed no fault'],
+    [
+      'a clock fault accompanies a fault without effect',
+      { errorOf: () => undefined },
+      { faults: ['partition', 'clock-offset'] },
+      'clients noticed no fault',
+    ],
     ['the run is too short for a fault', {}, { durationMillis: 2_000 }, 'no fault was injected'],
   ])('is vacuous if %s', async (_, server, options, reason) => {
     const result = await run(fakeSession(server), options);

@@ -1,0 +1,70 @@
+import { describe, expect, test } from 'vitest';
+import { NO_LOST_COMMIT } from '../../../src/checkers/commits/no-lost-commit.ts';
+import { History } from '../../../src/history/history.ts';
+import type { Operation } from '../../../src/history/operation.generated.ts';
+import { checkLiveRun } from '../../../src/live-search/check-run.ts';
+import type { Ending } from '../../../src/live/live-run.ts';
+import { planLive } from '../../../src/live/plan-live.ts';
+import { kafka, queue, stream } from '../../../src/workloads/catalogue/messaging.ts';
+import { counter, set } from '../../../src/workloads/catalogue/objects.ts';
+import { payments } from '../../../src/workloads/catalogue/payments.ts';
+import { listAppend } from '../../../src/workloads/catalogue/transactions.ts';
+import type { Workload } from '../../../src/workloads/workload.ts';
+import { COUNTER_TEST } from '../../helpers/live/fake-runner.ts';
+
+/** An operation that succeeds, or the start of the final phase. */
+type Step = readonly [process: number, f: string, value: unknown, result?: unknown] | 'final';
+
+function entriesOf(steps: readonly Step[]): readonly Operation[] {
+  const entries = steps.flatMap((step, i) => {
+    if (step === 'final') return [{ process: 'nemesis', type: 'info', f: 'final', value: null }];
+    const [process, f, value, result = value] = step;
+    const marks = steps.slice(0, i).includes('final') && { 'final?': true };
+    return [
+      { process, type: 'invoke', f, value, ...marks },
+      { process, type: 'ok', f, value: result },
+    ];
+  });
+  return entries.map((entry, index) => ({ ...entry, index, time: index }) as Operation);
+}
+
+function verdictOn(workload: Workload, entries: readonly Operation[], ending: Ending): string {
+  const tested = { ...COUNTER_TEST, workload };
+  const plan = planLive(tested, { seed: 1, faults: [] });
+  return checkLiveRun(tested, plan, { history: new History(entries), logs: [], ending }).verdict;
+}
+
+const lists = listAppend({ isolation: 'serializable' });
+const charge = { idempotencyKey: 'k', account: 'a', amount: 1 };
+const append = (element: number): Step => [0, 'txn', [['append', 0, element]]];
+const readList = (list: readonly number[]): Step => [1, 'txn', [['r', 0, null]], [['r', 0, list]]];
+const send = (offset: number): Step => [0, 'send', [['send', '0', offset]], [['send', '0', [offset, offset]]]];
+const poll = (offset: number, value = offset): Step => [1, 'poll', [['poll']], [['poll', { 0: [[offset, value]] }]]];
+
+describe('a run that ends early', () => {
+  test.each<[string, Workload, readonly Step[]]>([
+    ['set', set(), [[0, 'add', 1], [1, 'read', null, []], 'final', [1, 'read', null, [1]]]],
+    ['counter', counter({ eventual: true }), [[0, 'add', 1], [1, 'read', null, 0], 'final', [1, 'read', null, 1]]],
+    ['queue', queue(), [[0, 'enqueue', 1], [1, 'dequeue', null], 'final', [1, 'drain', null, [1]]]],
+    ['payments', payments(), [[0, 'charge', charge], 'final', [1, 'list-charges', { account: 'a' }, [charge]]]],
+    ['stream', stream(), [[0, 'publish', 1], [1, 'fetch', null, []], 'final', [1, 'fetch', null, [1]]]],
+    ['kafka', kafka(), [send(0), send(1), 'final', poll(0), poll(1)]],
+    [
+      'list-append',
+      { ...lists, guarantees: [...lists.guarantees, NO_LOST_COMMIT] },
+      [append(1), readList([]), 'final', readList([1])],
+    ],
+  ])('is unknown at every point, for a correct %s whose reads lag', (_, workload, steps) => {
+    const entries = entriesOf(steps);
+    expect(verdictOn(workload, entries, { type: 'completed' })).toBe('holds');
+    const verdicts = entries.map((__, length) => verdictOn(workload, entries.slice(0, length), { type: 'stopped' }));
+    expect(verdicts).toEqual(entries.map(() => 'unknown'));
+  });
+
+  test.each<[string, Workload, readonly Step[]]>([
+    ['list-append', lists, [append(1), append(2), readList([1, 2]), readList([2, 1])]],
+    ['kafka', kafka(), [send(0), poll(0, 7)]],
+  ])('is violated if no later operation of %s could undo the violation', (_, workload, steps) => {
+    expect(verdictOn(workload, entriesOf(steps), { type: 'stopped' })).toBe('violated');
+  });
+});
