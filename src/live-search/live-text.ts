@@ -13,7 +13,7 @@ const MAX_ERROR_LENGTH = 120;
 /** The message of a cycle can have thousands of characters; `--verbose` shows all of it. */
 const MAX_WITNESS_LENGTH = 400;
 
-type NotedRun = Pick<LiveRunResult, 'verdict' | 'faults' | 'errors' | 'ending'>;
+type NotedRun = Pick<LiveRunResult, 'verdict' | 'guarantees' | 'faults' | 'errors' | 'ending'>;
 
 /** Notes on the verdict of these runs: their faults and client errors, and a difference from `expect`. */
 export function notesOn(runs: readonly NotedRun[], expected: LiveResult['expected']): readonly string[] {
@@ -27,6 +27,7 @@ export function notesOn(runs: readonly NotedRun[], expected: LiveResult['expecte
       verdict === 'holds' ? runs.filter((run) => run.verdict === verdict) : runs,
     ),
     ...describeErrors(runs),
+    ...(verdict === 'holds' ? describeAssumptions(runs) : []),
     ...ended,
     ...(isUnexpected ? [`unexpected: the test expects "${expected}", but the verdict is "${verdict}"${advice}`] : []),
   ];
@@ -60,6 +61,16 @@ function describeErrors(runs: readonly NotedRun[]): readonly string[] {
     .sort((a, b) => b.count - a.count)
     .slice(0, ERRORS_SHOWN)
     .map(({ error, count }) => `client error, ${countText(count)} ×: ${clipped(error, MAX_ERROR_LENGTH)}`);
+}
+
+/** What the checks had to assume, such as that dequeues without a reply took the missing items. One of each kind. */
+function describeAssumptions(runs: readonly NotedRun[]): readonly string[] {
+  const notes = runs
+    .flatMap(({ guarantees }) => guarantees)
+    .flatMap(({ name, verdict }) =>
+      verdict.verdict === 'holds' ? (verdict.assumed ?? []).map((text) => `${name} assumes ${text}`) : [],
+    );
+  return [...groupBy(notes, patternOf).values()].map(([first]) => first!);
 }
 
 function sumOf(items: readonly { readonly count: number }[]): number {

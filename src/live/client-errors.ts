@@ -18,6 +18,20 @@ export function isClientBug(error: unknown): boolean {
   return error instanceof ReferenceError || (error instanceof TypeError && error.cause === undefined);
 }
 
+/** The statuses with which a working server rejects a request for its form, path or method. */
+const INVALID_REQUEST: readonly unknown[] = [400, 404, 405, 415, 422];
+
+/** Whether an error suggests that the client function is wrong, and not that the service is down. */
+export function isInvalidRequest(error: unknown): boolean {
+  const isHttp = error instanceof Error && error.name === 'HttpError' && 'status' in error;
+  return isHttp ? INVALID_REQUEST.includes(error.status) : isClientBug(error);
+}
+
+/** Whether the `error` of a history entry is that of a `fetch` that could not connect. */
+export function isUnsent(error: unknown): boolean {
+  return typeof error === 'string' && error.startsWith('fetch failed: connect E');
+}
+
 /** The text of an error and, for a bug in the client, the line of code that threw it. */
 export function describeError(error: unknown): string {
   const line =

@@ -132,6 +132,20 @@ test('a client with close is created again after an error', async (context) => {
   expect(ran.logs.map(({ node, text }) => `${node}: ${text}`)).toContain('clients: closed 1 after 3');
 });
 
+test('a bug in a final operation is an error of the test, not a service that does not recover', async (context) => {
+  const { ending } = await run(context, 'final-typo');
+  expect(ending).toEqual({ type: 'failed', message: expect.stringMatching(/last never succeeded.*hots is not a/) });
+});
+
+test.for([
+  ['notes', 'info'],
+  ['single-requests', 'fail'],
+] as const)('the setting %s records a refused connection as %s', async ([setting, type], context) => {
+  const until = fails('note', /ECONNREFUSED/);
+  const { history } = await run(context, setting, { faults: [['crash', ['api']]], until });
+  expect(history.operations.find(until)!.type).toBe(type);
+});
+
 describe('the evidence survives', () => {
   test('an unhandled error event, and the death of the clients', async (context) => {
     const ran = await run(context, 'unruly', { until: () => false });

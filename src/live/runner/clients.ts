@@ -6,7 +6,7 @@ import type { ClientContext } from '../../service/harness/test-definition.ts';
 import type { Completion, DrawnOperation } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
 import type { OperationGenerator } from '../../workloads/workload.ts';
-import { isRejection } from '../client-errors.ts';
+import { describeError, isInvalidRequest, isRejection, isUnsent } from '../client-errors.ts';
 import type { LivePlan } from '../live-run.ts';
 import type { LiveTest } from '../live-test.ts';
 import { within } from '../within.ts';
@@ -17,6 +17,8 @@ import { WarmUp } from './warm-up.ts';
 const AFTER_ERROR_MILLIS = 100;
 /** Attempts at a final operation may take this long in all, before the usual timeout applies. Final reads may be large. */
 const FINAL_MILLIS = 30_000;
+/** From this attempt on, a final operation that has never worked and looks invalid is blamed on the test. */
+const MAX_INVALID_ATTEMPTS = 3;
 
 /** The hosts that the current operation has named with `pick` or `home`. */
 const namedHosts = new AsyncLocalStorage<Set<string>>();
@@ -92,6 +94,8 @@ interface Attempt {
   readonly type: Completion['type'];
   /** Whether it ended with an error other than a refusal, or with a timeout. */
   readonly hasFailed: boolean;
+  /** What the client threw, if anything. */
+  readonly reason: unknown;
 }
 
 /** The functions that `client` returned, and the hosts that it named as its home. */
@@ -121,7 +125,7 @@ class Client {
 
   /** @throws ServiceError if the test's client is invalid */
   async perform([f, value]: DrawnOperation, timeoutMillis: number, isFinal = false): Promise<Attempt> {
-    const { journal, warmUp, count, pending } = this.#shared;
+    const { test, journal, warmUp, count, pending } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
     const complete = ({ type, value: result, error }: Completion, outcome: Outcome, fields = {}): Attempt => {
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...fields });
@@ -130,7 +134,7 @@ class Client {
       const hasFailed = type !== 'ok' && !isRejection(reason);
       if (hasFailed) warmUp.failed(f, error!, reason);
       else warmUp.answered(f);
-      return { type, hasFailed };
+      return { type, hasFailed, reason };
     };
     if (!isFinal) this.#picks = [];
     this.#picked = 0;
@@ -156,20 +160,30 @@ class Client {
     const [node, ...others] = new Set([...homes, ...named]);
     if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
     const fields = node !== undefined && others.length === 0 ? { node } : {};
-    return complete(this.#contract.completionOf(f, value, outcome), outcome, fields);
+    const completion = this.#contract.completionOf(f, value, outcome);
+    const hadNoEffect = test.live.singleRequests === true && !isFinal && isUnsent(completion.error);
+    return complete(hadNoEffect ? { ...completion, type: 'fail' } : completion, outcome, fields);
   }
 
-  /** Repeats each operation until it is answered, as in the simulation. Gives up after one that never is. */
+  /**
+   * Repeats each operation until it is answered, as in the simulation. Gives up after one that never is.
+   *
+   * @throws ServiceError for an invalid function that the warm-up did not call, since only final operations use it
+   */
   async finish(operations: readonly DrawnOperation[]): Promise<void> {
-    const { workload, timeoutMillis } = this.#shared.test;
+    const { test, warmUp } = this.#shared;
     // Its connection may have been lost while it was idle.
     this.#disconnect();
     for (const operation of operations) {
       const deadline = performance.now() + FINAL_MILLIS;
+      const [f] = operation;
       this.#picks = [];
       for (let attempt = 1; ; attempt++) {
-        const { type } = await this.perform(operation, Math.max(timeoutMillis, deadline - performance.now()), true);
-        if (isAnswer(type, workload.operations[operation[0]]!)) break;
+        const timeoutMillis = Math.max(test.timeoutMillis, deadline - performance.now());
+        const { type, reason } = await this.perform(operation, timeoutMillis, true);
+        if (isAnswer(type, test.workload.operations[f]!)) break;
+        if (attempt >= MAX_INVALID_ATTEMPTS && !warmUp.hasAnswered(f) && isInvalidRequest(reason))
+          throw this.#contract.invalid(`${f} never succeeded, and last threw ${describeError(reason)}`);
         if (attempt === FINAL_ATTEMPTS) return;
         // On a busy machine, a healthy cluster can be without a leader for several seconds.
         await sleep((attempt * RETRY_MICROS) / 1000);

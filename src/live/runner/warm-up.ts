@@ -28,6 +28,10 @@ export class WarmUp {
     this.#unanswered.delete(f);
   }
 
+  hasAnswered(f: string): boolean {
+    return this.#answered.has(f);
+  }
+
   failed(f: string, text: string, error: unknown): void {
     if (isClientBug(error)) this.#bug ??= `${f} threw ${describeError(error)}`;
     if (!this.#answered.has(f)) this.#unanswered.set(f, text);

@@ -86,12 +86,14 @@ function checkNodes(definition: TestDefinition): void {
   for (const role of targets) requireKnown('role', role, roles);
 }
 
-function checkLiveSettings({ nodes, live: { links, ...numbers } = {} }: TestDefinition): void {
+function checkLiveSettings({ nodes, live: { links, singleRequests, ...numbers } = {} }: TestDefinition): void {
   for (const [option, value] of Object.entries(numbers)) {
-    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links']);
+    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links', 'singleRequests']);
     if (!Number.isSafeInteger(value) || value < LIVE_MINIMA[option]!)
       throw new TypeError(`"live.${option}" must be an integer of at least ${LIVE_MINIMA[option]}, not ${value}.`);
   }
+  if (![undefined, true, false].includes(singleRequests))
+    throw new TypeError(`"live.singleRequests" must be true or false, not ${JSON.stringify(singleRequests)}.`);
   if (links?.length === 0) throw new TypeError(`"live.links" must have a link, as in [['clients', 'api']].`);
   for (const [from, to] of links ?? []) {
     requireKnown('role', from, [CLIENTS, ...Object.keys(nodes)]);

@@ -90,6 +90,11 @@ export interface LiveSettings<Role extends string = string> {
    * only the callees. Default: all links.
    */
   readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
+  /**
+   * Whether each client function sends only one request, without retries or redirects. If so, a `fetch` that cannot
+   * connect is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
+   */
+  readonly singleRequests?: boolean;
 }
 
 /** Faults that every deployed service meets. */

@@ -3,6 +3,7 @@ import { NO_LOST_COMMIT } from '../../../src/checkers/commits/no-lost-commit.ts'
 import { History } from '../../../src/history/history.ts';
 import type { Operation } from '../../../src/history/operation.generated.ts';
 import { checkLiveRun } from '../../../src/live-search/check-run.ts';
+import { notesOn } from '../../../src/live-search/live-text.ts';
 import type { Ending } from '../../../src/live/live-run.ts';
 import { planLive } from '../../../src/live/plan-live.ts';
 import { kafka, queue, stream } from '../../../src/workloads/catalogue/messaging.ts';
@@ -11,6 +12,7 @@ import { payments } from '../../../src/workloads/catalogue/payments.ts';
 import { listAppend } from '../../../src/workloads/catalogue/transactions.ts';
 import type { Workload } from '../../../src/workloads/workload.ts';
 import { COUNTER_TEST } from '../../helpers/live/fake-runner.ts';
+import { operationsOf } from '../../helpers/operations.ts';
 
 /** An operation that succeeds, or the start of the final phase. */
 type Step = readonly [process: number, f: string, value: unknown, result?: unknown] | 'final';
@@ -66,5 +68,40 @@ describe('a run that ends early', () => {
     ['kafka', kafka(), [send(0), poll(0, 7)]],
   ])('is violated if no later operation of %s could undo the violation', (_, workload, steps) => {
     expect(verdictOn(workload, entriesOf(steps), { type: 'stopped' })).toBe('violated');
+  });
+});
+
+describe('an item that is missing after a dequeue of unknown outcome', () => {
+  const REFUSED = 'fetch failed: connect ECONNREFUSED 10.0.0.1:80';
+  const ending = { type: 'completed' } as const;
+
+  function notesAfter(error: string, live: { readonly singleRequests?: boolean }): string {
+    const entries = operationsOf(
+      [0, 'invoke', 'enqueue', 1],
+      [0, 'ok', 'enqueue', 1],
+      [0, 'invoke', 'dequeue'],
+      [0, 'ok', 'dequeue', 1],
+      [0, 'invoke', 'enqueue', 2],
+      [0, 'ok', 'enqueue', 2],
+      [1, 'invoke', 'dequeue'],
+      [1, 'info', 'dequeue'],
+      [0, 'invoke', 'drain'],
+      [0, 'ok', 'drain', []],
+    ).map((entry) => (entry.type === 'info' ? { ...entry, error } : entry));
+    const tested = { ...COUNTER_TEST, workload: queue(), live };
+    const run = { history: new History(entries), logs: [], ending };
+    const checked = checkLiveRun(tested, planLive(tested, { seed: 1, faults: [] }), run);
+    return [JSON.stringify(checked.guarantees[0]!.verdict), ...notesOn([{ ...checked, ending }], null)].join('\n');
+  }
+
+  test('does not pass if that dequeue could not connect', () => {
+    expect(notesAfter(REFUSED, {})).toMatch(/"unknown".*violated \(lost\).*live\.singleRequests/);
+  });
+
+  test.each([
+    ['timeout', {}],
+    [REFUSED, { singleRequests: false }],
+  ])('passes with a note after "%s", with %j', (error, live) => {
+    expect(notesAfter(error, live)).toMatch(/"holds".*total-queue assumes no loss among 1 acknowledged item/s);
   });
 });
