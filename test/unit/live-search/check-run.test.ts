@@ -18,7 +18,7 @@ import { operationsOf } from '../../helpers/operations.ts';
 type Step = readonly [process: number, f: string, value: unknown, result?: unknown] | 'final';
 
 function entriesOf(steps: readonly Step[]): readonly Operation[] {
-  const entries = steps.flatMap((step, i) => {
+  const entries = steps.flatMap((step, i): object[] => {
     if (step === 'final') return [{ process: 'nemesis', type: 'info', f: 'final', value: null }];
     const [process, f, value, result = value] = step;
     const marks = steps.slice(0, i).includes('final') && { 'final?': true };
