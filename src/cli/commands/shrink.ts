@@ -258,7 +258,7 @@ function reportShrinking(terminal: Terminal): ShrinkReporter {
   return {
     report: ({ plan, runs, pass }) => {
       const size = describeSize(sizeOf(plan));
-      const line = `${count(runs, 'run')}: ${size}; trying fewer or simpler ${pass}`;
+      const line = `${count(runs, 'run')}: ${size}; simplifying ${pass}`;
       if (terminal.isInteractive) {
         terminal.err(`${CLEAR_LINE}${line}`);
         return;

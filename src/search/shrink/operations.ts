@@ -39,7 +39,7 @@ export const dropUnneeded: Pass = {
 
 /** Drops all operations of one client at a time. */
 export const dropClients: Pass = {
-  name: "all of a client's operations",
+  name: 'clients',
   begin: dropInChunks<string>({
     itemsOf: ({ plan }) => [...new Set(plan.operations.map(({ client }) => client))],
     without: (best, dropped) => keepOperations(best, ({ client }) => !dropped.has(client)),

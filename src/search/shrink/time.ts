@@ -38,7 +38,7 @@ export const narrowTime: Pass = {
 
 /** Rounds the times of operations and faults, as coarsely as possible. */
 export const roundTimes: Pass = {
-  name: 'round times',
+  name: 'exact times',
   begin: tryEach((best) =>
     ROUND_MICROS.map((unit) => roundPlan(best.plan, (micros) => Math.ceil(micros / unit) * unit)).filter(
       (plan) => JSON.stringify(plan) !== JSON.stringify(best.plan),
