@@ -1,4 +1,4 @@
-// Checks a set of histories (see docs/internals/speed.md) with capcheck and with Porcupine. Reports CPU time on one
+// Checks a set of histories (see docs/explanation/speed.md) with capcheck and with Porcupine. Reports CPU time on one
 // thread, excluding parsing: the median of five rounds after up to five warm-up rounds. The last row reads a file in a
 // separate process, and requires `npm run build`.
 // Run: npm run bench -- linearizability [part of a case's name]

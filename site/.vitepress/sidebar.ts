@@ -11,7 +11,7 @@ const SIDEBARS = [
       first: ['recording', 'recorder', 'online', 'campaign', 'shrink', 'explain'],
     },
     { folder: 'explanation', text: 'Explanation', first: ['simulation', 'linearizability'] },
-    { folder: 'internals', text: 'Internals', first: ['speed', 'recall', 'mutants'] },
+    { folder: 'internals', text: 'Internals', first: ['recall', 'mutants'] },
   ],
   [
     {

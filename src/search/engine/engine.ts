@@ -27,7 +27,7 @@ export class LostBatchError extends Error {
   override readonly name = 'LostBatchError';
 }
 
-/** Tunes V8 for a CLI process that runs simulations. See docs/internals/speed.md for measurements. */
+/** Tunes V8 for a CLI process that runs simulations. See docs/explanation/speed.md for measurements. */
 export function tuneV8(): void {
   // V8 mistakes objects that last a whole run for long-lived ones, and would pretenure their allocation sites.
   setFlagsFromString('--no-allocation-site-pretenuring');

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
+import manifest from '../../../package.json' with { type: 'json' };
 import { DOCS_PAGES } from '../../helpers/docs-pages.ts';
 
 const PAGES = ['README.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...DOCS_PAGES];
@@ -37,4 +38,18 @@ test.each(PAGES)('the sections that %s links to exist', (page) => {
     ([, path, anchor]) => !anchorsOf(path ? join(dirname(page), path) : page).includes(anchor!),
   );
   expect(dead.map(([link]) => link)).toEqual([]);
+});
+
+/** Whether the npm package has this file or folder. */
+function isShipped(path: string): boolean {
+  const names = (entry: string): boolean => `${path}/`.startsWith(`${entry}/`);
+  const excluded = manifest.files.filter((entry) => entry.startsWith('!')).map((entry) => entry.slice(1));
+  return ['README.md', ...manifest.files].some(names) && !excluded.some(names);
+}
+
+test.each(PAGES.filter(isShipped))('the links of %s also work in the installed package', (page) => {
+  // The last section of each README is for those who have a checkout.
+  const [text] = readFileSync(page, 'utf8').split(/^## (?:Development|Internals)$/m);
+  const targets = [...text!.matchAll(/\]\(([^):#]+)[)#]/g)].map(([, path]) => join(dirname(page), path!));
+  expect(targets.filter((path) => !isShipped(path))).toEqual([]);
 });
