@@ -69,7 +69,7 @@ export function Story({ view }: { readonly view: CaseView }): VNode | null {
       </ol>
       {view.failure !== undefined && view.needed === undefined && view.faults.length > 0 && (
         <p class="quiet">
-          These faults were active. To find out which of them the failure requires, run{' '}
+          Some of these faults may be irrelevant. To find out which of them the failure requires, run{' '}
           <code>{caseCommand('shrink', view.failure.caseFile)}</code>
         </p>
       )}
@@ -192,7 +192,7 @@ function oneOfEach({ faults, failure }: CaseView): readonly FaultInterval[] {
 
 /** The common description of summarized faults. */
 function standingOf({ needed, failure }: CaseView): string {
-  if (needed === undefined) return 'are active';
+  if (needed === undefined) return 'occur';
   return failure?.neededKinds === undefined ? 'are required' : 'are of the required kind';
 }
 
