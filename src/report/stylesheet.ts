@@ -208,6 +208,7 @@ const TIMELINE = `
 /* On a phone it is wider than the screen, and the picture below it has the same operations. */
 @media (max-width: 640px) { .ready .still.optional { display: none; } }
 .still:has(+ .explore) { margin-bottom: 0; }
+@media screen and (max-width: 68rem) { .still figcaption::after { content: " Scroll sideways for the rest."; } }
 .explore { margin-bottom: .75rem; }
 @media (max-width: 640px) { .hint { min-height: 3em; white-space: normal; } }
 .filters { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem 1rem; font-size: .875rem; margin: .75rem 0 .25rem; }
