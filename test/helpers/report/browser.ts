@@ -16,7 +16,7 @@ export interface Screen {
 }
 
 /** Loads a page of the report from scratch, in the one tab of the suite. `target` may have a fragment. */
-export type Visit = (target: string, screen?: Screen) => Promise<Page>;
+type Visit = (target: string, screen?: Screen) => Promise<Page>;
 
 /**
  * Opens one tab for all tests of a suite, since each further one costs a process. Every test fails if a page logs
