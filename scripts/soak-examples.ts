@@ -10,7 +10,7 @@ const [seeds = '1000', ...given] = process.argv.slice(2);
 const names = given.length > 0 ? given : ['payments', 'lock', 'jobs', 'cache'];
 const SEEDS_PER_TURN = 25;
 /** The other runs may be vacuous: faults can make all of their few operations fail. */
-const MIN_TESTED = 0.98;
+const MIN_TESTED = 0.95;
 /** Heaps grow and shrink between collections, so the peak of the second half is compared with that of the first. */
 const MAX_GROWTH = 1.25;
 

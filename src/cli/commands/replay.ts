@@ -179,7 +179,7 @@ function mismatchReasonOf(system: System, recorded: CaseFile, run: Run): string 
   if (recorded.codeVersion !== codeVersion())
     return `It was recorded by code version ${recorded.codeVersion}; this is ${codeVersion()}.`;
   if (isEdited(recorded) === true) return 'Its plan was edited.';
-  // The code version covers the test file, but not the services that it starts.
+  // The code version covers neither indirect dependencies nor modules that are loaded by a computed name.
   return isHosted(system) ? 'A service, a package or Node has probably changed since.' : undefined;
 }
 

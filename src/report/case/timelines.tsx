@@ -90,8 +90,8 @@ export function SpaceTime({ view: { trace } }: { readonly view: CaseView }): VNo
         <h2 id="space-time">Messages between nodes</h2>
         <p class="quiet">
           The time range of the timeline, with one column per node and time running downwards. Messages of the pinned
-          operation are highlighted or, if none is pinned, those of the cited operations. The blue edge marks where time
-          is stretched to show individual messages.
+          operation are highlighted or, if none is pinned, those of the cited operations (of all, in a small run of
+          services). The blue edge marks where time is stretched to show individual messages.
         </p>
         <div id="space-time-place" class="picture" />
         <ul class="legend">

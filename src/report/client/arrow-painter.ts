@@ -73,9 +73,9 @@ export class ArrowPainter {
    * Labels arrows where there is space. The content of a service's message goes on its arrow or, if there is more room,
    * beside its right end, where statements of concurrent requests form one column in time order.
    *
-   * @param letterOf the letter of an operation, if it is cited
+   * @param nameOf a short name for an operation
    */
-  label(arrows: readonly Arrow[], labels: Labels, letterOf: (operation: number) => string | undefined): void {
+  label(arrows: readonly Arrow[], labels: Labels, nameOf: (operation: number) => string | undefined): void {
     const lines = arrows
       .filter(({ fromColumn, toColumn, message }) => fromColumn !== toColumn && message.kind !== 'reply')
       .map((arrow) => ({ message: arrow.message, line: this.#lineOf(arrow) }))
@@ -92,8 +92,8 @@ export class ArrowPainter {
         return labels.fit(`${prefix}${prefix && ': '}${clipped(text, MAX_TEXT_WIDTH)}`, MAX_TEXT_WIDTH);
       };
       const direction = line.x > line.endX ? `to ${to}` : `from ${from}`;
-      const aside = (): boolean => this.#labelAside(line, prefixed(letterOf(operation), direction), labels);
-      const on = (): boolean => labelOn(line, labels.fit(prefixed(letterOf(operation)), length - 8), labels);
+      const aside = (): boolean => this.#labelAside(line, prefixed(nameOf(operation), direction), labels);
+      const on = (): boolean => labelOn(line, labels.fit(prefixed(nameOf(operation)), length - 8), labels);
       (labels.roomFrom(rightEnd(line).x + ASIDE) > length ? [aside, on] : [on, aside]).some((place) => place());
     }
   }

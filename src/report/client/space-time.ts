@@ -105,6 +105,8 @@ const USUAL_TIMES = 4;
  * relevant.
  */
 const MAX_STRETCHED = 32;
+/** A run of services with at most this many messages is shown whole: a violation may cite a read, but not the racing writes. */
+const MAX_WHOLE_RUN = 56;
 
 /** Draws nodes as columns, time downwards, and messages as arrows. */
 class SpaceTimePicture {
@@ -115,15 +117,23 @@ class SpaceTimePicture {
   /** Number of messages in the window, and the sampling rate of those outside the selected operations. */
   counts: { readonly all: number; readonly oneIn: number } = { all: 0, oneIn: 1 };
   readonly #height: number;
+  /** The selected operations while none is pinned. */
+  readonly #unpinned: ReadonlySet<number>;
+  readonly #maxStretched: number;
   #width = 0;
   #painter: ArrowPainter | undefined;
 
   constructor(state: PageState, model: SpaceTimeModel) {
     this.#state = state;
     this.#model = model;
-    const cited = [...this.#chosen()].flatMap((operation) => model.ofOperation(operation));
-    const withContent = cited.filter(({ message }) => message.text !== undefined).length;
-    this.#height = Math.max(MIN_HEIGHT, ROW * Math.min(MAX_STRETCHED, withContent));
+    const all = model.arrows.map(({ message }) => message).filter(({ operation }) => operation >= 0);
+    const isWhole = all.length <= MAX_WHOLE_RUN && all.some(({ text }) => text !== undefined);
+    const cited = state.model.view.citations.cited.map(({ first }) => first.index);
+    this.#unpinned = new Set(isWhole ? all.map(({ operation }) => operation) : cited);
+    this.#maxStretched = isWhole ? MAX_WHOLE_RUN : MAX_STRETCHED;
+    const own = [...this.#chosen()].flatMap((operation) => model.ofOperation(operation));
+    const withContent = own.filter(({ message }) => message.text !== undefined).length;
+    this.#height = Math.max(MIN_HEIGHT, ROW * Math.min(this.#maxStretched, withContent));
     this.scale = new ElasticScale(state.window, HEAD, this.#height - HEAD, []);
   }
 
@@ -139,7 +149,8 @@ class SpaceTimePicture {
     const { all, oneIn, arrows } = this.#model.within(window, MAX_OTHERS);
     this.counts = { all, oneIn };
     const others = arrows.filter(({ message }) => !this.hidden.has(message.kind) && !chosen.has(message.operation));
-    this.scale = new ElasticScale(window, HEAD, this.#height - HEAD - 4, stretchesOf(own.slice(-MAX_STRETCHED)));
+    const latest = own.slice(-this.#maxStretched);
+    this.scale = new ElasticScale(window, HEAD, this.#height - HEAD - 4, stretchesOf(latest));
     const painter = new ArrowPainter(surface, this.scale, (column) => this.#xOf(column));
     this.#painter = painter;
     const labels = new Labels(surface, { left: GUTTER, top: HEAD, right: this.#width, bottom: this.#height });
@@ -160,23 +171,26 @@ class SpaceTimePicture {
       xOf: (column: number): number => this.#xOf(column),
     };
     drawNodes(surface, this.#model, grid);
-    painter.drawChosen(own.slice(0, -MAX_STRETCHED), own.slice(-MAX_STRETCHED));
-    painter.label(own.slice(-MAX_STRETCHED), labels, (operation) => this.#letterOf(operation));
+    painter.drawChosen(own.slice(0, -this.#maxStretched), latest);
+    painter.label(latest, labels, (operation) => this.#nameOf(operation));
     drawMarks(surface, this.#model, grid, chosen);
     labels.draw();
     context.restore();
     this.#drawHeads(surface);
   }
 
-  /** The selected operations: the pinned one, or those that the violation cites. */
+  /** The selected operations: the pinned one, or else those that the violation cites, or all of a small run. */
   #chosen(): ReadonlySet<number> {
-    const { pinned, model } = this.#state;
-    return new Set(pinned === undefined ? model.view.citations.cited.map(({ first }) => first.index) : [pinned]);
+    const { pinned } = this.#state;
+    return pinned === undefined ? this.#unpinned : new Set([pinned]);
   }
 
-  /** The letter of a cited operation, which distinguishes the statements of concurrent requests. */
-  #letterOf(operation: number): string | undefined {
-    return this.#state.model.view.citations.cited.find(({ first }) => first.index === operation)?.letter;
+  /** The letter of a cited operation, or the client of another, which distinguishes the statements of concurrent requests. */
+  #nameOf(operation: number): string | undefined {
+    const { citations, history, wording } = this.#state.model.view;
+    const letter = citations.cited.find(({ first }) => first.index === operation)?.letter;
+    const process = history.operations[operation]?.process;
+    return letter ?? (process === undefined ? undefined : `[${wording.client(process)}]`);
   }
 
   /** Describes the mark at a point, or the nearest arrow. */
