@@ -1,4 +1,5 @@
 // Replacements for Node's `Buffer` and `zlib` on plain byte arrays, since the readers also run in browsers.
+import checksums from 'crc-32';
 
 /** A copy of the bytes. Unlike `slice`, it also copies a `Buffer`. */
 export function copyOf(bytes: Uint8Array): Uint8Array {
@@ -34,19 +35,11 @@ export function utf8Of(bytes: Uint8Array): string {
   return UTF8.decode(bytes);
 }
 
-const CRC_TABLE = Int32Array.from({ length: 256 }, (_, byte) => {
-  let remainder = byte;
-  for (let bit = 0; bit < 8; bit++) remainder = (remainder >>> 1) ^ (remainder & 1 ? 0xedb88320 : 0);
-  return remainder;
-});
-
 /**
  * CRC-32 as in gzip (RFC 1952).
  *
  * @param previous the checksum of the preceding bytes
  */
 export function crc32(bytes: Uint8Array, previous = 0): number {
-  let crc = ~previous;
-  for (let at = 0; at < bytes.length; at++) crc = (crc >>> 8) ^ CRC_TABLE[(crc ^ bytes[at]!) & 0xff]!;
-  return ~crc >>> 0;
+  return checksums.buf(bytes, previous) >>> 0;
 }
