@@ -73,10 +73,21 @@ describe.concurrent('live runs', () => {
   });
 
   test('a scenario needs no simulated counterpart', async ({ expect }) => {
-    const { out, err } = await live('three-hosts', '--scenario', fixture('pause-n3.json'), '--json');
+    const { out, err } = await live(
+      'three-hosts',
+      '--scenario',
+      fixture('pause-n3.json'),
+      '--clients',
+      '2',
+      '--pace',
+      '5',
+      '--json',
+    );
     expect(err).toMatch(/\d s {2}Processes on n3 pause/);
     const { runs } = JSON.parse(out) as LiveResult;
     expect(runs).toMatchObject([{ ending: { type: 'completed' }, faults: [{ kind: 'pause', count: 1 }] }]);
+    expect(err).toContain('2 clients run');
+    expect(readLiveCase(join(cwd, runs[0]!.caseFile!))?.plan.live.paceMicros).toBe(5_000);
   });
 
   test('Ctrl-C keeps the history, the logs and a page', async ({ expect }) => {

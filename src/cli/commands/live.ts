@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { spawn } from 'node:child_process';
 import type { Attempt } from '../../live-search/attempt.ts';
-import { openSettings, openTest } from '../../live-search/open-test.ts';
+import { type OpenedTest, openSettings, openTest } from '../../live-search/open-test.ts';
 import { DEFAULT_DIRECTORY, plannerOf, sessionOf } from '../../live-search/run-live-test.ts';
 import { runSeeds } from '../../live-search/run-plans.ts';
 import { writeGoOverlay } from '../../live/clocks.ts';
@@ -11,12 +11,23 @@ import { STORE_NAMES } from '../../live/stores/catalogue.ts';
 import type { LoadCatalog } from '../../search/catalog.ts';
 import { ScenarioFile } from '../../search/scenario-file.ts';
 import { describeSystem } from '../../service/harness/system-of.ts';
-import { addOptions, chooseSeeds, type OptionEntry, parseDuration, parseName, UsageError } from '../arguments.ts';
+import {
+  addOptions,
+  chooseSeeds,
+  type OptionEntry,
+  parseCount,
+  parseDuration,
+  parseName,
+  UsageError,
+} from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
 import { LiveCounterpart } from '../live-counterpart.ts';
 import { progressOn, reportLive } from '../live-report.ts';
 import { chooseReporters, REPORTER_OPTIONS, type ReporterOptions } from '../reporter-options.ts';
 import type { Terminal } from '../terminal.ts';
+
+const MAX_CLIENTS = 1_000;
+const MAX_PACE_MILLIS = 60_000;
 
 const OPTIONS: readonly OptionEntry[] = [
   { flags: '--setting <name>', help: 'an export of the test file (default: its default export; --doctor lists them)' },
@@ -34,6 +45,8 @@ const OPTIONS: readonly OptionEntry[] = [
   },
   { flags: '--seed <n>', help: 'a single seed, which determines the faults and the operations (default: 1)' },
   { flags: '--seeds <a..b>', help: 'run each seed of this inclusive range, until the first violation' },
+  { flags: '--clients <n>', help: "number of concurrent clients (default: the test's)" },
+  { flags: '--pace <ms>', help: "mean pause between a client's operations; 0 for none (default: the test's)" },
   { flags: '--out <dir>', help: 'directory for histories, logs, case files and pages', byDefault: DEFAULT_DIRECTORY },
   { flags: '--open', help: 'open the page of the last run in a browser' },
   ...REPORTER_OPTIONS,
@@ -53,6 +66,8 @@ interface LiveFlags extends ReporterOptions {
   readonly time?: string;
   readonly seed?: string;
   readonly seeds?: string;
+  readonly clients?: string;
+  readonly pace?: string;
   readonly out: string;
   readonly open?: true;
   readonly proxies?: true;
@@ -94,7 +109,7 @@ async function live(source: string, flags: LiveFlags, load: LoadCatalog, termina
   const durationMillis = flags.time === undefined ? undefined : parseDuration('--time', flags.time);
   const faults = flags.faults === undefined ? undefined : parseFaults(flags.faults);
   const reporters = chooseReporters(flags);
-  const test = await openTest(source, flags.setting);
+  const test = withLoad(await openTest(source, flags.setting), flags);
   const systems = flags.scenario === undefined ? [] : (await load()).systems;
   const scenario =
     flags.scenario === undefined ? undefined : ScenarioFile.read([...systems, describeSystem(test)], flags.scenario);
@@ -114,6 +129,16 @@ async function live(source: string, flags: LiveFlags, load: LoadCatalog, termina
   const page = last && ((result.interrupted ? undefined : counterpart?.report(last, terminal)) ?? last.result.page);
   if (flags.open === true && page) openInBrowser(page);
   return code;
+}
+
+function withLoad(test: OpenedTest, { clients, pace }: LiveFlags): OpenedTest {
+  return {
+    ...test,
+    ...(clients !== undefined && { clients: parseCount('--clients', clients, MAX_CLIENTS) }),
+    ...(pace !== undefined && {
+      live: { ...test.live, paceMillis: pace === '0' ? 0 : parseCount('--pace', pace, MAX_PACE_MILLIS) },
+    }),
+  };
 }
 
 function parseFaults(given: string): readonly LiveKind[] {
