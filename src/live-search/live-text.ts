@@ -63,7 +63,7 @@ function describeErrors(runs: readonly NotedRun[]): readonly string[] {
     .map(({ error, count }) => `client error, ${countText(count)} ×: ${clipped(error, MAX_ERROR_LENGTH)}`);
 }
 
-/** What the checks had to assume, such as that dequeues without a reply took the missing items. One of each kind. */
+/** The assumptions of the checks, such as that dequeues without a reply took the missing items. One of each kind. */
 function describeAssumptions(runs: readonly NotedRun[]): readonly string[] {
   const notes = runs
     .flatMap(({ guarantees }) => guarantees)

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readFileSync, readlinkSync, writeFileSync, writeSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { findProgram } from './machine.ts';
 import { compileLibrary, DERIVED_CLOCKS } from './preload.ts';
+import { unlessExited } from './processes.ts';
 
 /** Environment variable with the path of a node's offset file. */
 const VARIABLE = 'CAPCHECK_CLOCK';
@@ -139,10 +139,20 @@ export function writeGoOverlay(folder: string): string {
   return overlay;
 }
 
-/** Whether a program is written in Go and built without the overlay, so that it reads the kernel's clock directly. */
-export function readsKernelClock(program: string): boolean {
-  const path = findProgram(program);
-  if (path === undefined) return false;
-  const content = readFileSync(path);
-  return content.includes('\xff Go buildinf:', 0, 'latin1') && !content.includes(VARIABLE);
+const DYNAMIC_LOADER = /\/ld[^/\n]*\.so/;
+
+/**
+ * Why the clock of one of these processes cannot be shifted; undefined if all can. It examines running processes, since
+ * the command of a host may be a script.
+ */
+export function whyClockIsFixed(pids: readonly number[]): string | undefined {
+  const pidOf = new Map(pids.map((pid) => [unlessExited(() => readlinkSync(`/proc/${pid}/exe`)), pid]));
+  for (const [program, pid] of pidOf) {
+    const [content, maps] = ['exe', 'maps'].map((name) => unlessExited(() => readFileSync(`/proc/${pid}/${name}`)));
+    if (program === undefined || !content || !maps?.length || content.includes(VARIABLE)) continue;
+    if (content.includes('\xff Go buildinf:', 0, 'latin1'))
+      return `${program} is written in Go; build it with --go-overlay`;
+    if (!DYNAMIC_LOADER.test(maps.toString())) return `${program} is linked statically`;
+  }
+  return undefined;
 }

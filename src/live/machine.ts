@@ -9,7 +9,7 @@ import { createJiti } from 'jiti';
 export const SEARCH_PATH: string = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
 
 /** Path of the program with this name or path; undefined if there is none. */
-export function findProgram(name: string): string | undefined {
+function findProgram(name: string): string | undefined {
   const env = { ...process.env, PATH: SEARCH_PATH };
   const { status, stdout } = spawnSync('sh', ['-c', 'command -v "$0"', name], { env, encoding: 'utf8' });
   return status === 0 ? stdout.trim() : undefined;

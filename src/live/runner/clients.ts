@@ -94,7 +94,7 @@ interface Attempt {
   readonly type: Completion['type'];
   /** Whether it ended with an error other than a refusal, or with a timeout. */
   readonly hasFailed: boolean;
-  /** What the client threw, if anything. */
+  /** The error that the client threw, if any. */
   readonly reason: unknown;
 }
 

@@ -210,7 +210,6 @@ export class Cluster {
     return this.#liveOf(role)
       .processes(context)
       .map(({ argv, env, cwd, refusesRoot = false }) => ({
-        program: String(argv[0]),
         argv: [
           ...prefix,
           ...(cwd === 'test' ? this.disks.enterView(name) : []),

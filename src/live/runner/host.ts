@@ -9,8 +9,6 @@ const RESTART_MILLIS = 500;
 
 /** A process as it is spawned. */
 export interface Launch {
-  /** The program of the test, without the prefixes in `argv`. */
-  readonly program: string;
   readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   readonly cwd: string;
@@ -20,8 +18,6 @@ export interface Launch {
 export class Host {
   readonly name: string;
   readonly role: string;
-  /** The programs of its processes, once it has started. */
-  programs: readonly string[] = [];
   /** The number of times that a process has exited by itself, and the last exit code. */
   exits = { count: 0, code: 0 };
   readonly #launches: (isFirstStart: boolean) => readonly Launch[];
@@ -31,6 +27,8 @@ export class Host {
   /** The host is down until its first `start`. */
   #outages = 1;
   #pauses = 0;
+  /** The number of its processes, once it has started. */
+  #launchCount = 0;
 
   constructor(name: string, role: string, launches: (isFirstStart: boolean) => readonly Launch[], journal: Journal) {
     this.name = name;
@@ -40,7 +38,7 @@ export class Host {
   }
 
   get isRunning(): boolean {
-    return this.#outages === 0 && this.#children.size === this.programs.length;
+    return this.#outages === 0 && this.#children.size === this.#launchCount;
   }
 
   /** Whether all its processes wait for something. */
@@ -91,8 +89,8 @@ export class Host {
 
   #spawnMissing(): void {
     if (this.#outages > 0 || this.#pauses > 0) return;
-    const launches = this.#launches(this.programs.length === 0);
-    this.programs = launches.map(({ program }) => program);
+    const launches = this.#launches(this.#launchCount === 0);
+    this.#launchCount = launches.length;
     for (const [i, launch] of launches.entries()) if (!this.#children.has(i)) this.#spawn(i, launch);
   }
 

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Fault } from '../../nemesis/faults/catalogue.ts';
-import { readsKernelClock } from '../clocks.ts';
+import { whyClockIsFixed } from '../clocks.ts';
 import { whyUnsupported } from '../doctor.ts';
 import { liveKindOf } from '../fault-kinds.ts';
 import type { LivePlan } from '../live-run.ts';
@@ -56,8 +56,6 @@ export function withSupportedFaults(plan: LivePlan, cluster: Cluster): { plan: L
 function whyNot(planned: string, { test, proxies, hosts }: Cluster): string | undefined {
   const kind = liveKindOf(planned);
   if (kind === undefined) return 'live runs do not have it';
-  const inGo = kind === 'clock-offset' ? hosts.flatMap(({ programs }) => programs).find(readsKernelClock) : undefined;
-  return inGo === undefined
-    ? whyUnsupported(kind, test, proxies)
-    : `${inGo} is written in Go; build it with --go-overlay`;
+  const reason = whyUnsupported(kind, test, proxies);
+  return reason ?? (kind === 'clock-offset' ? whyClockIsFixed(hosts.flatMap(({ pids }) => pids)) : undefined);
 }
