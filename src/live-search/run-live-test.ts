@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { inspect } from 'node:util';
 import { missingFor, unsupportedFaults } from '../live/doctor.ts';
 import { LIVE_KINDS, type LiveKind, liveKindOf } from '../live/fault-kinds.ts';
 import type { LivePlan } from '../live/live-run.ts';
@@ -52,9 +53,14 @@ const OPTIONS = {
  */
 export async function runLiveTest(source: string, options: LiveOptions = {}): Promise<LiveResult> {
   checkOptions('runLiveTest', options, OPTIONS);
-  const [first, last] = options.seeds ?? [1, 1];
+  const { seeds = [1, 1], durationMillis = 1, faults = [] } = options;
+  const [first = NaN, last = NaN] = Array.isArray(seeds) && seeds.length === 2 ? seeds : [];
   if (!Number.isSafeInteger(first) || !Number.isSafeInteger(last) || first < 0 || first > last)
-    throw new RangeError(`invalid seeds [${first}, ${last}]: expected the first and the last seed, such as [1, 10]`);
+    throw new RangeError(`invalid seeds ${inspect(seeds)}: expected the first and the last seed, such as [1, 10]`);
+  if (!Number.isSafeInteger(durationMillis) || durationMillis < 1)
+    throw new RangeError(`invalid durationMillis ${inspect(durationMillis)}: expected a positive integer`);
+  if (!Array.isArray(faults))
+    throw new TypeError(`invalid faults ${inspect(faults)}: expected a list, such as ['crash']`);
   const test = await openTest(source, options.setting);
   const session = sessionOf(test, options);
   const scenario =
