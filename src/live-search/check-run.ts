@@ -14,7 +14,6 @@ import { countOf } from '../text/plain-text.ts';
 import { cite, sentence } from '../text/sentence.ts';
 import { countErrors, type ErrorCount } from './client-error-counts.ts';
 import { type FaultEffect, measureFaultEffects } from './fault-effects.ts';
-import { checkWithoutUnsent } from './unsent-requests.ts';
 
 /** The verdicts on a live run. Plain data. */
 export interface LiveVerdict extends ClaimResult {
@@ -43,10 +42,8 @@ export function checkLiveRun(test: LiveTest, plan: LivePlan, { history: recorded
   const claim = claimOf(test, ending);
   const history = declared(recorded, claim);
   const faults = measureFaultEffects(history);
-  const check = (guarantee: Guarantee): Verdict => {
-    if (ending.type !== 'completed') return checkIncomplete(guarantee, history, ending);
-    return test.live.singleRequests === undefined ? checkWithoutUnsent(guarantee, history) : guarantee.check(history);
-  };
+  const check = (guarantee: Guarantee): Verdict =>
+    ending.type === 'completed' ? guarantee.check(history) : checkIncomplete(guarantee, history, ending);
   const verdicts = claim.guarantees.map((guarantee) => orUnknown(() => check(guarantee)));
   const wantsFaults = plan.faults.length > 0 || plan.preset !== 'none';
   const reason =

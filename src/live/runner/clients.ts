@@ -6,7 +6,7 @@ import type { ClientContext } from '../../service/harness/test-definition.ts';
 import type { Completion, DrawnOperation } from '../../workloads/planned-operation.ts';
 import { Random } from '../../workloads/random.ts';
 import type { OperationGenerator } from '../../workloads/workload.ts';
-import { describeError, isInvalidRequest, isRejection, isUnsent } from '../client-errors.ts';
+import { describeError, isInvalidRequest, isRejection } from '../client-errors.ts';
 import type { LivePlan } from '../live-run.ts';
 import type { LiveTest } from '../live-test.ts';
 import { within } from '../within.ts';
@@ -125,7 +125,7 @@ class Client {
 
   /** @throws ServiceError if the test's client is invalid */
   async perform([f, value]: DrawnOperation, timeoutMillis: number, isFinal = false): Promise<Attempt> {
-    const { test, journal, warmUp, count, pending } = this.#shared;
+    const { journal, warmUp, count, pending } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
     const complete = ({ type, value: result, error }: Completion, outcome: Outcome, fields = {}): Attempt => {
       journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...fields });
@@ -160,9 +160,7 @@ class Client {
     const [node, ...others] = new Set([...homes, ...named]);
     if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
     const fields = node !== undefined && others.length === 0 ? { node } : {};
-    const completion = this.#contract.completionOf(f, value, outcome);
-    const hadNoEffect = test.live.singleRequests === true && !isFinal && isUnsent(completion.error);
-    return complete(hadNoEffect ? { ...completion, type: 'fail' } : completion, outcome, fields);
+    return complete(this.#contract.completionOf(f, value, outcome, isFinal), outcome, fields);
   }
 
   /**

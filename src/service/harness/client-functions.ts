@@ -1,4 +1,4 @@
-import { isRejection } from '../../live/client-errors.ts';
+import { isRejection, isUnsent } from '../../live/client-errors.ts';
 import { UnknownNameError } from '../../unknown-name-error.ts';
 import type { Completion } from '../../workloads/planned-operation.ts';
 import { ServiceError } from '../service-error.ts';
@@ -64,13 +64,16 @@ export class ClientContract {
   }
 
   /** @throws ServiceError for a result that is missing or not JSON data */
-  completionOf(f: string, value: unknown, outcome: Outcome): Completion {
+  completionOf(f: string, value: unknown, outcome: Outcome, isFinal: boolean): Completion {
     this.assertValid();
     if (outcome === undefined) return { type: 'info', value, error: 'timeout' };
     if (outcome.status === 'fulfilled') return { type: 'ok', value: this.#resultOf(f, value, outcome.value) };
     const error: unknown = outcome.reason;
     if (error instanceof Error && error.name === 'Refused') return { type: 'fail', value, error: error.message };
-    return { type: 'info', value, error: textOf(error) };
+    const text = textOf(error);
+    // A final `fail` could pass for an answer.
+    const hadNoEffect = this.#test.singleRequests === true && !isFinal && isUnsent(text);
+    return { type: hadNoEffect ? 'fail' : 'info', value, error: text };
   }
 
   invalid(problem: string): ServiceError {

@@ -18,6 +18,7 @@ const OPTIONS = [
   'nodes',
   'workload',
   'client',
+  'singleRequests',
   'guarantees',
   'faults',
   'targets',
@@ -65,6 +66,8 @@ function checkOptions(definition: TestDefinition): void {
     throw new TypeError('"workload" must be a workload, such as payments().');
   if (typeof definition.client !== 'function')
     throw new TypeError('"client" must be a function that returns one function for each operation.');
+  if (![undefined, true, false].includes(definition.singleRequests))
+    throw new TypeError(`"singleRequests" must be true or false, not ${JSON.stringify(definition.singleRequests)}.`);
   if (definition.expect !== undefined) requireKnown('expected verdict', definition.expect, ['holds', 'violated']);
   const kinds = [...FAULTS.map(({ kind }) => kind), ...LIVE_ONLY_KINDS];
   for (const kind of definition.faults ?? []) requireKnown('fault', kind, kinds);
@@ -86,14 +89,12 @@ function checkNodes(definition: TestDefinition): void {
   for (const role of targets) requireKnown('role', role, roles);
 }
 
-function checkLiveSettings({ nodes, live: { links, singleRequests, ...numbers } = {} }: TestDefinition): void {
+function checkLiveSettings({ nodes, live: { links, ...numbers } = {} }: TestDefinition): void {
   for (const [option, value] of Object.entries(numbers)) {
-    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links', 'singleRequests']);
+    requireKnown('live option', option, [...Object.keys(LIVE_MINIMA), 'links']);
     if (!Number.isSafeInteger(value) || value < LIVE_MINIMA[option]!)
       throw new TypeError(`"live.${option}" must be an integer of at least ${LIVE_MINIMA[option]}, not ${value}.`);
   }
-  if (![undefined, true, false].includes(singleRequests))
-    throw new TypeError(`"live.singleRequests" must be true or false, not ${JSON.stringify(singleRequests)}.`);
   if (links?.length === 0) throw new TypeError(`"live.links" must have a link, as in [['clients', 'api']].`);
   for (const [from, to] of links ?? []) {
     requireKnown('role', from, [CLIENTS, ...Object.keys(nodes)]);

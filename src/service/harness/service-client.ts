@@ -35,7 +35,7 @@ export class ServiceClient implements Client {
     });
   }
 
-  *perform({ f, value }: PlannedOperation): Task<Completion> {
+  *perform({ f, value, phase }: PlannedOperation): Task<Completion> {
     const { host } = this.#machine;
     const timeoutMicros = this.#test.timeoutMillis * 1000;
     const setup = yield* host.wait(
@@ -56,7 +56,7 @@ export class ServiceClient implements Client {
       this.#setup = undefined;
       this.#process.call(() => functions['close']!());
     }
-    return this.#contract.completionOf(f, value, outcome);
+    return this.#contract.completionOf(f, value, outcome, phase === 'final');
   }
 
   retryAfter({ f, phase }: PlannedOperation, { type }: Completion, attempt: number): number | undefined {

@@ -60,6 +60,11 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
   client(
     context: ClientContext<NoInfer<Role>>,
   ): ClientFunctions<NoInfer<Calls>> | Promise<ClientFunctions<NoInfer<Calls>>>;
+  /**
+   * Whether each client function sends only one request, without retries or redirects. If so, a `fetch` that cannot
+   * connect is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
+   */
+  readonly singleRequests?: boolean;
   /** Checked in addition to the workload's guarantees. */
   readonly guarantees?: readonly Guarantee[];
   /** The kinds of faults to inject. Default: `DEFAULT_FAULTS`. `sync-error` and `fail-over` occur only in live runs. */
@@ -90,11 +95,6 @@ export interface LiveSettings<Role extends string = string> {
    * only the callees. Default: all links.
    */
   readonly links?: readonly (readonly [from: Role | 'clients', to: Role])[];
-  /**
-   * Whether each client function sends only one request, without retries or redirects. If so, a `fetch` that cannot
-   * connect is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
-   */
-  readonly singleRequests?: boolean;
 }
 
 /** Faults that every deployed service meets. */
@@ -108,7 +108,7 @@ export const DEFAULT_FAULTS: readonly FaultKind[] = [
   'delay',
 ];
 
-type Optional = 'description' | 'expect';
+type Optional = 'description' | 'expect' | 'singleRequests';
 
 /** A definition with all defaults, and the absolute path of its file. */
 export interface Test extends Required<Omit<TestDefinition, Optional>>, Pick<TestDefinition, Optional> {

@@ -9,12 +9,15 @@ import { outputOf } from '../../text/output-lines.ts';
 import { plainValue } from '../../text/values.ts';
 import { RECOVERY } from './recovery.ts';
 import { functionNameOf, type Test } from './test-definition.ts';
+import { withoutUnsentEffects } from './unsent-requests.ts';
 
 const LOG_LINES_SHOWN = 20;
 
 /** The guarantees that a run of the test is checked against: those of its workload, its own, and `RECOVERY`. */
-export function guaranteesOf({ workload, guarantees }: Test): readonly Guarantee[] {
-  const others = [...workload.guarantees, ...guarantees].filter(({ name }) => name !== RECOVERY.name);
+export function guaranteesOf({ workload, guarantees, singleRequests }: Test): readonly Guarantee[] {
+  const others = [...workload.guarantees, ...guarantees]
+    .filter(({ name }) => name !== RECOVERY.name)
+    .map((guarantee) => (singleRequests === undefined ? withoutUnsentEffects(guarantee) : guarantee));
   // One guarantee that holds makes a run pass, so recovery must not hold in a run that tested nothing else.
   const isUntested = (history: History): boolean =>
     others.length > 0 && others.every((guarantee) => history.view(guarantee.check).verdict === 'vacuous');

@@ -5,6 +5,7 @@ import { scoreRuns } from '../../../../src/claims/scorecard.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { formatScore } from '../../../../src/reporters/text/scorecard.ts';
+import { ClientContract } from '../../../../src/service/harness/client-functions.ts';
 import { completeTest } from '../../../../src/service/harness/define-test.ts';
 import { healthCheck } from '../../../../src/service/harness/health-check.ts';
 import { RECOVERY } from '../../../../src/service/harness/recovery.ts';
@@ -26,7 +27,10 @@ function historyOf(calls: readonly Call[], ...first: readonly Pick<Operation, 'f
 }
 
 const FINAL = { f: 'final', value: null };
-const TWO_CLIENTS = { f: 'topology', value: { servers: [], clients: [{ home: 'api' }, { home: 'api' }] } };
+const TWO_CLIENTS = {
+  f: 'topology',
+  value: { servers: [], clients: ['c1', 'c2'].map((name) => ({ name, home: 'api' })) },
+};
 
 function verdictsOf(workload: Workload, calls: readonly Call[], ...first: Parameters<typeof historyOf>[1][]) {
   const guarantees = guaranteesOf(completeTest({ nodes: {}, workload, client: () => ({}) }, 'shop.ts'));
@@ -50,8 +54,20 @@ test.each<[string, string, readonly Call[]]>([
 
 test("one client's answers do not hide the failures of another", () => {
   expect(verdictsOf(healthCheck(), times(12, OK, TIMEOUT), TWO_CLIENTS, FINAL)).toMatchObject([
-    { anomalies: [{ message: expect.stringMatching(/^The service did not recover: .* timeout\.$/) }] },
+    { anomalies: [{ message: expect.stringMatching(/^The service did not recover: .* c2's check .* "timeout"/) }] },
   ]);
+});
+
+test.each([
+  ['fail', true, false],
+  ['info', true, true],
+  ['info', false, false],
+])('a refused connection is %s with singleRequests: %s, final: %s', (type, singleRequests, isFinal) => {
+  const tested = completeTest({ nodes: {}, workload: healthCheck(), client: () => ({}), singleRequests }, 'shop.ts');
+  const reason = new TypeError('fetch failed', { cause: new Error('connect ECONNREFUSED 10.0.0.1:80') });
+  expect(new ClientContract(tested).completionOf('check', null, { status: 'rejected', reason }, isFinal).type).toBe(
+    type,
+  );
 });
 
 test('recovery is checked with every workload, and accepts rejections in any words', () => {
