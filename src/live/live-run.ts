@@ -36,7 +36,7 @@ export type Ending =
   /** A client function is invalid, the process of the clients died, or a file could not be written. */
   | { readonly type: 'failed'; readonly message: string };
 
-/** What a live run recorded. Nothing in it has been checked. */
+/** The record of a live run. Nothing in it has been checked. */
 export interface LiveRun {
   /**
    * Has the entries of a simulated run: `topology`, `start-KIND`, `stop-KIND`, `heal`, `final`, `caveats`, and `exit`

@@ -18,7 +18,10 @@ async function run({ file, plan, proxies }: Extract<Request, { type: 'run' }>): 
     if (test === undefined) throw new Error(`${file} has no setting "${plan.live.setting}".`);
     cluster = new Cluster(test, plan, proxies, journal);
     await cluster.start();
-    return runPhases(test, plan, cluster, journal).catch((error) => ({ type: 'failed', message: messageOf(error) }));
+    return await runPhases(test, plan, cluster, journal).catch((error): Ending => ({
+      type: 'failed',
+      message: messageOf(error),
+    }));
   } catch (error) {
     return { type: 'failed-to-start', message: messageOf(error) };
   }

@@ -3,7 +3,7 @@ import type { LiveHost } from '../live-role.ts';
 /** A directed link. Either end may be `CLIENTS`. */
 export type Link = readonly [from: string, to: string];
 
-/** What one fault does to the network. */
+/** The effect of one fault on the network. */
 export interface Disturbance {
   readonly cuts?: readonly Link[];
   /** Hosts whose traffic `lostRepliesPerMillion` and `delayMicros` affect. */
