@@ -55,9 +55,7 @@ const layers = {
 const exceptions = {
   // A vocabulary is pure data: names of guarantees, kinds of faults, the shape of a claim.
   nemesis: ['^src/claims/vocabulary\\.ts$'],
-  service: [
-    '^src/live/(client-errors|fault-kinds|live-role|machine|postgres-programs|preload|processes)\\.ts$',
-  ],
+  service: ['^src/live/(client-errors|fault-kinds|live-role|machine|postgres-programs|preload|processes)\\.ts$'],
   // A report names every preset, and describes faults in their own words.
   report: ['^src/nemesis/preset\\.ts$', '^src/nemesis/faults/catalogue\\.ts$'],
 };
