@@ -177,5 +177,11 @@ export function prepareDirectory(directory: string, flag = '--out'): void {
 function makeFolders(directory: string): void {
   const missing: string[] = [];
   for (let at = directory; !existsSync(at); at = dirname(at)) missing.unshift(at);
-  for (const folder of missing) mkdirSync(folder);
+  for (const folder of missing)
+    try {
+      mkdirSync(folder);
+    } catch (error) {
+      // Another process may have created it meanwhile.
+      if (!existsSync(folder)) throw error;
+    }
 }
