@@ -10,7 +10,8 @@ test('accepts a folder that another process creates at the same time', () => {
   const { mkdirSync } = fs;
   const racing = vi.spyOn(fs, 'mkdirSync').mockImplementation((path) => {
     mkdirSync(path);
-    return void mkdirSync(path);
+    mkdirSync(path);
+    return undefined;
   });
   syncBuiltinESMExports();
   onTestFinished(() => {
