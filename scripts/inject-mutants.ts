@@ -12,8 +12,8 @@ export interface Mutant {
   readonly text: string;
 }
 
-/** Calls that only report to observers. Removing one hides behaviour without changing it. */
-const OBSERVATIONS = new Set(['observe', 'annotate', 'sometimes', 'reachable', 'recordMax']);
+/** Calls that only report to observers. A change there is no bug of the system, even if an assertion then fails. */
+const OBSERVATIONS = new Set(['observe', 'annotate', 'always', 'sometimes', 'reachable', 'recordMax']);
 
 /** For each comparison operator, its off-by-one counterpart. */
 const BOUNDS: ReadonlyMap<ts.SyntaxKind, string> = new Map([
