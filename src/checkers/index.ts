@@ -35,6 +35,7 @@ export { readFaultIntervals, statesDuring } from './cluster/fault-states.ts';
 export { finalInvocations, finalPhaseStart } from './cluster/final-phase.ts';
 export { firstDisruption, isUndisturbed } from './cluster/first-disruption.ts';
 export { reachesCore } from './cluster/in-core.ts';
+export { plannedSetting } from './cluster/settings.ts';
 export { serversInReach } from './cluster/sides.ts';
 export { clientOf, readTopology } from './cluster/topology.ts';
 export { type CommitNames, noLostCommit } from './commits/no-lost-commit.ts';

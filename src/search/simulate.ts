@@ -127,7 +127,9 @@ export function runPhases(
   const closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
   try {
     enclose(simulation, () => {
-      recorder.observe('nemesis', 'topology', plan.topology);
+      const { topology, settings } = plan;
+      const hasSettings = Object.keys(settings).length > 0;
+      recorder.record('nemesis', 'info', 'topology', topology, hasSettings ? { settings } : undefined);
       const nemesis = new Nemesis(simulation, plan.faults, system.faults);
       simulation.start();
       runUntil(system.phases.healMicros);
