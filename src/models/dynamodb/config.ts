@@ -120,8 +120,6 @@ export function logOptions(
     heartbeatMicros: Math.ceil(0.35 * leaseMicros),
     electionMicros: Math.ceil(0.5 * leaseMicros),
     ...(isLeaseRespected ? { resignMicros: 1.5 * leaseMicros } : {}),
-    // A region has three seconds for elections. After a restart, that is not enough to wait out a second lease.
-    isLostVoteWithdrawn: true,
     mechanisms: log,
     snapshotEvery: SNAPSHOT_EVERY,
     idle: { heartbeatMicros: IDLE_HEARTBEAT_MICROS, idleMicros },

@@ -126,6 +126,10 @@ export class FencedLease {
       case 'lease-inquiry':
         return request.reply(this.voter.inquire(request.from));
       case 'lease-grant':
+        this.#host.always(
+          this.#options.members[message.token % MAX_SERVERS] === request.from,
+          'no two servers share a token',
+        );
         return this.#host.serve(request, this.voter.grant(message.token, request.from));
       case 'lease-renewal':
         return this.#host.serve(request, this.voter.renew(message.token, request.from, message.lengthMicros));
@@ -180,6 +184,7 @@ export class FencedLease {
     for (const { reply } of votes.accepted)
       if (reply.isOk && reply.kept !== undefined && isNewer(reply.kept, kept)) kept = reply.kept;
     this.#host.sometimes('lease: holder changed', this.voter.promised > 0 && kept !== undefined);
+    this.#host.always(2 * votes.accepted.length > members.length, 'a lease is granted by a majority');
     this.#token = token;
     this.#version = 0;
     this.#extend(sentAt + lengthMicros, true);
@@ -236,6 +241,7 @@ export class FencedLease {
   /** Extends the lease in steps of a quarter, because each extension is recorded in the history. */
   #extend(until: number, isFirst: boolean): void {
     if (!isFirst && until - this.#claimedUntil < this.#options.lengthMicros >> 2) return;
+    this.#host.always(isFirst || until > this.#until, 'a renewal never shortens a lease');
     this.#until = until;
     this.#claimedUntil = until;
     this.#host.observe('lease', this.#claim(this.#host.now()));
@@ -326,6 +332,7 @@ class LeaseVoter {
     this.#bind(this.#lengthMicros);
     yield* this.promise(token);
     this.#bind(this.#lengthMicros);
+    this.#verify(token);
     return { isOk: true, kept: this.#kept };
   }
 
@@ -349,16 +356,22 @@ class LeaseVoter {
       this.#host.append(FILE, { type: 'lease-bound', until: this.#bindsUntil } satisfies VoterRecord);
       yield* this.#host.sync(FILE);
     }
+    this.#verify(token);
     return { isOk: true, promised: token };
   }
 
   *store(kept: StoredValue): Task<VoterReply> {
     if (kept.token < this.promised) return { isOk: false, promised: this.promised };
+    this.#host.always(kept.token >= this.#synced, 'a voter stores no value of a fenced holder');
     this.promised = kept.token;
     this.#host.append(FILE, { type: 'lease-kept', ...kept } satisfies VoterRecord);
     this.#remember(kept);
     yield* this.#host.sync(FILE);
     return { isOk: true, promised: kept.token };
+  }
+
+  #verify(token: number): void {
+    this.#host.always(token <= this.#synced && this.#synced <= this.promised, 'a vote is durable before it is sent');
   }
 
   #bind(lengthMicros: number): void {

@@ -63,6 +63,8 @@ export class PrimaryBackupLog implements LeaseOwner {
   readonly progress: Condition;
   readonly #owner: PrimaryBackupLogOwner;
   #term: Primary | undefined = undefined;
+  /** The last record that this server committed as primary. */
+  lastCommitted: TokenEnd = { token: 0, end: 0 };
 
   constructor(host: Host<PrimaryBackupMessage>, options: PrimaryBackupLogOptions, owner: PrimaryBackupLogOwner) {
     this.host = host;
@@ -123,7 +125,13 @@ export class PrimaryBackupLog implements LeaseOwner {
 
   /** Passes the complete log to the owner. */
   open(term: Primary): void {
+    this.#verifyCommitted();
     if (this.isCurrent(term)) this.#owner.elected(this.wal.records);
+  }
+
+  #verifyCommitted(): void {
+    const { token, end } = this.lastCommitted;
+    this.host.always(this.wal.tokenBefore(end) === token, 'a committed record is never truncated');
   }
 
   *#write({ token, from, previousToken, records }: Replicate): Task<ReplicateReply> {
@@ -132,7 +140,9 @@ export class PrimaryBackupLog implements LeaseOwner {
     yield* voter.promise(token);
     if (token < voter.promised) return this.#refuse();
     if (from > this.wal.length || this.wal.tokenBefore(from) !== previousToken) return this.#refuse();
+    this.host.always(voter.promised === token, 'a standby writes only for the primary that it has promised');
     this.wal.write(from, records);
+    this.#verifyCommitted();
     yield* this.wal.sync();
     return { isOk: true, length: from + records.length };
   }
@@ -145,13 +155,14 @@ export class PrimaryBackupLog implements LeaseOwner {
     const { voter } = this.lease;
     if (token < voter.promised) return { isOk: false };
     yield* voter.promise(token);
+    this.host.always(voter.promised >= token, 'earlier primaries are fenced off before a log is handed over');
     const from = sharedLength(this.wal.ends(), ends);
     return { isOk: true, from, records: this.wal.records.slice(from) };
   }
 }
 
 /** Number of consecutive unanswered requests after which a standby is replaced. */
-const TIME_LIMIT = 3;
+const MAX_MISSES = 3;
 const PAUSE_MICROS = 20_000;
 
 /** The current configuration: the two servers that have every committed record. */
@@ -190,6 +201,7 @@ class Primary {
 
   /** Appends a record, and returns the position after it. It takes effect once committed. */
   append(type: string, change: unknown): number {
+    this.#log.host.always(this.isOpen && this.#isCurrent, 'only the open primary appends');
     this.#log.wal.append({ type, token: this.token, change });
     if (!this.#isSyncing) this.#log.host.spawn('sync the log', this.#sync());
     this.#log.progress.notify();
@@ -240,10 +252,11 @@ class Primary {
     this.#replicated = 0;
     this.#sendFrom = this.#log.wal.length;
     let misses = 0;
-    while (this.#isCurrent && misses < TIME_LIMIT) {
+    while (this.#isCurrent && misses < MAX_MISSES) {
       const isOk = yield* this.#send(standby);
       if (!isOk) misses++;
       if (!isOk || this.#replicated < this.#log.wal.length) continue;
+      this.#log.host.always(standby !== this.#log.host.name, 'a pair consists of two servers');
       const pair: Pair = { leader: this.#log.host.name, standby };
       if (!(yield* this.#log.lease.store(this.token, pair)) || !this.#isCurrent) return false;
       this.#isPaired = true;
@@ -261,7 +274,7 @@ class Primary {
   *#feed(standby: string): Task<void> {
     let misses = 0;
     const hasNews = (): boolean => this.#replicated < this.#log.wal.length || !this.#isCurrent;
-    while (this.#isCurrent && misses < TIME_LIMIT) {
+    while (this.#isCurrent && misses < MAX_MISSES) {
       if (!hasNews()) yield* this.#log.progress.waitFor(hasNews, Infinity);
       else if (yield* this.#send(standby)) misses = 0;
       else misses++;
@@ -285,6 +298,10 @@ class Primary {
     }
     if (!reply.isOk) {
       this.#sendFrom = sharedLength(wal.ends(), reply.ends);
+      host.always(
+        !this.isOpen || !this.#isCurrent || reply.promised > this.token || this.#sendFrom >= this.#replicated,
+        'a standby keeps the records that it has acknowledged',
+      );
       this.#replicated = Math.min(this.#replicated, this.#sendFrom);
       if (reply.promised > this.token) yield* host.sleep(PAUSE_MICROS);
       return false;
@@ -312,6 +329,11 @@ class Primary {
     const onBoth = isStandbySynchronous ? Math.min(this.#synced, this.#replicated) : this.#synced;
     if (onBoth <= this.#committed) return;
     this.#committed = onBoth;
+    if (this.isOpen && this.#isCurrent) {
+      const { host, wal } = this.#log;
+      host.always(onBoth <= wal.length, 'only written records are committed');
+      this.#log.lastCommitted = { token: wal.tokenBefore(onBoth), end: onBoth };
+    }
     this.#log.progress.notify();
   }
 

@@ -41,6 +41,7 @@ export class WriteAheadLog {
   }
 
   append(record: LogRecord): void {
+    this.#host.always(record.token >= this.tokenBefore(this.length), 'the tokens in a log never decrease');
     this.#host.append(FILE, record);
   }
 
@@ -53,9 +54,11 @@ export class WriteAheadLog {
    * Writes records from a position on. Existing equal records stay; the first one with another token truncates the log.
    */
   write(from: number, records: readonly LogRecord[]): void {
+    this.#host.always(from <= this.length, 'a log has no gaps');
     records.forEach((record, i) => {
       const there = this.records[from + i];
-      if (there?.token === record.token) return;
+      if (there?.token === record.token)
+        return this.#host.always(there.type === record.type, 'a token and a position identify a record');
       if (there !== undefined) this.truncate(from + i);
       this.append(record);
     });

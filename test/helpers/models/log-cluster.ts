@@ -1,3 +1,4 @@
+import { BROKEN_INVARIANT } from '../../../src/history/broken-invariant.ts';
 import type { IntervalClock } from '../../../src/models/parts/true-time.ts';
 import { CORRECT_LOG, type LogMechanisms, type LogMessage } from '../../../src/models/parts/replicated-log/messages.ts';
 import { ReplicatedLog } from '../../../src/models/parts/replicated-log/replicated-log.ts';
@@ -22,8 +23,6 @@ interface LogClusterOptions {
   readonly isScripted?: boolean;
   /** After how long without an answer a leader resigns. */
   readonly resignMicros?: number;
-  /** Whether a candidate that lost withdraws its own lease vote. */
-  readonly isLostVoteWithdrawn?: boolean;
   /** After how many commands a snapshot takes their place. */
   readonly snapshotEvery?: number;
   /** Whether only three servers vote, and leaders now and then hand the log to any three. */
@@ -108,6 +107,10 @@ export class LogCluster {
     return [...this.applied].filter(([, commands]) => commands.size > 1).map(([slot]) => slot);
   }
 
+  get brokenInvariants(): readonly unknown[] {
+    return this.simulation.recorder.operations.filter(({ f }) => f === BROKEN_INVARIANT).map(({ value }) => value);
+  }
+
   /** Cuts or heals both directions between two servers. */
   setLink(a: string, b: string, state: 'cut' | 'healed'): void {
     const { network } = this.simulation.kernel;
@@ -133,7 +136,7 @@ export class LogCluster {
   }
 
   #programOn(host: Host<Message>): Program {
-    const { mechanisms = CORRECT_LOG, idle, resignMicros, snapshotEvery, isLostVoteWithdrawn = false } = this.#options;
+    const { mechanisms = CORRECT_LOG, idle, resignMicros, snapshotEvery } = this.#options;
     const clock: IntervalClock = {
       now: () => ({ earliest: host.now() - UNCERTAINTY_MICROS, latest: host.now() + UNCERTAINTY_MICROS }),
     };
@@ -163,7 +166,6 @@ export class LogCluster {
       heartbeatMicros: 150_000,
       electionMicros: 350_000,
       mechanisms,
-      isLostVoteWithdrawn,
       ...(idle === undefined ? {} : { idle }),
       ...(resignMicros === undefined ? {} : { resignMicros }),
       ...(snapshotEvery === undefined ? {} : { snapshotEvery }),

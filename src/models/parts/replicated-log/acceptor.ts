@@ -44,8 +44,9 @@ export class Acceptor {
   /** Phase 1: promises to accept nothing under a lower ballot, and returns the commands accepted from a slot on. */
   *prepare(ballot: Ballot, fromSlot: number): Task<PrepareReply> {
     if (ballot < this.promised) return { isOk: false, promised: this.promised };
-    this.promised = ballot;
+    this.#promise(ballot);
     this.#host.append(this.#file, { type: 'promise', ballot } satisfies AcceptorRecord);
+    this.#verifyDisk();
     if (this.#mechanisms.isPromiseSynced) yield* this.#host.sync(this.#file);
     const accepted = [...this.#accepted.values()].filter((entry) => entry.slot >= fromSlot);
     return { isOk: true, accepted, truncatedBelow: this.#snapshot?.slot ?? 0 };
@@ -54,7 +55,7 @@ export class Acceptor {
   /** Phase 2: accepts a command in a slot unless a higher ballot was promised. */
   *accept(ballot: Ballot, slot: number, command: unknown): Task<AcceptReply> {
     if (ballot < this.promised) return { isOk: false, promised: this.promised };
-    this.promised = ballot;
+    this.#promise(ballot);
     this.store({ slot, ballot, command });
     if (this.#mechanisms.isAcceptSynced) yield* this.#host.sync(this.#file);
     return { isOk: true };
@@ -79,10 +80,35 @@ export class Acceptor {
     for (const slot of [...this.#accepted.keys()]) if (slot < snapshot.slot) this.#accepted.delete(slot);
     const kept = [...this.#accepted.values()].map((entry): AcceptorRecord => ({ type: 'accept', ...entry }));
     this.#host.replace(this.#file, [{ type: 'snapshot', ballot: this.promised, ...snapshot }, ...kept]);
+    this.#verifyDisk();
   }
 
   acceptedAt(slot: number): AcceptedEntry | undefined {
     return this.#accepted.get(slot);
+  }
+
+  #promise(ballot: Ballot): void {
+    this.#host.always(ballot >= this.promised, 'a promise is never lowered');
+    this.promised = ballot;
+  }
+
+  /** Asserts that a restart would change nothing. Reads the whole file, so it runs only at elections and snapshots. */
+  #verifyDisk(): void {
+    const host = this.#host;
+    const truncatedBelow = this.#snapshot?.slot ?? 0;
+    const ballots = new Map<number, Ballot>();
+    let promised = NO_BALLOT;
+    for (const record of host.read<AcceptorRecord>(this.#file)) {
+      if (record.type !== 'accept') promised = Math.max(promised, record.ballot);
+      else ballots.set(record.slot, Math.max(ballots.get(record.slot) ?? NO_BALLOT, record.ballot));
+      if (record.type === 'snapshot') host.always(record.slot === truncatedBelow, 'an acceptor knows its snapshot');
+    }
+    host.always(promised === this.promised, "an acceptor's promise is the highest one on its disk");
+    host.always(
+      ballots.size === this.#accepted.size &&
+        [...ballots].every(([slot, ballot]) => this.#accepted.get(slot)?.ballot === ballot),
+      "an acceptor's entries are those on its disk",
+    );
   }
 
   #remember({ slot, ballot, command }: AcceptedEntry): void {

@@ -6,6 +6,7 @@ import {
   type Ballot,
   ballotAbove,
   type Barrier,
+  type Configuration,
   type Heartbeat,
   isBarrier,
   isReconfiguration,
@@ -24,6 +25,7 @@ const MAX_BACK_OFF = 4;
 export class Leadership {
   readonly ballot: Ballot;
   readonly #log: LogReplica;
+  readonly #configuration: Configuration;
   /** The other voters. The local replica votes without messages. */
   readonly #followers: readonly string[];
   /** Commands for the next slots that may have been chosen under an earlier leader. */
@@ -42,6 +44,7 @@ export class Leadership {
   constructor(log: LogReplica, ballot: Ballot, leaseUntil: number, reported: readonly AcceptedEntry[]) {
     this.#log = log;
     this.ballot = ballot;
+    this.#configuration = log.configuration;
     this.#followers = log.configuration.voters.filter((voter) => voter !== log.host.name);
     this.#inherited = inheritedCommands(log, reported);
     this.#isEnding = this.#inherited.some(isReconfiguration);
@@ -53,6 +56,7 @@ export class Leadership {
 
   start(): void {
     const { host, options, configuration } = this.#log;
+    host.always(configuration.voters.includes(host.name), 'only a voter leads');
     if (options.firstVoters !== undefined) host.observe('voters', { group: options.group, ...configuration });
     if (!this.#isEnding) this.#claimLease();
     host.spawn(`take over ${options.group}`, this.#takeOver());
@@ -108,6 +112,15 @@ export class Leadership {
     const slot = this.#nextSlot++;
     const { host, chosenUpTo } = this.#log;
     host.always(!this.isCurrent || slot >= chosenUpTo, 'a leader never proposes in a chosen slot');
+    host.always(!isReconfiguration(this.#proposed.get(slot - 1)), "a reconfiguration is its leader's last command");
+    host.always(
+      !this.isCurrent || this.#log.configuration === this.#configuration,
+      'a leadership ends with its voters',
+    );
+    host.always(
+      !this.isCurrent || !isBarrier(command) || command.barrier !== this.ballot || slot === chosenUpTo,
+      'a leader proposes its barrier after all earlier slots are chosen',
+    );
     this.#proposed.set(slot, command);
     yield* this.#replicate(slot, command);
     const isDecided = (): boolean => this.#log.chosenUpTo > slot || !this.isCurrent;
@@ -129,7 +142,9 @@ export class Leadership {
     });
     for (const result of pending) yield* this.#log.host.wait(result, Infinity, 'the log to be taken over');
     const isDone = !this.#isEnding && (yield* this.#append({ barrier: this.ballot } satisfies Barrier));
-    if (isDone && this.isCurrent) this.#log.owner.elected();
+    if (!isDone || !this.isCurrent) return;
+    this.#log.host.always(this.#hasTakenOver, 'a leader serves only after its barrier is applied');
+    this.#log.owner.elected();
   }
 
   /** Sends the command with increasing timeouts, until a majority accepted it or the leadership ends. */
@@ -151,7 +166,7 @@ export class Leadership {
       own ??= host.spawn('accept', this.#log.acceptor.accept(this.ballot, slot, command));
       pending.push([host.name, own]);
       const votes = yield* host.collect(pending, majority, timeout, isOk, accept.kind);
-      if (votes.isReached) return this.#learn(slot);
+      if (votes.isReached) return this.#learn(slot, votes.accepted.length);
       this.#checkBallots(votes.rejected);
       timeout = Math.min(2 * timeout, MAX_BACK_OFF * options.heartbeatMicros);
     }
@@ -161,7 +176,8 @@ export class Leadership {
     return this.#followers.map((follower) => [follower, this.#log.host.ask(follower, message)]);
   }
 
-  #learn(slot: number): void {
+  #learn(slot: number, votes: number): void {
+    this.#log.host.always(isMajority(votes, this.#configuration), 'a command is chosen by a majority');
     this.#chosen.add(slot);
     if (!this.isCurrent) return;
     while (this.#chosen.has(this.#log.chosenUpTo)) this.#log.choose(this.#proposed.get(this.#log.chosenUpTo));
@@ -214,6 +230,7 @@ export class Leadership {
     for (const [, answer] of pending) if (!answer.isDone) answer.onResolved((reply) => this.#checkBallots([{ reply }]));
     if (!this.isCurrent) return;
     if (!votes.isReached) return this.#resignIfUnanswered();
+    host.always(isMajority(votes.accepted.length + 1, this.#configuration), 'a lease is granted by a majority');
     this.#answeredAt = host.now();
     if (idleMicros === undefined && !this.#isEnding) this.#extendLease(sentAt.earliest + options.leaseMicros);
   }
@@ -236,12 +253,17 @@ export class Leadership {
   }
 
   #claimLease(): void {
+    this.#log.host.always(this.#leaseUntil <= this.#log.votedUntil, "a lease ends before its leader's own vote");
     this.#log.host.observe('lease', this.#claim(this.#leaseUntil));
   }
 
   #claim(until: number): object {
     return { group: this.#log.options.group, ballot: this.ballot, from: this.#leaseFrom, until };
   }
+}
+
+function isMajority(votes: number, { voters }: Configuration): boolean {
+  return 2 * votes > voters.length;
 }
 
 function isOk(reply: AcceptReply | PrepareReply): boolean {
@@ -301,6 +323,7 @@ export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership
       yield* log.catchUpFrom(from, ballot);
       return undefined;
     }
+  host.always(isMajority(votes.accepted.length + 1, configuration), 'a leader is elected by a majority');
   const reported = votes.accepted.flatMap(({ reply }) => (reply.isOk ? reply.accepted : []));
   return new Leadership(log, ballot, leaseUntil, [...own.accepted, ...reported]);
 }

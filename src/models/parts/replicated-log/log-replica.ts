@@ -19,6 +19,7 @@ export interface LogReplica {
   readonly configuration: Configuration;
   readonly majority: number;
   readonly chosenUpTo: number;
+  readonly votedUntil: number;
   choose(command: unknown): void;
   answerHeartbeat(message: Heartbeat, leader: string): AcceptReply;
   catchUpFrom(replica: string, ballot: Ballot): Task<void>;

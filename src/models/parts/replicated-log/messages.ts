@@ -14,6 +14,16 @@ export function ballotAbove(seen: Ballot, replica: number): Ballot {
   return (Math.floor(seen / MAX_REPLICAS) + 1) * MAX_REPLICAS + replica;
 }
 
+/** The number of the replica that may use a ballot. */
+export function replicaOf(ballot: Ballot): number {
+  return ballot % MAX_REPLICAS;
+}
+
+/** Whether two commands are equal. They are plain data. */
+export function isSameCommand(a: unknown, b: unknown): boolean {
+  return a === b || JSON.stringify(a) === JSON.stringify(b);
+}
+
 /** A command accepted in a slot under a ballot. Null is a no-op that fills a gap. */
 export interface AcceptedEntry {
   readonly slot: number;

@@ -34,8 +34,6 @@ export interface LogOptions {
    * leader that can send but not receive would prevent the election of another one.
    */
   readonly resignMicros?: number;
-  /** Whether a loser withdraws the lease vote that it gave itself. Otherwise, a split vote blocks all for a lease. */
-  readonly isLostVoteWithdrawn?: boolean;
   /** Number of commands after which a snapshot replaces them. Default: the log is never truncated. */
   readonly snapshotEvery?: number;
   /**

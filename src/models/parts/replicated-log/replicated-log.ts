@@ -11,6 +11,7 @@ import {
   type Heartbeat,
   isBarrier,
   isReconfiguration,
+  isSameCommand,
   type LogMessage,
   type LogSnapshot,
   NO_BALLOT,
@@ -18,6 +19,7 @@ import {
   type PreVote,
   type Reconfiguration,
   type Reconfigured,
+  replicaOf,
 } from './messages.ts';
 import { type IntervalClock, waitUntilAfter } from '../true-time.ts';
 import type { LogOptions, LogOwner } from './options.ts';
@@ -104,6 +106,11 @@ export class ReplicatedLog {
     return (this.#configuration.voters.length >> 1) + 1;
   }
 
+  /** End of this replica's last lease vote. */
+  get votedUntil(): number {
+    return this.#votes.until;
+  }
+
   /** All slots below it are chosen and applied here. */
   get chosenUpTo(): number {
     return this.#truncatedBelow + this.#chosen.length;
@@ -138,6 +145,7 @@ export class ReplicatedLog {
   /** Applies the command of the next slot, which must be chosen. */
   choose(command: unknown): void {
     const slot = this.chosenUpTo;
+    this.host.always(this.#truncatedBelow === (this.acceptor.snapshot?.slot ?? 0), 'the log begins at its snapshot');
     this.#chosen.push(command);
     if (isReconfiguration(command)) return this.#reconfigure(command);
     if (isBarrier(command)) this.barrier = Math.max(this.barrier, command.barrier);
@@ -184,6 +192,11 @@ export class ReplicatedLog {
 
   #install({ slot, state, configuration, barrier = NO_BALLOT }: LogSnapshot): void {
     this.host.always(slot >= this.chosenUpTo, 'a snapshot never undoes applied commands');
+    this.host.always(barrier >= this.barrier, 'a snapshot includes every earlier barrier');
+    this.host.always(
+      (configuration?.fromSlot ?? 0) >= this.#configuration.fromSlot,
+      'a snapshot includes every earlier reconfiguration',
+    );
     this.barrier = barrier;
     this.#configuration = configuration ?? this.#configuration;
     this.owner.installSnapshot?.(state);
@@ -226,7 +239,9 @@ export class ReplicatedLog {
 
   #onPrepare(message: Prepare, request: Request<Prepare>): void {
     if (!this.#votes.isFreeFor(request.from)) return request.reply({ isOk: false, promised: 0 });
-    if (message.ballot > this.acceptor.promised && request.from !== this.host.name) this.stepDown();
+    const isOwn = request.from === this.host.name;
+    this.host.always(isOwn || !this.holdsLease, 'a leader votes for no rival during its lease');
+    if (message.ballot > this.acceptor.promised && !isOwn) this.stepDown();
     if (message.ballot >= this.acceptor.promised) this.#votes.give(request.from);
     this.#replyWith(request, 'promise', this.acceptor.prepare(message.ballot, message.fromSlot));
   }
@@ -240,6 +255,7 @@ export class ReplicatedLog {
   /** Votes on a heartbeat, which may be that of this replica's own leadership. */
   answerHeartbeat(message: Heartbeat, leader: string): AcceptReply {
     const { promised } = this.acceptor;
+    this.host.always(message.chosenUpTo <= message.closedBeforeSlot, 'a leader reports only proposed slots as chosen');
     this.#hear(message.ballot, leader, message.idleMicros);
     if (message.closedTimestamp !== null)
       this.#pendingClosed = { timestamp: message.closedTimestamp, slot: message.closedBeforeSlot };
@@ -249,6 +265,7 @@ export class ReplicatedLog {
 
   /** @param idleMicros extra time until the next heartbeat of an idle leader */
   #hear(ballot: Ballot, leader: string, idleMicros = 0): void {
+    this.host.always(this.options.members[replicaOf(ballot)] === leader, 'no two replicas share a ballot');
     if (ballot < this.acceptor.promised) return;
     if (leader !== this.host.name) this.stepDown();
     this.#leaderHint = leader;
@@ -298,6 +315,12 @@ export class ReplicatedLog {
     }
     reply.commands.forEach((command, i) => {
       const slot = (snapshot?.slot ?? fromSlot) + i;
+      const isKnown = slot >= this.#truncatedBelow && slot < this.chosenUpTo;
+      this.host.always(
+        !isKnown || isSameCommand(this.#chosen[slot - this.#truncatedBelow], command),
+        'all replicas choose the same command in a slot',
+      );
+      this.host.always(slot <= this.chosenUpTo, 'fetched commands leave no gap');
       if (slot !== this.chosenUpTo) return;
       this.acceptor.store({ slot, ballot, command });
       this.choose(command);
@@ -339,11 +362,12 @@ export class ReplicatedLog {
   *#campaign(): Task<void> {
     if (!this.isVoter || this.#isCampaigning || this.#leadership !== undefined) return;
     this.#isCampaigning = true;
-    const votedUntil = this.#votes.until;
+    const { votedUntil } = this;
     const leadership = yield* campaign(this, this.#highestSeen);
     this.#isCampaigning = false;
-    if (leadership === undefined && this.options.isLostVoteWithdrawn) this.#votes.withdraw(this.host.name, votedUntil);
-    if (leadership === undefined) return;
+    // A loser withdraws the lease vote that it gave itself. Otherwise, a split vote would block all for a lease.
+    if (leadership === undefined) return this.#votes.withdraw(this.host.name, votedUntil);
+    this.host.always(this.acceptor.promised === leadership.ballot, 'a new leader has promised its own ballot');
     this.host.sometimes('log: leader changed', this.#leaderHint !== undefined);
     this.#leaderHint = this.host.name;
     this.#leadership = leadership;

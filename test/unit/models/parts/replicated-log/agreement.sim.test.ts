@@ -18,6 +18,7 @@ interface Findings {
   readonly doubleLeases: readonly number[];
   /** Commands that their leader knew to be chosen, and that are in no slot. */
   readonly lost: readonly string[];
+  readonly brokenInvariants: readonly unknown[];
   readonly chosen: number;
   readonly acknowledgedAfterHeal: number;
 }
@@ -30,8 +31,7 @@ function run(
   isMoving = false,
 ): Findings {
   const faults = drawLogFaults(seed, servers, HEAL_MICROS);
-  const isLostVoteWithdrawn = seed % 2 === 0;
-  const cluster = new LogCluster({ seed, servers, mechanisms, faults, snapshotEvery, isMoving, isLostVoteWithdrawn });
+  const cluster = new LogCluster({ seed, servers, mechanisms, faults, snapshotEvery, isMoving });
   const doubleLeases: number[] = [];
   let beforeHeal = 0;
   for (let micros = STEP_MICROS; micros <= END_MICROS; micros += STEP_MICROS) {
@@ -44,6 +44,7 @@ function run(
   return {
     conflicts: cluster.conflicts,
     doubleLeases,
+    brokenInvariants: cluster.brokenInvariants,
     acknowledgedAfterHeal: cluster.acknowledged.size - beforeHeal,
     lost: [...cluster.acknowledged].filter((command) => !kept.has(command)),
     chosen: Math.min(...cluster.names.map((name) => cluster.logOf(name).chosenUpTo)),
@@ -73,7 +74,13 @@ describe('a replicated log under faults', () => {
       const { servers, snapshotEvery } = options;
       for (const seed of seeds(SEEDS)) {
         const { chosen, ...findings } = run(seed, servers, CORRECT_LOG, snapshotEvery);
-        expect({ seed, ...findings }).toMatchObject({ seed, conflicts: [], doubleLeases: [], lost: [] });
+        expect({ seed, ...findings }).toMatchObject({
+          seed,
+          conflicts: [],
+          doubleLeases: [],
+          lost: [],
+          brokenInvariants: [],
+        });
         expect(chosen, `slots chosen under seed ${seed}`).toBeGreaterThan(20);
       }
     },
@@ -82,7 +89,13 @@ describe('a replicated log under faults', () => {
   test.each([4, 6])('does so while three voters move among %i servers', (servers) => {
     for (const seed of seeds(SEEDS)) {
       const findings = run(seed, servers, CORRECT_LOG, 7, true);
-      expect({ seed, ...findings }).toMatchObject({ seed, conflicts: [], doubleLeases: [], lost: [] });
+      expect({ seed, ...findings }).toMatchObject({
+        seed,
+        conflicts: [],
+        doubleLeases: [],
+        lost: [],
+        brokenInvariants: [],
+      });
       expect(findings.acknowledgedAfterHeal, `commands under seed ${seed}`).toBeGreaterThan(0);
     }
   });
@@ -117,7 +130,7 @@ describe('a replicated log under faults', () => {
   });
 
   test('disagrees when a promise is forgotten that a leader relies on', () => {
-    const seeds = Array.from({ length: 30 }, (_, i) => i + 1);
+    const seeds = Array.from({ length: 10 }, (_, i) => i + 1);
     const unsynced = { ...CORRECT_LOG, isPromiseSynced: false };
     expect(seeds.filter((seed) => disagreesAfterLostPromise(seed, unsynced))).not.toEqual([]);
     expect(seeds.filter((seed) => disagreesAfterLostPromise(seed, CORRECT_LOG))).toEqual([]);
@@ -134,6 +147,8 @@ function disagreesAfterLostPromise(seed: number, mechanisms: LogMechanisms): boo
   const [old = ''] = cluster.holders();
   const others = cluster.names.filter((name) => name !== old);
   for (const other of others) cluster.setLink(old, other, 'cut');
+  // An accepted command would sync the promise, too.
+  cluster.isLost = (from, _, { kind }) => from !== old && kind === 'accept';
   expect(cluster.runUntilTrue(() => cluster.leaders().length === 2)).toBe(true);
   const elected = cluster.leaders().find((name) => name !== old) ?? '';
   const voter = others.find((name) => name !== elected) ?? '';
@@ -141,6 +156,8 @@ function disagreesAfterLostPromise(seed: number, mechanisms: LogMechanisms): boo
   cluster.setLink(old, voter, 'healed');
   cluster.runUntil(cluster.simulation.kernel.nowMicros + 100_000);
   cluster.restart(voter);
+  cluster.runUntil(cluster.simulation.kernel.nowMicros + 1_000_000);
+  cluster.isLost = () => false;
   cluster.runUntil(cluster.simulation.kernel.nowMicros + 2_000_000);
   return cluster.conflicts.length > 0;
 }

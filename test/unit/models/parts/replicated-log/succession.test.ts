@@ -118,16 +118,13 @@ test('a replica that has learnt a barrier without promising its ballot campaigns
   expect(late.acceptor.promised).toBeGreaterThan(barrier);
 });
 
-test.each([
-  ['withdraws its vote lets a rival win', true],
-  ['keeps its vote blocks its rival', false],
-])('a loser that %s', (_, isLostVoteWithdrawn) => {
-  const cluster = new LogCluster({ servers: 2, isLostVoteWithdrawn, isScripted: true });
+test('a loser withdraws its vote, so that its rival can win', () => {
+  const cluster = new LogCluster({ servers: 2, isScripted: true });
   let lost = 0;
   cluster.isLost = (from, to, { kind }) => {
     if (from === 's1' && to === 's2' && kind === 'prepare') return ++lost > 0;
     return from === 's2' && lost === 0;
   };
-  expect(cluster.runUntilTrue(() => cluster.holders().includes('s2'), 20_000_000)).toBe(isLostVoteWithdrawn);
+  expect(cluster.runUntilTrue(() => cluster.holders().includes('s2'), 20_000_000)).toBe(true);
   expect(lost).toBeGreaterThan(0);
 });
