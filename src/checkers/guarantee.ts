@@ -36,6 +36,8 @@ export interface Measure {
 export interface Rate {
   readonly factor: number;
   readonly unit: string;
+  /** The number of decimal places shown. Default: 0. */
+  readonly decimals?: number;
 }
 
 /** A property that a system gives up on purpose, such as fresh reads. It is measured, never checked. */

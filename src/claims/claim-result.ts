@@ -82,5 +82,6 @@ export function narrowResult(claimResult: ClaimResult, names: readonly string[])
 /** A measure with its unit, such as `12 per hour`; undefined if it is a share or was never exercised. */
 export function rateText({ observed, of, rate }: Omit<TradeoffMeasure, 'example'>): string | undefined {
   if (rate === undefined || of === 0) return undefined;
-  return `${countText(Math.round((observed / of) * rate.factor))} ${rate.unit}`;
+  const [whole, ...fraction] = ((observed / of) * rate.factor).toFixed(rate.decimals).split('.');
+  return `${[countText(Number(whole)), ...fraction].join('.')} ${rate.unit}`;
 }

@@ -17,9 +17,9 @@ export interface InferredCheck {
 
 const TRANSACTIONAL: readonly unknown[] = ['txn-list-append', 'txn-rw-register'];
 
-/** Maelstrom's workloads, except `echo`, which has no consistency property. `--workload` accepts each name. */
+/** Maelstrom's workloads. `--workload` accepts each name. */
 const MAELSTROM_WORKLOADS: readonly unknown[] = [
-  ...['broadcast', 'g-set', 'g-counter', 'pn-counter', 'kafka', 'lin-kv', 'unique-ids'],
+  ...['echo', 'broadcast', 'g-set', 'g-counter', 'pn-counter', 'kafka', 'lin-kv', 'unique-ids'],
   ...TRANSACTIONAL,
 ];
 

@@ -8,7 +8,7 @@ import type { History } from '../history/history.ts';
 import type { Ending, LivePlan, LiveRun } from '../live/live-run.ts';
 import type { LiveTest } from '../live/live-test.ts';
 import { findFault } from '../nemesis/faults/catalogue.ts';
-import { RECOVERY } from '../service/harness/recovery.ts';
+import { RECOVERY } from '../checkers/liveness/recovery.ts';
 import { guaranteesOf } from '../service/harness/untested-operations.ts';
 import { countOf } from '../text/plain-text.ts';
 import { cite, sentence } from '../text/sentence.ts';

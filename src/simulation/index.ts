@@ -36,7 +36,15 @@ export {
   type WorkloadOptions,
 } from '../workloads/catalogue/catalogue.ts';
 export { kafka, type KafkaOptions, queue, type QueueOptions, stream } from '../workloads/catalogue/messaging.ts';
-export { counter, type CounterOptions, lock, set, type SetOptions, uniqueIds } from '../workloads/catalogue/objects.ts';
+export {
+  counter,
+  type CounterOptions,
+  echo,
+  lock,
+  set,
+  type SetOptions,
+  uniqueIds,
+} from '../workloads/catalogue/objects.ts';
 export { type Charge, payments, type PaymentsOptions } from '../workloads/catalogue/payments.ts';
 export {
   casRegister,
@@ -47,6 +55,7 @@ export {
   staleness,
   type StalenessWorkloadOptions,
 } from '../workloads/catalogue/registers.ts';
+export type { KeyOptions } from '../workloads/rotating-keys.ts';
 export { keyValue, listAppend, rwRegister, type TransactionOptions } from '../workloads/catalogue/transactions.ts';
 export { addClients, type Client, ClientProgram, type Phases, phasesOf } from '../workloads/client-program.ts';
 export { mix, type Share } from '../workloads/mix.ts';

@@ -1,5 +1,5 @@
 import type { Workload } from '../../workloads/workload.ts';
-import { RECOVERY } from './recovery.ts';
+import { RECOVERY } from '../../checkers/liveness/recovery.ts';
 
 /** Several, so that they are likely to reach every node. */
 const FINAL_CHECKS = 5;

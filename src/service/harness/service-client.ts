@@ -6,7 +6,7 @@ import type { Completion, PlannedOperation } from '../../workloads/planned-opera
 import type { Machine, SimulatedProcess } from '../node-definition.ts';
 import { describeError } from '../process/call-stack.ts';
 import { ClientContract, type Functions, setupErrorOf } from './client-functions.ts';
-import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from './recovery.ts';
+import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/liveness/recovery.ts';
 import { functionNameOf, type Test, type TestDefinition } from './test-definition.ts';
 
 /** Performs operations with the functions of a test's `client`, in a simulated process that loads the test file. */

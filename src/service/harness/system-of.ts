@@ -7,7 +7,7 @@ import { defineSystem } from '../../system/define-system.ts';
 import type { System } from '../../system/system.ts';
 import { phasesOf } from '../../workloads/client-program.ts';
 import { fitPauses } from './pace.ts';
-import { RETRY_MICROS } from './recovery.ts';
+import { RETRY_MICROS } from '../../checkers/liveness/recovery.ts';
 import { RunThread } from './run-thread.ts';
 import { hostsOf, type Test } from './test-definition.ts';
 import { checkTrialRun, guaranteesOf } from './untested-operations.ts';

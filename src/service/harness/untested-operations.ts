@@ -1,13 +1,12 @@
 import type { Guarantee } from '../../checkers/guarantee.ts';
+import { describeKindsWithout, unlessUntested } from '../../checkers/untested.ts';
 import { caveatsOf } from '../../claims/check-claim.ts';
-import { groupBy } from '../../group-by.ts';
 import { HistoryError } from '../../history/history-error.ts';
-import type { History, Invocation } from '../../history/history.ts';
+import type { History } from '../../history/history.ts';
 import type { Run } from '../../search/simulate.ts';
 import { ModuleError } from '../../search/user-code.ts';
 import { outputOf } from '../../text/output-lines.ts';
-import { plainValue } from '../../text/values.ts';
-import { RECOVERY } from './recovery.ts';
+import { RECOVERY } from '../../checkers/liveness/recovery.ts';
 import { functionNameOf, type Test } from './test-definition.ts';
 import { withoutUnsentEffects } from './unsent-requests.ts';
 
@@ -18,29 +17,7 @@ export function guaranteesOf({ workload, guarantees, singleRequests }: Test): re
   const others = [...workload.guarantees, ...guarantees]
     .filter(({ name }) => name !== RECOVERY.name)
     .map((guarantee) => (singleRequests === undefined ? withoutUnsentEffects(guarantee) : guarantee));
-  // One guarantee that holds makes a run pass, so recovery must not hold in a run that tested nothing else.
-  const isUntested = (history: History): boolean =>
-    others.length > 0 && others.every((guarantee) => history.view(guarantee.check).verdict === 'vacuous');
-  const recovery = vacuousIf(RECOVERY, (history) =>
-    isUntested(history) ? 'no other guarantee was tested' : undefined,
-  );
-  // Otherwise a service would pass although its reads all fail.
-  return [...others, recovery].map((guarantee) =>
-    vacuousIf(guarantee, (history) => describeKindsWithout(history, ({ outcome }) => outcome === 'ok')[0]),
-  );
-}
-
-/** The same guarantee, but vacuous instead of passing if there is a reason. */
-function vacuousIf(guarantee: Guarantee, findReason: (history: History) => string | undefined): Guarantee {
-  return {
-    ...guarantee,
-    check(history) {
-      const verdict = history.view(guarantee.check);
-      if (verdict.verdict === 'violated' || verdict.verdict === 'unknown') return verdict;
-      const reason = findReason(history);
-      return reason === undefined ? verdict : { verdict: 'vacuous', exercised: verdict.exercised, reason };
-    },
-  };
+  return unlessUntested(others, [RECOVERY]);
 }
 
 /**
@@ -74,14 +51,4 @@ function checkResults({ file, workload, guarantees }: Test, history: History): v
         `${file}: client function ${functionNameOf(operation.f)} returned an invalid result: ${error.problem}`,
       );
   }
-}
-
-function describeKindsWithout(history: History, isWanted: (operation: Invocation) => boolean): readonly string[] {
-  return [...groupBy(history.invocations, ({ invoke }) => invoke.f)]
-    .filter(([, operations]) => !operations.some(isWanted))
-    .map(([f, operations]) => {
-      const byError = groupBy(operations, ({ completion }) => plainValue(completion?.error ?? 'no reply'));
-      const [error, { length }] = [...byError].reduce((a, b) => (b[1].length > a[1].length ? b : a));
-      return `${f} never succeeded; ${length} of ${operations.length} attempts ended with: ${error}`;
-    });
 }

@@ -5,7 +5,7 @@ import { UnknownNameError } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 import { bank, type BankWorkloadOptions, causalReverse, g2, longFork } from './anomalies.ts';
 import { kafka, queue, type QueueOptions, stream } from './messaging.ts';
-import { counter, lock, set, uniqueIds } from './objects.ts';
+import { counter, echo, lock, set, uniqueIds } from './objects.ts';
 import { payments } from './payments.ts';
 import {
   casRegister,
@@ -70,6 +70,7 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
   { name: 'counter', create: () => counter(), keys: 'separately' },
   { name: 'g-counter', create: () => counter({ eventual: true }), keys: 'separately' },
   { name: 'pn-counter', create: () => counter({ eventual: true, decrements: true }), keys: 'separately' },
+  { name: 'echo', create: () => echo() },
   { name: 'unique-ids', create: () => uniqueIds(), keys: 'separately' },
   {
     name: 'queue',

@@ -5,6 +5,7 @@ import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
 import { checkOptions, type NoOptions } from '../../unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
+import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
 
 export interface QueueOptions {
@@ -69,8 +70,8 @@ export function stream(options: NoOptions = {}): Workload {
   };
 }
 
-export interface KafkaOptions {
-  /** Default: 2. */
+export interface KafkaOptions extends Pick<KeyOptions, 'maxWritesPerKey'> {
+  /** The number of partitions in use at a time. Default: 2. */
   readonly partitions?: number;
   /** Whether clients poll only at the end. Default: false. */
   readonly onlyFinalReads?: boolean;
@@ -82,9 +83,8 @@ export interface KafkaOptions {
  * [[offset, value], …] }]]`. Recorded histories may also have `txn`, `subscribe` and Jepsen's client-side operations.
  */
 export function kafka(options: KafkaOptions = {}): Workload {
-  checkOptions('kafka', options, { partitions: undefined, onlyFinalReads: undefined });
-  const { partitions = 2, onlyFinalReads = false } = options;
-  const names = Array.from({ length: partitions }, (_, i) => String(i));
+  checkOptions('kafka', options, { partitions: undefined, maxWritesPerKey: undefined, onlyFinalReads: undefined });
+  const { partitions = 2, maxWritesPerKey, onlyFinalReads = false } = options;
   const poll: DrawnOperation = ['poll', [['poll']]];
   return {
     name: 'kafka',
@@ -99,15 +99,21 @@ export function kafka(options: KafkaOptions = {}): Workload {
     },
     guarantees: logGuarantees(),
     generator(random) {
-      const assigned = new Set<number>();
+      const keys = new RotatingKeys(partitions, maxWritesPerKey);
+      /** The generation of keys that each client is assigned. */
+      const assigned = new Map<number, number>();
       return {
         next(id, client) {
-          if (assigned.has(client))
-            return onlyFinalReads || random.percent(60) ? ['send', [['send', random.pick(names), id]]] : poll;
-          assigned.add(client);
-          return ['assign', names];
+          if (assigned.get(client) !== keys.generation) {
+            assigned.set(client, keys.generation);
+            return ['assign', keys.active().map(String)];
+          }
+          if (!onlyFinalReads && !random.percent(60)) return poll;
+          const key = keys.pick(random);
+          keys.countWrite(key);
+          return ['send', [['send', String(key), id]]];
         },
-        final: () => [['assign', names], ...Array.from({ length: FINAL_FETCHES }, () => poll)],
+        final: () => [['assign', keys.all().map(String)], ...Array.from({ length: FINAL_FETCHES }, () => poll)],
       };
     },
   };

@@ -1,4 +1,5 @@
 import { counterBounds } from '../../checkers/counter/check-counter.ts';
+import { ECHO } from '../../checkers/echo/check-echo.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
 import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
@@ -8,18 +9,23 @@ import type { Workload } from '../workload.ts';
 export interface SetOptions {
   /** Whether the set is read only at the end. In a long run, reads are most of the history otherwise. Default: false. */
   readonly onlyFinalReads?: boolean;
+  /** The percentage of operations that are reads. Default: 20. */
+  readonly readPercent?: number;
+  /** Whether additions are named `broadcast`. Default: false. */
+  readonly broadcast?: boolean;
 }
 
 /** A set whose reads may be stale until the end: `add` (or `broadcast`) of an element, and `read` of all as a list. */
 export function set(options: SetOptions = {}): Workload<{ add(element: number): unknown; read(): readonly number[] }> {
-  checkOptions('set', options, { onlyFinalReads: undefined });
-  const { onlyFinalReads = false } = options;
+  checkOptions('set', options, { onlyFinalReads: undefined, readPercent: undefined, broadcast: undefined });
+  const { onlyFinalReads = false, readPercent = 20, broadcast = false } = options;
+  const add = broadcast ? 'broadcast' : 'add';
   return {
     name: 'set',
     operations: { add: { access: 'write' }, broadcast: { access: 'write' }, read: { access: 'read' } },
     guarantees: [SET_FULL],
     generator: (random) => ({
-      next: (id) => (onlyFinalReads || random.percent(80) ? ['add', id] : ['read', null]),
+      next: (id) => (onlyFinalReads || random.percent(100 - readPercent) ? [add, id] : ['read', null]),
       final: () => [['read', null]],
     }),
   };
@@ -47,6 +53,17 @@ export function counter(options: CounterOptions = {}): Workload<{
       next: () => (random.percent(60) ? ['add', random.between(decrements ? -5 : 1, 5)] : ['read', null]),
       final: () => [['read', null]],
     }),
+  };
+}
+
+/** A server that returns each text that it is sent: `echo` of a string. */
+export function echo(options: NoOptions = {}): Workload<{ echo(text: string): string }> {
+  checkOptions('echo', options, {});
+  return {
+    name: 'echo',
+    operations: { echo: { access: 'read' } },
+    guarantees: [ECHO],
+    generator: () => ({ next: (id) => ['echo', `Please echo ${id}`], final: () => [['echo', 'Please echo again']] }),
   };
 }
 

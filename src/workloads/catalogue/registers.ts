@@ -5,9 +5,12 @@ import { sessionGuarantees } from '../../checkers/sessions/session-guarantees.ts
 import { boundedStaleness } from '../../checkers/staleness/check-staleness.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
+import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
 
 const KEYS: readonly string[] = ['x', 'y', 'z'];
+
+const OPTIONS = { independent: undefined, readers: undefined, keyCount: undefined, maxWritesPerKey: undefined };
 
 const OPERATIONS: Workload['operations'] = { read: { access: 'read' }, write: { access: 'write' } };
 
@@ -23,7 +26,8 @@ const WITH_SYNONYMS: Workload['operations'] = {
   delete: { access: 'write' },
 };
 
-export interface RegisterOptions {
+/** `KeyOptions` apply to independent registers, and make their keys integers. By default they are `x`, `y` and `z`. */
+export interface RegisterOptions extends KeyOptions {
   /** Whether there are several registers, so that each value is a pair `[key, value]`. Default: false. */
   readonly independent?: boolean;
   /**
@@ -35,7 +39,7 @@ export interface RegisterOptions {
 
 /** A linearizable register, initially `null`: `read`, and `write` of a unique value. */
 export function register(options: RegisterOptions = {}): Workload {
-  checkOptions('register', options, { independent: undefined, readers: undefined });
+  checkOptions('register', options, OPTIONS);
   const { independent = false } = options;
   return {
     name: 'register',
@@ -47,7 +51,7 @@ export function register(options: RegisterOptions = {}): Workload {
 
 /** {@link register} with `cas` of `[expected, value]`, which fails with `precondition failed` if it finds another value. */
 export function casRegister(options: RegisterOptions = {}): Workload {
-  checkOptions('casRegister', options, { independent: undefined, readers: undefined });
+  checkOptions('casRegister', options, OPTIONS);
   const { independent = false } = options;
   return {
     name: 'cas-register',
@@ -98,24 +102,29 @@ function accessesOf({ cache = false }: ReplicaReadOptions): KeyOperations {
 
 /** Half of the operations are reads, and `casPercent` of the others expect the value of the key's previous update. */
 function registerGenerator(
-  { independent = false, readers = false }: RegisterOptions,
+  { independent = false, readers = false, keyCount, maxWritesPerKey }: RegisterOptions,
   casPercent: number,
 ): Workload['generator'] {
-  const keys = independent ? KEYS : KEYS.slice(0, 1);
-  const on = (key: string, f: string, value: unknown): DrawnOperation => [f, independent ? [key, value] : value];
+  const nameOf = (key: number): unknown => ((keyCount ?? maxWritesPerKey) === undefined ? KEYS[key] : key);
+  const on = (key: number, f: string, value: unknown): DrawnOperation => [
+    f,
+    independent ? [nameOf(key), value] : value,
+  ];
   return (random) => {
-    const latest = new Map<string, number>();
+    const keys = independent ? new RotatingKeys(keyCount ?? KEYS.length, maxWritesPerKey) : new RotatingKeys(1);
+    const latest = new Map<number, number>();
     return {
       next(id, client) {
-        const key = random.pick(keys);
+        const key = keys.pick(random);
         if ((readers && client % 2 === 1) || random.percent(50)) return on(key, 'read', null);
         const expected = latest.get(key);
         latest.set(key, id);
+        keys.countWrite(key);
         return expected !== undefined && random.percent(casPercent)
           ? on(key, 'cas', [expected, id])
           : on(key, 'write', id);
       },
-      final: () => keys.map((key) => on(key, 'read', null)),
+      final: () => keys.all().map((key) => on(key, 'read', null)),
     };
   };
 }

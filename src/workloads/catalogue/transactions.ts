@@ -5,14 +5,16 @@ import type { TransactionKind } from '../../checkers/isolation/transactions.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { Random } from '../random.ts';
+import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
 
-export interface TransactionOptions extends Omit<
-  IsolationOptions,
-  'level' | 'workload' | 'onlyRequested' | 'onDecided'
-> {
+/** By default there are 3 keys, which are replaced after 60 writes in all. */
+export interface TransactionOptions
+  extends KeyOptions, Omit<IsolationOptions, 'level' | 'workload' | 'onlyRequested' | 'onDecided'> {
   /** The isolation level. Default: `strict-serializable`. */
   readonly isolation?: string;
+  /** The maximum number of steps in a transaction. Default: 4. */
+  readonly maxTxnLength?: number;
 }
 
 const OPTIONS = {
@@ -21,6 +23,9 @@ const OPTIONS = {
   stepBudget: undefined,
   memoryBytes: undefined,
   initial: undefined,
+  keyCount: undefined,
+  maxWritesPerKey: undefined,
+  maxTxnLength: undefined,
 };
 
 const TXN: Workload['operations'] = {
@@ -33,9 +38,6 @@ const SINGLE: Workload['operations'] = {
   write: { access: 'write' },
   cas: { access: 'write' },
 };
-
-const ACTIVE_KEYS = 3;
-const MAX_STEPS = 4;
 
 /** All keys are replaced after this many writes, so that lists and searches stay short. */
 const WRITES_PER_GENERATION = 60;
@@ -66,7 +68,13 @@ export function keyValue(options: TransactionOptions = {}): Workload {
 function transactional(
   name: TransactionKind,
   operations: Workload['operations'],
-  { isolation = 'strict-serializable', ...options }: TransactionOptions,
+  {
+    isolation = 'strict-serializable',
+    keyCount = 3,
+    maxWritesPerKey,
+    maxTxnLength = 4,
+    ...options
+  }: TransactionOptions,
   write: (random: Random, key: number, value: number) => readonly unknown[],
 ): Workload {
   return {
@@ -75,16 +83,25 @@ function transactional(
     guarantees: [isolationGuarantee({ ...options, level: parseLevel(isolation), workload: name })],
     generator(random) {
       let writes = 0;
-      const generation = (): number => Math.floor(writes / WRITES_PER_GENERATION);
+      const keys = new RotatingKeys(
+        keyCount,
+        maxWritesPerKey,
+        maxWritesPerKey === undefined ? WRITES_PER_GENERATION : Infinity,
+      );
       const step = (): readonly unknown[] => {
-        const key = generation() * ACTIVE_KEYS + random.below(ACTIVE_KEYS);
-        return random.percent(50) ? ['r', key, null] : write(random, key, ++writes);
+        const key = keys.pick(random);
+        if (random.percent(50)) return ['r', key, null];
+        keys.countWrite(key);
+        return write(random, key, ++writes);
       };
-      const readAll = (i: number): unknown =>
-        Array.from({ length: ACTIVE_KEYS }, (_, key) => ['r', i * ACTIVE_KEYS + key, null]);
       return {
-        next: () => ['txn', Array.from({ length: random.between(1, MAX_STEPS) }, step)],
-        final: () => Array.from({ length: generation() + 1 }, (_, i) => ['txn', readAll(i)]),
+        next: () => ['txn', Array.from({ length: random.between(1, maxTxnLength) }, step)],
+        final() {
+          const reads = keys.all().map((key) => ['r', key, null]);
+          const size = Math.min(keyCount, maxTxnLength);
+          const length = Math.ceil(reads.length / size);
+          return Array.from({ length }, (_, i) => ['txn', reads.slice(i * size, (i + 1) * size)]);
+        },
       };
     },
   };

@@ -8,7 +8,7 @@ import { formatScore } from '../../../../src/reporters/text/scorecard.ts';
 import { ClientContract } from '../../../../src/service/harness/client-functions.ts';
 import { completeTest } from '../../../../src/service/harness/define-test.ts';
 import { healthCheck } from '../../../../src/service/harness/health-check.ts';
-import { RECOVERY } from '../../../../src/service/harness/recovery.ts';
+import { RECOVERY } from '../../../../src/checkers/liveness/recovery.ts';
 import { checkTrialRun, guaranteesOf } from '../../../../src/service/harness/untested-operations.ts';
 import { counter, lock } from '../../../../src/workloads/catalogue/objects.ts';
 import type { Workload } from '../../../../src/workloads/workload.ts';

@@ -1,9 +1,9 @@
-import { readCore } from '../../checkers/cluster/core.ts';
-import { finalInvocations } from '../../checkers/cluster/final-phase.ts';
-import { clientOf, readTopology } from '../../checkers/cluster/topology.ts';
-import { Findings } from '../../checkers/findings.ts';
-import type { Guarantee } from '../../checkers/guarantee.ts';
-import { verdictOf } from '../../checkers/verdict.ts';
+import { readCore } from '../cluster/core.ts';
+import { finalInvocations } from '../cluster/final-phase.ts';
+import { clientOf, readTopology } from '../cluster/topology.ts';
+import { Findings } from '../findings.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { verdictOf } from '../verdict.ts';
 import { groupBy } from '../../group-by.ts';
 import { classOf, type OperationClass } from '../../history/declarations.ts';
 import type { History, Invocation } from '../../history/history.ts';
@@ -22,7 +22,7 @@ export function isAnswer(outcome: Invocation['outcome'], { rejections = [] }: Op
   return outcome === 'ok' || (outcome === 'fail' && rejections.length > 0);
 }
 
-/** Part of every test of services. It relies on clients that repeat a final operation until it is answered. */
+/** Part of every test of services and programs. It relies on clients that repeat a final operation until it is answered. */
 export const RECOVERY: Guarantee = {
   name: 'recovery',
   promise: 'The service answers again after all faults have ended.',

@@ -1,0 +1,27 @@
+import { isPlainObject, sameValue } from '../../history/canonical.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { Findings } from '../findings.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { resultOf } from '../values.ts';
+import { verdictOf } from '../verdict.ts';
+
+/** Each successful `echo` returns its argument: Maelstrom's `echo`. O(n). */
+export const ECHO: Guarantee = {
+  name: 'echo',
+  promise: 'Each reply repeats the value of its request.',
+  evidence: 'black-box',
+  isPrefixClosed: true,
+  anomalies: { 'wrong-echo': 'A reply did not repeat the value of its request.' },
+  check(history) {
+    const findings = new Findings();
+    const echoes = history.of('echo').filter(({ outcome }) => outcome === 'ok');
+    for (const echo of echoes) {
+      const { value } = resultOf(echo);
+      // Maelstrom's histories have the whole body of the reply.
+      const echoed = isPlainObject(value) && 'in_reply_to' in value ? value['echo'] : value;
+      if (!sameValue(echoed, echo.invoke.value))
+        findings.add('wrong-echo', () => sentence`${echo} returned ${cite.literal(echoed)}.`);
+    }
+    return verdictOf(findings.all(), { echoes: echoes.length }, echoes.length === 0 ? 'no echo succeeded' : undefined);
+  },
+};

@@ -1,0 +1,50 @@
+import { sameValue } from '../../history/canonical.ts';
+import { stringifyJson } from '../../history/json/exact-json.ts';
+import type { TransactionOptions } from '../../workloads/catalogue/transactions.ts';
+import type { Workload } from '../../workloads/workload.ts';
+import type { Body } from '../protocol/envelope.ts';
+import { listIn, malformed } from '../protocol/replies.ts';
+import { keysOf, type MaelstromOptions } from './options.ts';
+import { type ProgramWorkloadDefinition, singleRequests } from './program-workload.ts';
+
+type Step = readonly [f: string, key: number, value: unknown];
+
+/**
+ * `txn-list-append` or `txn-rw-register`, with one guarantee for each consistency model.
+ *
+ * @throws IsolationError for an unknown or unsupported model
+ */
+export function transactions(
+  create: (options: TransactionOptions) => Workload,
+  options: MaelstromOptions,
+): ProgramWorkloadDefinition {
+  const { consistencyModels = ['strict-serializable'], maxTxnLength = 4 } = options;
+  const workloads = consistencyModels.map((isolation) => create({ isolation, maxTxnLength, ...keysOf(options) }));
+  const [workload] = workloads;
+  if (workload === undefined) throw new RangeError('--consistency-models needs at least one model');
+  const byName = new Map(workloads.flatMap(({ guarantees }) => guarantees.map((one) => [one.name, one] as const)));
+  const readsLists = workload.name === 'list-append';
+  return {
+    workload: { ...workload, guarantees: [...byName.values()] },
+    sessions: singleRequests({
+      txn: {
+        request: (txn) => ({ type: 'txn', txn }),
+        result: (reply, txn) => completedSteps(reply, txn as readonly Step[], readsLists),
+      },
+    }),
+  };
+}
+
+/** The reply must repeat the request, with the results of its reads: checkers take the writes from the completion. */
+function completedSteps(reply: Body, requested: readonly Step[], readsLists: boolean): readonly unknown[] {
+  const steps = listIn(reply, 'txn');
+  if (steps.length !== requested.length) throw malformed(reply, `as many steps as in ${stringifyJson(requested)}`);
+  return requested.map(([f, key, value], i) => {
+    const step = steps[i];
+    const result: unknown = f === 'r' && Array.isArray(step) ? step[2] : value;
+    const expected = f === 'r' ? `["r",${key},${readsLists ? 'LIST' : 'VALUE'}]` : stringifyJson(requested[i]);
+    const isValidResult = f !== 'r' || !readsLists || result === null || Array.isArray(result);
+    if (!isValidResult || !sameValue(step, [f, key, result])) throw malformed(reply, `${expected} as step ${i + 1}`);
+    return step;
+  });
+}
