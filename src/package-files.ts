@@ -11,6 +11,7 @@ export const PROGRAMS = {
   probeWorker: 'search/shrink/probe-worker',
   recallWorker: 'search/recall/recall-worker',
   serviceWorker: 'service/harness/service-worker',
+  wasiWorker: 'program/engines/wasi/wasi-worker',
   liveRunner: 'live/runner/main',
   postgresFront: 'service/stores/postgres/front',
   determinismJob: 'search/determinism/job-process',

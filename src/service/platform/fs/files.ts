@@ -1,10 +1,11 @@
 import { AsyncResource } from 'node:async_hooks';
 import realFs, { type PathLike } from 'node:fs';
+import { File, type Volume } from '../../../simulation/volume.ts';
 import type { ProcessContext } from '../../process/context.ts';
 import { stepForWrite } from '../../process/steps.ts';
 import { fileError } from './errors.ts';
+import { volumeOf } from './overlay-volume.ts';
 import { type PathOperations, statsOf } from './paths.ts';
-import { File, Volume } from './volume.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY, COPYFILE_EXCL } = realFs.constants;
 /** Far from real descriptors, so that one which reaches the real `fs` by mistake touches no real file. */
@@ -74,7 +75,7 @@ export class FileOperations {
 
   constructor(process: ProcessContext, paths: PathOperations) {
     this.#process = process;
-    this.#volume = Volume.of(process.machine);
+    this.#volume = volumeOf(process.machine);
     this.#paths = paths;
   }
 
@@ -140,14 +141,14 @@ export class FileOperations {
   }
 
   fsync(fd: number): void {
-    this.#volume.syncNow(this.#fileToSync(fd));
+    this.#process.machine.disk.syncNow(...this.#logsToSync(fd));
   }
 
   /** Like `fsync`, but takes the disk's time. */
   startSync(fd: number, done: () => void): void {
     const process = this.#process;
     const later = AsyncResource.bind(() => void (process.isAlive && process.after(0, done)));
-    this.#volume.sync(this.#fileToSync(fd)).onResolved(later);
+    process.machine.disk.sync(...this.#logsToSync(fd)).onResolved(later);
   }
 
   readFile(source: PathLike | number, options?: Options): Buffer | string {
@@ -203,9 +204,9 @@ export class FileOperations {
     return [file, file.content as File];
   }
 
-  #fileToSync(fd: number): File | undefined {
+  #logsToSync(fd: number): string[] {
     const content = isOutput(fd) ? undefined : this.#descriptor(fd, 'fsync').content;
-    return content instanceof File ? content : undefined;
+    return this.#volume.logsToSync(content instanceof File ? content : undefined);
   }
 }
 

@@ -1,10 +1,11 @@
 import realFs, { type PathLike, type RmOptions } from 'node:fs';
 import { basename, dirname, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { type Entry, File, type Volume } from '../../../simulation/volume.ts';
 import type { ProcessContext } from '../../process/context.ts';
 import { variable } from '../patch.ts';
 import { fileError } from './errors.ts';
-import { type Entry, File, Volume } from './volume.ts';
+import { realStats, volumeOf } from './overlay-volume.ts';
 
 const { S_IFDIR, S_IFREG } = realFs.constants;
 
@@ -31,7 +32,7 @@ export class PathOperations {
 
   constructor(process: ProcessContext) {
     this.#process = process;
-    this.#volume = Volume.of(process.machine);
+    this.#volume = volumeOf(process.machine);
   }
 
   absolute(path: PathLike): string {
@@ -62,13 +63,13 @@ export class PathOperations {
   stat(path: PathLike, options?: { readonly throwIfNoEntry?: boolean }): realFs.Stats | undefined {
     if (options?.throwIfNoEntry === false && !this.exists(path)) return undefined;
     const entry = this.existing(path, 'stat');
-    return this.#volume.realStats(this.absolute(path)) ?? statsOf(entry instanceof File ? entry : undefined);
+    return realStats(this.#volume, this.absolute(path)) ?? statsOf(entry instanceof File ? entry : undefined);
   }
 
   realpath(path: PathLike): string {
     this.existing(path, 'realpath');
     const absolute = this.absolute(path);
-    return this.#volume.realStats(absolute) === undefined ? absolute : realFs.realpathSync(absolute);
+    return realStats(this.#volume, absolute) === undefined ? absolute : realFs.realpathSync(absolute);
   }
 
   readdir(

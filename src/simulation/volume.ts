@@ -1,14 +1,21 @@
-import realFs from 'node:fs';
-import { basename, dirname, join } from 'node:path';
-import type { Future } from '../../../simulation/future.ts';
-import type { Hardware } from '../../process/context.ts';
+import type { Disk } from './disk.ts';
 
 /** The log of all changes of names. Each file has a log of its own for its contents. */
 const NAMES_LOG = 'file names';
-/** Linux writes dirty pages back after 30 seconds. */
-const WRITE_BACK_MICROS = 30_000_000;
-/** Real folders that describe the real machine. */
-const HIDDEN = /^\/(proc|sys|dev)(\/|$)/;
+
+export interface VolumeStorage {
+  readonly disk: Pick<Disk, 'append' | 'read'>;
+  /** The wall clock, for modification times. */
+  readonly nowMs: () => number;
+  readonly separator: string;
+  /** The read-only contents of the volume before its first change. */
+  readonly base: {
+    find(path: string): Exclude<Entry, File> | undefined;
+    list(directory: string): readonly string[];
+    /** Fills a new file from a real one. */
+    copy?(path: string, file: File): void;
+  };
+}
 
 /** The target of a name: the number of a file, a directory, or nothing. */
 type Target = number | 'directory' | 'deleted';
@@ -30,15 +37,15 @@ export class File {
   readonly log: string;
   size = 0;
   modifiedMs = 0;
-  readonly #machine: Hardware;
+  readonly #storage: VolumeStorage;
   /** Zero beyond `size`. */
   #buffer = Buffer.alloc(0);
 
-  constructor(machine: Hardware, inode: number) {
-    this.#machine = machine;
+  constructor(storage: VolumeStorage, inode: number) {
+    this.#storage = storage;
     this.inode = inode;
     this.log = logOf(inode);
-    for (const record of machine.disk.read<ContentRecord>(this.log)) this.#apply(record);
+    for (const record of storage.disk.read<ContentRecord>(this.log)) this.#apply(record);
   }
 
   /** A view that later writes change. */
@@ -47,20 +54,15 @@ export class File {
   }
 
   write(position: number, bytes: Buffer): void {
-    this.#append({ type: 'write', position, data: bytes.toString('latin1'), timeMs: this.#nowMs() });
+    this.#append({ type: 'write', position, data: bytes.toString('latin1'), timeMs: this.#storage.nowMs() });
   }
 
   truncate(size: number): void {
-    this.#append({ type: 'truncate', size, timeMs: this.#nowMs() });
-  }
-
-  #nowMs(): number {
-    return Math.floor(this.#machine.wallClockMicros() / 1000);
+    this.#append({ type: 'truncate', size, timeMs: this.#storage.nowMs() });
   }
 
   #append(record: ContentRecord): void {
-    this.#machine.disk.beginWriteBack(WRITE_BACK_MICROS);
-    this.#machine.disk.append(this.log, record);
+    this.#storage.disk.append(this.log, record);
     this.#apply(record);
   }
 
@@ -81,57 +83,48 @@ function logOf(inode: number): string {
 /** A file of the simulated disk, a directory, or a real file that was never written. */
 export type Entry = File | 'directory' | 'real-file';
 
-const volumes = new WeakMap<Hardware, Volume>();
-
 /**
- * The file system of one boot: the simulated disk, laid over a read-only view of the real one. Names and contents reach
- * the disk separately, so a power loss can leave a renamed file empty unless it was synced, as on real file systems.
- * All paths are absolute.
+ * The file system of one boot, on the logs of a simulated disk. Names and contents reach the disk separately, so a power
+ * loss can leave a renamed file empty unless it was synced, as on real file systems. All paths are absolute.
  */
 export class Volume {
-  readonly #machine: Hardware;
+  readonly #storage: VolumeStorage;
   readonly #names = new Map<string, Target>();
   readonly #files = new Map<number, File>();
   #lastInode = 0;
 
-  private constructor(machine: Hardware) {
-    this.#machine = machine;
-    for (const record of machine.disk.read<NamesRecord>(NAMES_LOG)) this.#apply(record);
-  }
-
-  static of(machine: Hardware): Volume {
-    if (!volumes.has(machine)) volumes.set(machine, new Volume(machine));
-    return volumes.get(machine)!;
+  constructor(storage: VolumeStorage) {
+    this.#storage = storage;
+    for (const record of storage.disk.read<NamesRecord>(NAMES_LOG)) this.#apply(record);
   }
 
   find(path: string): Entry | undefined {
     const target = this.#names.get(path);
     if (typeof target === 'number') return this.#file(target);
     if (target !== undefined) return target === 'directory' ? target : undefined;
-    const stats = this.realStats(path);
-    if (stats === undefined) return undefined;
-    return stats.isDirectory() ? 'directory' : 'real-file';
+    return this.#storage.base.find(path);
   }
 
-  /** The status of a real file or directory, unless the simulated disk hides it. */
-  realStats(path: string): realFs.Stats | undefined {
-    if (this.#names.has(path) || HIDDEN.test(path) || !realFs.existsSync(path)) return undefined;
-    return realFs.statSync(path);
+  /** Whether the path was ever created or removed, which hides the base. */
+  isChanged(path: string): boolean {
+    return this.#names.has(path);
   }
 
   /** The names in a directory, sorted. */
   list(directory: string): string[] {
-    const real = this.realStats(directory) === undefined ? [] : realFs.readdirSync(directory);
-    const own = [...this.#names.keys()].filter((path) => dirname(path) === directory).map((path) => basename(path));
-    return [...new Set([...real, ...own])].filter((name) => this.find(join(directory, name)) !== undefined).sort();
+    const prefix = this.#join(directory, '');
+    const base = this.isChanged(directory) ? [] : this.#storage.base.list(directory);
+    const own = [...this.#names.keys()]
+      .filter((path) => path.startsWith(prefix))
+      .map((path) => path.slice(prefix.length));
+    return [...new Set([...base, ...own])]
+      .filter((name) => !name.includes(this.#storage.separator) && this.find(prefix + name) !== undefined)
+      .sort();
   }
 
   /** The paths of everything below a directory, parents first. */
   descendants(directory: string): string[] {
-    return this.list(directory).flatMap((name) => {
-      const path = join(directory, name);
-      return this.find(path) === 'directory' ? [path, ...this.descendants(path)] : [path];
-    });
+    return this.list(directory).flatMap((name) => this.#tree(this.#join(directory, name)));
   }
 
   /** The file at a path, for writing. It is created if necessary, as a copy of the real one if that exists. */
@@ -140,11 +133,10 @@ export class Volume {
     if (entry instanceof File) return entry;
     // A power loss can keep the contents of a file whose name it has lost.
     do this.#lastInode++;
-    while (this.#machine.disk.read(logOf(this.#lastInode)).length > 0);
+    while (this.#storage.disk.read(logOf(this.#lastInode)).length > 0);
     const file = this.#file(this.#lastInode);
-    file.write(0, entry === undefined ? Buffer.alloc(0) : realFs.readFileSync(path));
-    // The real contents were durable before.
-    if (entry !== undefined) this.#machine.disk.syncNow(file.log);
+    if (entry === undefined) file.write(0, Buffer.alloc(0));
+    else this.#storage.base.copy?.(path, file);
     this.#change([[path, file.inode]]);
     return file;
   }
@@ -167,13 +159,14 @@ export class Volume {
     );
   }
 
-  /** Makes all names durable, and the contents of a file if one is given, as `fsync` does on ext4. */
-  sync(file: File | undefined): Future<true> {
-    return this.#machine.disk.sync(NAMES_LOG, ...(file ? [file.log] : []));
+  /** The logs that `fsync` makes durable: all names, as on ext4, and the contents of a file if one is given. */
+  logsToSync(file: File | undefined): string[] {
+    return file === undefined ? [NAMES_LOG] : [NAMES_LOG, file.log];
   }
 
-  syncNow(file: File | undefined): void {
-    this.#machine.disk.syncNow(NAMES_LOG, ...(file ? [file.log] : []));
+  #join(directory: string, name: string): string {
+    const { separator } = this.#storage;
+    return directory.endsWith(separator) ? directory + name : directory + separator + name;
   }
 
   #tree(path: string): string[] {
@@ -181,14 +174,13 @@ export class Volume {
   }
 
   #file(inode: number): File {
-    if (!this.#files.has(inode)) this.#files.set(inode, new File(this.#machine, inode));
+    if (!this.#files.has(inode)) this.#files.set(inode, new File(this.#storage, inode));
     return this.#files.get(inode)!;
   }
 
   #change(changes: NamesRecord['changes']): void {
     const record: NamesRecord = { type: 'metadata', changes };
-    this.#machine.disk.beginWriteBack(WRITE_BACK_MICROS);
-    this.#machine.disk.append(NAMES_LOG, record);
+    this.#storage.disk.append(NAMES_LOG, record);
     this.#apply(record);
   }
 

@@ -1,0 +1,78 @@
+// The binary interface of WASI preview 1: https://github.com/WebAssembly/WASI/blob/main/legacy/preview1/docs.md
+import type { CommandExports } from './webassembly.ts';
+
+export const WASI_MODULE = 'wasi_snapshot_preview1';
+
+/** System calls by name. Each returns 0, an error number or `WAIT`. Arguments of 64 bits are bigints. */
+export type SystemCalls = Readonly<Record<string, (...args: never[]) => number>>;
+
+/** The call cannot complete yet, and must be made again with the same arguments in the next step. */
+export const WAIT = -1;
+
+export const ERRNO = {
+  AGAIN: 6,
+  BADF: 8,
+  EXIST: 20,
+  FBIG: 22,
+  INVAL: 28,
+  ISDIR: 31,
+  NOENT: 44,
+  NOSYS: 52,
+  NOTDIR: 54,
+  NOTEMPTY: 55,
+  SPIPE: 70,
+} as const;
+
+/** Thrown by a system call to return an error number. */
+export class SystemCallError extends Error {
+  readonly errno: number;
+
+  constructor(name: keyof typeof ERRNO) {
+    super(name);
+    this.errno = ERRNO[name];
+  }
+}
+
+/** The linear memory of a process. Integers are little-endian. */
+export class Memory {
+  #memory: CommandExports['memory'] | undefined;
+  #bytes: Buffer = Buffer.alloc(0);
+
+  attach(memory: CommandExports['memory']): void {
+    this.#memory = memory;
+  }
+
+  get bytes(): Buffer {
+    // Growth detaches the old buffer.
+    if (this.#bytes.length === 0) this.#bytes = Buffer.from(this.#memory!.buffer);
+    return this.#bytes;
+  }
+
+  slice(address: number, length: number): Buffer {
+    return this.bytes.subarray(address >>> 0, (address >>> 0) + length);
+  }
+
+  u32(address: number): number {
+    return this.bytes.readUInt32LE(address >>> 0);
+  }
+
+  /** Returns 0, the result of a successful call. */
+  setU32(address: number, value: number): 0 {
+    this.bytes.writeUInt32LE(value, address >>> 0);
+    return 0;
+  }
+
+  /** Returns 0, the result of a successful call. */
+  setU64(address: number, value: number | bigint): 0 {
+    this.bytes.writeBigUInt64LE(BigInt(value), address >>> 0);
+    return 0;
+  }
+
+  /** Passes each buffer of an `iovec` array to `transfer`, which returns a number of bytes. Stores their sum. */
+  transfer(vectors: number, count: number, result: number, transfer: (buffer: Buffer) => number): 0 {
+    let total = 0;
+    for (let vector = vectors; vector < vectors + 8 * count; vector += 8)
+      total += transfer(this.slice(this.u32(vector), this.u32(vector + 4)));
+    return this.setU32(result, total);
+  }
+}

@@ -1,0 +1,61 @@
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { cacheFolder } from '../build-cache.ts';
+import { ProgramFailure } from '../engine.ts';
+
+const TARGETS = {
+  wasip1: {
+    extension: '.wasm',
+    env: { GOOS: 'wasip1', GOARCH: 'wasm', CGO_ENABLED: '0' },
+    // Goroutines can be preempted only in calls, so locks and atomic operations must not be inlined.
+    flags: ['-gcflags=sync=-l', '-gcflags=sync/atomic=-l'],
+  },
+  native: { extension: process.platform === 'win32' ? '.exe' : '', env: { GOOS: '', GOARCH: '' }, flags: [] },
+} as const;
+
+/** Advice for failures of the `go` command, by its output. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/go\.mod file not found|cannot find main module/, 'Run `go mod init node` in that folder.'],
+  [/no Go files in|no main packages to build|requires exactly one main package/, 'Pass the folder of a main package.'],
+  [/unsupported GOOS\/GOARCH pair/, 'Install Go 1.21 or later.'],
+  [/missing go\.sum entry|no required module provides|updates to go\.mod needed/, 'Run `go mod tidy` in that folder.'],
+];
+
+/**
+ * Builds the main package in a folder, and returns the path of the result in the cache. Equal sources and an equal Go
+ * version give equal bytes, in any folder.
+ *
+ * @throws ProgramFailure with the compiler's output. A package that fails for `wasip1` may still build as `native`.
+ */
+export function buildGoPackage(folder: string, target: keyof typeof TARGETS = 'wasip1'): string {
+  const { extension, env, flags } = TARGETS[target];
+  const key = createHash('sha256').update(resolve(folder)).digest('hex').slice(0, 16);
+  const cached = join(cacheFolder(), `go-${key}${extension}`);
+  // Other processes may build or read the same file. Go links again only if the copy is out of date.
+  const scratch = mkdtempSync(`${cached}.`);
+  const output = join(scratch, `program${extension}`);
+  try {
+    if (existsSync(cached)) copyFileSync(cached, output);
+    const args = ['build', '-buildmode=exe', '-trimpath', '-buildvcs=false', ...flags, '-o', output, '.'];
+    const result = spawnSync('go', args, { cwd: folder, env: { ...process.env, ...env }, encoding: 'utf8' });
+    if (result.error !== undefined)
+      throw new ProgramFailure(
+        `cannot run \`go\` to build ${folder}: ${result.error.message}. ` +
+          'Install Go 1.21 or later (https://go.dev/dl), or pass a built program.',
+      );
+    if (result.status !== 0) throw new ProgramFailure(describeFailure(folder, target, result.stderr));
+    renameSync(output, cached);
+    return cached;
+  } finally {
+    rmSync(scratch, { recursive: true, force: true });
+  }
+}
+
+function describeFailure(folder: string, target: keyof typeof TARGETS, stderr: string): string {
+  const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('go: downloading'));
+  const advice = ADVICE.filter(([pattern]) => pattern.test(stderr)).map(([, text]) => text);
+  const heading = `cannot build the Go package ${folder}${target === 'wasip1' ? ' for wasip1' : ''}:`;
+  return [heading, ...lines.map((line) => `  ${line}`), ...advice].join('\n');
+}
