@@ -22,7 +22,7 @@ export function poll(recording: Recording, process: number, records: Records): R
 
 /** A server's word that from now on its log of p begins at an offset, with so many committed records left. */
 export function begins(recording: Recording, start: number, retained = 1): Recording {
-  return recording.observe('s1', 'log-start', { partition: 'p', start, retained });
+  return recording.planned({ retainedRecords: retained }).observe('s1', 'log-start', { partition: 'p', start });
 }
 
 /** A process takes p, at the first record or where it stands. */

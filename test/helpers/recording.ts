@@ -44,6 +44,12 @@ export class Recording {
     return this;
   }
 
+  /** Records settings of the plan. */
+  planned(settings: Extra): this {
+    this.#operations[0] = { ...this.#operations[0]!, settings };
+    return this;
+  }
+
   wait(millis: number): this {
     this.#millis += millis;
     return this;

@@ -78,7 +78,7 @@ function record(turns: readonly Turn[]): History {
       assignments.set(process, i);
       recording.perform(process, 'assign', PARTITIONS, PARTITIONS, { 'seek-to-beginning?': true });
     } else if (kind === 'retain') {
-      recording.observe('s1', 'log-start', { partition, start: log.retain(partition, count, slip), retained: 0 });
+      recording.observe('s1', 'log-start', { partition, start: log.retain(partition, count, slip) });
     } else if (kind === 'send') {
       const values = Array.from({ length: count }, (_, at) => 2 * i + at);
       recording.invoke(

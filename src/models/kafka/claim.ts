@@ -1,9 +1,11 @@
 import { type Claim, LIVENESS, minorityRefuses } from 'capcheck/checkers';
 import { faultsOf } from 'capcheck/simulation';
 import { EXACTLY_ONCE_PROCESSING } from './checks/exactly-once-processing.ts';
+import { fullRecovery } from './checks/full-recovery.ts';
 import { LOG_AGREEMENT } from './checks/log-agreement.ts';
 import { MINIMUM_IN_SYNC } from './checks/minimum-in-sync.ts';
 import { LOG_GUARANTEES } from './checks/log-guarantees.ts';
+import { ORDERS } from './config.ts';
 import { VOCABULARY } from './operations.ts';
 
 /** Kafka's claim, and the faults under which it holds. */
@@ -19,6 +21,7 @@ export const CLAIM: Claim = {
     LOG_AGREEMENT,
     MINIMUM_IN_SYNC,
     EXACTLY_ONCE_PROCESSING,
+    fullRecovery({ inputs: ORDERS, segmentRecords: 4 }),
     minorityRefuses({ leaseMargin: 1.5 }),
     LIVENESS,
   ],

@@ -30,6 +30,8 @@ export interface Config {
   /** Maximum wait of a fetch at the leader, and its timeout at the follower. */
   readonly fetchWaitMicros: number;
   readonly fetchTimeoutMicros: number;
+  /** Maximum number of records in the answer to a fetch. */
+  readonly fetchRecords: number;
   /** Interval at which the operating system writes the page cache to disk. */
   readonly writeBackMicros: number;
   /** Interval at which leadership returns to preferred leaders. */
@@ -65,6 +67,7 @@ const DURATIONS: Omit<Config, 'isCooperative' | 'isFailbackImmediate' | 'retaine
   replicaLagMicros: 600_000,
   fetchWaitMicros: 250_000,
   fetchTimeoutMicros: 450_000,
+  fetchRecords: 200,
   writeBackMicros: 1_000_000,
   preferredLeaderMicros: 1_500_000,
   commitTimeoutMicros: 900_000,
@@ -91,7 +94,7 @@ const FAST_FAILOVERS: Settings = {
 };
 
 /**
- * Draws the settings: one of the two rebalance protocols, in some runs retention with a short log, and in half of the
+ * Draws the settings: one of the two rebalance protocols, in some runs retention with a short log or small fetches, and in half of the
  * runs timeouts that bring the events of a failover close together.
  */
 export function drawConfig(random: Random): Settings {
@@ -99,7 +102,8 @@ export function drawConfig(random: Random): Settings {
   const retention = random.stream('retention');
   const retained = retention.percent(40) ? { retainedRecords: retention.between(6, 14) } : {};
   const timeouts = random.stream('timeouts').percent(50) ? FAST_FAILOVERS : {};
-  return { ...DURATIONS, ...timeouts, isCooperative, ...retained };
+  const fetchRecords = random.stream('fetch').pick([4, 200, 200]);
+  return { ...DURATIONS, ...timeouts, fetchRecords, isCooperative, ...retained };
 }
 
 /** @throws RangeError for a missing number or one that is not a positive integer */

@@ -2,6 +2,7 @@ import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capchec
 import type { Host, Task } from 'capcheck/simulation';
 import { type Config, PARTITIONS } from './config.ts';
 import type { BrokerHeartbeat, HeartbeatHeard, KafkaMessage, LogExtent, NewProducerIdReply } from './messages.ts';
+import { assertChange } from './metadata-invariants.ts';
 import type { Metadata, MetadataCommand, MetadataImage } from './metadata.ts';
 
 /** The protocol by which metadata changes are decided and reach the brokers. */
@@ -91,7 +92,13 @@ export class Controller implements LogOwner {
 
   /** Applies a decided change. */
   change(number: number, command: MetadataCommand): void {
-    this.metadata.apply(number, command);
+    const { host, metadata, config } = this;
+    const states = new Map(metadata.partitions);
+    metadata.apply(number, command);
+    for (const [partition, before] of states) {
+      const after = metadata.partition(partition);
+      if (after !== before) assertChange(host, metadata, config.minInsyncReplicas, before, after);
+    }
     this.#changed();
     if (this.#isActive && this.config.isFailbackImmediate) this.#preferLeaders();
   }

@@ -1,4 +1,4 @@
-import { Condition, type Task } from 'capcheck/simulation';
+import { Condition, type Host, type Task } from 'capcheck/simulation';
 import { ORDERS } from './config.ts';
 import { CoordinatorState } from './coordinator-state.ts';
 import type { Leadership } from './leadership.ts';
@@ -102,7 +102,16 @@ export class GroupCoordinator {
     const owned = new Map([...this.#members].map(([name, member]) => [name, member.owned]));
     const wanted = assignPartitions(ORDERS, owned);
     this.#shares = config.isCooperative ? withoutOwnedByOthers(wanted, owned) : wanted;
-    this.#isWithholding = [...this.#shares.values()].flat().length < ORDERS.length;
+    const assigned = [...this.#shares.values()].flat();
+    const details = (): object => Object.fromEntries(this.#shares);
+    host.always(new Set(assigned).size === assigned.length, 'a partition has at most one worker', details);
+    const isFair = [...this.#shares.values()].every(({ length }) => (length - 1) * owned.size < ORDERS.length);
+    host.always(isFair, 'no worker has more than its share of the partitions', details);
+    const isTakenOver = [...this.#shares].some(([member, partitions]) =>
+      partitions.some((name) => !owned.get(member)?.includes(name) && [...owned.values()].flat().includes(name)),
+    );
+    host.always(!isTakenOver, 'a partition moves only after its worker has released it', details);
+    this.#isWithholding = assigned.length < ORDERS.length;
     host.sometimes('kafka: a partition is withheld until its worker has released it', this.#isWithholding);
     this.#barrierUntil = undefined;
     this.#generation++;
@@ -181,10 +190,12 @@ export interface ProcessedUpTo {
  * transactional id whose producer epoch is checked (KIP-98).
  */
 export class CommittedOffsets {
+  readonly #host: Host;
   readonly #replica: Replica;
   readonly #state: CoordinatorState;
 
   constructor(context: BrokerContext, replica: Replica) {
+    this.#host = context.host;
     this.#replica = replica;
     this.#state = new CoordinatorState(context, replica, () => undefined);
   }
@@ -204,6 +215,7 @@ export class CommittedOffsets {
       const processed = value as ProcessedUpTo;
       if (processed.partition !== partition) continue;
       if (i >= stable) return { status: 'refused', why: 'a transaction is still open', mayRetry: true };
+      this.#host.always(processed.next > offset, 'committed offsets only rise', () => ({ partition, offset }));
       offset = processed.next;
     }
     return { status: 'ok', offset };

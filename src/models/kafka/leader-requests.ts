@@ -13,8 +13,6 @@ import type {
 import type { Replica } from './replica.ts';
 import type { BrokerContext } from './mechanisms.ts';
 
-const RECORDS_A_FETCH = 200;
-
 /** Handles a produce request: appends records, and answers once they are committed. */
 export function* produce(context: BrokerContext, replica: Replica, request: Produce): Task<ProduceReply> {
   const { config, mechanisms } = context;
@@ -69,11 +67,13 @@ export function* replicate(
   if (offset < log.start.offset) return { status: 'out-of-range', start: log.start };
   const divergence = mechanisms.divergence(log, offset, lastEpoch);
   if (divergence !== undefined) return { status: 'diverging', ...divergence };
+  const isPrefix = offset <= log.end && log.epochBefore(offset) === lastEpoch;
+  context.host.always(isPrefix, "a follower's offset counts only if its log is a prefix of the leader's");
   leadership.fetched(follower, brokerEpoch, offset);
   replica.advance();
   if (offset >= log.end) yield* replica.changed.wait(config.fetchWaitMicros);
   if (replica.leadership !== leadership) return { status: 'fenced' };
-  const records = log.slice(offset, offset + RECORDS_A_FETCH);
+  const records = log.slice(offset, offset + config.fetchRecords);
   return { status: 'ok', records, highWatermark: replica.highWatermark, start: log.start.offset };
 }
 
@@ -81,12 +81,13 @@ export function* replicate(
  * Handles a consumer's fetch: committed records, without those of aborted transactions. An offset that retention has removed is
  * reset to the start (auto.offset.reset=earliest).
  */
-export function read({ host }: BrokerContext, replica: Replica, { offset }: Fetch): FetchReply {
+export function read({ host, config }: BrokerContext, replica: Replica, { offset }: Fetch): FetchReply {
   if (replica.leadership === undefined) return redirect(replica);
   const { log, producers, lastStableOffset, highWatermark } = replica;
   const from = Math.max(offset, log.start.offset);
   host.sometimes('kafka: a consumer fetches records that retention has removed', from > offset);
-  const next = Math.max(from, Math.min(lastStableOffset, from + RECORDS_A_FETCH));
+  const next = Math.max(from, Math.min(lastStableOffset, from + config.fetchRecords));
+  host.always(next === from || next <= highWatermark, 'consumers read only committed records');
   const records: (readonly [number, unknown])[] = [];
   log.slice(from, next).forEach(({ type, value }, i) => {
     if (type === 'data' && !producers.isAborted(from + i)) records.push([from + i, value]);
@@ -113,6 +114,6 @@ export function retain({ host, config }: BrokerContext, replica: Replica): void 
   const start = removable - (removable % SEGMENT_RECORDS);
   if (start <= log.start.offset) return;
   host.reachable('kafka: retention removes records');
-  host.observe('log-start', { partition, start, retained: config.retainedRecords });
+  host.observe('log-start', { partition, start });
   replica.removeBefore(start);
 }

@@ -33,6 +33,11 @@ export class ProducerStates {
   #ended: EndedTransaction[] = [];
   #end = 0;
 
+  /** The offset of the next record. */
+  get end(): number {
+    return this.#end;
+  }
+
   /** Updates the state with the next record of the log. */
   apply(record: LogRecord): void {
     const offset = this.#end++;
@@ -94,6 +99,11 @@ export class ProducerStates {
     for (const { first } of this.#ended) stable = Math.min(stable, first);
     for (const { open } of this.#producers.values()) stable = Math.min(stable, open[0] ?? stable);
     return stable;
+  }
+
+  /** Whether a producer has records without a marker. */
+  isOpen(id: number): boolean {
+    return (this.#producers.get(id)?.open.length ?? 0) > 0;
   }
 
   isAborted(offset: number): boolean {

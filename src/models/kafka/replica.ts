@@ -2,7 +2,7 @@ import { Condition, type Task } from 'capcheck/simulation';
 import { BILLS, ORDERS } from './config.ts';
 import type { ReplicaFetch, ReplicaFetchReply } from './messages.ts';
 import type { PartitionState } from './metadata.ts';
-import { type LogRecord, type LogStart, PartitionLog } from './partition-log.ts';
+import { type LogRecord, type LogStart, NO_PRODUCER, PartitionLog } from './partition-log.ts';
 import { ProducerStates } from './producer-states.ts';
 import { Leadership } from './leadership.ts';
 import type { BrokerContext } from './mechanisms.ts';
@@ -75,7 +75,7 @@ export class Replica {
 
   /** Reports the in-sync replicas whenever they change. */
   #reportInSync(): void {
-    const { host, config } = this.#context;
+    const { host } = this.#context;
     const { isr } = this.state;
     const now = this.#leadership === undefined ? undefined : `${this.#leadership.epoch} ${isr.join()}`;
     if (now === this.#reportedInSync) return;
@@ -83,8 +83,8 @@ export class Replica {
     if (now === undefined || !USED_BY_CLIENTS.includes(this.partition)) return;
     host.observe('in-sync-replicas', {
       partition: this.partition,
+      replicas: this.state.replicas,
       inSync: isr,
-      minimum: config.minInsyncReplicas,
       epoch: this.#leadership?.epoch,
       epochStart: this.#leadership?.startOffset,
       highWatermark: this.#highWatermark,
@@ -93,7 +93,21 @@ export class Replica {
   }
 
   append(record: LogRecord): number {
-    const offset = this.log.append(record);
+    const { host } = this.#context;
+    const { log, producers, partition } = this;
+    const details = (): object => ({ partition, offset: log.end, record });
+    host.always(record.leaderEpoch >= log.epochBefore(log.end), 'leader epochs never decrease along a log', details);
+    if (record.producer.id !== NO_PRODUCER.id) {
+      const { type, producer } = record;
+      const isNext =
+        type === 'data' ? producers.evaluate(producer).is === 'next' : producer.epoch > producers.epochOf(producer.id);
+      host.always(isNext, 'the records of a producer have no gaps or repetitions', details);
+      const isMixed =
+        type === 'data' && producer.epoch > producers.epochOf(producer.id) && producers.isOpen(producer.id);
+      host.always(!isMixed, 'a transaction has its marker before the next one writes', details);
+    }
+    const offset = log.append(record);
+    host.always(producers.end === offset, 'the producer states cover exactly the log', details);
     this.producers.apply(record);
     this.changed.notify();
     return offset;
@@ -101,7 +115,10 @@ export class Replica {
 
   truncate(end: number): void {
     if (end >= this.log.end) return;
-    this.#context.host.reachable('kafka: a follower truncates records that its leader never had');
+    const { host } = this.#context;
+    host.reachable('kafka: a follower truncates records that its leader never had');
+    const details = (): object => ({ partition: this.partition, end, highWatermark: this.#highWatermark });
+    host.always(end >= this.#highWatermark, 'a follower never truncates committed records', details);
     this.log.truncate(end);
     this.producers.rebuild(this.log.start, this.log.slice(0));
     this.#highWatermark = Math.min(this.#highWatermark, end);
@@ -111,6 +128,7 @@ export class Replica {
   removeBefore(offset: number): void {
     const { log } = this;
     if (offset <= log.start.offset) return;
+    this.#context.host.always(offset <= this.#highWatermark, 'retention removes only committed records');
     const before = new ProducerStates();
     before.rebuild(log.start, log.slice(log.start.offset, offset));
     log.beginAt({ type: 'start', offset, lastEpoch: log.epochBefore(offset), producers: before.snapshot() });
@@ -119,6 +137,7 @@ export class Replica {
   /** Removes all records, and starts at the beginning of the leader's log. */
   beginAgain(start: LogStart): void {
     this.#context.host.reachable("kafka: a follower restarts its log at the leader's start offset");
+    this.#context.host.always(start.offset > this.log.end, 'a follower discards its log only for a later one');
     this.log.beginAgain(start);
     this.producers.rebuild(start, []);
     this.#highWatermark = start.offset;
@@ -133,6 +152,8 @@ export class Replica {
   advance(): void {
     const highWatermark = this.#leadership?.highWatermark(this.#highWatermark) ?? this.#highWatermark;
     if (highWatermark === this.#highWatermark) return;
+    const isInLog = highWatermark > this.#highWatermark && highWatermark <= this.log.end;
+    this.#context.host.always(isInLog, "a leader's high watermark only rises, and stays within its log");
     this.#highWatermark = highWatermark;
     this.changed.notify();
   }
@@ -152,6 +173,8 @@ export class Replica {
 
   #change(leader: string | null, leaderEpoch: number): void {
     const { host, mechanisms } = this.#context;
+    host.always(leaderEpoch > this.#epoch, 'a replica never returns to an earlier leader epoch');
+    host.always(this.#highWatermark <= this.log.end, 'a replica has the records that it knows to be committed');
     this.#epoch = leaderEpoch;
     this.#leadership = undefined;
     if (leader === null) return;
@@ -191,8 +214,10 @@ class Follower {
         yield* log.sync();
         continue;
       }
-      const reply = yield* host.call(this.#leader, this.#question(), config.fetchTimeoutMicros);
+      const question = this.#question();
+      const reply = yield* host.call(this.#leader, question, config.fetchTimeoutMicros);
       if (!this.#isCurrent()) return;
+      host.always(log.end === question.offset, "a follower's log does not change during its fetch");
       if (reply === undefined || reply.status === 'fenced') yield* host.sleep(PAUSE_MICROS);
       else this.#take(reply);
     }

@@ -29,6 +29,17 @@ function ending(state: TransactionState, isCommit: boolean): TransactionState {
   return { ...state, epoch: state.epoch + 1, status, wasCommitted: isCommit };
 }
 
+/** The transitions of KIP-98, with the epochs of KIP-890. A state may be written again. */
+function mayFollow(before: TransactionState, after: TransactionState): boolean {
+  const epochs = after.epoch - before.epoch;
+  const hasAllPartitions = before.partitions.every((partition) => after.partitions.includes(partition));
+  if (before.status === 'empty')
+    return after.status === 'empty' ? epochs === 0 || epochs === 1 : after.status === 'open' && epochs === 0;
+  if (before.status === 'open')
+    return after.status !== 'empty' && hasAllPartitions && epochs === (after.status === 'open' ? 0 : 1);
+  return epochs === 0 && (after.status === 'empty' || after.status === before.status);
+}
+
 const BUSY: Refused = { status: 'refused', why: 'the previous transaction is still completing', mayRetry: true };
 const FENCED: Refused = { status: 'refused', why: 'producer fenced', mayRetry: false };
 const UNSURE: Unsure = { status: 'unsure', why: 'replication unconfirmed' };
@@ -116,6 +127,7 @@ export class TransactionCoordinator {
     if (state.status === 'open' && this.#states.get(state.id)?.status !== 'open')
       this.#openSince.set(state.id, this.#context.host.now());
     this.#remember(state);
+    this.#context.host.always(this.#state.isLoaded, 'only a coordinator that has loaded its log changes a transaction');
     return yield* this.#state.write(state);
   }
 
@@ -161,6 +173,9 @@ export class TransactionCoordinator {
   }
 
   #remember(state: TransactionState): void {
+    const before = this.#states.get(state.id);
+    const isLegal = before === undefined || mayFollow(before, state);
+    this.#context.host.always(isLegal, 'a transaction opens, ends and completes in order', () => ({ before, state }));
     this.#states.set(state.id, state);
     const holder = this.#holders.get(state.transactionalId) ?? 0;
     // Ids count down, so the lowest one is the latest.

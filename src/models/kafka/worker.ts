@@ -60,9 +60,8 @@ export class Worker {
     for (;;) {
       const from = yield* this.#position(partition, holding, deadline);
       if (from === undefined) return { type: 'fail', value, error: 'could not take over the partition' };
-      const read = yield* this.#read(partition, from, deadline);
-      if (read === undefined) return { type: 'fail', value, error: 'no leader answered' };
-      const orders = phase === 'final' ? read : read.slice(0, ORDERS_AT_ONCE);
+      const orders = yield* this.#read(partition, from, phase === 'final' ? Infinity : ORDERS_AT_ONCE, deadline);
+      if (orders === undefined) return { type: 'fail', value, error: 'no leader answered' };
       const poll = ['poll', { [partition]: orders }] as const;
       if (orders.length === 0) return { type: 'ok', value: [poll] };
       const bills = orders.map(([, order]): Bill => ({ of: order, by: `${this.#host.name}/${id}` }));
@@ -120,10 +119,17 @@ export class Worker {
     return answer.offset;
   }
 
-  *#read(partition: string, offset: number, deadline: number): Task<readonly Read[] | undefined> {
-    const message: Fetch = { kind: 'read-records', partition, offset };
-    const answer = yield* this.#session.ask(partition, deadline, () => message);
-    return answer.status === 'ok' ? answer.records : undefined;
+  /** Fetches up to `max` records. One fetch may return none, if it covers only markers and aborted records. */
+  *#read(partition: string, from: number, max: number, deadline: number): Task<readonly Read[] | undefined> {
+    const records: Read[] = [];
+    for (let offset = from; ;) {
+      const message: Fetch = { kind: 'read-records', partition, offset };
+      const answer = yield* this.#session.ask(partition, deadline, () => message);
+      if (answer.status !== 'ok') return undefined;
+      records.push(...answer.records);
+      if (records.length >= max || answer.isAtEnd || answer.next === offset) return records.slice(0, max);
+      offset = answer.next;
+    }
   }
 
   #holdingOf(partition: string): Holding {

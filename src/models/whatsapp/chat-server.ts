@@ -25,6 +25,10 @@ export class ChatServer implements Program {
     this.#tree.start();
   }
 
+  report(): void {
+    this.#host.observe('open-sessions', { sessions: this.#tree.sessionIds });
+  }
+
   receive(request: Request<ChatMessageKind>): void {
     const { kind, message } = request;
     switch (kind) {
@@ -119,6 +123,10 @@ class ActorTree {
     this.#sessions?.start({ id, rule, make: (self) => this.#makeSession(self, options) });
   }
 
+  get sessionIds(): readonly string[] {
+    return [...this.#open.keys()];
+  }
+
   sessionOf(id: string): Session | undefined {
     return this.#open.get(id)?.session;
   }
@@ -158,7 +166,9 @@ class ActorTree {
 
   #makeSession(self: Child, options: SessionOptions): Actor {
     const session = new Session(this.#host, self, options);
+    this.#host.always(this.sessionOfUser(options.user) === undefined, 'a user has one session on a server');
     this.#open.set(self.id, { self, session });
+    this.#host.always(this.#open.size <= this.#limits.sessionsAtOnce, 'a server keeps its limit on sessions');
     return {
       start: () => session.start(),
       ended: (ending) => {

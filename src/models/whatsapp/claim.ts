@@ -10,6 +10,7 @@ import {
 import { NO_STUCK_MESSAGE } from './checks/no-stuck-message.ts';
 import { SESSION_ISOLATION } from './checks/session-isolation.ts';
 import { TRUTHFUL_TICKS } from './checks/truthful-ticks.ts';
+import { UNREAD_MESSAGES } from './checks/unread-messages.ts';
 import { VOCABULARY } from './operations.ts';
 
 export const CLAIM: Claim = {
@@ -26,6 +27,7 @@ export const CLAIM: Claim = {
     NO_PHANTOM_MESSAGE,
     MESSAGE_ORDER,
     TRUTHFUL_TICKS,
+    UNREAD_MESSAGES,
     UNIQUE_MESSAGE_IDS,
     NO_STUCK_MESSAGE,
     SESSION_ISOLATION,

@@ -50,6 +50,10 @@ class Delivery {
     this.#changed = new Condition(host, 'an item for the session');
   }
 
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
   /** Must be called when the queue may have new items. */
   wake(): void {
     this.#changed.notify();
@@ -75,6 +79,8 @@ class Delivery {
       }
       if (this.#isOver) return;
       for (const item of next) {
+        const hasRoom = this.#inProgress.size < DELIVERY_WINDOW && !this.#inProgress.has(rowIdOf(item));
+        this.#host.always(hasRoom, 'only a few items are in flight to a device, each once');
         this.#inProgress.add(rowIdOf(item));
         this.#host.spawn(`deliver ${rowIdOf(item)}`, this.#deliver(item));
       }
@@ -135,6 +141,7 @@ export class SessionRegistry {
       // Of two sessions of one connection, one has ended, and the order of their requests does not show which.
       if (connection < attachment.connection) this.#host.send(server, { kind: 'close', session });
     }
+    this.#host.always(known?.isOver !== false, 'a user has one delivery at a time');
     const inbox = this.#inboxOf(user);
     this.#host.sometimes('whatsapp: device connected with items queued', inbox.rows().length > 0);
     const delivery = new Delivery(this.#host, attachment, inbox);

@@ -139,6 +139,7 @@ export class Link {
     if (reply?.status === 'connected') {
       // The app went to sleep meanwhile.
       if (connection !== this.#connections) return this.#sayBye({ server, session: reply.session, connection });
+      this.#host.always(this.#isAwake && this.#open === undefined, 'only an app that is awake connects, and only once');
       this.#attempt = 0;
       this.#open = { server, session: reply.session, connection };
       this.#host.sometimes('whatsapp: device reconnected', connection > 1);
@@ -196,7 +197,7 @@ export class Outbox {
   readonly #added: Condition;
   #waiting: Outgoing[] = [];
   /** Whether the app goes to sleep once everything is accepted. */
-  #isTired = false;
+  #isSleepPending = false;
 
   constructor(host: Host<WhatsappMessage>, link: Link) {
     this.#host = host;
@@ -215,7 +216,7 @@ export class Outbox {
   add(item: Submission): Outgoing {
     const outgoing: Outgoing = { item, accepted: this.#host.future<true>(), isTried: false };
     this.#waiting.push(outgoing);
-    this.#isTired = false;
+    this.#isSleepPending = false;
     this.#link.used();
     this.#added.notify();
     return outgoing;
@@ -229,7 +230,7 @@ export class Outbox {
   /** Puts the app to sleep once everything was accepted. */
   sleep(): void {
     this.#host.sometimes('whatsapp: app stays awake to send something', this.#waiting.length > 0);
-    this.#isTired = true;
+    this.#isSleepPending = true;
     if (this.#waiting.length === 0) this.#link.sleep();
   }
 
@@ -246,10 +247,11 @@ export class Outbox {
       const message: Submit = { kind: 'submit', session: link.session, item: first.item };
       const reply = yield* this.#host.call(link.server, message, SUBMIT_TRY_MICROS);
       if (reply?.status === 'accepted') {
+        this.#host.always(this.#waiting[0] === first, 'an item stays in the outbox until it is accepted');
         this.#waiting.shift();
         first.accepted.resolve(true);
         attempt = 0;
-        if (this.#isTired && this.#waiting.length === 0) this.#link.sleep();
+        if (this.#isSleepPending && this.#waiting.length === 0) this.#link.sleep();
         continue;
       }
       if (reply?.status !== 'unavailable') this.#link.lost(link);

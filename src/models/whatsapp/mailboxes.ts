@@ -1,4 +1,5 @@
 import type { RowStore } from 'capcheck/parts';
+import type { Host } from 'capcheck/simulation';
 import type { Directory } from './directory.ts';
 import { type ChatMessage, type Item, rowIdOf, type Submission } from './messages.ts';
 
@@ -7,10 +8,12 @@ const TAKEN = 'taken';
 
 /** The tables of a shard: users' inboxes, and outboxes to other shards. */
 export class Mailboxes {
+  readonly #host: Host;
   readonly #shard: string;
   readonly #directory: Directory;
 
-  constructor(shard: string, directory: Directory) {
+  constructor(host: Host, shard: string, directory: Directory) {
+    this.#host = host;
     this.#shard = shard;
     this.#directory = directory;
   }
@@ -27,6 +30,7 @@ export class Mailboxes {
 
   /** Queues an item of a user of this shard. A message gets the next sequence number of its conversation. */
   accept(rows: RowStore, submission: Submission): void {
+    this.#host.always(this.#isOwn(submission.from), 'a shard accepts items only from its own users');
     if (submission.type === 'receipt') return this.#route(rows, submission);
     const row = counterOf(submission);
     const sequence = (rows.get<number>(SEQUENCES, row) ?? 0) + 1;
@@ -36,9 +40,12 @@ export class Mailboxes {
 
   /** Queues an item from another shard. Returns false for a duplicate. */
   take(rows: RowStore, item: Item): boolean {
+    this.#host.always(this.#isOwn(item.to), "an item is forwarded to its recipient's shard");
     if (item.type === 'message') {
       const row = counterOf(item);
-      if (item.sequence <= (rows.get<number>(TAKEN, row) ?? 0)) return false;
+      const taken = rows.get<number>(TAKEN, row) ?? 0;
+      if (item.sequence <= taken) return false;
+      this.#host.always(item.sequence === taken + 1, 'forwarded messages arrive without gaps', () => ({ item, taken }));
       rows.put(TAKEN, row, item.sequence);
     }
     rows.put(inboxOf(item.to), rowIdOf(item), item);
@@ -59,9 +66,16 @@ export class Mailboxes {
     for (const item of items) rows.delete(outboxOf(shard), rowIdOf(item));
   }
 
+  #isOwn(user: string): boolean {
+    return this.#directory.shardOf(user) === this.#shard;
+  }
+
   #route(rows: RowStore, item: Item): void {
     const shard = this.#directory.shardOf(item.to);
-    rows.put(shard === this.#shard ? inboxOf(item.to) : outboxOf(shard), rowIdOf(item), item);
+    const table = shard === this.#shard ? inboxOf(item.to) : outboxOf(shard);
+    const isNew = item.type === 'receipt' || rows.get(table, rowIdOf(item)) === undefined;
+    this.#host.always(isNew, 'a message never replaces a queued one');
+    rows.put(table, rowIdOf(item), item);
   }
 }
 

@@ -29,6 +29,7 @@ export const VOCABULARY: Vocabulary = {
     session: {
       describe: ({ session, user, event }: Fields) => phrase`records session ${session} of ${user} as ${event}`,
     },
+    'open-sessions': { describe: ({ sessions }: Fields) => phrase`has the open sessions ${sessions}` },
     'hung-up': { describe: ({ session }: Fields) => phrase`stops using session ${session}` },
     'signed-off': { describe: ({ session }: Fields) => phrase`stops delivering to session ${session}` },
     waiting: { describe: describeWaiting },

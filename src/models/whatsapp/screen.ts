@@ -10,6 +10,8 @@ interface HeldBack {
 /** One sender's messages in a conversation. */
 interface Thread {
   last: number;
+  /** The id of each received message, by sequence number. */
+  readonly ids: Map<number, string>;
   readonly heldBack: Map<number, HeldBack>;
 }
 
@@ -44,7 +46,10 @@ export class Screen {
   /** Receives a message. Resolved once it is displayed, or immediately if it was before. */
   take(message: ChatMessage): Future<true> {
     const thread = this.#threadOf(message);
-    const { sequence } = message;
+    const { sequence, id } = message;
+    const isSame = (thread.ids.get(sequence) ?? id) === id;
+    this.#host.always(isSame, 'a sequence number belongs to one message', () => message);
+    thread.ids.set(sequence, id);
     const known = thread.heldBack.get(sequence)?.shown;
     if (known !== undefined) return known;
     const shown = this.#host.future<true>();
@@ -95,7 +100,7 @@ export class Screen {
   #threadOf({ conversation, from }: ChatMessage): Thread {
     const name = `${conversation}/${from}`;
     let thread = this.#threads.get(name);
-    if (thread === undefined) this.#threads.set(name, (thread = { last: 0, heldBack: new Map() }));
+    if (thread === undefined) this.#threads.set(name, (thread = { last: 0, ids: new Map(), heldBack: new Map() }));
     return thread;
   }
 }
@@ -120,6 +125,7 @@ export class Ticks {
 
   set(id: string, tick: Tick): void {
     const body = this.#bodies.get(id);
+    this.#host.always(body !== undefined, 'a device gets receipts only for its own messages', () => ({ id }));
     if (body === undefined || RANK[tick] <= (this.#ranks.get(id) ?? 0)) return;
     this.#ranks.set(id, RANK[tick]);
     this.#host.observe('tick', { user: this.#host.name, body, id, tick });

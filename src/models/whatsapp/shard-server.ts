@@ -65,7 +65,7 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
       isStandbySynchronous: mechanisms.isBackupSynchronous,
     };
     this.#store = new ReplicatedRowStore(host, options, this);
-    this.#mailboxes = new Mailboxes(shard, directory);
+    this.#mailboxes = new Mailboxes(host, shard, directory);
     this.#notifier = new Notifier(host, directory.pushGateway, (user) => this.#isAwaited(user));
     const left = (user: string): void => this.#callIfAwaited(user);
     this.#registry = new SessionRegistry(host, (user) => this.#inboxOf(user), left);
@@ -101,6 +101,7 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
 
   opened(isAfterAnother: boolean): void {
     this.#host.sometimes('whatsapp: shard leader changed', isAfterAnother);
+    this.#host.always(this.#relays.size === 0, 'the relays of an earlier term have stopped');
     for (const shard of this.#directory.shards) if (shard !== this.#shard) this.#startRelay(shard);
     for (const user of this.#directory.usersOf(this.#shard)) this.#callIfAwaited(user);
   }

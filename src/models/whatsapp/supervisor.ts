@@ -118,6 +118,7 @@ export class Supervisor {
   }
 
   start(spec: ChildSpec): void {
+    this.#host.always(!this.has(spec.id), 'a supervisor runs one actor for each id', () => ({ id: spec.id }));
     const child: Child = new Child(this.#host, spec.id, (ending) => this.#ended(entry, ending));
     const entry: Entry = { spec, child, actor: spec.make(child) };
     this.#entries.set(spec.id, entry);

@@ -8,14 +8,14 @@ import {
   sentence,
 } from 'capcheck/checkers';
 
-const SHAPE = '{ partition, inSync: [server, …], minimum, epoch?, epochStart?, highWatermark?, ends? }';
+const SHAPE = '{ partition, inSync: [server, …], epoch?, epochStart?, highWatermark?, ends? }';
 
 /**
  * Compares each report of a leader with its previous one in the same epoch. The high watermark must not advance while
  * too few replicas are in sync (KIP-966), and an admitted replica has reached the offset at which the epoch began
  * (KAFKA-7128). Clients notice a violation of either rule only after two more faults. O(n).
  */
-export function findEarlyCommits(history: History, findings: Findings): void {
+export function findEarlyCommits(history: History, minimum: number, findings: Findings): void {
   const previous = new Map<string, Operation>();
   for (const report of history.observations('in-sync-replicas')) {
     const { partition, inSync, epoch, epochStart, highWatermark, ends } = fieldsOf(report, SHAPE);
@@ -24,13 +24,13 @@ export function findEarlyCommits(history: History, findings: Findings): void {
     const last = previous.get(name);
     previous.set(name, report);
     if (last === undefined) continue;
-    const before = fieldsOf(last, SHAPE) as { inSync: unknown[]; minimum: number; highWatermark?: unknown };
+    const before = fieldsOf(last, SHAPE) as { inSync: unknown[]; highWatermark?: unknown };
     const describe = (action: Sentence): Sentence =>
       sentence`${cite.node(report.process)}, the leader of ${cite.key(partition)} in epoch ${epoch}, ${action}${cite.entries(last, report)}.`;
-    if (before.inSync.length < before.minimum && isBelow(before.highWatermark, highWatermark))
+    if (before.inSync.length < minimum && isBelow(before.highWatermark, highWatermark))
       findings.add('committed-below-minimum', () =>
         describe(
-          sentence`moved the high watermark from ${cite.value(before.highWatermark)} to ${cite.value(highWatermark)} with ${cite.count(before.inSync.length, 'in-sync replica')}, although the minimum is ${before.minimum}`,
+          sentence`moved the high watermark from ${cite.value(before.highWatermark)} to ${cite.value(highWatermark)} with ${cite.count(before.inSync.length, 'in-sync replica')}, although the minimum is ${minimum}`,
         ),
       );
     for (const replica of inSync.filter((server) => !before.inSync.includes(server))) {

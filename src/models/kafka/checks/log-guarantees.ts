@@ -6,6 +6,7 @@ import {
   type History,
   type LogDialect,
   logGuarantees,
+  plannedSetting,
   readCore,
   sentence,
   verdictOf,
@@ -46,11 +47,13 @@ function findRemovedEarly(history: History): readonly Anomaly[] {
   if (starts.length === 0 || readCore(history) !== undefined) return [];
   const logs = history.view(readReportedLogs);
   const findings = new Findings();
-  for (const { report, partition, start, retained } of starts) {
+  const retained = plannedSetting(history, 'retainedRecords', Infinity);
+  for (const { report, partition, start } of starts) {
     const end = Math.max(...(logs.get(partition)?.map(endOf) ?? [Infinity]));
     if (end >= start + retained) continue;
     findings.add('removed-early', () => {
-      return sentence`${cite.node(report.process)} removed the records before offset ${start} of ${cite.key(partition)}${cite.entries(report)} and had to retain ${cite.count(retained, 'committed record')}, but the longest final log ends at offset ${end}.`;
+      const limit = retained === Infinity ? sentence`all records` : cite.count(retained, 'committed record');
+      return sentence`${cite.node(report.process)} removed the records before offset ${start} of ${cite.key(partition)}${cite.entries(report)} and had to retain ${limit}, but the longest final log ends at offset ${end}.`;
     });
   }
   return findings.all();

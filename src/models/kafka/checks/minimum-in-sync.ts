@@ -6,6 +6,7 @@ import {
   type Invocation,
   type Operation,
   partitionPoint,
+  plannedSetting,
   readFields,
   sentence,
   stepsOf,
@@ -23,6 +24,7 @@ export const MINIMUM_IN_SYNC: Guarantee = {
   evidence: 'white-box',
   anomalies: {
     'acknowledged-below-minimum': 'A send was acknowledged while too few replicas were in sync.',
+    'acknowledged-by-follower': 'A send was acknowledged by a broker that never led the partition.',
     'incomplete-replica': 'A replica was counted as in sync although it lacked an acknowledged record.',
     'committed-below-minimum': 'A leader committed records while too few replicas were in sync.',
     'early-admission': 'A replica was counted as in sync before it had the records that its leader had when elected.',
@@ -46,7 +48,8 @@ interface InSyncReport {
  */
 export function checkMinimumInSync(history: History): Verdict {
   const findings = new Findings();
-  const reports = readReports(history);
+  const minimum = plannedSetting(history, 'minInsyncReplicas');
+  const reports = readReports(history, minimum);
   const timesBelow = [...reports.values()].flat().filter(isBelow).length;
   let acknowledged = 0;
   let refused = 0;
@@ -56,7 +59,14 @@ export function checkMinimumInSync(history: History): Verdict {
     const [step] = stepsOf(operation).sends;
     if (operation.outcome !== 'ok' || typeof server !== 'string' || step === undefined) continue;
     acknowledged++;
-    const below = belowThroughout(reports.get(nameOf(server, step.partition)) ?? [], operation);
+    const led = reports.get(nameOf(server, step.partition));
+    if (led === undefined)
+      findings.add(
+        'acknowledged-by-follower',
+        () =>
+          sentence`${operation} was acknowledged by ${cite.node(server)}, which never led ${cite.key(step.partition)}.`,
+      );
+    const below = belowThroughout(led ?? [], operation);
     if (below === undefined) continue;
     findings.add('acknowledged-below-minimum', () =>
       withEvidence(
@@ -66,7 +76,7 @@ export function checkMinimumInSync(history: History): Verdict {
     );
   }
   const replicas = findIncompleteReplicas(history, findings);
-  findEarlyCommits(history, findings);
+  findEarlyCommits(history, minimum, findings);
   const exercised = { acknowledged, timesBelow, refused, replicas };
   return verdictOf(
     findings.all(),
@@ -94,14 +104,10 @@ function isBelow({ inSync, minimum }: InSyncReport): boolean {
  * Observations by server and partition, in history order. Consecutive ones on the same side of the minimum are merged
  * into the first.
  */
-function readReports(history: History): ReadonlyMap<string, readonly InSyncReport[]> {
+function readReports(history: History, minimum: number): ReadonlyMap<string, readonly InSyncReport[]> {
   const reports = new Map<string, InSyncReport[]>();
   for (const operation of history.observations('in-sync-replicas')) {
-    const { partition, inSync, minimum } = readFields(operation, {
-      partition: 'string',
-      inSync: 'array',
-      minimum: 'number',
-    });
+    const { partition, inSync } = readFields(operation, { partition: 'string', inSync: 'array' });
     const name = nameOf(String(operation.process), partition);
     const report = { entry: operation, inSync: inSync.length, minimum };
     const known = reports.get(name);

@@ -1,22 +1,17 @@
 import { type History, type Operation, readFields } from 'capcheck/checkers';
 
-/** A server's report that its log of a partition now starts at an offset and retains this many committed records. */
+/** A server's report that its log of a partition now starts at an offset. */
 interface LogStart {
   readonly report: Operation;
   readonly partition: string;
   readonly start: number;
-  readonly retained: number;
 }
 
 /** Servers report `log-start` before they remove anything. */
 export function readLogStarts(history: History): readonly LogStart[] {
   return history.observations('log-start').map((report) => {
-    const { partition, start, retained } = readFields(report, {
-      partition: 'string',
-      start: 'number',
-      retained: 'number',
-    });
-    return { report, partition, start, retained };
+    const { partition, start } = readFields(report, { partition: 'string', start: 'number' });
+    return { report, partition, start };
   });
 }
 

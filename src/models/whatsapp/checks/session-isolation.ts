@@ -1,10 +1,12 @@
 import {
+  arrayOf,
   cite,
   fieldsOf,
   Findings,
   type Guarantee,
   type History,
   type Operation,
+  readCore,
   readFields,
   resultOf,
   type Sentence,
@@ -14,13 +16,18 @@ import {
   withEvidence,
 } from 'capcheck/checkers';
 
+/** Time in which a server must notice that a device has hung up, once all faults have healed. */
+const CLOSE_WITHIN_MICROS = 8_000_000;
+
 export const SESSION_ISOLATION: Guarantee = {
   name: 'session-isolation',
-  promise: 'When one session crashes or is closed, the others continue.',
+  promise: 'When one session crashes or is closed, the others continue. A session ends after its device has left.',
   evidence: 'white-box',
+  parameters: { closeWithinMicros: CLOSE_WITHIN_MICROS },
   anomalies: {
     'disturbed-session': 'A session ended because another one had crashed.',
     'dropped-session': 'A session was ended while its device was still using it.',
+    'leaked-session': 'A session stayed open long after its device had hung up.',
   },
   check: checkSessionIsolation,
 };
@@ -66,6 +73,7 @@ export function checkSessionIsolation(history: History): Verdict {
       addDisturbed(event, sentence`was terminated by its supervisor`, crash, findings);
   }
   findDropped(history, events, findings);
+  findLeaked(history, findings);
   return verdictOf(
     findings.all(),
     exercised,
@@ -98,6 +106,24 @@ function findDropped(history: History, events: readonly SessionEvent[], findings
         sentence`was signed off by ${cite.node(signOff.process)}${cite.entries(signOff)} before it had ended`,
       );
   }
+}
+
+function findLeaked(history: History, findings: Findings): void {
+  // A session that cannot reach its shard keeps trying.
+  if (readCore(history) !== undefined) return;
+  const healedNanos = history.nemesis().find(({ f }) => f === 'heal')?.time ?? 0;
+  const hangUps = new Map(history.observations('hung-up').map((at) => [fieldsOf(at, '{ session }')['session'], at]));
+  for (const report of history.observations('open-sessions'))
+    for (const session of readFields(report, { sessions: arrayOf('string') }).sessions) {
+      const hangUp = hangUps.get(session);
+      if (hangUp === undefined || report.time - Math.max(hangUp.time, healedNanos) <= CLOSE_WITHIN_MICROS * 1000)
+        continue;
+      findings.add(
+        'leaked-session',
+        () =>
+          sentence`Session ${session} was still open on ${cite.node(report.process)}${cite.entries(report)}, ${cite.duration((report.time - hangUp.time) / 1000)} after its device had hung up${cite.entries(hangUp)}.`,
+      );
+    }
 }
 
 /** Index at which the first malformed frame was sent on each session. */

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { checkMinimumInSync } from '../../../../src/models/kafka/checks/minimum-in-sync.ts';
 import type { History, Invocation } from '../../../../src/history/history.ts';
+import { summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
 import { scaled } from '../../../helpers/scale.ts';
 
@@ -18,12 +19,12 @@ const turns = fc.array(
 
 /** Leaders report their in-sync replicas while clients send. */
 const histories = turns.map((drawn) => {
-  const recording = new Recording();
+  const recording = new Recording().planned({ minInsyncReplicas: 2 });
   const open = new Set<number>();
   drawn.forEach(({ kind, client, server, inSync, outcome }, value) => {
     if (kind === 'state') {
       const names = ['s1', 's2', 's3'].slice(0, inSync);
-      recording.observe(server, 'in-sync-replicas', { partition: 'p', inSync: names, minimum: 2 });
+      recording.observe(server, 'in-sync-replicas', { partition: 'p', inSync: names });
     } else if (kind === 'begin' && !open.has(client)) {
       open.add(client);
       recording.invoke(client, 'send', [['send', 'p', value]]);
@@ -40,9 +41,8 @@ function isAcknowledgedBelow(history: History, { invoke, completion, outcome }: 
     const reported = history.operations.filter(
       (line) => line.process === completion['acknowledgedBy'] && line.index <= index,
     );
-    const latest = reported.at(-1)?.value as
-      { readonly inSync: readonly string[]; readonly minimum: number } | undefined;
-    return latest !== undefined && latest.inSync.length < latest.minimum;
+    const latest = reported.at(-1)?.value as { readonly inSync: readonly string[] } | undefined;
+    return latest !== undefined && latest.inSync.length < 2;
   });
 }
 
@@ -52,7 +52,7 @@ test('acknowledged below the minimum: by search as by the definition', () => {
     fc.property(histories, (history) => {
       const expected = history.of('send').some((operation) => isAcknowledgedBelow(history, operation));
       seen[expected ? 'wrong' : 'right']++;
-      expect(checkMinimumInSync(history).verdict === 'violated').toBe(expected);
+      expect(summaryOf(checkMinimumInSync(history)).includes('acknowledged-below-minimum')).toBe(expected);
     }),
     { numRuns: scaled(2_000) },
   );
@@ -65,11 +65,11 @@ test('commits and admissions between statements: by one pass as by comparing all
   const seen = { wrong: 0, right: 0 };
   fc.assert(
     fc.property(fc.array(drawn, { maxLength: 8 }), (all) => {
-      const recording = new Recording();
+      const recording = new Recording().planned({ minInsyncReplicas: 2 });
       for (const { server, epoch, size, highWatermark, end } of all) {
         const inSync = ['a', 'b', 'c'].slice(0, size + 1);
         const offsets = { epochStart: 1, highWatermark, ends: { b: end, c: end } };
-        recording.observe(`s${server}`, 'in-sync-replicas', { partition: 'p', minimum: 2, epoch, inSync, ...offsets });
+        recording.observe(`s${server}`, 'in-sync-replicas', { partition: 'p', epoch, inSync, ...offsets });
       }
       const expected = all.some((first, at) => {
         const next = all.slice(at + 1).find(({ server, epoch }) => server === first.server && epoch === first.epoch);

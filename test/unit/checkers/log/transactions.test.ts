@@ -31,7 +31,7 @@ describe('atomic-transactions', () => {
 
   test('a part that retention may have removed is not missed', () => {
     const begun = (start: number): Recording =>
-      new Recording().perform(0, 'txn', ASKED, SENT).observe('s1', 'log-start', { partition: 'q', start, retained: 1 });
+      new Recording().perform(0, 'txn', ASKED, SENT).observe('s1', 'log-start', { partition: 'q', start });
     expect([read(begun(1), []), read(begun(0), [])]).toEqual(['holds', 'violated torn-transaction']);
   });
 
@@ -117,7 +117,7 @@ describe('exactly-once-processing', () => {
   test('a record that retention may have removed before it was skipped need not be processed', () => {
     const passedOver = (start: number): unknown => {
       const recording = poll(new Recording(), { orders: [[0, 7]] });
-      recording.observe('s1', 'log-start', { partition: 'orders', start, retained: 1 });
+      recording.observe('s1', 'log-start', { partition: 'orders', start });
       recording.perform(0, 'process', [['poll']], [['poll', { orders: [[1, 8]] }]]);
       return summaryOf(checkExactlyOnceProcessing(poll(recording.final(), { bills: [[0, bill(8, 'a')]] }).history()));
     };

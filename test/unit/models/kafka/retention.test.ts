@@ -32,7 +32,7 @@ test('removes whole segments while enough records remain, and reports that first
   const { log } = broker.replica;
   expect([log.start.offset, log.end]).toEqual([4, 12]);
   expect(log.slice(0).map(({ value }) => value)[0]).toBe('order 4');
-  expect(reportedStarts(broker)).toEqual([{ partition: PARTITION, start: 4, retained: 5 }]);
+  expect(reportedStarts(broker)).toEqual([{ partition: PARTITION, start: 4 }]);
   retain(broker.context, broker.replica);
   expect(reportedStarts(broker)).toHaveLength(1);
 });

@@ -1,0 +1,59 @@
+import {
+  arrayOf,
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  readFields,
+  resultOf,
+  sameValue,
+  sentence,
+  type Verdict,
+  verdictOf,
+  groupBy,
+} from 'capcheck/checkers';
+import { readDisplays } from './messages.ts';
+
+export const UNREAD_MESSAGES: Guarantee = {
+  name: 'unread-messages',
+  promise: 'Opening a chat returns exactly its unread messages, in order, and the inbox counts every message once.',
+  evidence: 'white-box',
+  anomalies: {
+    'wrong-unread-messages': 'A chat returned other messages than those that were shown since it was last open.',
+    'wrong-message-count': 'The inbox counted more or fewer messages than the device had shown.',
+  },
+  check: checkUnreadMessages,
+};
+
+/** Compares the results of `open` and `look` with the messages that the device had displayed. O(operations · messages). */
+export function checkUnreadMessages(history: History): Verdict {
+  const displays = groupBy(history.view(readDisplays), ({ user }) => user);
+  const findings = new Findings();
+  const lastOpened = new Map<string, number>();
+  let read = 0;
+  for (const operation of history.of('open', 'look')) {
+    if (operation.outcome !== 'ok') continue;
+    const result = resultOf(operation);
+    const { user } = readFields(operation.invoke, { user: 'string' });
+    const before = (displays.get(user) ?? []).filter(({ report }) => report.index < result.index);
+    if (operation.invoke.f === 'look') {
+      if (readFields(result, { shown: 'number' }).shown !== before.length)
+        findings.add(
+          'wrong-message-count',
+          () => sentence`${operation} is wrong: the device had shown ${cite.count(before.length, 'message')}.`,
+        );
+      continue;
+    }
+    const { with: other, bodies } = readFields(result, { with: 'string', bodies: arrayOf('string') });
+    const since = lastOpened.get(`${user} ${other}`) ?? -1;
+    lastOpened.set(`${user} ${other}`, result.index);
+    const unread = before.filter(({ from, report }) => from === other && report.index > since).map(({ body }) => body);
+    read += unread.length;
+    if (!sameValue(bodies, unread))
+      findings.add(
+        'wrong-unread-messages',
+        () => sentence`${operation} is wrong: the unread messages from ${other} were ${cite.value(unread)}.`,
+      );
+  }
+  return verdictOf(findings.all(), { read }, read === 0 ? 'no chat had unread messages when it was opened' : undefined);
+}
