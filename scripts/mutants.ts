@@ -26,6 +26,8 @@ interface Trial extends Mutant {
   readonly version: string;
   /** The violated guarantee, or the error that ended a run; null if the mutant survived. */
   readonly broken: string | null;
+  /** Whether a black-box guarantee detects it. */
+  readonly isBlackBox?: boolean;
   readonly runs: number;
   /** For a survivor, the number of runs that differed from the unmutated ones. */
   readonly changed: number;
@@ -88,10 +90,11 @@ async function tryOut(mutant: Mutant, name: string): Promise<Trial> {
   let runs = 0;
   let changed = 0;
   for (const system of users.get(mutant.file) ?? []) {
-    const outcomes = await tryMutant(mutant, requestsOf(system), name, maxSeconds);
-    const broken = outcomes.at(-1)?.broken ?? null;
+    const outcomes = await tryMutant(mutant, requestsOf(system), name, maxSeconds, 'black-box');
+    const broken = outcomes.find((outcome) => outcome.broken !== null)?.broken ?? null;
+    const isBlackBox = outcomes.at(-1)?.blackBox !== undefined;
     runs += outcomes.length;
-    if (broken !== null) return { ...mutant, version, broken, runs, changed: 1 };
+    if (broken !== null) return { ...mutant, version, broken, isBlackBox, runs, changed: 1 };
     const right = await digestsOf(system, name);
     changed += outcomes.filter(({ digest }, at) => digest !== right[at]).length;
   }
@@ -176,7 +179,8 @@ function printSummary(): void {
   for (const { file, line, bug, runs, changed } of values.unchanged ? unnoticed : survivors)
     console.log(`${file}:${line}  ${bug}  (${changed} of ${runs} runs differ)`);
   console.log(
-    `${trials.length} of ${mutants.length} mutants tried: ${noticed} break a guarantee, ${failed} end a run ` +
+    `${trials.length} of ${mutants.length} mutants tried: ${noticed} break a guarantee ` +
+      `(${trials.filter(({ isBlackBox }) => isBlackBox === true).length} a black-box one), ${failed} end a run ` +
       `with an error, ${idle} change no run, ${survivors.length} change runs but survive`,
   );
 }

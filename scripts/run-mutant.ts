@@ -8,14 +8,17 @@ import { drawPlan, runPlan } from '../test/helpers/bundled.ts';
 export interface Outcome {
   readonly digest: string;
   readonly broken: string | null;
+  /** A violated black-box guarantee. */
+  readonly blackBox?: string;
 }
 
 function run(request: PlanRequest): Outcome {
   const plan = drawPlan(request);
   try {
     const { digest, claimResult } = runPlan(plan).result;
-    const violated = claimResult.guarantees.find(({ verdict }) => verdict.verdict === 'violated');
-    return { digest, broken: violated?.name ?? null };
+    const violated = claimResult.guarantees.filter(({ verdict }) => verdict.verdict === 'violated');
+    const blackBox = violated.find(({ evidence }) => evidence === 'black-box')?.name;
+    return { digest, broken: violated[0]?.name ?? null, ...(blackBox !== undefined && { blackBox }) };
   } catch (error) {
     if (!(error instanceof SimulationError)) throw error;
     const [message = ''] = error.message.split('\n');
@@ -26,5 +29,7 @@ function run(request: PlanRequest): Outcome {
 for (const request of JSON.parse(process.argv[2] ?? '[]') as readonly PlanRequest[]) {
   const outcome = run(request);
   process.stdout.write(`${JSON.stringify(outcome)}\n`);
-  if (outcome.broken !== null) break;
+  const { broken, blackBox } = outcome;
+  const goesOn = process.argv[3] === 'black-box' && blackBox === undefined && broken?.startsWith('error: ') !== true;
+  if (broken !== null && !goesOn) break;
 }

@@ -1,5 +1,6 @@
-// Injects each bug of listed-bugs.ts in turn, and prints the first seeds of `everything` that detect it, and a tally.
-// Run: npx tsx scripts/try-listed-bugs.ts [--seeds 300] [--hits 1] [--write] [part of a system or a bug …]
+// Injects each bug of listed-bugs.ts in turn, and prints the first seed of `everything` that detects it, and a tally.
+// With --black-box or --write, the search continues until a black-box guarantee detects the bug.
+// Run: npx tsx scripts/try-listed-bugs.ts [--seeds 300] [--black-box] [--write] [part of a system or a bug …]
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { format, resolveConfig } from 'prettier';
@@ -20,36 +21,41 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     seeds: { type: 'string', default: '300' },
-    hits: { type: 'string', default: '1' },
+    'black-box': { type: 'boolean', default: false },
     write: { type: 'boolean', default: false },
   },
 });
 const seeds = Number(values.seeds);
 if (values.write && positionals.length > 0) throw new Error(`--write applies to all bugs; remove ${positionals[0]}`);
 
-async function hitsOf(listed: ListedBug): Promise<readonly Hit[]> {
+const until = values.write || values['black-box'] ? 'black-box' : 'any';
+
+async function tryBug(listed: ListedBug): Promise<Trial> {
   const { system } = listed;
   const [variant, mutant] = 'variant' in listed ? [listed.variant, undefined] : [null, mutantOf(listed)];
-  const hits: Hit[] = [];
-  for (let done = 0; done < seeds && hits.length < Number(values.hits);) {
-    const requests = Array.from({ length: Math.min(BATCH, seeds - done) }, (_, at): PlanRequest => {
-      return { system, variant, seed: done + at + 1, preset: 'everything', pastContract: null, operations: 200 };
+  let first: Hit | undefined;
+  let blackBox: Hit | undefined;
+  for (let seed = 0; seed < seeds && (until === 'any' ? first : blackBox) === undefined;) {
+    const requests = Array.from({ length: Math.min(BATCH, seeds - seed) }, (_, at): PlanRequest => {
+      return { system, variant, seed: seed + at + 1, preset: 'everything', pastContract: null, operations: 200 };
     });
-    const outcomes = await tryMutant(mutant, requests, `listed-${system}`, MAX_SECONDS);
-    done += outcomes.length;
-    const broken = outcomes.at(-1)?.broken ?? null;
-    // An error may mean that the edit no longer fits the surrounding code, so it does not count as a detection.
-    if (broken?.startsWith('error: ') === true) console.error(`${titleOf(listed)}: seed ${done}: ${broken}`);
-    else if (broken !== null) hits.push({ seed: done, guarantee: broken });
+    for (const outcome of await tryMutant(mutant, requests, `listed-${system}`, MAX_SECONDS, until)) {
+      seed++;
+      // An error may mean that the edit no longer fits the surrounding code, so it does not count as a detection.
+      if (outcome.broken?.startsWith('error: ') === true)
+        console.error(`${titleOf(listed)}: seed ${seed}: ${outcome.broken}`);
+      else if (outcome.broken !== null) first ??= { seed, guarantee: outcome.broken };
+      if (outcome.blackBox !== undefined) blackBox = { seed, guarantee: outcome.blackBox };
+    }
   }
-  return hits;
+  return { listed, first, blackBox };
 }
 
 const trials: Trial[] = [];
 console.log(TABLE_HEAD);
 for (const listed of LISTED_BUGS) {
   if (positionals.length > 0 && !positionals.some((part) => titleOf(listed).includes(part))) continue;
-  const trial = { listed, hits: await hitsOf(listed) };
+  const trial = await tryBug(listed);
   trials.push(trial);
   console.log(rowOf(trial));
 }

@@ -18,17 +18,19 @@ export const CACHE = 'node_modules/.cache/mutants';
  * terminate.
  *
  * @param name the program's name, which must be unique among concurrent calls
+ * @param until `black-box` continues after runs that violate only white-box guarantees
  */
 export async function tryMutant(
   mutant: Mutant | undefined,
   requests: readonly PlanRequest[],
   name: string,
   maxSeconds: number = MAX_SECONDS,
+  until: 'any' | 'black-box' = 'any',
 ): Promise<readonly Outcome[]> {
   const program = `${CACHE}/${name}.mjs`;
   await bundleWith(mutant, program);
   const limited = `ulimit -t ${maxSeconds}; exec "$0" --max-old-space-size=${MAX_MEGABYTES} "$@"`;
-  const args = ['-c', limited, process.execPath, program, JSON.stringify(requests)];
+  const args = ['-c', limited, process.execPath, program, JSON.stringify(requests), until];
   const child = spawn('sh', args, { stdio: ['ignore', 'pipe', 'ignore'] });
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => (output += text));

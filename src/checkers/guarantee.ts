@@ -9,7 +9,7 @@ export interface Guarantee {
   readonly name: string;
   /** One sentence for users of the system. */
   readonly promise: string;
-  /** `black-box` if the check reads only client operations and faults; `white-box` if it needs observations from servers. */
+  /** `black-box` if the check reads only faults and what clients record; `white-box` if it needs observations from servers. */
   readonly evidence: 'black-box' | 'white-box';
   /** The limits and tolerances that `check` applies, by name with the unit last (`settleMicros`). They appear in results. */
   readonly parameters?: Readonly<Record<string, number | boolean>>;

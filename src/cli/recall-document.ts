@@ -19,6 +19,8 @@ export interface VariantEntry extends VariantRecall {
   /** Number of ranges in which its bug was found. */
   readonly found: number;
   readonly medianSeeds: number | null;
+  /** The same two for the black-box guarantees alone; absent with `--no-black-box`. */
+  readonly blackBox?: { readonly found: number; readonly medianSeeds: number | null };
   readonly medianCpuMillis: number | null;
   /** CPU time for drawing, running and checking one seed. */
   readonly cpuMillisPerSeed: number;
@@ -35,7 +37,10 @@ export interface RecallDocument {
    * reproducible.
    */
   readonly verdict: 'found' | 'lost' | 'interrupted';
-  readonly effort: Pick<RecallOptions, 'ranges' | 'seeds' | 'operations' | 'cleanSeeds' | 'shrinkBudget' | 'workers'>;
+  readonly effort: Pick<
+    RecallOptions,
+    'ranges' | 'seeds' | 'operations' | 'cleanSeeds' | 'shrinkBudget' | 'blackBox' | 'workers'
+  >;
   readonly variants: readonly VariantEntry[];
   readonly correct: readonly CleanRecall[];
   /** The saved cases; null without `--cases`. */
@@ -79,8 +84,11 @@ function composeVariant(variant: VariantRecall): VariantEntry {
   const shrunk = caught.flatMap((detection) => detection.shrunk ?? []);
   const cpuMicros = sum(detections.map((detection) => detection.cpuMicros));
   const medianCpuMicros = median(caught.map((detection) => detection.cpuMicros));
+  const blackBoxSeeds = detections.flatMap(({ blackBox }) => blackBox?.seedsRun ?? []);
+  const blackBox = { found: blackBoxSeeds.length, medianSeeds: median(blackBoxSeeds) ?? null };
   return {
     ...variant,
+    ...(detections.some((detection) => detection.blackBox !== undefined) && { blackBox }),
     found: caught.length,
     medianSeeds: median(caught.map(({ seedsRun }) => seedsRun)) ?? null,
     medianCpuMillis: medianCpuMicros === undefined ? null : medianCpuMicros / MICROS_PER_MILLI,

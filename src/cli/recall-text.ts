@@ -2,10 +2,22 @@ import { formatTable } from '../reporters/text/table.ts';
 import { median } from '../search/recall/recall.ts';
 import { MAX_FAULTS, MAX_OPERATIONS } from '../search/shrink/shrink-plan.ts';
 import type { RecallCases, RecallDocument, VariantEntry } from './recall-document.ts';
+import { countOf } from '../text/plain-text.ts';
 import { MICROS_PER_SECOND } from '../units.ts';
 
 const MILLIS_PER_SECOND = 1000;
-const HEADINGS = ['system', 'variant', 'found', 'caught by', 'under', 'seeds', 'CPU', 'CPU per seed', 'shrunk case'];
+const HEADINGS = [
+  'system',
+  'variant',
+  'found',
+  'caught by',
+  'under',
+  'seeds',
+  'CPU',
+  'CPU per seed',
+  'shrunk case',
+  'black-box',
+];
 
 /** The result of a recall measurement for a terminal. */
 export function formatRecall(document: RecallDocument): string {
@@ -34,6 +46,7 @@ export function formatRecallPage(document: RecallDocument): string {
     'of seeds; CPU time covers generating, running and checking on one thread. A detection counts only if the ' +
       "variant's expected guarantee is",
     'violated. The shrunk case is the median result of [shrink](../how-to/shrink.md) on the first failing seed of each range.',
+    'The last column repeats the search with any black-box guarantee, as a test of a real store would have to.',
     '',
     `The systems are ${[...new Set(document.variants.map(({ system }) => system))].join(', ')}; the code is version \`${document.codeVersion}\`.`,
     'Other versions may generate different plans from the same seeds. For unplanned bugs, see [Mutants](#mutants).',
@@ -51,10 +64,8 @@ export function formatRecallPage(document: RecallDocument): string {
     '## Mutants',
     '',
     'Variants are hand-written bugs. `npx tsx scripts/mutants.ts` injects mechanical ones into the systems, ' +
-      'such as a dropped condition or a skipped sync, and',
-    'lists those that no guarantee detects. [Surviving mutants](mutants.md#surviving-mutants) classifies each ' +
-      'survivor of a sample over all systems: equivalent,',
-    'only slower, masked by another mechanism, or caught by a unit test. It also names the [gaps that remain open](mutants.md#gaps-that-remain-open).',
+      'such as a dropped condition or a skipped sync.',
+    '[Mutation testing](mutants.md) has the results, and those for other unplanned bugs.',
     '',
   ].join('\n');
 }
@@ -70,7 +81,14 @@ function variantRows({ variants, effort }: RecallDocument): Rows {
     entry.medianCpuMillis === null ? '–' : seconds(entry.medianCpuMillis),
     `${entry.cpuMillisPerSeed.toFixed(0)} ms`,
     shrunkText(entry),
+    blackBoxText(entry, effort.ranges),
   ]);
+}
+
+function blackBoxText({ blackBox }: VariantEntry, ranges: number): string {
+  if (blackBox === undefined) return '–';
+  if (blackBox.medianSeeds === null) return 'no';
+  return blackBox.found < ranges ? `${blackBox.found} of ${ranges}` : countOf(blackBox.medianSeeds, 'seed');
 }
 
 function shrunkText({ medianShrunkFaults: faults, medianShrunkOperations: operations }: VariantEntry): string {
@@ -89,12 +107,16 @@ function cleanRows({ correct }: RecallDocument): Rows {
 
 function summaryOf({ variants, effort, total, correct, cases }: RecallDocument): readonly string[] {
   const found = variants.filter((entry) => entry.found === effort.ranges).length;
+  const foundBlackBox = variants.filter(({ blackBox }) => blackBox?.found === effort.ranges).length;
   const lost = variants
     .filter((entry) => entry.found < effort.ranges)
     .map(({ system, variant }) => `${system}/${variant}`);
   const clean = correct.filter(({ violatedSeeds }) => violatedSeeds.length === 0);
   return [
     `${found} of ${variants.length} variants found in every range of seeds${lost.length === 0 ? '' : `; missed: ${lost.join(', ')}`}`,
+    ...(effort.blackBox === true
+      ? [`${foundBlackBox} of ${variants.length} found in every range by black-box guarantees alone`]
+      : []),
     ...(clean.length === correct.length ? ['the correct systems met their claims in every run'] : []),
     `${total.seeds} seeds, ${total.cpuMillisPerSeed.toFixed(0)} ms of CPU time per seed, ${total.seedsPerCpuSecond.toFixed(1)} seeds per CPU second`,
     ...shrinkingOf(variants),

@@ -87,6 +87,7 @@ export interface RecallSummary {
   readonly variants: readonly (Pick<VariantRecall, 'system' | 'variant' | 'preset' | 'guarantee'> & {
     readonly found: number;
     readonly medianSeeds: number | null;
+    readonly blackBox?: { readonly found: number };
     readonly medianShrunkFaults: number | null;
     readonly medianShrunkOperations: number | null;
   })[];

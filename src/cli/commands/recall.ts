@@ -20,6 +20,7 @@ interface RecallCommandOptions {
   readonly ops: string;
   readonly clean: string;
   readonly shrink: boolean;
+  readonly blackBox: boolean;
   readonly workers: string;
   readonly cases?: string;
   readonly markdown?: string;
@@ -42,6 +43,7 @@ const OPTIONS: readonly OptionEntry[] = [
   },
   { flags: '--clean <n>', help: 'number of seeds for the correct system under each preset', byDefault: '100' },
   { flags: '--no-shrink', help: 'do not shrink the first failing seed of each range' },
+  { flags: '--no-black-box', help: 'do not search a second time with the black-box guarantees alone' },
   {
     flags: '--cases <dir>',
     help: 'save every shrunk case in this directory, and replay each in a separate process',
@@ -57,8 +59,8 @@ export function addRecall(program: Command, terminal: Terminal, exit: (code: num
     .summary('verify that the checkers detect every injected bug')
     .description(
       'Runs every variant of the given systems (default: all) over several seed ranges until it violates its ' +
-        'expected guarantee, and runs the correct systems for comparison. Exits with 1 if a variant is missed or a ' +
-        'correct system fails.',
+        'expected guarantee, and runs the correct systems for comparison. Also reports which bugs the black-box ' +
+        'guarantees find alone. Exits with 1 if a variant is missed or a correct system fails.',
     )
     .argument('[system...]', 'system names (see `capcheck list`)');
   addOptions(command, OPTIONS).action(async (names: readonly string[], options: RecallCommandOptions) => {
@@ -80,6 +82,7 @@ async function recallAll(
     operations: parseCount('--ops', options.ops, MAX_OPERATIONS),
     cleanSeeds: parseCount('--clean', options.clean, MAX_SEEDS),
     shrinkBudget: options.shrink ? SHRINK_BUDGET : 0,
+    blackBox: options.blackBox,
     workers: parseCount('--workers', options.workers, MAX_WORKERS),
   };
   if (options.cases !== undefined && effort.shrinkBudget === 0)

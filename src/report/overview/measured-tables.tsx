@@ -9,6 +9,8 @@ import { countOf, countText, listText, words } from '../../text/plain-text.ts';
 export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNode {
   const { effort, variants, correct, codeVersion } = recall;
   const lost = variants.filter(({ found }) => found < effort.ranges);
+  const blackBox = variants.flatMap((variant) => variant.blackBox ?? []);
+  const foundBlackBox = blackBox.filter(({ found }) => found === effort.ranges).length;
   const accused = correct.filter(({ violatedSeeds }) => violatedSeeds.length > 0);
   const runs = correct.reduce((sum, one) => sum + one.runs, 0);
   return (
@@ -20,6 +22,8 @@ export function RecallTable({ recall }: { readonly recall: RecallSummary }): VNo
         {lost.length === 0
           ? 'Every bug was found in every range.'
           : `${countText(lost.length)} of ${countText(variants.length)} were missed in at least one range.`}{' '}
+        {blackBox.length > 0 &&
+          `Black-box guarantees alone found ${countText(foundBlackBox)} of ${countText(blackBox.length)} in every range. `}
         {accused.length === 0
           ? `The correct systems had no violation in ${countOf(runs, 'run')}.`
           : `Violations were reported for correct systems: ${listText([...new Set(accused.map(({ system }) => system))])}.`}

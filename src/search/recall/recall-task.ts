@@ -18,8 +18,12 @@ export type RecallTask = { readonly detect: DetectTask } | { readonly clean: Cle
 export type RecallOutcome = { readonly detection: Detection } | { readonly cleanRuns: CleanRuns };
 
 export async function performRecallTask(systems: readonly System[], task: RecallTask): Promise<RecallOutcome> {
-  if ('detect' in task) return { detection: await detect(systemNamed(systems, task.detect.system), task.detect) };
-  return { cleanRuns: runClean(systemNamed(systems, task.clean.system), task.clean) };
+  if ('clean' in task) return { cleanRuns: runClean(systemNamed(systems, task.clean.system), task.clean) };
+  const system = systemNamed(systems, task.detect.system);
+  const detection = await detect(system, task.detect);
+  return {
+    detection: task.detect.blackBox ? { ...detection, blackBox: detectBlackBox(system, task.detect) } : detection,
+  };
 }
 
 /** A search for the bug of a variant in a range of seeds. */
@@ -34,6 +38,8 @@ export interface DetectTask {
   readonly operations: number;
   /** Maximum number of runs for shrinking the first failing seed; 0 disables shrinking. */
   readonly shrinkBudget: number;
+  /** Whether to search the range a second time, with the black-box guarantees alone. */
+  readonly blackBox: boolean;
 }
 
 /** The result for one range of seeds. */
@@ -47,6 +53,8 @@ export interface Detection {
   /** Other guarantees that the same run violates. */
   readonly alsoBroken: readonly string[];
   readonly shrunk: DetectionShrunk | null;
+  /** The first violation of any black-box guarantee; null if there is none, absent if it was not searched for. */
+  readonly blackBox?: { readonly seedsRun: number; readonly guarantee: string } | null;
 }
 
 /** The shrunk plan, and the CPU time of shrinking. */
@@ -59,13 +67,13 @@ export interface DetectionShrunk extends ShrunkFrom {
  * Runs seeds in order until the variant violates the expected guarantee. Other guarantees are checked only on that run.
  */
 async function detect(system: System, task: DetectTask): Promise<Detection> {
-  const { firstSeed, seeds, guarantee, operations, shrinkBudget, ...request } = task;
+  const { firstSeed, seeds, guarantee, variant, preset, operations, shrinkBudget } = task;
   const guarantees = [...system.claim.guarantees, INVARIANTS];
   const expected = findNamed(`${system.name} guarantee`, guarantees, guarantee);
   const others = guarantees.filter((other) => other !== expected);
   const begun = threadCpuMicros();
   for (let i = 0; i < seeds; i++) {
-    const plan = drawPlan(system, { ...request, seed: firstSeed + i, operations });
+    const plan = drawPlan(system, { variant, preset, seed: firstSeed + i, operations });
     const { history } = simulate(system, plan);
     const verdict = expected.check(history);
     if (verdict.verdict !== 'violated') continue;
@@ -77,6 +85,18 @@ async function detect(system: System, task: DetectTask): Promise<Detection> {
   }
   const cpuMicros = threadCpuMicros() - begun;
   return { seed: null, seedsRun: seeds, cpuMicros, signature: null, alsoBroken: [], shrunk: null };
+}
+
+/** The search of a tester who cannot look into the servers. */
+function detectBlackBox(system: System, task: DetectTask): NonNullable<Detection['blackBox']> | null {
+  const { firstSeed, seeds, variant, preset, operations } = task;
+  const guarantees = system.claim.guarantees.filter(({ evidence }) => evidence === 'black-box');
+  for (let i = 0; i < seeds && guarantees.length > 0; i++) {
+    const { history } = simulate(system, drawPlan(system, { variant, preset, seed: firstSeed + i, operations }));
+    const violated = guarantees.find(({ check }) => check(history).verdict === 'violated');
+    if (violated !== undefined) return { seedsRun: i + 1, guarantee: violated.name };
+  }
+  return null;
 }
 
 async function shrinkFound(

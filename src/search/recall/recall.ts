@@ -25,6 +25,8 @@ export interface RecallOptions {
    */
   readonly cleanSeeds: number;
   readonly shrinkBudget: number;
+  /** Whether to measure a second time, with the black-box guarantees alone. Default: false. */
+  readonly blackBox?: boolean;
   readonly workers: number;
   /** The files that export the systems, as for `loadCatalog`. Without them, all tasks run in the calling thread. */
   readonly modules?: readonly string[];
@@ -87,9 +89,9 @@ export async function recall(systems: readonly System[], options: RecallOptions)
 }
 
 function detectTasksOf(system: System, variant: Variant, options: RecallOptions): readonly DetectTask[] {
-  const { ranges, seeds, operations, shrinkBudget } = options;
+  const { ranges, seeds, operations, shrinkBudget, blackBox = false } = options;
   const { name, preset, guarantee } = variant;
-  const common = { system: system.name, variant: name, preset, guarantee, seeds, operations, shrinkBudget };
+  const common = { system: system.name, variant: name, preset, guarantee, seeds, operations, shrinkBudget, blackBox };
   return Array.from({ length: ranges }, (_, range) => {
     return { ...common, firstSeed: 1 + range * SEEDS_BETWEEN_RANGES };
   });

@@ -51,6 +51,7 @@ describe('injectMutants', () => {
 
   test('ignores calls that only report to observers', () => {
     expect(bugsIn("this.#host.observe('read', a > b);")).toEqual([]);
+    expect(bugsIn("this.#host.always(a > b, 'a is larger');")).toEqual([]);
   });
 });
 
@@ -89,7 +90,8 @@ describe('the tally of listed bugs', () => {
   const trials = (count: number, seed?: number, invisible?: string): Trial[] =>
     Array.from({ length: count }, () => ({
       listed: { system: 's', bug: 'm', variant: 'v', ...(invisible === undefined ? {} : { invisible }) },
-      hits: seed === undefined ? [] : [{ seed, guarantee: 'g' }],
+      first: seed === undefined ? undefined : { seed, guarantee: 'g' },
+      blackBox: seed === 21 ? { seed, guarantee: 'g' } : undefined,
     }));
 
   test('omits bugs that clients cannot observe, unless they were detected', () => {
@@ -101,7 +103,9 @@ describe('the tally of listed bugs', () => {
       ...trials(3, undefined, 'masked'),
     ];
     expect(tallyOf(all, 300)).toEqual({
-      text: expect.stringMatching(/20 of these 23 .* 19 \(95 %\) within 300 seeds, 10 \(50 %\) within 20/),
+      text: expect.stringMatching(
+        /20 of these 23 .* 19 \(95 %\) within 300 seeds, 10 \(50 %\) within 20 .* alone detect 9\./s,
+      ),
       isMet: true,
     });
   });

@@ -71,7 +71,7 @@ function aboutDisplays(
       ...coverage(comparison),
     );
   };
-  return { name, promise, evidence: 'white-box', anomalies, check };
+  return { name, promise, evidence: 'black-box', anomalies, check };
 }
 
 /** Deadlines are left to `no-lost-message`, so a message is missing here only if a later one was shown. */

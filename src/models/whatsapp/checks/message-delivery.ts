@@ -14,7 +14,7 @@ import { keyOf, readDeadlines, readFirstDisplays, readLastLooks, readMessages, t
 export const NO_LOST_MESSAGE: Guarantee = {
   name: 'no-lost-message',
   promise: 'A message that has its first tick is shown to its recipient once their device is reachable.',
-  evidence: 'white-box',
+  evidence: 'black-box',
   anomalies: {
     'lost-message': 'A message that a server had acknowledged was never shown to its recipient.',
     'late-message':

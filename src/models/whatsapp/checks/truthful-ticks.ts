@@ -27,7 +27,7 @@ export const TRUTHFUL_TICKS: Guarantee = {
   promise:
     "A second tick means that the recipient's device has shown the message, and blue ticks mean that the " +
     'recipient has opened the chat. Both eventually appear and never disappear.',
-  evidence: 'white-box',
+  evidence: 'black-box',
   anomalies: {
     'early-delivered-tick': 'A sender saw the second tick before the recipient’s device had the message.',
     'early-read-tick': 'A sender saw blue ticks before the recipient had opened the chat.',

@@ -17,7 +17,7 @@ import { readDisplays } from './messages.ts';
 export const UNREAD_MESSAGES: Guarantee = {
   name: 'unread-messages',
   promise: 'Opening a chat returns exactly its unread messages, in order, and the inbox counts every message once.',
-  evidence: 'white-box',
+  evidence: 'black-box',
   anomalies: {
     'wrong-unread-messages': 'A chat returned other messages than those that were shown since it was last open.',
     'wrong-message-count': 'The inbox counted more or fewer messages than the device had shown.',

@@ -58,6 +58,20 @@ test('reports a variant that no run reveals as missed', async () => {
   );
 });
 
+test('counts a bug for the black-box guarantees only if one of them is violated', async () => {
+  const effort = { ...EFFORT, ranges: 1, cleanSeeds: 0, shrinkBudget: 0, blackBox: true };
+  const system = dynamoWith('strict-quorum');
+  const guarantees = system.claim.guarantees.map((guarantee) =>
+    guarantee.name === 'total-availability' ? { ...guarantee, evidence: 'white-box' as const } : guarantee,
+  );
+  const summaryFor = async (one: System): Promise<string> =>
+    formatRecall(composeRecall('x', await recall([one], effort), effort));
+  expect(await summaryFor(system)).toContain('1 of 1 found in every range by black-box guarantees alone\n');
+  expect(await summaryFor({ ...system, claim: { ...system.claim, guarantees } })).toContain(
+    '1 of 1 variants found in every range of seeds\n0 of 1 found in every range by black-box guarantees alone\n',
+  );
+});
+
 test('names a saved case that a separate process cannot reproduce, and fails', async () => {
   const effort = { ...EFFORT, ranges: 1, shrinkBudget: 0 };
   const found = await recall([dynamoWith('strict-quorum')], effort);
