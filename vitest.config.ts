@@ -50,6 +50,7 @@ export default defineConfig({
       tier('corpora', { include: CORPORA }),
       tier('browser', { include: ['test/browser/**/*.test.ts'], expect: { poll: { timeout: 120_000 } } }),
       tier('site', { include: ['test/site/**/*.test.ts'] }),
+      tier('programs', { include: ['test/programs/**/*.test.ts'], pool: 'forks' }),
       // Real servers run in real time, so they get the machine to themselves.
       tier('live', { include: ['test/live/**/*.test.ts'], sequence: { groupOrder: 1 } }),
       tier('long', {

@@ -12,6 +12,7 @@ export const PROGRAMS = {
   recallWorker: 'search/recall/recall-worker',
   serviceWorker: 'service/harness/service-worker',
   wasiWorker: 'program/engines/wasi/wasi-worker',
+  processWorker: 'program/engines/real-time/process-worker',
   liveRunner: 'live/runner/main',
   postgresFront: 'service/stores/postgres/front',
   determinismJob: 'search/determinism/job-process',

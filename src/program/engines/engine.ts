@@ -49,6 +49,8 @@ export interface ProgramProcess {
    * @throws ProgramFailure if the process does something that the engine cannot run, such as a fork or an endless loop
    */
   step(clocks: ClockReadings, input: string): Step;
+  /** Stops the process until its next step. Only an engine whose processes run between steps needs this. */
+  pause?(): void;
   /** Ends the process and its children, and releases their resources. May be called more than once. */
   kill(): void;
 }

@@ -1,0 +1,74 @@
+// Owns the child processes of the real-time engine. Their streams need an event loop, and the simulation blocks its own.
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+import { parentPort } from 'node:worker_threads';
+import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from './messages.ts';
+
+const HAS_PROCESS_GROUPS = process.platform !== 'win32';
+
+function signalGroup(pid: number, signal: NodeJS.Signals): void {
+  try {
+    if (HAS_PROCESS_GROUPS) process.kill(-pid, signal);
+    else if (signal === 'SIGKILL') spawnSync('taskkill', ['/pid', String(pid), '/t', '/f']);
+  } catch {
+    // The group has already ended.
+  }
+}
+
+/**
+ * Starts a shell that kills the group when its input closes, which it does however this process ends. On Windows, Node
+ * has the same effect through a job object.
+ */
+function guardGroup(pid: number): ChildProcess | undefined {
+  if (!HAS_PROCESS_GROUPS) return undefined;
+  const script = 'read -r _; kill -s KILL -- "-$0"';
+  return spawn('/bin/sh', ['-c', script, String(pid)], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
+}
+
+function start({ program, folder, port, phase }: StartRequest): void {
+  const report = (event: ProcessEvent): void => port.postMessage(event);
+  const enter = (next: number): void => {
+    Atomics.store(phase, 0, next);
+    Atomics.notify(phase, 0);
+  };
+  const fail = (error: unknown): void => {
+    report({ kind: 'error', text: `cannot start ${program.path}: ${(error as Error).message}` });
+    enter(Phase.ended);
+  };
+
+  let child;
+  try {
+    child = spawn(program.path, program.args, { cwd: folder, detached: HAS_PROCESS_GROUPS, windowsHide: true });
+  } catch (error) {
+    return fail(error);
+  }
+  child.on('error', fail);
+  const { pid, stdin, stdout, stderr } = child;
+  if (pid === undefined) return;
+  const guard = guardGroup(pid);
+  guard?.on('error', fail);
+
+  // A program may close its input. If it has ended, the exit event says so.
+  stdin.on('error', () => {});
+  stdout.setEncoding('utf8').on('data', (text: string) => report({ kind: 'stdout', text }));
+  stderr.setEncoding('utf8').on('data', (text: string) => report({ kind: 'stderr', text }));
+  child.on('exit', () => {
+    if (HAS_PROCESS_GROUPS) signalGroup(pid, 'SIGKILL');
+    guard?.kill('SIGKILL');
+    enter(Phase.ended);
+  });
+  // Unlike `exit`, this event follows the last output.
+  child.on('close', (code, signal) => report({ kind: 'exit', exit: code ?? signal! }));
+
+  port.on('message', (command: ProcessCommand) => {
+    // The id of an ended process may belong to another one.
+    if (Atomics.load(phase, 0) === Phase.ended) return;
+    if (typeof command === 'object') stdin.write(command.stdin);
+    else signalGroup(pid, ({ pause: 'SIGSTOP', resume: 'SIGCONT', kill: 'SIGKILL' } as const)[command]);
+  });
+  port.on('close', () => {
+    for (const stream of [stdin, stdout, stderr]) stream.destroy();
+  });
+  enter(Phase.started);
+}
+
+parentPort!.on('message', start);

@@ -1,0 +1,136 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import {
+  openSupervisorEngine,
+  type SupervisorOptions,
+} from '../../src/program/engines/supervisor/supervisor-engine.ts';
+import { requireSupervisor } from '../helpers/programs.ts';
+import { START_WALL_SECONDS, SteppedProcess } from '../helpers/stepped-process.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const CALLS = join(temporaryFolder(afterAll), 'calls');
+
+beforeEach((context) => {
+  requireSupervisor(context);
+  if (!existsSync(CALLS)) execFileSync('cc', ['-w', '-pthread', '-o', CALLS, 'test/fixtures/programs/calls.c']);
+});
+
+function scenario(name: string, seed = 1, options: SupervisorOptions = {}): SteppedProcess {
+  return new SteppedProcess(openSupervisorEngine({ path: CALLS, args: [name] }, options), seed).run();
+}
+
+function shell(script: string): SteppedProcess {
+  return new SteppedProcess(openSupervisorEngine({ path: '/bin/sh', args: ['-c', script] })).run();
+}
+
+const linesOf = ({ stdout }: SteppedProcess): string[] => stdout.trimEnd().split('\n');
+
+describe('virtual time', () => {
+  test('sleeps and timeouts', () => {
+    expect(linesOf(scenario('waits'))).toEqual([
+      `wall ${START_WALL_SECONDS}`,
+      'sleep 3600000',
+      'poll 3600100, events 0',
+      'select 3600120, set 0',
+      'condition 3602000',
+    ]);
+  });
+
+  test('timer descriptors', () => {
+    expect(linesOf(scenario('timerfd'))).toEqual(['first 5000', 'expirations 3', 'next 8000']);
+  });
+
+  test('passes for a thread that polls', () => {
+    expect(linesOf(scenario('polling'))).toEqual(['2000']);
+  });
+
+  test('signals interrupt waits, and reach no process outside the program', () => {
+    const process = scenario('signals');
+    expect(linesOf(process)).toEqual([
+      'signal 14 at 2000',
+      'left 7',
+      'signal 14 at 3000',
+      'read interrupted 1',
+      'signal 10 at 4000',
+      'init exists 0',
+    ]);
+    expect(process.exit).toBe('SIGABRT');
+  });
+});
+
+describe('the seed', () => {
+  test('decides random bytes and ids; addresses and counters repeat', () => {
+    const [first, other] = [scenario('entropy', 1), scenario('entropy', 2)];
+    vi.stubEnv('npm_lifecycle_event', 'another launcher');
+    expect(scenario('entropy', 1).stdout).toBe(first.stdout);
+    const [values, otherValues] = [first, other].map((process) => linesOf(process)[0]!.split(' '));
+    expect(values).toHaveLength(5);
+    expect(values!.filter((value) => otherValues!.includes(value))).toEqual([]);
+  });
+
+  test('decides the order of threads, which outlive the main thread', () => {
+    const orders = (): string[] => [1, 2, 3, 4, 5].map((seed) => scenario('threads', seed).stdout);
+    const first = orders();
+    expect(first.map((order) => order.length)).toEqual([30, 30, 30, 30, 30]);
+    expect(new Set(first).size).toBe(5);
+    expect(orders()).toEqual(first);
+  });
+});
+
+describe('child processes', () => {
+  test('fork, spawn, pipes, kill and wait', () => {
+    expect(linesOf(scenario('children'))).toEqual(['read 1048576, child 1, exit 7', 'signal 15 at 1000']);
+  });
+
+  test('exec from a second thread', () => {
+    expect(scenario('exec')).toMatchObject({ stdout: 'replaced\n', exit: 0 });
+  });
+
+  test('a wrapper with substitutions, a pipeline and background jobs', () => {
+    const process = shell('(sleep 60; echo late) & echo "$(echo early)" | cat; wait; cat');
+    expect(process.step('input\n').stdout).toBe('early\nlate\ninput\n');
+    expect(Math.round(process.elapsedMicros / 1e6)).toBe(60);
+  });
+
+  test('the end of the first process ends the program', () => {
+    expect(shell('sleep 60 & echo bye >&2; exit 3')).toMatchObject({ stderr: 'bye\n', exit: 3, elapsedMicros: 0 });
+  });
+});
+
+test('input and output larger than a pipe arrive in one step, with their characters intact', () => {
+  const line = `${'é€'.repeat(600_000)}\n`;
+  expect(shell('cat | cat').step(line).stdout === line).toBe(true);
+});
+
+test('the network is unavailable, and the error output says so', () => {
+  expect(scenario('network')).toMatchObject({ stdout: '-1\n', stderr: expect.stringContaining('the network is not') });
+});
+
+describe('failures', () => {
+  const limit = { maxStepCpuMillis: 100 };
+
+  test('an endless loop', () => {
+    expect(() => scenario('loop', 1, limit)).toThrow(
+      expect.objectContaining({ message: expect.stringContaining('used 0.1 s of CPU time'), stderr: 'looping\n' }),
+    );
+  });
+
+  test('a call that blocks in the kernel', () => {
+    expect(() => scenario('lock', 1, limit)).toThrow('blocked in system call 73');
+  });
+
+  test('endless output', () => {
+    expect(() => shell('exec yes')).toThrow('wrote more than 64 MiB');
+  });
+
+  test('too many processes', () => {
+    expect(() => shell('for i in $(seq 70); do sleep 1 & done; wait')).toThrow('more than 64 processes');
+  });
+
+  test('a file that cannot be executed', () => {
+    const process = new SteppedProcess(openSupervisorEngine({ path: '/dev/null', args: [] }));
+    expect(() => process.step()).toThrow('cannot start /dev/null: Permission denied');
+  });
+});
