@@ -62,7 +62,14 @@ describe.each(['supervisor', 'real-time'] as const)('%s', (name) => {
     const file = join(temporaryFolder(), 'capcheck.mjs');
     // The bundle stands in for a file at the top of `dist`.
     const define = { 'import.meta.url': JSON.stringify(pathToFileURL(resolve('dist/index.js'))) };
-    const { outputFiles } = buildSync({ stdin: { contents: script, resolveDir: '.' }, bundle: true, platform: 'node', format: 'esm', define, write: false });
+    const { outputFiles } = buildSync({
+      stdin: { contents: script, resolveDir: '.' },
+      bundle: true,
+      platform: 'node',
+      format: 'esm',
+      define,
+      write: false,
+    });
     writeFileSync(file, outputFiles[0]!.contents);
     const capcheck = spawn(process.execPath, [file], { stdio: 'inherit' });
     onTestFinished(() => void capcheck.kill('SIGKILL'));
@@ -92,8 +99,8 @@ describe('in real time', () => {
     expect(process.step('again\n').run(({ stdout }) => stdout.endsWith('again\n')).exit).toBeUndefined();
   });
 
-  test('a file that cannot be executed is a failure', () => {
+  test('a file that cannot be executed ends with the reason', () => {
     const process = new SteppedProcess(openRealTimeEngine({ path: '/dev/null', args: [] }));
-    expect(() => process.run()).toThrow('cannot start /dev/null');
+    expect(process.run()).toMatchObject({ exit: 126, stderr: expect.stringContaining('/dev/null') });
   });
 });

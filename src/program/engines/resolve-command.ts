@@ -45,7 +45,7 @@ function shebangOf(content: Buffer): readonly string[] | undefined {
     .exec(content.toString('utf8', 0, 256))?.[1]!
     .trim()
     .split(/\s+/);
-  return words !== undefined && basename(words[0]!) === 'env' && /^[\w.]+$/.test(words[1] ?? '')
+  return words !== undefined && basename(words[0]!) === 'env' && /^\w[\w.-]*$/.test(words[1] ?? '')
     ? words.slice(1)
     : words;
 }

@@ -5,6 +5,9 @@ import { Phase, type ProcessCommand, type ProcessEvent, type StartRequest } from
 
 const HAS_PROCESS_GROUPS = process.platform !== 'win32';
 
+/** Delays the program until it has a guard, which the first line of input announces. */
+const GATE: readonly string[] = HAS_PROCESS_GROUPS ? ['/bin/sh', '-c', 'read -r _ && exec "$0" "$@"'] : [];
+
 function signalGroup(pid: number, signal: NodeJS.Signals): void {
   try {
     if (HAS_PROCESS_GROUPS) process.kill(-pid, signal);
@@ -35,9 +38,10 @@ function start({ program, folder, port, phase }: StartRequest): void {
     enter(Phase.ended);
   };
 
+  const [file, ...args] = [...GATE, program.path, ...program.args];
   let child;
   try {
-    child = spawn(program.path, program.args, { cwd: folder, detached: HAS_PROCESS_GROUPS, windowsHide: true });
+    child = spawn(file, args, { cwd: folder, detached: HAS_PROCESS_GROUPS, windowsHide: true });
   } catch (error) {
     return fail(error);
   }
@@ -49,6 +53,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
 
   // A program may close its input. If it has ended, the exit event says so.
   stdin.on('error', () => {});
+  if (guard?.pid !== undefined) stdin.write('\n');
   stdout.setEncoding('utf8').on('data', (text: string) => report({ kind: 'stdout', text }));
   stderr.setEncoding('utf8').on('data', (text: string) => report({ kind: 'stderr', text }));
   child.on('exit', () => {
