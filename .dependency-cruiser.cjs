@@ -2,7 +2,7 @@
  * The import rules of the design, one way only:
  *   cli, vitest → search, report, reporters → claims → checkers → text → history
  *   search → system → nemesis, workloads → simulation → history
- *   service → search
+ *   service, program → search
  *   cli, vitest → live-search → live → service
  *   models → the public entries
  *
@@ -35,6 +35,7 @@ const layers = {
     'text',
     'history',
   ],
+  program: ['search', 'claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   service: ['search', 'claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   search: ['claims', 'checkers', 'system', 'nemesis', 'workloads', 'simulation', 'text', 'history'],
   reporters: [

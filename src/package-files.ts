@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { extname } from 'node:path';
 
-/** Entry points of processes and worker threads, without extension. The build bundles these and the package's exports. */
+/** Entry points of processes, worker threads and modules that are loaded by URL, without extension. The build bundles these and the package's exports. */
 export const PROGRAMS = {
   command: 'cli/main',
   batchWorker: 'search/batch-worker',
@@ -15,6 +15,7 @@ export const PROGRAMS = {
   processWorker: 'program/engines/real-time/process-worker',
   liveRunner: 'live/runner/main',
   postgresFront: 'service/stores/postgres/front',
+  programSystems: 'program/systems-for',
   determinismJob: 'search/determinism/job-process',
 } as const;
 

@@ -2,6 +2,8 @@ import { availableParallelism } from 'node:os';
 import { type Engine, inPlaceEngine, threadEngine, tuneV8 } from '../search/engine/engine.ts';
 import { parseRedisUrl } from '../search/engine/bullmq/redis.ts';
 import { type OptionEntry, parseCount } from './arguments.ts';
+import { keepRuns } from '../search/run-batch.ts';
+import { isRealTime } from '../system/look-up.ts';
 import type { Catalog } from '../search/catalog.ts';
 
 const MAX_WORKERS = 256;
@@ -33,9 +35,11 @@ export function parseWorkers(given: string): number {
   return parseCount('--workers', given, MAX_WORKERS);
 }
 
-/** An engine on threads of this process or, for one thread or one run, in the calling thread. */
+/** An engine on threads of this process or, for one thread, one run or real time, in the calling thread. */
 export function localEngine({ systems, modules }: Catalog, workers: number, runs: number): Engine {
   tuneV8();
-  const threads = Math.min(workers, runs);
+  const realTime = systems.filter(isRealTime);
+  realTime.forEach(keepRuns);
+  const threads = realTime.length > 0 ? 1 : Math.min(workers, runs);
   return threads > 1 ? threadEngine(modules, threads) : inPlaceEngine(systems);
 }

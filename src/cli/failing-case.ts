@@ -11,7 +11,7 @@ import { findAnomaly, type Signature, signatureOf } from '../search/shrink/signa
 import type { Run } from '../search/simulate.ts';
 import { parseName, UsageError } from './arguments.ts';
 import type { System } from '../system/system.ts';
-import { systemNamed } from '../system/look-up.ts';
+import { isRealTime, systemNamed } from '../system/look-up.ts';
 import { INVARIANTS } from '../checkers/invariants.ts';
 
 /**
@@ -146,6 +146,10 @@ export function openFailingCase(systems: readonly System[], path: string, option
   const recorded = openCase(systems, path);
   const { plan, shrunk, expected = shrunk?.signature } = recorded;
   const system = systemNamed(systems, plan.system);
+  if (isRealTime(system))
+    throw new UsageError(
+      `${path} runs in real time here, so each run differs, and runs cannot be compared. This command needs an exact engine: Go, or Linux on x86-64 with a C compiler and ptrace.`,
+    );
   const { guarantee } = options;
   const known = [...system.claim.guarantees, INVARIANTS].map(({ name }) => name);
   const requested = guarantee === undefined ? undefined : parseName(`${plan.system} guarantee`, guarantee, known);

@@ -19,7 +19,7 @@ import { codeVersion } from '../search/code-version.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { requestOf } from '../search/plan.ts';
 import { findDivergence } from '../search/replay.ts';
-import type { BrokenRun, SeedResult } from '../search/run-batch.ts';
+import { type BrokenRun, keptRun, type SeedResult } from '../search/run-batch.ts';
 import { runPlan } from '../search/run-plan.ts';
 import type { RunResult } from '../search/run-result.ts';
 import type { Setting } from '../search/setting.ts';
@@ -29,7 +29,7 @@ import { type ChosenReporter, runReporters } from './reporter-options.ts';
 import { EXIT_INCOMPLETE, EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
 import { makeFolderFor } from '../write-atomically.ts';
 import type { System } from '../system/system.ts';
-import { systemNamed } from '../system/look-up.ts';
+import { isRealTime, systemNamed } from '../system/look-up.ts';
 
 /** A finished campaign, with options for its summary. */
 export interface Finished {
@@ -73,7 +73,10 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
   if (directory !== null && (groups.length > 0 || (canary?.groups.length ?? 0) > 0)) prepareDirectory(directory);
   // After an interruption, the signal is aborted and no further runs start.
   const necessaryOf = (group: FailureGroup) => necessaryFaults(systemNamed(systems, group.signature.system), group);
-  const kept = keepFailures(systems, await diagnoseGroups(groups, necessaryOf, signal), directory);
+  const diagnosed = systems.some(isRealTime)
+    ? groups.map(undiagnosed)
+    : await diagnoseGroups(groups, necessaryOf, signal);
+  const kept = keepFailures(systems, diagnosed, directory);
   const keptCanary = keepFailures(systems, (canary?.groups ?? []).slice(0, 1).map(undiagnosed), directory);
   const isReported =
     directory !== null && finished.results !== undefined && (finished.isReportWanted === true || groups.length > 0);
@@ -203,7 +206,8 @@ function keepFailures(
     if (!cases.has(caseFile)) {
       const failure = runAgain(system, group.fastest, caseFile);
       cases.set(caseFile, withDiagnosis(system, failure, groups));
-      if (failure.result.digest !== group.fastest.digest) broken.push(describeDivergence(group.fastest, failure));
+      if (failure.result.digest !== group.fastest.digest && !isRealTime(system))
+        broken.push(describeDivergence(group.fastest, failure));
     }
     const failure = cases.get(caseFile)!;
     const isOnPage = witnessOf(failure, system)?.guarantee === group.signature.guarantee;
@@ -224,9 +228,10 @@ function withDiagnosis(system: System, failure: FailureCase, groups: readonly Di
   return necessary === null ? failure : { ...failure, neededKinds: necessary };
 }
 
-/** Repeats a run to get its history, which engines don't return. */
+/** Repeats a run to get its history, which engines don't return, and to confirm its digest. */
 function runAgain(system: System, result: SeedResult, caseFile: string): FailureCase {
-  const checked = runPlan(system, drawPlan(system, requestOf(result)), { trace: true });
+  const kept = isRealTime(system) ? keptRun(system, result) : undefined;
+  const checked = kept ?? runPlan(system, drawPlan(system, requestOf(result)), { trace: true });
   makeFolderFor(caseFile);
   writeCase(caseFile, caseOf(checked));
   return { caseFile, codeVersion: codeVersion(), result: checked.result, run: checked.run };

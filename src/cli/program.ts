@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { readManifest } from '../package-files.ts';
+import { presentCommand } from '../text/present-command.ts';
 import { UsageError } from './arguments.ts';
 import { isSourceFile } from './source-file.ts';
 import type { Terminal } from './terminal.ts';
@@ -12,6 +13,8 @@ interface CommandEntry {
   readonly load: () => Promise<AddCommand>;
   /** Lines appended to the command's help. */
   readonly examples: readonly string[];
+  /** Whether it accepts `--bin` and `--maelstrom`. */
+  readonly takesProgram?: true;
 }
 
 const COMMANDS: Readonly<Record<string, CommandEntry>> = {
@@ -35,31 +38,46 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
       'capcheck run ./shop.ts --seeds 1..300  test your own services',
     ],
   },
+  maelstrom: {
+    load: async () => (await import('./commands/maelstrom.ts')).addMaelstrom,
+    examples: [
+      'capcheck maelstrom -w lin-kv --bin ./my-node --node-count 3 --time-limit 20 --nemesis partition',
+      'capcheck maelstrom -w broadcast --bin ./gossip/ --nemesis network --seeds 1..200     a Go package',
+      'capcheck maelstrom -w echo --bin python3 -- echo.py',
+    ],
+  },
   campaign: {
     load: async () => (await import('./commands/campaign.ts')).addCampaign,
+    takesProgram: true,
     examples: [
       'capcheck campaign --seeds 1..10000 --time-limit 1h',
       'capcheck campaign --seeds 1..10000 --resume      continue after an interruption',
+      "capcheck campaign --bin ./my-node --maelstrom '-w broadcast'",
     ],
   },
   merge: {
     load: async () => (await import('./commands/merge.ts')).addMerge,
+    takesProgram: true,
     examples: ['capcheck merge part-1 part-2 --out merged'],
   },
   worker: {
     load: async () => (await import('./commands/worker.ts')).addWorker,
+    takesProgram: true,
     examples: ['capcheck worker --engine redis://127.0.0.1:6379'],
   },
   replay: {
     load: async () => (await import('./commands/replay.ts')).addReplay,
+    takesProgram: true,
     examples: ['capcheck replay reports/cases/CASE.json', 'capcheck replay SYSTEM --seed 7 --history run.jsonl'],
   },
   shrink: {
     load: async () => (await import('./commands/shrink.ts')).addShrink,
-    examples: ['capcheck shrink reports/cases/CASE.json'],
+    takesProgram: true,
+    examples: ['capcheck shrink reports/cases/CASE.json', 'capcheck shrink reports/cases/CASE.json --bin ./my-node'],
   },
   explain: {
     load: async () => (await import('./commands/explain.ts')).addExplain,
+    takesProgram: true,
     examples: ['capcheck explain reports/cases/CASE.shrunk.json'],
   },
   recall: {
@@ -84,10 +102,12 @@ const COMMANDS: Readonly<Record<string, CommandEntry>> = {
   },
   report: {
     load: async () => (await import('./commands/report.ts')).addReport,
+    takesProgram: true,
     examples: ['capcheck report reports --compare last-week'],
   },
   determinism: {
     load: async () => (await import('./commands/determinism.ts')).addDeterminism,
+    takesProgram: true,
     examples: ['capcheck determinism SYSTEM --seeds 1..5'],
   },
   boundary: {
@@ -106,6 +126,7 @@ Examples:
   capcheck run                                          every system, every fault preset, seeds 1..30
   capcheck run SYSTEM --faults split-brain --seeds 1..300
   capcheck run SYSTEM --variant NAME                    watch a checker catch an injected bug
+  capcheck maelstrom -w lin-kv --bin ./my-node          test a program that speaks Maelstrom's protocol
   capcheck campaign --seeds 1..10000 --time-limit 1h    many seeds; continue later with --resume
   capcheck replay reports/cases/CASE.json --history run.jsonl
   capcheck shrink reports/cases/CASE.json               minimize a failing case
@@ -117,12 +138,14 @@ Examples:
  *
  * @param first the first argument. If it is a command, only this one is loaded.
  * @param exit called with the exit code of the command
+ * @param programArgs the arguments for the program of `--bin`
  */
 export async function buildProgram(
   first: string | undefined,
   terminal: Terminal,
   bundled: URL,
   exit: (code: number) => void,
+  programArgs: readonly string[] = [],
 ): Promise<Command> {
   const program = new Command('capcheck')
     .description(
@@ -135,11 +158,20 @@ export async function buildProgram(
     .configureOutput({ writeOut: terminal.out, writeErr: terminal.err, outputError: () => undefined })
     .helpCommand(true);
   let catalog: Promise<Catalog> | undefined;
-  const loadOnce = (): Promise<Catalog> => (catalog ??= loadSystems(bundled));
+  let running = program;
+  program.hook('preAction', (_, command) => void (running = command));
+  const loadOnce = (): Promise<Catalog> => (catalog ??= loadSystems(running, bundled, programArgs, terminal));
   for (const add of await Promise.all(commandsFor(first).map(({ load }) => load())))
     add(program, terminal, exit, loadOnce);
   for (const command of program.commands) {
-    const { examples } = COMMANDS[command.name()]!;
+    const { examples, takesProgram } = COMMANDS[command.name()]!;
+    if (takesProgram === true)
+      command
+        .option('--bin <path>', 'the program, as for `capcheck maelstrom`; its arguments follow --')
+        .option(
+          '--maelstrom <flags>',
+          'with --bin and without a case: the flags of `capcheck maelstrom` that define the test',
+        );
     command.option(
       '--module <file>',
       'load a test file, or custom systems from a JavaScript or TypeScript file that exports `systems`',
@@ -157,10 +189,28 @@ function rememberModule(command: Command): void {
   const files = [...(takesSystems ? command.args.filter(isSourceFile) : []), ...(option === undefined ? [] : [option])];
   const [module, other] = new Set(files);
   if (other !== undefined) throw new UsageError(`only one file can be loaded, but found ${module} and ${other}.`);
+  const { bin, maelstrom } = command.opts<{ readonly bin?: string; readonly maelstrom?: string }>();
+  if (bin !== undefined && module !== undefined)
+    throw new UsageError(`--bin and ${module} both name a system; remove one.`);
+  if (bin === undefined && maelstrom !== undefined) throw new UsageError('--maelstrom requires --bin.');
   if (module !== undefined) process.env['CAPCHECK_MODULE'] = module;
 }
 
-async function loadSystems(bundled: URL): Promise<Catalog> {
+async function loadSystems(
+  command: Command,
+  bundled: URL,
+  args: readonly string[],
+  terminal: Terminal,
+): Promise<Catalog> {
+  const catalog = await (command.getOptionValue('bin') === undefined
+    ? loadModules(bundled)
+    : (await import('./load-program.ts')).loadProgram(command, args, terminal));
+  const programs = catalog.systems.flatMap(({ program }) => program ?? []);
+  if (programs.length > 0) presentCommand.programs = JSON.stringify(programs);
+  return catalog;
+}
+
+async function loadModules(bundled: URL): Promise<Catalog> {
   const { loadCatalog } = await import('../search/catalog.ts');
   const module = process.env['CAPCHECK_MODULE'];
   return loadCatalog(module ? [bundled.href, module] : [bundled.href]);

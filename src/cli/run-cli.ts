@@ -1,4 +1,5 @@
 import { CommanderError } from 'commander';
+import { presentCommand } from '../text/present-command.ts';
 import { buildProgram } from './program.ts';
 import { EXIT_USAGE, type Terminal } from './terminal.ts';
 
@@ -9,16 +10,24 @@ import { EXIT_USAGE, type Terminal } from './terminal.ts';
  */
 export async function runCli(argv: readonly string[], terminal: Terminal, bundled: URL): Promise<number> {
   let code = 0;
-  const program = await buildProgram(argv[0], terminal, bundled, (chosen) => {
-    code = chosen;
-  });
+  const [own, programArgs] = splitArguments(argv);
+  const program = await buildProgram(argv[0], terminal, bundled, (chosen) => void (code = chosen), programArgs);
   try {
-    await program.parseAsync(argv, { from: 'user' });
+    await program.parseAsync(own, { from: 'user' });
     return code;
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return 0;
     if (error instanceof CommanderError && error.code === 'commander.help') return EXIT_USAGE;
     const { reportError } = await import('./report-error.ts');
     return reportError(error, program, argv, terminal);
+  } finally {
+    presentCommand.bin = presentCommand.programs = undefined;
   }
+}
+
+/** After `--bin`, the arguments that follow `--` are the program's. */
+function splitArguments(argv: readonly string[]): readonly [own: readonly string[], program: readonly string[]] {
+  const end = argv.indexOf('--');
+  const hasProgram = end >= 0 && argv.slice(0, end).some((arg) => /^--bin(?:=|$)/.test(arg));
+  return hasProgram ? [argv.slice(0, end), argv.slice(end + 1)] : [argv, []];
 }

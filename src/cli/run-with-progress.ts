@@ -26,6 +26,8 @@ export interface CampaignWork {
   readonly timeLimitMillis: number | undefined;
   /** Maximum number of failing runs. */
   readonly bail: number | undefined;
+  /** Whether a run without a verdict ends the campaign. A program that hangs would take its time limit in every run. */
+  readonly stopsIfBroken?: boolean;
 }
 
 /**
@@ -49,7 +51,7 @@ export async function runWithProgress(work: CampaignWork, terminal: Terminal): P
     done++;
     if (isFailure) failures++;
     progress.advance(1, isFailure ? 1 : 0);
-    if (failures >= bail) bailing.abort();
+    if (failures >= bail || (work.stopsIfBroken === true && 'broken' in outcome)) bailing.abort();
   };
   try {
     await runCampaign(requests, { engine, signal: AbortSignal.any(signals), onOutcome });
@@ -95,6 +97,7 @@ export async function runInMemory(
       counts: () => true,
       timeLimitMillis: undefined,
       bail: undefined,
+      stopsIfBroken: catalog.systems.some(({ program }) => program !== undefined),
     },
     terminal,
   );

@@ -19,6 +19,10 @@ export async function loadLiveTests(file: string): Promise<readonly LiveTest[]> 
   const first = named.find(([, value]) => value === main) ?? (['default', main] as const);
   const tests = [first, ...named.filter((entry) => entry !== first)].flatMap(([name, value]) => {
     const definition = definitionIn(value);
+    if (Object.values(definition?.nodes ?? {}).some((entry) => 'program' in entry))
+      throw new ModuleError(
+        `${file} tests a program of Maelstrom's protocol, which has no live runs; use \`capcheck run\`.`,
+      );
     const setting = name.replaceAll(/(?<=[a-z0-9])[A-Z]/g, '-$&').toLowerCase();
     return definition === undefined ? [] : [{ ...completeTest(definition, file), setting }];
   });

@@ -50,7 +50,7 @@ export interface FailureCase {
   readonly neededKinds?: readonly string[];
   /** Result of `capcheck explain`, if there is one. */
   readonly explanation?: Explanation;
-  readonly run: Pick<Run, 'history' | 'plan'> & { readonly trace: TracedRun | undefined };
+  readonly run: Pick<Run, 'history' | 'plan' | 'engines'> & { readonly trace: TracedRun | undefined };
 }
 
 /** A checked history of any origin: from a file, or of a live store. */

@@ -33,7 +33,7 @@ h1, .sentence { font-family: ui-serif, Charter, "Iowan Old Style", "Source Serif
 h1 { font-size: 2rem; line-height: 1.25; margin: .25rem 0 1rem; font-weight: 600; text-wrap: pretty; overflow-wrap: anywhere; }
 h1.sentence { font-size: 1.9rem; line-height: 1.25; max-width: 46rem; }
 .verdict-line { font-size: 1.2rem; margin: 0 0 .6rem; }
-.witness { font-size: 1.02rem; }
+.witness { font-size: 1.02rem; white-space: pre-line; overflow-wrap: anywhere; }
 h1 a { font-weight: 600; }
 h2 { font-size: 1.2rem; margin: 3rem 0 .75rem; padding-top: .6rem; border-top: 1px solid var(--strong-rule); }
 h3 { font-size: 1rem; margin: 1.5rem 0 .4rem; }
@@ -183,7 +183,7 @@ ul.inline b { font-weight: 600; color: var(--ink); font-variant-numeric: tabular
 .operations .nemesis { color: var(--quiet); background: var(--raised); }
 .operations tr > :first-child { padding-left: .5rem; }
 .notes { margin: .5rem 0; padding-left: 1.1rem; font-size: .9rem; white-space: pre-wrap; overflow-wrap: anywhere; }
-.traffic td.number { white-space: nowrap; }
+.traffic td.number, .traffic tbody th { white-space: nowrap; }
 .outcome { white-space: nowrap; }
 .outcome.ok { color: var(--ok); }
 .outcome.fail { color: var(--fail); }

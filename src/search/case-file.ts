@@ -32,7 +32,7 @@ interface Recording {
   readonly codeVersion: string;
   /** Hash of the plan as it was recorded. */
   readonly planHash?: string;
-  /** For a test of services: name and version of the software behind each store, by role. */
+  /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */
   readonly engines?: Readonly<Record<string, string>>;
   readonly digest: string;
   readonly checkpoints: readonly string[];
@@ -119,16 +119,26 @@ export interface LiveCase extends Pick<CaseFile, 'format' | 'expected' | 'shrunk
  * @throws CaseError for an invalid live case
  */
 export function readLiveCase(path: string): LiveCase | undefined {
+  return readCaseWith('live', path) as LiveCase | undefined;
+}
+
+/**
+ * Reads a case without its system, if its plan has this field; undefined for any other file, and for a path that cannot
+ * be read.
+ *
+ * @throws CaseError for an invalid case with this field
+ */
+export function readCaseWith(field: 'live' | 'program', path: string): CaseFile | undefined {
   let content: { readonly plan?: Partial<Plan> | null } | null;
   try {
     content = JSON.parse(readFileSync(path, 'utf8')) as typeof content;
   } catch {
     return undefined;
   }
-  if (content?.plan?.live === undefined) return undefined;
+  if (content?.plan?.[field] === undefined) return undefined;
   const valid = validateSchema(path, content);
   checkReferences(path, valid.plan);
-  return valid as LiveCase;
+  return valid;
 }
 
 function readText(path: string): string {
@@ -189,6 +199,11 @@ export function validateCase(systems: readonly System[], path: string, given: un
   const { plan } = content;
   if (plan.live !== undefined)
     throw new CaseError(path, 'this is the case of a live run; only `replay` and `shrink` accept it.');
+  if (plan.program !== undefined && !systems.some(({ name }) => name === plan.system))
+    throw new CaseError(
+      path,
+      'this is the case of a program; name it with --bin PATH, or its test file with --module FILE.',
+    );
   const { variant } = plan;
   // An unknown system in a case is rarely a typo; a module is probably missing.
   const system = lookUp(

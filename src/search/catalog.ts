@@ -1,3 +1,4 @@
+import { basename, extname } from 'node:path';
 import { systemNamed } from '../system/look-up.ts';
 import type { System } from '../system/system.ts';
 import { importFile, ModuleError, requireFields } from './user-code.ts';
@@ -20,6 +21,14 @@ export interface SystemSource {
   toSystem(file: string): System;
 }
 
+/** The default name of a test file's system: the words of the file's name. */
+export function systemNameOf(file: string): string {
+  const words = basename(file, extname(file))
+    .toLowerCase()
+    .match(/[a-z0-9]+/g);
+  return words?.join('-') ?? 'test';
+}
+
 const SYSTEM_FIELDS = {
   name: 'string',
   title: 'string',
@@ -36,7 +45,8 @@ const SYSTEM_FIELDS = {
  * Loads the export `systems` of each module, or the test that is its default export. A system replaces an earlier one with the same name, and the systems of
  * the last module are the defaults.
  *
- * @param modules paths of JavaScript or TypeScript files, or `file:` URLs of modules that Node can import itself
+ * @param modules paths of JavaScript or TypeScript files, or `file:` URLs of modules that Node can import itself.
+ *   If a URL has a query, its module exports `systemsFor(query: URLSearchParams)` instead.
  * @throws ModuleError for a file that cannot be loaded or has no valid systems
  */
 export async function loadCatalog(modules: readonly string[]): Promise<Catalog> {
@@ -48,7 +58,10 @@ export async function loadCatalog(modules: readonly string[]): Promise<Catalog> 
 }
 
 async function importUrl(url: string): Promise<readonly System[]> {
-  return ((await import(url)) as Pick<Catalog, 'systems'>).systems;
+  const [file = '', query] = url.split('?');
+  if (query === undefined) return ((await import(file)) as Pick<Catalog, 'systems'>).systems;
+  const { systemsFor } = (await import(file)) as { systemsFor(query: URLSearchParams): readonly System[] };
+  return systemsFor(new URLSearchParams(query));
 }
 
 async function importPath(path: string): Promise<readonly System[]> {

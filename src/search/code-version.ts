@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { CODE_ROOT, readManifest } from '../package-files.ts';
+import { presentCommand } from '../text/present-command.ts';
 import { sourcesOf } from './module-sources.ts';
 
 const HASH_LENGTH = 16;
@@ -11,10 +12,13 @@ let known: string | undefined;
 
 /**
  * Version of the running code, such as `0.1.0+a9a82a9502e3398a`: the package's version and a SHA-256 hash of its code
- * and of the file of `--module` with its sources. Equal requests under equal versions have equal digests and verdicts.
+ * and of the file of `--module` with its sources, then a hash of the programs under test, if any. Equal requests under equal versions have equal digests and verdicts.
  */
 export function codeVersion(): string {
-  return (known ??= `${readManifest().version}+${hashCode(fileURLToPath(CODE_ROOT), process.env['CAPCHECK_MODULE'])}`);
+  known ??= `${readManifest().version}+${hashCode(fileURLToPath(CODE_ROOT), process.env['CAPCHECK_MODULE'])}`;
+  const { programs } = presentCommand;
+  if (programs === undefined) return known;
+  return `${known}.${createHash('sha256').update(programs).digest('hex').slice(0, HASH_LENGTH)}`;
 }
 
 /** Hashes the names and contents of all code below `root`, and the contents of `module` and its sources. */

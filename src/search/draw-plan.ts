@@ -50,6 +50,7 @@ export function drawPlan(system: System, options: DrawOptions): Plan {
     pastContract,
     ...(scenario !== undefined && { scenario }),
     ...(scenario?.links !== undefined && { links: scenario.links }),
+    ...(system.program !== undefined && { program: system.program.options }),
     topology,
     settings,
     operations,

@@ -1,4 +1,4 @@
-import type { Settings } from '../system/system.ts';
+import type { RecordedOptions, Settings } from '../system/system.ts';
 import type { Fault } from '../nemesis/faults/catalogue.ts';
 import type { Scenario } from '../nemesis/scenario.generated.ts';
 import type { Deviation } from '../simulation/deviations.ts';
@@ -37,6 +37,8 @@ export interface Plan {
   readonly reseed?: Reseed;
   /** Deviations of single events, for the exhaustive search (see docs/how-to/exhaustive.md). */
   readonly deviations?: readonly Deviation[];
+  /** Marks the plan of a program, and has the options of its test. It never names the program or its arguments. */
+  readonly program?: RecordedOptions;
   /** Marks the plan of a live run: the setting of the test file, the duration, and a client's mean pause. */
   readonly live?: { readonly setting: string; readonly durationMicros: number; readonly paceMicros: number };
 }

@@ -3,7 +3,7 @@ import type { ClaimResult } from '../claims/claim-result.ts';
 import { groupBy } from '../group-by.ts';
 import { drawPlan } from './draw-plan.ts';
 import type { PlanRequest } from './plan.ts';
-import { runPlan } from './run-plan.ts';
+import { type CheckedRun, runPlan } from './run-plan.ts';
 import type { RunResult } from './run-result.ts';
 import type { System } from '../system/system.ts';
 import { systemNamed } from '../system/look-up.ts';
@@ -25,6 +25,22 @@ export type RunOutcome = { readonly result: SeedResult } | { readonly broken: Br
 /** Maximum number of anomaly kinds for each guarantee, with one witness each. A replay finds the others again. */
 const KINDS_SHOWN = 3;
 
+/** By digest. */
+const keptRuns = new WeakMap<System, Map<string, CheckedRun>>();
+
+/**
+ * Makes `runBatch` in this thread trace the runs of a system, and keep the first one and all that fail. For runs that
+ * cannot be repeated later, or only at a high cost.
+ */
+export function keepRuns(system: System): void {
+  if (!keptRuns.has(system)) keptRuns.set(system, new Map());
+}
+
+/** A run that `keepRuns` has kept. */
+export function keptRun(system: System, { digest }: Pick<RunResult, 'digest'>): CheckedRun | undefined {
+  return keptRuns.get(system)?.get(digest);
+}
+
 /**
  * Draws, runs and checks several plans sequentially. The outcomes are plain data, so they can be sent between threads.
  */
@@ -32,7 +48,10 @@ export function runBatch(systems: readonly System[], requests: readonly PlanRequ
   return requests.map((request) => {
     try {
       const system = systemNamed(systems, request.system);
-      const { result } = runPlan(system, drawPlan(system, request));
+      const kept = keptRuns.get(system);
+      const checked = runPlan(system, drawPlan(system, request), { trace: kept !== undefined });
+      const { result } = checked;
+      if (kept?.size === 0 || result.claimResult.verdict === 'violated') kept?.set(result.digest, checked);
       return { result: { ...result, operations: request.operations, claimResult: shortenResult(result.claimResult) } };
     } catch (error) {
       return { broken: { request, message: error instanceof Error ? error.message : String(error) } };

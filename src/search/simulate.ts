@@ -27,7 +27,7 @@ export interface Run {
   /** Maxima of recorded values, by name. */
   readonly maxima: Readonly<Record<string, number>>;
   readonly trace: TracedRun | undefined;
-  /** For a test of services: name and version of the software behind each store, by role. */
+  /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */
   readonly engines?: Readonly<Record<string, string>>;
   /**
    * Index of each operation's invocation in the history, by its id in the plan. Operations that were not invoked are

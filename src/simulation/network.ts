@@ -51,6 +51,16 @@ const LOOPED_BACK: Arrivals = [LOOPBACK_MICROS];
 /** One direction between two nodes, by name. */
 export type Link = readonly [from: string, to: string];
 
+/** Replaces the network's own latencies, which depend on the places of nodes, and limits the reach of faults. */
+export interface NetworkModel {
+  /** The latency of an undisturbed message, in microseconds. `label` keys the random decisions. */
+  latencyMicros(from: Node, to: Node, label: number): number;
+  /** Whether partitions and message faults leave this link alone. */
+  isReliable(from: Node, to: Node): boolean;
+  /** The content of a message, for traces. */
+  describe(message: Message): string;
+}
+
 /** The faults in force on a link, and the order of its messages. */
 interface LinkState {
   readonly name: string;
@@ -100,6 +110,7 @@ export class Network {
   releaseMicros: number = Infinity;
   /** Called at each `reset`, for connections that are kept outside the network. */
   onReset: ((isOnLink: (from: string, to: string) => boolean) => void) | undefined = undefined;
+  model: NetworkModel | undefined = undefined;
   readonly #kernel: NetworkKernel;
   readonly #disturbances: Set<Disturbance> = new Set();
   readonly #links: Map<string, LinkState> = new Map();
@@ -147,7 +158,7 @@ export class Network {
       to.name,
       kindOf(kind, content),
       arrivals.length,
-      segment,
+      segment === undefined ? this.model && { text: this.model.describe(content as Message) } : { segment },
     );
     const sentBy = from === to && kind === EventKind.Deliver ? from.epoch : 0;
     let label = identity;
@@ -164,15 +175,12 @@ export class Network {
    * call.
    */
   arrivals(from: Node, to: Node, label: number, nowMicros = 0, isReply = false): Arrivals {
-    if (from === to) return LOOPED_BACK;
+    if (from === to && this.model === undefined) return LOOPED_BACK;
     const { link, latency } = this.#route(from, to);
     if (link.cuts > 0) return LOST;
     if (link.clogs > 0) return CLOGGED;
     const { random } = this.#kernel;
-    const { minMicros, meanMicros } = latency;
-    let delay = this.hasSteadyLatency ? meanMicros : random.exponential(meanMicros, label, DELAY);
-    if (!this.hasSteadyLatency && random.chance(TAIL_PER_MILLION, label, TAIL)) delay *= 10;
-    delay += minMicros;
+    let delay = this.model?.latencyMicros(from, to, label) ?? this.#drawLatency(latency, label);
     if (this.priorities !== undefined) delay += this.priorities.delayMicros(from, to, nowMicros);
     if (link.disturbances.length > 0) {
       const { releaseMicros } = this;
@@ -182,6 +190,13 @@ export class Network {
     if (this.isOrdered) return this.#inOrder(link, nowMicros, [delay], delay);
     this.#undisturbed[0] = delay;
     return this.#undisturbed;
+  }
+
+  #drawLatency({ minMicros, meanMicros }: Latency, label: number): number {
+    if (this.hasSteadyLatency) return minMicros + meanMicros;
+    const { random } = this.#kernel;
+    const factor = random.chance(TAIL_PER_MILLION, label, TAIL) ? 10 : 1;
+    return minMicros + factor * random.exponential(meanMicros, label, DELAY);
   }
 
   /** Decides whether a fault that drops replies hits one that is sent now. */
@@ -311,7 +326,7 @@ export class Network {
     const name = `${from}>${to}`;
     let link = this.#links.get(name);
     if (link === undefined) {
-      link = { name, from, to, cuts: 0, clogs: 0, disturbances: [], lastArrivalMicros: 0 };
+      link = healthyLink(from, to);
       this.#disturb(link);
       this.#links.set(name, link);
     }
@@ -320,8 +335,17 @@ export class Network {
 
   #route(from: Node, to: Node): Route {
     const row = (this.#routes[from.id] ??= []);
-    return (row[to.id] ??= { link: this.#link(from.name, to.name), latency: latencyBetween(from, to) });
+    return (row[to.id] ??= {
+      // Faults change only the links in `#links`.
+      link:
+        this.model?.isReliable(from, to) === true ? healthyLink(from.name, to.name) : this.#link(from.name, to.name),
+      latency: latencyBetween(from, to),
+    });
   }
+}
+
+function healthyLink(from: string, to: string): LinkState {
+  return { name: `${from}>${to}`, from, to, cuts: 0, clogs: 0, disturbances: [], lastArrivalMicros: 0 };
 }
 
 /**

@@ -26,6 +26,10 @@ export type Role = 'server' | 'client';
 export interface Program {
   /** Called when the program starts. */
   start?(): void;
+  /** Called at a crash, for a program that runs outside the simulation and must end there too. */
+  stop?(): void;
+  /** Called when a pause begins, for a program that would otherwise continue outside the simulation. */
+  pause?(): void;
   /** Handles a message. Declare the parameter as `Request<P>`, where `P` is the protocol that the program serves. */
   receive(request: Request): void;
   /** Whether the node is a primary now. The nemesis can target primaries. */

@@ -82,7 +82,7 @@ export class Simulation {
 
   /** Pauses the process, which doesn't notice it. Each `beginPause` needs its own `endPause`. */
   beginPause(node: Node): void {
-    node.activePauses++;
+    if (node.activePauses++ === 0) node.program?.pause?.();
     node.delayingFaults++;
   }
 
@@ -117,6 +117,7 @@ export class Simulation {
   #kill(node: Node): void {
     node.isFailing = false;
     if (!node.isRunning) return;
+    node.program?.stop?.();
     node.epoch++;
     node.program = undefined;
     node.tasks.clear();

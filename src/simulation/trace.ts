@@ -9,7 +9,7 @@ export interface TracedMessage {
   readonly from: string;
   readonly to: string;
   readonly kind: string;
-  /** For a message of a service: its content in readable form, and the source line that sent it. */
+  /** For a message of a service or a program: its content in readable form, and the source line that sent it. */
   readonly text?: string;
   readonly source?: string;
   /** Index of the invocation that caused it, directly or indirectly; -1 for none. */
@@ -43,6 +43,8 @@ export interface TracedRun {
   readonly messages: readonly TracedMessage[];
   readonly annotations: readonly TracedAnnotation[];
 }
+
+type Content = Pick<TracedMessage, 'segment' | 'text'>;
 
 const NOBODY: Origin = { operation: -1, cause: '' };
 
@@ -105,9 +107,9 @@ export class Trace {
     if (this.#runner !== undefined) this.#origins.set(this.#runner, this.#origin);
   }
 
-  sent(sentMicros: number, from: string, to: string, kind: string, copies: number, segment?: Segment): TracedMessage {
+  sent(sentMicros: number, from: string, to: string, kind: string, copies: number, content?: Content): TracedMessage {
     const { operation } = this.#origin;
-    const message = { sentMicros, from, to, kind, operation, copies, arrivals: [], ...(segment && { segment }) };
+    const message = { sentMicros, from, to, kind, operation, copies, arrivals: [], ...content };
     this.messages.push(message);
     return message;
   }

@@ -25,6 +25,11 @@ export function variantNamed(system: System, name: string): Variant {
   return findNamed(`${system.name} variant`, system.variants, name);
 }
 
+/** Whether the runs of a system happen in real time, so that none can be repeated. */
+export function isRealTime({ program }: System): boolean {
+  return program?.isExact === false;
+}
+
 /** The presets from which faults of a system can be drawn. */
 export function presetsOf({ faults = [], presets = [] }: System): readonly Preset[] {
   const custom = faults.map(({ kind }) => kind);

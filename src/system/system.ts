@@ -30,6 +30,18 @@ export function positiveSettings<Name extends string>(
   return Object.fromEntries(names.map((name) => [name, read(name)])) as Record<Name, number>;
 }
 
+/** The options of `capcheck maelstrom`, by their names in camel case. Plain data. */
+export type RecordedOptions = Readonly<Record<string, string | number | readonly string[]>>;
+
+/** Facts about a system whose nodes are external programs. */
+export interface ProgramFacts {
+  readonly options: RecordedOptions;
+  /** Identifies the programs' code. */
+  readonly hash: string;
+  /** False if the programs run in real time, so that a plan gives a different run each time. */
+  readonly isExact: boolean;
+}
+
 /** The same system with one bug. */
 export interface Variant {
   readonly name: string;
@@ -88,6 +100,7 @@ export interface System {
   readonly defaults?: { readonly preset: string; readonly operations: number };
   /** Conditions that `capcheck explain` removes in turn, besides faults and operations. */
   readonly conditions?: readonly Condition[];
+  readonly program?: ProgramFacts;
   /** Start times of the heal, the quiet period and the final operations, and the end. */
   readonly phases: Phases;
   /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */

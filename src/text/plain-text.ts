@@ -1,3 +1,4 @@
+import { presentCommand } from './present-command.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND, NANOS_PER_MILLI } from '../units.ts';
 /** The reading of all simulated clocks at the start of a run. */
 export const CLOCKS_BEGIN_MICROS = 1_000_000_000;
@@ -127,17 +128,35 @@ const PLAIN_WORD = /^[\w./:=@%+-]+$/;
 
 /** The command that replays, shrinks or explains a case. */
 export function caseCommand(command: 'replay' | 'shrink' | 'explain', caseFile: string): string {
-  return commandLine([command, shellWord(caseFile)]);
+  return commandLine([command, shellWord(caseFile)], { hasCase: true });
 }
 
-/** A command for the user to type. It has the `--module` of the present one, without which its system is unknown. */
-export function commandLine(parts: readonly string[]): string {
+/**
+ * A command for the user to type. It has the `--module` or `--bin` of the present one, without which its system is
+ * unknown. A case file has the options of a program's test; other commands need them as `--maelstrom`.
+ */
+export function commandLine(
+  parts: readonly string[],
+  { hasCase = false }: { readonly hasCase?: boolean } = {},
+): string {
   const module = typeof process === 'undefined' ? undefined : process.env['CAPCHECK_MODULE'];
-  return ['npx capcheck', ...parts, ...(module ? ['--module', shellWord(module)] : [])].join(' ');
+  const { bin } = presentCommand;
+  if (bin === undefined)
+    return ['npx capcheck', ...parts, ...(module ? ['--module', shellWord(module)] : [])].join(' ');
+  const test = hasCase ? [] : ['--maelstrom', quoted(bin.testFlags)];
+  const args = bin.args.length === 0 ? [] : ['--', ...bin.args.map(quoted)];
+  return ['npx capcheck', ...parts, ...test, '--bin', shellWord(bin.path), ...args].join(' ');
 }
 
-/** Quotes a word for a POSIX shell if necessary. */
+/** Quotes a path for a POSIX shell if necessary, and keeps it from looking like an option. */
 export function shellWord(word: string): string {
-  if (PLAIN_WORD.test(word) && !word.startsWith('-')) return word;
-  return `'${(word.startsWith('-') ? `./${word}` : word).replaceAll("'", String.raw`'\''`)}'`;
+  return word.startsWith('-') ? inQuotes(`./${word}`) : quoted(word);
+}
+
+function quoted(word: string): string {
+  return PLAIN_WORD.test(word) ? word : inQuotes(word);
+}
+
+function inQuotes(word: string): string {
+  return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }

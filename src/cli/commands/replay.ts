@@ -34,7 +34,7 @@ import { chooseSettings, PLAN_OPTIONS, type PlanOptions } from '../plan-options.
 import { EXIT_INTERNAL, exitCodeOf, type Terminal } from '../terminal.ts';
 import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 import type { System } from '../../system/system.ts';
-import { systemNamed } from '../../system/look-up.ts';
+import { isRealTime, systemNamed } from '../../system/look-up.ts';
 
 interface ReplayOptions extends PlanOptions {
   readonly seed?: string;
@@ -114,7 +114,9 @@ async function replay(catalog: Catalog, name: string, options: ReplayOptions, te
   if (options.trace !== undefined) writeTrace(options.trace, checked);
   if (divergence !== undefined) {
     const { firstEvent, lastEvent } = divergence;
-    const mismatchReason = explainMismatch?.(checked.run);
+    const mismatchReason = isRealTime(system)
+      ? 'The program runs in real time, so each run differs.'
+      : explainMismatch?.(checked.run);
     if (options.seed === undefined && checked.run.digest === expected.digest && checked.run.events !== expected.events)
       throw new CaseError(
         name,
@@ -131,7 +133,12 @@ async function replay(catalog: Catalog, name: string, options: ReplayOptions, te
   const known = options.seed === undefined ? explanationBeside(name) : {};
   print(system, { ...checked, ...shrunkOf(shrunk), ...known }, options, divergence === undefined, terminal);
   const kept = options.case ?? (options.seed === undefined ? name : undefined);
-  if (options.json !== true && checked.result.claimResult.verdict === 'violated' && kept !== undefined)
+  if (
+    options.json !== true &&
+    checked.result.claimResult.verdict === 'violated' &&
+    kept !== undefined &&
+    !isRealTime(system)
+  )
     terminal.out(`${nextStep(kept, shrunk)}\n`);
   return exitCodeOf(checked.result.claimResult.verdict);
 }
@@ -180,6 +187,8 @@ function mismatchReasonOf(system: System, recorded: CaseFile, run: Run): string 
     return `It was recorded by code version ${recorded.codeVersion}; this is ${codeVersion()}.`;
   if (isEdited(recorded) === true) return 'Its plan was edited.';
   // The code version covers neither indirect dependencies nor modules that are loaded by a computed name.
+  if (system.program !== undefined)
+    return 'The program depends on something outside the simulation, such as a library or a file that has changed.';
   return isHosted(system) ? 'A service, a package or Node has probably changed since.' : undefined;
 }
 

@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { Campaign } from '../../search/campaign/campaign.ts';
 import { codeVersion } from '../../search/code-version.ts';
+import type { RunResult } from '../../search/run-result.ts';
 import { settingsThatClaim } from '../choose-guarantees.ts';
 import { runInMemory } from '../run-with-progress.ts';
 import { parseWorkers, WORKERS_OPTION } from '../engine-options.ts';
@@ -13,7 +14,7 @@ import { runExhaustive } from '../run-exhaustive.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 
-interface RunOptions extends PlanOptions, ReporterOptions {
+export interface RunOptions extends PlanOptions, ReporterOptions {
   readonly seed?: string;
   readonly seeds?: string;
   readonly out?: string;
@@ -24,7 +25,7 @@ interface RunOptions extends PlanOptions, ReporterOptions {
 }
 
 const DEFAULT_SEEDS = '1..30';
-const DEFAULT_DIRECTORY = 'reports';
+export const DEFAULT_DIRECTORY = 'reports';
 
 const OPTIONS: readonly OptionEntry[] = [
   ...PLAN_OPTIONS,
@@ -65,12 +66,17 @@ export function addRun(program: Command, terminal: Terminal, exit: (code: number
   });
 }
 
-/** Runs the command, and returns its exit code. */
+/**
+ * Runs the command, and returns its exit code.
+ *
+ * @param onResults called after the runs, before their summary
+ */
 export async function run(
   catalog: Catalog,
   systems: readonly string[],
   options: RunOptions,
   terminal: Terminal,
+  onResults?: (results: readonly RunResult[]) => Promise<void>,
 ): Promise<number> {
   if (options.exhaustive === true) return runExhaustive(catalog.systems, systems, options, terminal);
   if (options.nodes !== undefined)
@@ -81,6 +87,7 @@ export async function run(
   const reporters = chooseReporters(options);
   if (options.out !== undefined) prepareDirectory(options.out);
   const finishedRuns = await runInMemory(catalog, campaign, { workers, guarantees: options.guarantee }, terminal);
+  await onResults?.(finishedRuns.results);
   const directory = options.out ?? DEFAULT_DIRECTORY;
   const isReportWanted = options.out !== undefined;
   return finish({ ...finishedRuns, codeVersion: codeVersion(), directory, isReportWanted }, reporters, terminal);

@@ -37,6 +37,11 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
         {result.pastContract !== null && <Fact name="Outside the fault model">{result.pastContract}</Fact>}
         <Fact name="Seed">{result.seed}</Fact>
         {codeVersion !== undefined && <Fact name="Code version">{codeVersion}</Fact>}
+        {Object.entries(failure.run.engines ?? {}).map(([role, engine]) => (
+          <Fact key={role} name={`Engine of ${role}`}>
+            {engine}
+          </Fact>
+        ))}
         <Fact name="Digest">
           <code>{result.digest}</code>
         </Fact>
@@ -141,7 +146,9 @@ export function FaultList({ view }: { readonly view: CaseView }): VNode | null {
         {faults.length > 0 &&
           topology !== undefined &&
           topology.clients.length > 0 &&
-          'A partition cuts off a client together with its local server.'}
+          (view.failure?.run.plan.program === undefined
+            ? 'A partition cuts off a client together with its local server.'
+            : 'Faults do not affect the links of clients and services.')}
       </p>
     </section>
   );

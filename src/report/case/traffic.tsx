@@ -29,33 +29,35 @@ interface Row {
   readonly operation?: number;
 }
 
-/** The messages of services, their output, exits and the faults in one table by time; nothing for other systems. */
+/** The messages of services and programs, their output, exits and the faults in one table by time; nothing for other systems. */
 export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   if (view.live !== undefined) return <ServerOutput view={view} live={view.live} />;
   if (view.trace === undefined) return null;
   const letters = new Map(view.citations.cited.map(({ first, letter }) => [first.index, letter]));
   const all = view.trace.messages.filter(isListed);
   const isComplete = all.length <= MAX_MESSAGES;
-  const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation));
+  const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation)).slice(0, MAX_MESSAGES);
   const output = outputOf(view.trace);
   if (!all.some(({ text }) => text !== undefined) && output.length === 0) return null;
-  const rows = [...eventsOf(view), ...output.slice(0, MAX_OUTPUT_LINES).map(outputRow), ...messages.map(rowOf)].sort(
+  const rows = [...eventsOf(view), ...outputNearViolation(output, view).map(outputRow), ...messages.map(rowOf)].sort(
     (a, b) => a.nanos - b.nanos,
   );
   const caption = [
     isComplete
       ? 'All requests and responses'
-      : `The messages of the cited operations, of ${countOf(all.length, 'message')} (a shrunk case shows all)`,
+      : `The ${messages.length === MAX_MESSAGES ? 'first ' : ''}messages of the cited operations, of ${countOf(all.length, 'message')} (a shrunk case shows all)`,
     output.length > MAX_OUTPUT_LINES
-      ? `the first ${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output`
+      ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${letters.size > 0 ? 'up to the violation' : 'from the start'}`
       : 'the output of each process',
   ].join(', and ');
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Requests and output</h2>
-      <p class="quiet">
-        To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
-      </p>
+      {view.failure?.run.plan.program === undefined && (
+        <p class="quiet">
+          To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
+        </p>
+      )}
       <ScrollTable caption={caption} class="operations traffic">
         <thead>
           <tr>
@@ -75,6 +77,19 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
       </ScrollTable>
     </section>
   );
+}
+
+/** As many lines as the page can show, ending with the last cited entry if there are more. */
+function outputNearViolation(output: readonly OutputLine[], { citations }: CaseView): readonly OutputLine[] {
+  const lastNanos = Math.max(
+    0,
+    ...citations.cited.map(({ first, invocation }) => (invocation?.completion ?? first).time),
+  );
+  const end = Math.max(
+    MAX_OUTPUT_LINES,
+    output.findLastIndex(({ micros }) => micros * NANOS_PER_MICRO <= lastNanos) + 1,
+  );
+  return output.slice(end - MAX_OUTPUT_LINES, end);
 }
 
 /** The output of real servers, with the faults and the cited operations. */

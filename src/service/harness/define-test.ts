@@ -1,7 +1,7 @@
-import { basename, extname, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { CLIENTS, LIVE_ONLY_KINDS } from '../../live/fault-kinds.ts';
 import { FAULTS } from '../../nemesis/faults/catalogue.ts';
-import type { SystemSource } from '../../search/catalog.ts';
+import { type SystemSource, systemNameOf } from '../../search/catalog.ts';
 import { UnknownNameError } from '../../unknown-name-error.ts';
 import { systemOf } from './system-of.ts';
 import { DEFAULT_FAULTS, hostsOf, type Test, type TestDefinition } from './test-definition.ts';
@@ -40,6 +40,7 @@ export function defineTest<Role extends string, Calls>(
   definition: TestDefinition<Role, Calls>,
 ): ServiceTest<Role, Calls> {
   const untyped = definition as unknown as TestDefinition;
+  refusePrograms(untyped);
   checkOptions(untyped);
   checkNodes(untyped);
   checkLiveSettings(untyped);
@@ -48,12 +49,17 @@ export function defineTest<Role extends string, Calls>(
 
 /** Applies the defaults to the definition that a file exports. */
 export function completeTest(definition: TestDefinition, file: string): Test {
-  const words = basename(file, extname(file))
-    .toLowerCase()
-    .match(/[a-z0-9]+/g) ?? ['test'];
   const services = Object.keys(definition.nodes).filter((role) => definition.nodes[role]!.isStore !== true);
-  const { name = words.join('-'), guarantees = [], faults = DEFAULT_FAULTS, targets = services } = definition;
+  const { name = systemNameOf(file), guarantees = [], faults = DEFAULT_FAULTS, targets = services } = definition;
   return { ...NUMBERS, live: {}, ...definition, name, guarantees, faults, targets, file: resolve(file) };
+}
+
+function refusePrograms({ nodes }: TestDefinition): void {
+  const [role] = Object.entries<unknown>(Object(nodes)).find(([, entry]) => 'program' in Object(entry)) ?? [];
+  if (role !== undefined)
+    throw new TypeError(
+      `"nodes.${role}" is a program(), which needs the defineTest of 'capcheck/program'. Programs have no TCP network, so they cannot share a test with services.`,
+    );
 }
 
 function checkOptions(definition: TestDefinition): void {

@@ -10,7 +10,10 @@ const program = await buildProgram(undefined, processTerminal(), entryFile('mode
 
 /** The commands and options in the `npx capcheck` lines of a text that do not exist. */
 function unknownWords(text: string): string[] {
-  const lines = text.replaceAll('\\\n', ' ').matchAll(/npx capcheck ([a-z]+)([^\n`#|&]*)/g);
+  const lines = text
+    .replaceAll('\\\n', ' ')
+    .replaceAll(/--maelstrom '([^']*)'(.*)/g, '--maelstrom$2\nnpx capcheck maelstrom $1')
+    .matchAll(/npx capcheck ([a-z]+)([^\n`#|&]*)/g);
   return [...lines].flatMap(([, name, rest]) => {
     const command = program.commands.find((known) => known.name() === name);
     if (command === undefined) return [name!];
