@@ -1,0 +1,149 @@
+import { checkClaim } from '../../../src/claims/check-claim.ts';
+import type { ClaimResult } from '../../../src/claims/claim-result.ts';
+import type { History } from '../../../src/history/history.ts';
+import { type Body, bodyOf, type Envelope, envelopeOf } from '../../../src/program/protocol/envelope.ts';
+import { Wire } from '../../../src/program/protocol/wire.ts';
+import { addServices } from '../../../src/program/services/services.ts';
+import { maelstromWorkload } from '../../../src/program/workloads/catalogue.ts';
+import type { MaelstromOptions } from '../../../src/program/workloads/options.ts';
+import { FINAL_OPERATIONS_MICROS } from '../../../src/program/workloads/program-workload.ts';
+import { scheduleOperations } from '../../../src/program/workloads/schedule.ts';
+import { drawPlan } from '../../../src/search/draw-plan.ts';
+import { runPhases } from '../../../src/search/simulate.ts';
+import type { Future } from '../../../src/simulation/future.ts';
+import type { Host } from '../../../src/simulation/host.ts';
+import type { Program } from '../../../src/simulation/node.ts';
+import type { Message } from '../../../src/simulation/request.ts';
+import type { Task } from '../../../src/simulation/task.ts';
+import { buildTopology, zonePlace } from '../../../src/simulation/topology.ts';
+import { defineSystem } from '../../../src/system/define-system.ts';
+import { addClients, phasesOf } from '../../../src/workloads/client-program.ts';
+
+/** The library of a node that runs in the test's process. */
+export interface NodeContext {
+  readonly id: string;
+  readonly peers: readonly string[];
+  readonly host: Host;
+  send(dest: string, body: Body, src?: string): void;
+  /** Returns the error `timeout` after half a second. */
+  call(dest: string, body: Body): Task<Body>;
+  every(micros: number, action: () => void): void;
+}
+
+/** Returns the reply, whose type is `<type>_ok` unless it has another; undefined for none. */
+type Handler = (request: Body, src: string) => Body | undefined | Task<Body | undefined>;
+
+/** A node's handlers by type of message. `other` handles all remaining types. */
+export type FakeNode = (context: NodeContext) => Readonly<Record<string, Handler>>;
+
+export interface RunOptions extends MaelstromOptions {
+  readonly seed?: number;
+  readonly nodeCount?: number;
+  readonly concurrency?: number;
+  readonly operations?: number;
+  readonly faults?: 'partition' | 'pause';
+}
+
+interface NodesRun extends ClaimResult {
+  readonly history: History;
+  /** The verdict, followed by the distinct kinds of anomalies in alphabetical order. */
+  readonly summary: string;
+}
+
+const DURATION_MICROS = 10_000_000;
+
+/** Runs one of Maelstrom's workloads on in-process nodes for ten virtual seconds, and checks it. */
+export function runNodes(name: string, node: FakeNode, options: RunOptions = {}): NodesRun {
+  const { seed = 1, nodeCount = 3, concurrency = nodeCount, operations = 100, faults } = options;
+  const { workload, tradeoffs, clients } = maelstromWorkload(name, options);
+  const ids = Array.from({ length: nodeCount }, (_, i) => `n${i}`);
+  const servers = ids.map((id, i) => ({ name: id, votes: true, ...zonePlace(i) }));
+  const phases = phasesOf({
+    faultsMicros: DURATION_MICROS,
+    loadAfterHealMicros: 0,
+    recoveryMicros: 10_000_000,
+    finalOperationsMicros: FINAL_OPERATIONS_MICROS,
+  });
+  const system = defineSystem({
+    name,
+    claim: { ...workload, tradeoffs },
+    phases: { ...phases, marksFinal: true },
+    presets: [{ name: 'faults', kinds: [faults ?? 'partition'] }],
+    drawTopology: () => buildTopology(servers, { clients: Math.max(concurrency, nodeCount) }),
+    drawOperations: (random, topology, _settings, count) =>
+      scheduleOperations(workload.generator(random), random, topology.clients, {
+        count,
+        durationMicros: DURATION_MICROS,
+        concurrency,
+      }),
+    build() {},
+  });
+  const plan = drawPlan(system, { seed, operations, preset: faults === undefined ? 'none' : 'faults' });
+  const { history } = runPhases(system, plan, {}, (simulation, run) => {
+    const wire = new Wire(simulation);
+    addServices(simulation, wire);
+    for (const server of servers)
+      simulation.addNode(server.name, server, 'server', (host) => hostNode(host, wire, ids, node));
+    addClients(simulation, plan, system.phases, clients(wire));
+    run();
+    wire.report();
+  });
+  const result = checkClaim(history, system.claim);
+  const kinds = result.guarantees.flatMap(({ verdict }) =>
+    verdict.verdict === 'violated' ? verdict.anomalies.map(({ kind }) => kind) : [],
+  );
+  return { ...result, history, summary: [result.verdict, ...new Set(kinds.sort())].join(' ') };
+}
+
+/** The messages of all anomalies of a run. */
+export function messagesOf({ guarantees }: ClaimResult): readonly string[] {
+  return guarantees.flatMap(({ verdict }) =>
+    verdict.verdict === 'violated' ? verdict.anomalies.map(({ message }) => message) : [],
+  );
+}
+
+/** A node that passes each request on to another node or a service. */
+export function proxyTo(dest: string): FakeNode {
+  return (node) => ({ other: (request) => node.call(dest, request) });
+}
+
+function hostNode(host: Host<Message>, wire: Wire, ids: readonly string[], node: FakeNode): Program {
+  const pending = new Map<unknown, Future<Body>>();
+  const send: NodeContext['send'] = (dest, body, src = host.name) => wire.send(host, envelopeOf(src, dest, body));
+  function* repeat(micros: number, action: () => void): Task<void> {
+    for (;;) {
+      yield* host.sleep(micros);
+      action();
+    }
+  }
+  const handlers = node({
+    id: host.name,
+    peers: ids.filter((id) => id !== host.name),
+    host,
+    send,
+    *call(dest, body) {
+      const future = host.future<Body>();
+      // Services must repeat any id, not only integers.
+      const id = `${host.name}-${pending.size}`;
+      pending.set(id, future);
+      send(dest, { ...body, msg_id: id });
+      return (yield* host.wait(future, 500_000, 'a reply')) ?? { type: 'error', code: 0 };
+    },
+    every: (micros, action) => void host.spawn('timer', repeat(micros, action)),
+  });
+  function* handle(request: Body, src: string): Task<void> {
+    const type = request['type'] as string;
+    const result = (handlers[type] ?? handlers['other'])?.(request, src);
+    const reply = result !== undefined && Symbol.iterator in result ? yield* result as Task<Body | undefined> : result;
+    if (reply !== undefined) send(src, { type: `${type}_ok`, ...reply, in_reply_to: request['msg_id'] });
+  }
+  return {
+    receive({ message }) {
+      const envelope = message as Envelope;
+      const body = bodyOf(envelope);
+      const future = pending.get(body['in_reply_to']);
+      if (future === undefined) host.spawn('request', handle(body, envelope.src));
+      else future.resolve(body);
+    },
+  };
+}
