@@ -1,3 +1,16 @@
+export type ErrorName =
+  | 'timeout'
+  | 'node-not-found'
+  | 'not-supported'
+  | 'temporarily-unavailable'
+  | 'malformed-request'
+  | 'crash'
+  | 'abort'
+  | 'key-does-not-exist'
+  | 'key-already-exists'
+  | 'precondition-failed'
+  | 'txn-conflict';
+
 /** An error code that Maelstrom defines. */
 interface ErrorCode {
   readonly code: number;
@@ -6,7 +19,7 @@ interface ErrorCode {
 }
 
 /** Maelstrom's error codes by name (its resources/errors.edn). Any other code is indefinite. */
-export const ERROR_CODES = {
+export const ERROR_CODES: Readonly<Record<ErrorName, ErrorCode>> = {
   timeout: { code: 0, isDefinite: false },
   'node-not-found': { code: 1, isDefinite: true },
   'not-supported': { code: 10, isDefinite: true },
@@ -18,4 +31,4 @@ export const ERROR_CODES = {
   'key-already-exists': { code: 21, isDefinite: true },
   'precondition-failed': { code: 22, isDefinite: true },
   'txn-conflict': { code: 30, isDefinite: true },
-} as const satisfies Readonly<Record<string, ErrorCode>>;
+};

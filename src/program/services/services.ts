@@ -4,7 +4,7 @@ import type { Host } from '../../simulation/host.ts';
 import type { Place } from '../../simulation/node.ts';
 import type { Simulation } from '../../simulation/simulation.ts';
 import { abbreviate, type Body, bodyOf, type Envelope, envelopeOf } from '../protocol/envelope.ts';
-import { ERROR_CODES } from '../protocol/error-codes.ts';
+import { ERROR_CODES, type ErrorName } from '../protocol/error-codes.ts';
 import type { Wire } from '../protocol/wire.ts';
 import { lastWriteWinsStore, linearizableStore, type Outcome, sequentialStore, type Store } from './store.ts';
 
@@ -44,7 +44,7 @@ export function addServices(simulation: Simulation, wire: Wire): void {
           const { type, msg_id: requestId } = request;
           const reply = service(envelope.src, request);
           // A node may answer a reply that it did not expect with an error. Answering that would never end.
-          if (reply === undefined && (type === 'error' || request['in_reply_to'] != null)) return;
+          if (reply === undefined && (type === 'error' || (request['in_reply_to'] ?? null) !== null)) return;
           const body = reply ?? errorBody('not-supported', `${id} does not support the type ${canonicalText(type)}`);
           wire.send(host, envelopeOf(id, envelope.src, { ...body, in_reply_to: requestId }));
         },
@@ -82,6 +82,6 @@ function operationOf(request: Body): ((value: string | undefined) => Outcome<Bod
   }
 }
 
-function errorBody(name: keyof typeof ERROR_CODES, text: string): Body {
+function errorBody(name: ErrorName, text: string): Body {
   return { type: 'error', code: ERROR_CODES[name].code, text };
 }

@@ -31,7 +31,7 @@ export interface NodeContext {
 }
 
 /** Returns the reply, whose type is `<type>_ok` unless it has another; undefined for none. */
-type Handler = (request: Body, src: string) => Body | undefined | Task<Body | undefined>;
+type Handler = (request: Body, src: string) => Body | void | Task<Body | undefined>;
 
 /** A node's handlers by type of message. `other` handles all remaining types. */
 export type FakeNode = (context: NodeContext) => Readonly<Record<string, Handler>>;
@@ -134,7 +134,7 @@ function hostNode(host: Host<Message>, wire: Wire, ids: readonly string[], node:
   function* handle(request: Body, src: string): Task<void> {
     const type = request['type'] as string;
     const result = (handlers[type] ?? handlers['other'])?.(request, src);
-    const reply = result !== undefined && Symbol.iterator in result ? yield* result as Task<Body | undefined> : result;
+    const reply = result !== undefined && Symbol.iterator in result ? yield* result : result;
     if (reply !== undefined) send(src, { type: `${type}_ok`, ...reply, in_reply_to: request['msg_id'] });
   }
   return {

@@ -75,7 +75,7 @@ test('late and repeated replies do not complete a later request', () => {
 
 test('a request that is forwarded in the name of the client may be answered by another node', () => {
   const node: FakeNode = ({ id, send }) => ({
-    echo: (request, src) => (id === 'n0' ? { echo: request['echo'] } : void send('n0', request, src)),
+    echo: (request, src) => (id === 'n0' ? { echo: request['echo'] } : send('n0', request, src)),
   });
   expect(runNodes('echo', node, { operations: 10 }).summary).toBe('holds');
 });
@@ -102,7 +102,7 @@ test.each([
 
 test.each([undefined, '1', 0])('a reply with %j in in_reply_to is a violation, not a timeout', (id) => {
   const node: FakeNode = ({ send }) => ({
-    echo: ({ echo }, src) => void send(src, { type: 'echo_ok', echo, in_reply_to: id }),
+    echo: ({ echo }, src) => send(src, { type: 'echo_ok', echo, in_reply_to: id }),
   });
   expect(messagesOf(runNodes('echo', node, SMALL))[0]).toContain('expected 1 in "in_reply_to"');
 });

@@ -29,7 +29,7 @@ function setNode({ sendsOnce = false, view = (elements: unknown[], _id: string):
     return {
       broadcast: ({ message }) => add(message),
       add: ({ element }) => add(element),
-      gossip: ({ news }) => void (news as unknown[]).forEach((element) => elements.add(element)),
+      gossip: ({ news }) => (news as unknown[]).forEach((element) => elements.add(element)),
       read: () => ({ messages: view([...elements], id), value: view([...elements], id) }),
     };
   };
