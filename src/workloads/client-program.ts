@@ -118,7 +118,8 @@ export class ClientProgram implements Program {
     const startedAt = this.#host.now();
     for (const operation of this.#operations) {
       const elapsed = this.#host.now() - startedAt;
-      const { phase, thinkMicros } = operation;
+      const { phase, earliestMicros = 0 } = operation;
+      const thinkMicros = Math.max(operation.thinkMicros, earliestMicros - elapsed);
       if (phase === 'chaos' && elapsed + thinkMicros >= this.#phases.quietMicros) continue;
       // One microsecond after the servers' reports, which must come first.
       const wait = phase === 'final' ? Math.max(0, this.#phases.finalMicros + 1 - elapsed) : 0;

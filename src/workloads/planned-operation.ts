@@ -11,8 +11,18 @@ export interface PlannedOperation {
   readonly phase: 'chaos' | 'final';
   /** Delay before the operation, in microseconds. */
   readonly thinkMicros: number;
+  /** The operation also waits until this time of the run, so that a schedule keeps its rate however long replies take. */
+  readonly earliestMicros?: number;
   readonly f: string;
   readonly value: unknown;
+}
+
+/** The same operation, timed only by the delay after its client's previous one. */
+export function afterDelay(
+  { earliestMicros: _, ...operation }: PlannedOperation,
+  thinkMicros: number,
+): PlannedOperation {
+  return { ...operation, thinkMicros };
 }
 
 /** The result of an operation from its client's view. `extra` contains fields that Jepsen does not have. */

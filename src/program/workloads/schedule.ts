@@ -15,7 +15,10 @@ interface Load {
 /** Nodes answer in no virtual time, so operations overlap only if they start together. */
 const BURST_PERCENT = 50;
 
-/** Spreads operations over a duration and over random clients, and adds the final operations of every client. */
+/**
+ * Spreads operations over a duration and over random clients, and adds the final operations of every client. A client
+ * that has fallen behind its schedule catches up without pauses.
+ */
 export function scheduleOperations(
   generator: OperationGenerator,
   random: Random,
@@ -26,15 +29,12 @@ export function scheduleOperations(
   // One more gap follows the last operation. Scaling the gaps makes them fill the duration exactly.
   const gaps = Array.from({ length: count }, () => stagger(random, pace));
   const scale = durationMicros / gaps.reduce((sum, gap) => sum + gap, pace.spreadMicros / 2);
-  const previous = clients.map(() => 0);
   let position = 0;
   const chaos = gaps.map((gap, id): PlannedOperation => {
     const client = random.below(Math.min(concurrency, clients.length));
-    const micros = Math.floor((position += gap) * scale);
-    const thinkMicros = micros - previous[client]!;
-    previous[client] = micros;
+    const earliestMicros = Math.floor((position += gap) * scale);
     const [f, value] = generator.next(id, client);
-    return { id, client: clients[client]!.name, phase: 'chaos', thinkMicros, f, value };
+    return { id, client: clients[client]!.name, phase: 'chaos', thinkMicros: 0, earliestMicros, f, value };
   });
   const final = clients
     .flatMap(({ name: client }, i) => generator.final(i).map(([f, value]) => ({ client, f, value })))

@@ -1,5 +1,5 @@
 import { groupBy } from '../../group-by.ts';
-import type { PlannedOperation } from '../../workloads/planned-operation.ts';
+import { afterDelay, type PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Plan } from '../plan.ts';
 import { type Best, dropInChunks, type Pass, tryEach } from './pass.ts';
 
@@ -66,7 +66,7 @@ export function keepOperations({ plan, timing }: Best, isKept: (operation: Plann
         const thinkMicros = isTimed ? Math.max(0, start - end) : operation.thinkMicros + droppedMicros;
         previous = operation;
         droppedMicros = 0;
-        return [{ ...operation, thinkMicros }];
+        return [isTimed ? afterDelay(operation, thinkMicros) : { ...operation, thinkMicros }];
       });
     },
   );

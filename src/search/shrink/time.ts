@@ -1,5 +1,6 @@
 import { groupBy } from '../../group-by.ts';
 import type { PriorityPlan } from '../../simulation/link-priorities.ts';
+import { afterDelay } from '../../workloads/planned-operation.ts';
 import type { Plan } from '../plan.ts';
 import { type Best, type Pass, tryEach } from './pass.ts';
 
@@ -86,7 +87,8 @@ function moved({ plan, timing }: Best, move: Move): Plan {
   return {
     ...plan,
     operations: plan.operations.map((operation) => {
-      return { ...operation, thinkMicros: thinkMicros.get(operation.id) ?? operation.thinkMicros };
+      const micros = thinkMicros.get(operation.id);
+      return micros === undefined ? operation : afterDelay(operation, micros);
     }),
     faults: plan.faults.map((fault) => {
       const atMicros = move(fault.atMicros);

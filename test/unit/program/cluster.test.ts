@@ -115,11 +115,11 @@ describe('the network', () => {
 
 test('requests reach a node together more often with bursts', () => {
   const bursts = (burst: number): number => {
-    const { processes, run } = fakeProgram((node, message) => node.reply(message), { burst, rate: 100 });
+    const { processes, run } = fakeProgram((node, message) => node.reply(message), { burst, rate: 30 });
     run();
     return processes.flatMap(({ steps }) => steps).filter(({ messages }) => messages.length > 1).length;
   };
-  expect(bursts(20)).toBeGreaterThan(2 * bursts(0));
+  expect(bursts(500)).toBeGreaterThan(2 * bursts(0));
 });
 
 test('nodes have their own seeds, and clocks that differ by less than a latency', () => {

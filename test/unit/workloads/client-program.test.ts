@@ -91,6 +91,13 @@ describe('ClientProgram', () => {
     ).toEqual(['999', '5001']);
   });
 
+  test('a scheduled operation begins at its time, or as soon as the previous one has ended', () => {
+    const times = [200, 250, 600, 1_000];
+    const { simulation } = run(times.map((earliestMicros, id) => planned(id, { thinkMicros: 0, earliestMicros })));
+    const invocations = simulation.recorder.operations.filter(({ type }) => type === 'invoke');
+    expect(invocations.map(({ time }) => time / 1_000)).toEqual([200, 300, 600]);
+  });
+
   test('an unsolicited message is an error in the system', () => {
     const { simulation } = run([]);
     simulation.kernel.network.send(simulation.nodeNamed('c2'), simulation.nodeNamed('c1'), { kind: 'gossip' });

@@ -25,7 +25,7 @@ test('the load fills its duration, half of it reads, and clients beyond the conc
   const byClient = groupBy(load, ({ client }) => client);
   expect([...byClient.keys()].sort()).toEqual(['c1', 'c2']);
   for (const own of byClient.values()) {
-    const endMicros = own.reduce((sum, { thinkMicros }) => sum + thinkMicros, 0);
+    const endMicros = own.at(-1)!.earliestMicros;
     expect(endMicros).toBeGreaterThan(19.5e6);
     expect(endMicros).toBeLessThan(20e6);
   }
