@@ -26,11 +26,14 @@ const RESULT_BYTES = 32;
 const VOLATILE_VARIABLES =
   /^(_|PWD|OLDPWD|INIT_CWD|SHLVL|COLUMNS|LINES|COLOR|EDITOR|NODE|DISPLAY|WINDOWID|STY|(npm_|SSH_|TERM|TMUX|VSCODE_|XDG_SESSION_|DBUS_|GITHUB_|RUNNER_|VITEST|CAPCHECK_).*)$/;
 
-/** Files that one run leaves behind would change the next. */
-const FIXED_VARIABLES = { PYTHONDONTWRITEBYTECODE: '1' };
-
-function programEnvironment(): string[] {
-  return Object.entries({ ...process.env, ...FIXED_VARIABLES })
+function programEnvironment(folder: string): string[] {
+  // Files that one run leaves behind would change the next. Java names one in /tmp after its process id.
+  const isolation = {
+    TMPDIR: folder,
+    PYTHONDONTWRITEBYTECODE: '1',
+    JAVA_TOOL_OPTIONS: `-XX:-UsePerfData ${process.env['JAVA_TOOL_OPTIONS'] ?? ''}`.trim(),
+  };
+  return Object.entries({ ...process.env, ...isolation })
     .filter(([name]) => !VOLATILE_VARIABLES.test(name))
     .map(([name, value]) => `${name}=${value}`)
     .sort();
@@ -83,12 +86,14 @@ export function openSupervisorEngine(
   { path, args }: ProgramSpec,
   { maxStepCpuMillis = 10_000 }: SupervisorOptions = {},
 ): Engine {
-  const command = [String(1 + args.length), path, ...args, ...programEnvironment()];
   return {
     name: 'supervisor',
     isExact: true,
-    start: ({ seed, folder }) =>
-      new SupervisedProcess(openSession([String(seed), String(maxStepCpuMillis), folder(), ...command])),
+    start(options) {
+      const folder = options.folder();
+      const request = [options.seed, maxStepCpuMillis, folder, 1 + args.length, path, ...args].map(String);
+      return new SupervisedProcess(openSession([...request, ...programEnvironment(folder)]));
+    },
   };
 }
 
