@@ -75,6 +75,7 @@ export class ClientProgram implements Program {
   readonly #operations: readonly PlannedOperation[];
   readonly #phases: Phases;
   readonly #processStep: number;
+  readonly #hasFinalOperations: boolean;
   #process: number;
   #isBusy = true;
 
@@ -91,6 +92,7 @@ export class ClientProgram implements Program {
     this.#client = client;
     this.#recorder = recorder;
     this.#operations = operations.filter((operation) => operation.client === host.name);
+    this.#hasFinalOperations = operations.some(({ phase }) => phase === 'final');
     this.#phases = phases;
     this.#process = firstProcess;
     this.#processStep = processStep;
@@ -141,7 +143,10 @@ export class ClientProgram implements Program {
   *#perform(operation: PlannedOperation, attempt = 1): Task<void> {
     const process = this.#process;
     const { f, value } = operation;
-    const flags = operation.phase === 'final' && this.#phases.marksFinal === true ? { 'final?': true } : undefined;
+    const isFinal = operation.phase === 'final';
+    // In a history without any mark, checks take the last reads as final. Shrinking can remove all final operations.
+    const isMarked = this.#phases.marksFinal === true && (isFinal || !this.#hasFinalOperations);
+    const flags = isMarked ? { 'final?': isFinal } : undefined;
     this.#recorder.invokedAt.set(operation.id, this.#recorder.record(process, 'invoke', f, value, flags));
     const completion = yield* this.#client.perform(operation);
     const { type, error, extra } = completion;

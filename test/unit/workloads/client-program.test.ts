@@ -26,11 +26,11 @@ function planned(id: number, what: Partial<PlannedOperation>): PlannedOperation 
 }
 
 /** Runs the operations of clients c1 and c2, processes 0 and 1 of 2. Lines: "µs process type f value". */
-function run(operations: readonly PlannedOperation[]): { simulation: Simulation; lines(): string[] } {
+function run(operations: readonly PlannedOperation[], phases = PHASES): { simulation: Simulation; lines(): string[] } {
   const simulation = new Simulation(1);
   ['c1', 'c2'].forEach((name, i) => {
     const make = (host: Host<Message>): ClientProgram =>
-      new ClientProgram(host, new SlowClient(host), simulation.recorder, operations, PHASES, i, 2);
+      new ClientProgram(host, new SlowClient(host), simulation.recorder, operations, phases, i, 2);
     simulation.addNode(name, PLACE, 'client', make);
   });
   simulation.start();
@@ -89,6 +89,15 @@ describe('ClientProgram', () => {
         .filter((line) => line.includes('invoke'))
         .map((line) => line.split(' ', 1)[0]),
     ).toEqual(['999', '5001']);
+  });
+
+  test('marks final operations; in a plan without any, it marks the others as not final', () => {
+    const marks = (...operations: readonly PlannedOperation[]): unknown[] =>
+      run(operations, { ...PHASES, marksFinal: true })
+        .simulation.recorder.operations.filter(({ type }) => type === 'invoke')
+        .map((operation) => operation['final?']);
+    expect(marks(planned(1, {}), planned(2, { client: 'c2', phase: 'final' }))).toEqual([undefined, true]);
+    expect(marks(planned(1, {}))).toEqual([false]);
   });
 
   test('a scheduled operation begins at its time, or as soon as the previous one has ended', () => {
