@@ -1,0 +1,74 @@
+// The verdicts of the example nodes in Rust, Python and JavaScript. Interpreters start slowly, so clusters are small.
+import { expect, test, type TestContext } from 'vitest';
+import { parseTestFlags } from '../../src/cli/maelstrom-options.ts';
+import type { BinTest } from '../../src/program/bin-test.ts';
+import { systemsFor } from '../../src/program/systems-for.ts';
+import { drawPlan } from '../../src/search/draw-plan.ts';
+import type { Plan } from '../../src/search/plan.ts';
+import { runPlan } from '../../src/search/run-plan.ts';
+import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
+import { signaturesOf } from '../../src/search/shrink/signature.ts';
+import type { System } from '../../src/system/system.ts';
+import { exampleNode, requireSupervisor, requireTools } from '../helpers/programs.ts';
+
+const ONE_BUSY_NODE = '--node-count 1 --concurrency 8 --rate 500 --time-limit 0.4';
+
+/** The node, and the flags of its test. */
+const CORRECT = [
+  ['rust/pn_counter.rs', '-w pn-counter --node-count 3 --time-limit 5 --recovery 2 --nemesis network'],
+  ['rust/lin_kv.rs', `-w lin-kv ${ONE_BUSY_NODE}`],
+  ['python/g_set.py', '-w g-set --node-count 2 --time-limit 5 --recovery 2 --nemesis partition,pause'],
+  ['js/list-append.mjs', '-w txn-list-append --node-count 1 --concurrency 4 --time-limit 1 --rate 50 --latency 5'],
+] as const;
+
+/** The node, the guarantee that it violates, and the flags of its test. */
+const BUGGY = [
+  ['rust/lin_kv_race.rs', 'linearizable-cas-register', `-w lin-kv ${ONE_BUSY_NODE}`],
+  ['python/unique_ids_in_memory.py', 'unique-ids', '-w unique-ids --node-count 1 --time-limit 5 --nemesis kill'],
+  [
+    'python/rw_register_no_isolation.py',
+    'strict-serializable',
+    '-w txn-rw-register --node-count 1 --concurrency 4 --time-limit 0.4 --rate 100 --latency 10 --key-count 2',
+  ],
+  ['js/list-append-cached.mjs', 'strict-serializable', '-w txn-list-append --node-count 2 --time-limit 4'],
+] as const;
+
+/** The runs of a seed depend on the versions of compilers and interpreters, so no seed is known to fail. */
+const MAX_SEEDS = 200;
+
+function systemOf(context: TestContext, node: string, flags: string): System {
+  requireSupervisor(context);
+  requireTools(context, ...(node.endsWith('.rs') ? ['rustc'] : node.endsWith('.py') ? ['python3'] : []));
+  const program = { path: exampleNode(node), args: [] };
+  const binTest: BinTest = { name: 'example', program, directory: '/', options: parseTestFlags(flags).options };
+  return systemsFor(new URLSearchParams({ test: JSON.stringify(binTest) }))[0]!;
+}
+
+const planOf = (system: System, seed: number): Plan => drawPlan(system, { ...system.defaults, seed });
+
+test.for(CORRECT)('%s passes, and ten runs of a seed have one digest', ([node, flags], context) => {
+  const system = systemOf(context, node, flags);
+  const results = Array.from({ length: 10 }, () => runPlan(system, planOf(system, 1)).result);
+  expect(results[0]!.claimResult.verdict).toBe('holds');
+  expect(new Set(results.map(({ digest }) => digest)).size).toBe(1);
+});
+
+test.for(BUGGY)('%s violates %s, in 12 operations and 2 faults', async ([node, guarantee, flags], context) => {
+  const system = systemOf(context, node, flags);
+  const isSmall = ({ operations, faults }: Plan): boolean => operations.length <= 12 && faults.length <= 2;
+  for (let seed = 1; seed <= MAX_SEEDS; seed++) {
+    const plan = planOf(system, seed);
+    const [signature] = signaturesOf(runPlan(system, plan).result.claimResult);
+    if (signature === undefined) continue;
+    expect([signature.guarantee, isSmall(plan)]).toEqual([guarantee, false]);
+    const search = new AbortController();
+    const shrunk = await shrinkPlan(system, plan, {
+      signature,
+      signal: search.signal,
+      onDecision: (progress) => (isSmall(progress.plan) ? search.abort() : undefined),
+    });
+    expect(shrunk!.plan).toSatisfy(isSmall);
+    return;
+  }
+  expect.unreachable(`no failure in ${MAX_SEEDS} seeds`);
+});
