@@ -3,6 +3,7 @@ import { unlessUntested } from '../checkers/untested.ts';
 import { type Anomaly, verdictOf } from '../checkers/verdict.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import { cite, sentence } from '../text/sentence.ts';
+import type { ObservationDeclaration } from '../text/vocabulary.ts';
 import { stderrText } from './stderr-log.ts';
 
 /** The `f` of the observation with which a run ends if a node breaks the protocol. */
@@ -24,6 +25,11 @@ export interface Misbehavior {
   /** The node's last lines. */
   readonly stderr: readonly string[];
 }
+
+/** For the claim's `observations`. */
+export const MISBEHAVIOR_DECLARATION: ObservationDeclaration = {
+  describe: (value) => (value as Misbehavior).problem.split('\n')[0]!.replace(/\.$/, ''),
+};
 
 const PROTOCOL: Guarantee = {
   name: 'protocol',
@@ -51,7 +57,7 @@ export function withProtocol(ofWorkload: readonly Guarantee[], ofUser: readonly 
 
 function anomalyOf(entry: Operation): Anomaly {
   const { kind, problem, stderr } = entry.value as Misbehavior;
-  const details = problem + stderrText(String(entry.process), stderr);
+  const details = (problem + stderrText(String(entry.process), stderr)).replaceAll('\n', '\n    ');
   return {
     kind,
     ...sentence`At ${cite.time(entry.time)}${cite.entries(entry)}, ${cite.node(entry.process)} ${details}`,

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { delimiter, join, resolve } from 'node:path';
 import { ModuleError } from '../search/user-code.ts';
-import { chooseEngine } from './engines/choose-engine.ts';
+import { chooseEngine, type EngineChoice } from './engines/choose-engine.ts';
 import { type EngineName, ProgramFailure } from './engines/engine.ts';
 
 /** A program as the user typed it. */
@@ -11,7 +11,8 @@ export interface NamedProgram {
   readonly args: readonly string[];
 }
 
-export type OpenedProgram = ReturnType<typeof chooseEngine>;
+/** As long as a digest. */
+const HASH_LENGTH = 16;
 
 /**
  * Finds a program, builds it if necessary, and chooses its engine. Nodes run in folders of their own, so arguments that
@@ -20,10 +21,11 @@ export type OpenedProgram = ReturnType<typeof chooseEngine>;
  * @param directory the base of relative paths
  * @throws ModuleError if the program does not exist, or cannot run under the engine
  */
-export function openProgram({ path, args }: NamedProgram, directory: string, engine?: EngineName): OpenedProgram {
+export function openProgram({ path, args }: NamedProgram, directory: string, engine?: EngineName): EngineChoice {
   const absolute = (arg: string): string => (isFile(resolve(directory, arg)) ? resolve(directory, arg) : arg);
   try {
-    return chooseEngine({ path: locate(path, directory), args: args.map(absolute) }, engine);
+    const choice = chooseEngine({ path: locate(path, directory), args: args.map(absolute) }, engine);
+    return { ...choice, hash: choice.hash.slice(0, HASH_LENGTH) };
   } catch (error) {
     if (error instanceof ProgramFailure) throw new ModuleError(`${error.message}\n${error.stderr}`.trimEnd());
     throw error;

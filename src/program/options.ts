@@ -114,7 +114,8 @@ export function readOptions(
   const read = new Reader(given, label);
   const nodes = readNodes(read);
   const timeLimit = read.number('timeLimit', 2 * MIN_INTERVAL_SECONDS, MAX_SECONDS) ?? 60;
-  const [, perNode] = /^([1-9]\d{0,2})n$/.exec(String(given['concurrency'] ?? '2n')) ?? [];
+  const { concurrency = '2n' } = given;
+  const [, perNode] = (typeof concurrency === 'string' && /^([1-9]\d{0,2})n$/.exec(concurrency)) || [];
   const options = {
     workload: read.text('workload') ?? 'lin-kv',
     nodes,
@@ -139,6 +140,8 @@ export function readOptions(
   if (unknown !== undefined) throw new UnknownNameError('option', label(unknown), Object.keys(options).map(label));
   const unknownFault = options.nemesis.find((name) => !NEMESIS_NAMES.includes(name));
   if (unknownFault !== undefined) throw new UnknownNameError('fault', unknownFault, NEMESIS_NAMES);
+  if (options.nemesisInterval > timeLimit)
+    throw read.invalid('nemesisInterval', `at most the time limit of ${timeLimit} seconds, or a run may have no fault`);
   if (options.rate * timeLimit > MAX_OPERATIONS)
     throw new ModuleError(
       `${label('rate')} ${options.rate} for ${timeLimit} seconds is more than ${MAX_OPERATIONS} operations; use more seeds instead.`,

@@ -195,7 +195,7 @@ export class ProgramNode implements Program {
     } catch (error) {
       if (!(error instanceof ProgramFailure)) throw error;
       this.#stderr.write(error.stderr);
-      throw new ModuleError(this.describe(`cannot be run: ${error.message}`));
+      throw new ModuleError(this.describe(`was stopped: ${error.message}`));
     }
   }
 

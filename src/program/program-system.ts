@@ -10,9 +10,9 @@ import type { System } from '../system/system.ts';
 import { MICROS_PER_SECOND } from '../units.ts';
 import { phasesOf } from '../workloads/client-program.ts';
 import { Cluster } from './cluster.ts';
+import type { EngineChoice } from './engines/choose-engine.ts';
 import { KINDS_OF_ENGINE, nemesisPreset } from './faults.ts';
-import { withProtocol } from './misbehavior.ts';
-import type { OpenedProgram } from './open-program.ts';
+import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
 import type { ProgramOptions } from './options.ts';
 import { FINAL_OPERATIONS_MICROS, type ProgramWorkload } from './workloads/program-workload.ts';
 import { scheduleOperations } from './workloads/schedule.ts';
@@ -25,7 +25,7 @@ export interface ProgramTest {
   /** Checked in addition to the workload's. */
   readonly guarantees?: readonly Guarantee[] | undefined;
   /** Each node of `options.nodes` is in one of them. `role` appears in case files. */
-  readonly programs: readonly (OpenedProgram & { readonly role: string; readonly nodes: readonly string[] })[];
+  readonly programs: readonly (EngineChoice & { readonly role: string; readonly nodes: readonly string[] })[];
 }
 
 /**
@@ -65,7 +65,7 @@ export function programSystem(test: ProgramTest): HostedSystem {
   };
 }
 
-function describeEngine({ engine, reason }: OpenedProgram): string {
+function describeEngine({ engine, reason }: EngineChoice): string {
   const replay = engine.isExact
     ? 'Runs are in virtual time, and replay exactly.'
     : 'Runs cannot be replayed exactly, or shrunk.';
@@ -87,6 +87,7 @@ function describeSystem(test: ProgramTest): System {
     claim: {
       statement: workload.guarantees.map(({ promise }) => promise).join(' '),
       tradeoffs,
+      observations: { [MISBEHAVIOR]: MISBEHAVIOR_DECLARATION },
       contract: { faults: allowedFaults(test, presets[0]?.kinds), clockOffsetMicros: 500_000, clockDriftPpm: 10_000 },
       recoveryMicros,
     },

@@ -10,7 +10,5 @@ export function systemsFor(query: URLSearchParams): readonly System[] {
   const { name, program, directory, options } = JSON.parse(query.get('test')!) as BinTest;
   const workload = workloadOf(options, flagOf);
   const opened = openProgram(program, directory, options.engine);
-  return [
-    programSystem({ name, options, workload, programs: [{ ...opened, role: 'the program', nodes: options.nodes }] }),
-  ];
+  return [programSystem({ name, options, workload, programs: [{ ...opened, role: 'program', nodes: options.nodes }] })];
 }

@@ -136,7 +136,8 @@ async function saveRun(system: System, checked: CheckedRun, directory: string): 
   const logs = join(directory, 'node-logs', name.replace(/\.json$/, ''));
   writeNodeLogs(logs, finished);
   if (result.claimResult.verdict === 'violated') return `logs: ${logs}\n`;
-  const caseFile = join(directory, 'cases', name);
+  // Not in `cases`, where it would replace the failing case of the same seed from before a fix.
+  const caseFile = join(directory, 'runs', name);
   makeFolderFor(caseFile);
   writeCase(caseFile, caseOf(checked));
   const { writeCasePage } = await import('../../report/write-report.ts');

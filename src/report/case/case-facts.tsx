@@ -38,7 +38,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
         <Fact name="Seed">{result.seed}</Fact>
         {codeVersion !== undefined && <Fact name="Code version">{codeVersion}</Fact>}
         {Object.entries(failure.run.engines ?? {}).map(([role, engine]) => (
-          <Fact key={role} name={`Engine of ${role}`}>
+          <Fact key={role} name={`Engine (${role})`}>
             {engine}
           </Fact>
         ))}

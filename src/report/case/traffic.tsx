@@ -12,6 +12,9 @@ import type { CaseView } from './case-view.ts';
 /** With more messages than this, only those of the cited operations are listed. */
 const MAX_MESSAGES = 300;
 export const MAX_OUTPUT_LINES = 2000;
+/** A longer table would bury the sections after it, so only its `LAST_ROWS` are shown at first. */
+const MAX_UNFOLDED_ROWS = 400;
+const LAST_ROWS = 40;
 /** Shorter transit times are usual, and not mentioned. */
 const LATE_MICROS = 20_000;
 /** Rows of a live run's output that are shown before and after each cited operation. */
@@ -39,17 +42,38 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
   const messages = isComplete ? all : all.filter(({ operation }) => letters.has(operation)).slice(0, MAX_MESSAGES);
   const output = outputOf(view.trace);
   if (!all.some(({ text }) => text !== undefined) && output.length === 0) return null;
-  const rows = [...eventsOf(view), ...outputNearViolation(output, view).map(outputRow), ...messages.map(rowOf)].sort(
-    (a, b) => a.nanos - b.nanos,
-  );
+  const rows = [
+    ...eventsOf(view),
+    ...untilViolation(output.map(outputRow), MAX_OUTPUT_LINES, view),
+    ...messages.map(rowOf),
+  ].sort((a, b) => a.nanos - b.nanos);
   const caption = [
     isComplete
       ? 'All requests and responses'
       : `The ${messages.length === MAX_MESSAGES ? 'first ' : ''}messages of the cited operations, of ${countOf(all.length, 'message')} (a shrunk case shows all)`,
     output.length > MAX_OUTPUT_LINES
-      ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${letters.size > 0 ? 'up to the violation' : 'from the start'}`
+      ? `${MAX_OUTPUT_LINES} of ${countOf(output.length, 'line')} of output, ${letters.size > 0 ? 'up to the violation' : 'up to the end'}`
       : 'the output of each process',
   ].join(', and ');
+  const table = (shown: readonly Row[], title: string): VNode => (
+    <ScrollTable caption={title} class="operations traffic">
+      <thead>
+        <tr>
+          <th scope="col" class="number">
+            time (ms)
+          </th>
+          <th scope="col">node</th>
+          <th scope="col">message or output</th>
+          <th scope="col">sent by</th>
+        </tr>
+      </thead>
+      <tbody>
+        {shown.map((row, i) => (
+          <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
+        ))}
+      </tbody>
+    </ScrollTable>
+  );
   return (
     <section aria-labelledby="traffic">
       <h2 id="traffic">Requests and output</h2>
@@ -58,38 +82,30 @@ export function Traffic({ view }: { readonly view: CaseView }): VNode | null {
           To stop in a debugger at one of these times, add <code>--inspect TIME</code> to the replay command.
         </p>
       )}
-      <ScrollTable caption={caption} class="operations traffic">
-        <thead>
-          <tr>
-            <th scope="col" class="number">
-              time (ms)
-            </th>
-            <th scope="col">node</th>
-            <th scope="col">message or output</th>
-            <th scope="col">sent by</th>
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((row, i) => (
-            <TrafficRow key={i} row={row} letter={letters.get(row.operation ?? -1)} />
-          ))}
-        </tbody>
-      </ScrollTable>
+      {rows.length > MAX_UNFOLDED_ROWS ? (
+        <>
+          {table(
+            untilViolation(rows, LAST_ROWS, view),
+            letters.size > 0 ? 'Up to the violation' : 'The end of the run',
+          )}
+          <details>
+            <summary>All {countOf(rows.length, 'row')}</summary>
+            {table(rows, caption)}
+          </details>
+        </>
+      ) : (
+        table(rows, caption)
+      )}
     </section>
   );
 }
 
-/** As many lines as the page can show, ending with the last cited entry if there are more. */
-function outputNearViolation(output: readonly OutputLine[], { citations }: CaseView): readonly OutputLine[] {
-  const lastNanos = Math.max(
-    0,
-    ...citations.cited.map(({ first, invocation }) => (invocation?.completion ?? first).time),
-  );
-  const end = Math.max(
-    MAX_OUTPUT_LINES,
-    output.findLastIndex(({ micros }) => micros * NANOS_PER_MICRO <= lastNanos) + 1,
-  );
-  return output.slice(end - MAX_OUTPUT_LINES, end);
+/** At most `max` rows, which end with the last cited entry unless that leaves fewer. Without one, the last rows. */
+function untilViolation(rows: readonly Row[], max: number, { citations: { cited } }: CaseView): readonly Row[] {
+  const times = cited.map(({ first, invocation }) => (invocation?.completion ?? first).time);
+  const lastNanos = times.length === 0 ? Infinity : Math.max(...times);
+  const end = Math.max(max, rows.findLastIndex(({ nanos }) => nanos <= lastNanos) + 1);
+  return rows.slice(end - max, end);
 }
 
 /** The output of real servers, with the faults and the cited operations. */

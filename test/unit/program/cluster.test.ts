@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { NEMESIS_NAMES } from '../../../src/program/faults.ts';
 import { caseOf } from '../../../src/search/case-file.ts';
 import type { TracedMessage } from '../../../src/simulation/trace.ts';
 import { outputOf } from '../../../src/text/output-lines.ts';
@@ -111,6 +112,19 @@ describe('the network', () => {
     expect(new Set(messages.filter(isBetweenNodes).map(deliveries))).toEqual(new Set([1, copies]));
     expect(new Set(messages.filter((message) => !isBetweenNodes(message)).map(deliveries))).toEqual(new Set([1]));
   });
+});
+
+test.each(NEMESIS_NAMES)('--nemesis %s injects faults, which a correct program survives', (nemesis) => {
+  for (const nodes of ['n0,n1', 'n0,n1,n2,n3,n4']) {
+    const { run, result } = fakeProgram((node, message) => node.reply(message), {
+      nemesis,
+      nodes,
+      availability: 0,
+      rate: 3,
+    }).run();
+    expect(run.plan.faults.length).toBeGreaterThan(0);
+    expect(result.claimResult.verdict).toBe('holds');
+  }
 });
 
 test('requests reach a node together more often with bursts', () => {

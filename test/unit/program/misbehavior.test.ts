@@ -73,7 +73,7 @@ test("a failure of the engine names the node, and shows a panic's first lines", 
       throw new ProgramFailure('it never waits.', stderr);
     }),
   );
-  expect(run).toThrow(/^n1 cannot be run: it never waits\.\nLast lines of its stderr:\n {2}n1 \| panic: the cause\n/);
+  expect(run).toThrow(/^n1 was stopped: it never waits\.\nLast lines of its stderr:\n {2}n1 \| panic: the cause\n/);
   expect(processes.every(({ isKilled }) => isKilled)).toBe(true);
 });
 

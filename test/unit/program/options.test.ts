@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { flagsText, parseTestFlags } from '../../../src/cli/maelstrom-options.ts';
-import { counter, defineTest, program, type ProgramTestDefinition } from '../../../src/program/index.ts';
+import { counter, defineTest, program } from '../../../src/program/index.ts';
 import { defineTest as defineServiceTest, node } from '../../../src/service/index.ts';
 import { runCliHere } from '../../helpers/run-cli-here.ts';
 
@@ -31,6 +31,7 @@ test.each([
   ['maelstrom --bin x --nemesis partitions', 'unknown fault "partitions". Did you mean "partition"?'],
   ['maelstrom --bin x --nemesis kill --faults doctor', 'mutually exclusive'],
   ['maelstrom --bin x --nemesis-interval 3', 'requires --nemesis'],
+  ['maelstrom --bin x --nemesis kill --nemesis-interval 61', 'a run may have no fault'],
   ['maelstrom --bin x --time-limit 20s', 'invalid --time-limit "20s"'],
   ['maelstrom --bin x --latency-dist normal', 'unknown --latency-dist "normal"'],
   ['maelstrom --bin x --nodes a,cat', 'only clients start with "c"'],
@@ -58,7 +59,7 @@ describe('a test file', () => {
     [{ workload: counter(), messages: { ad: {} } }, 'Did you mean "add"?'],
     [{ messages: {} }, 'remove "messages"'],
   ])('with %j is refused', (changes, message) => {
-    expect(() => defineTest({ ...valid, ...changes } as ProgramTestDefinition)).toThrow(message);
+    expect(() => defineTest({ ...valid, ...changes })).toThrow(message);
   });
 
   test('of services cannot have a program', () => {

@@ -1,0 +1,114 @@
+// The command with real programs. The fake engine of test/unit/program covers the details.
+import { copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { requireSupervisor } from '../helpers/programs.ts';
+import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
+
+const ECHO = 'maelstrom test -w echo --node-count 1 --time-limit 2 --recovery 0 --bin ./echo.sh';
+const CASE = 'reports/cases/maelstrom-echo-none-1';
+
+/** A folder with the fixture, and a function that runs a command line there. Only single quotes group words. */
+function workspace(): { folder: string; capcheck: (line: string) => Promise<Finished> } {
+  const folder = temporaryFolder();
+  copyFileSync('test/fixtures/programs/echo.sh', join(folder, 'echo.sh'));
+  const wordsOf = (line: string): string[] =>
+    [...line.matchAll(/'([^']*)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  return { folder, capcheck: (line) => runBuiltCli(wordsOf(line), { cwd: folder, env: { TMPDIR: folder } }) };
+}
+
+/** The command that an output suggests after this label. */
+function suggested(label: string, output: string): string {
+  return new RegExp(`^${label}: npx capcheck (.*)$`, 'm').exec(output)![1]!;
+}
+
+describe('under the supervisor', () => {
+  test('a pass has statistics, a case, a page and logs', async (context) => {
+    requireSupervisor(context);
+    const { folder, capcheck } = workspace();
+    const { code, out, err } = await capcheck(`${ECHO} --log-stderr -- : 1`);
+    expect(code, err).toBe(0);
+    expect(out).toContain('messages: 2.00 per operation');
+    expect(out).toContain('Engine: supervisor.');
+    expect(err).toMatch(/\d n0 \| the last words\n/);
+    const read = (label: string, file = ''): string =>
+      readFileSync(join(folder, new RegExp(`^${label}: (.*)$`, 'm').exec(err)![1]!, file), 'utf8');
+    expect(JSON.parse(read('case'))).toMatchObject({ verdict: 'holds', plan: { program: { timeLimit: 2 } } });
+    expect(read('case')).not.toContain('echo.sh');
+    expect(read('page')).toContain('the last words');
+    expect(read('logs', 'n0.log')).toMatch(/^ *\d+\.\d{6} the last words\n$/);
+    expect(readdirSync(folder).filter((name) => name.startsWith('capcheck-program'))).toEqual([]);
+  });
+
+  test('the printed commands replay, shrink and explain a failure', async (context) => {
+    requireSupervisor(context);
+    const { capcheck } = workspace();
+    const found = await capcheck(`${ECHO} -- 'echo oops' 4`);
+    expect(found.code, found.err).toBe(1);
+    expect(found.out).toMatch(/n0 printed a line that is not JSON: oops\n[^]*n0 \| the last words\n/);
+    const replayed = await capcheck(suggested('reproduce', found.out));
+    expect(replayed.out).toContain('identical to the previous run');
+    const shrunk = await capcheck(suggested('shrink', replayed.out).replace(' --bin', ' --workers 2 --bin'));
+    expect(shrunk.out).toContain('to 0 faults, 4 operations');
+    const explained = await capcheck(
+      suggested('explain', shrunk.out).replace(' --bin', ' --futures 1 --workers 1 --bin'),
+    );
+    expect(explained.out).toContain('Causal chain');
+    expect(await capcheck(`replay ${CASE}.json`)).toMatchObject({
+      code: 254,
+      err: expect.stringContaining('--bin PATH'),
+    });
+  });
+
+  test('a campaign is not resumed with a changed program', async (context) => {
+    requireSupervisor(context);
+    const { folder, capcheck } = workspace();
+    const campaign =
+      "campaign --bin ./echo.sh --maelstrom '-w echo --node-count 1 --time-limit 2' --seeds 1..3 --resume";
+    expect((await capcheck(campaign)).out).toContain('maelstrom-echo: 3 runs');
+    writeFileSync(join(folder, 'echo.sh'), '\n', { flag: 'a' });
+    expect(await capcheck(campaign)).toMatchObject({ code: 254, err: expect.stringContaining('code version') });
+  });
+
+  test('a test file can have its own messages, and a program for each role', async (context) => {
+    requireSupervisor(context);
+    const { folder, capcheck } = workspace();
+    writeFileSync(
+      join(folder, 'ids.ts'),
+      `import { defineTest, program, uniqueIds } from 'capcheck/program';
+      export default defineTest({
+        nodes: { a: program('./echo.sh'), b: program('sh', { args: ['echo.sh'], count: 2 }) },
+        workload: uniqueIds(),
+        messages: { generate: { request: () => ({ type: 'echo', echo: 'same' }), result: (reply) => reply['echo'] } },
+        timeLimit: 2,
+      });`,
+    );
+    const { code, out, err } = await capcheck('run ./ids.ts --seed 1');
+    expect(code, err).toBe(1);
+    expect(out).toContain('The id same was issued');
+    const recorded: unknown = JSON.parse(readFileSync(join(folder, 'reports/cases/ids-none-1.json'), 'utf8'));
+    const engine: unknown = expect.stringMatching(/^supervisor [0-9a-f]{16}$/);
+    expect(recorded).toMatchObject({
+      engines: { a: engine, b: engine },
+      plan: { program: { nodes: ['a', 'b1', 'b2'] } },
+    });
+    expect((await capcheck(suggested('reproduce', out))).out).toContain('identical to the previous run');
+  });
+});
+
+test.skipIf(process.platform === 'win32')(
+  'a failure in real time is saved as it happened, and not shrunk',
+  async () => {
+    const { folder, capcheck } = workspace();
+    // Fails only in the second process, after the trial. A repetition would pass.
+    const once = `[ -e ${folder}/1 ] && [ ! -e ${folder}/2 ] && : > ${folder}/2 && exit 7; : > ${folder}/1`;
+    const { code, out, err } = await capcheck(`${ECHO} --engine real-time -- '${once}' 1`);
+    expect(code, err).toBe(1);
+    expect(out).toContain('Runs cannot be replayed exactly');
+    expect(existsSync(join(folder, '2'))).toBe(true);
+    expect(readFileSync(join(folder, `${CASE}.json`), 'utf8')).toContain('n0 exited with code 7');
+    const shrunk = await capcheck(`shrink ${CASE}.json --bin ./echo.sh`);
+    expect(shrunk).toMatchObject({ code: 254, err: expect.stringContaining('needs an exact engine') });
+  },
+);
