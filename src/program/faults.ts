@@ -18,7 +18,7 @@ const COMMON_KINDS: readonly FaultKind[] = [
   'pause',
   'slow-cpu',
 ];
-const CLOCK_KINDS: readonly FaultKind[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe', 'clock-freeze'];
+const CLOCK_KINDS: readonly FaultKind[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe'];
 const DISK_KINDS: readonly FaultKind[] = ['power-loss', 'mid-write-power-loss', 'slow-disk', 'stalled-disk'];
 
 /** The faults that have an effect under each engine. */
