@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { NEMESIS_NAMES } from '../../../src/program/faults.ts';
-import { caseOf } from '../../../src/search/case-file.ts';
+import { caseOf, validateCase } from '../../../src/search/case-file.ts';
 import type { TracedMessage } from '../../../src/simulation/trace.ts';
 import { outputOf } from '../../../src/text/output-lines.ts';
 import { fakeProgram, type Handler, type Received } from './fake-program.ts';
@@ -204,6 +204,13 @@ test('a case has the options, the engine and the hash; its digest covers the con
   expect(engines).toEqual({ fake: 'wasi 0123' });
   expect(recorded('a').digest).toBe(digest);
   expect(recorded('b').digest).not.toBe(digest);
+});
+
+test('a case can be read again, but not without its program', () => {
+  const { system, run } = fakeProgram(chatty, { nemesis: 'network,kill,clock' });
+  const content: unknown = JSON.parse(JSON.stringify(caseOf(run())));
+  expect(validateCase([system], 'case.json', content)).toEqual(content);
+  expect(() => validateCase([], 'case.json', content)).toThrow('name it with --bin PATH');
 });
 
 test('the result says that real time cannot be replayed', () => {
