@@ -65,7 +65,7 @@ export const SPANNER: readonly Bug[] = [
   {
     bug: 'a new leader does not wait out the timestamps in its log',
     file: 'spanner/tablet-replica.ts',
-    right: 'yield* mechanisms.commitWait(host, clock, this.tablet.floor);',
+    right: 'yield* mechanisms.commitWait(host, clock, floor);',
     wrong: '',
   },
   {
@@ -73,5 +73,17 @@ export const SPANNER: readonly Bug[] = [
     file: 'spanner/tablet.ts',
     right: 'if (this.outcomes.has(command.id)) return undefined;',
     wrong: '',
+  },
+  {
+    bug: 'the timestamps of prepares are never collected',
+    file: 'spanner/coordinator.ts',
+    right: 'timestamps.push(reply.timestamp);',
+    wrong: '',
+  },
+  {
+    bug: 'replica moves are refused',
+    file: 'spanner/resharder.ts',
+    right: 'to === undefined',
+    wrong: 'to !== undefined',
   },
 ];

@@ -4,7 +4,6 @@ import { test } from 'vitest';
 import { checkTwoPhaseCommit } from '../../src/models/spanner/checks/two-phase-commit.ts';
 import { checkConfiguredReplication } from '../../src/models/dynamo/checks/configured-replication.ts';
 import { checkSessionIsolation } from '../../src/models/whatsapp/checks/session-isolation.ts';
-import { externalConsistency } from '../../src/checkers/external-consistency/external-consistency.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
 
@@ -47,6 +46,16 @@ test('broken-lock: two undecided transactions share a key that one writes, and t
   );
 });
 
+test('commit-below-prepare: the first decision is a commit below an earlier prepare', () => {
+  const ofOne = commitSteps.map((steps) => steps.map((step) => ({ ...step, id: 't1' })));
+  expectSameAnomaly('commit-below-prepare', ofOne, checkSteps, (reported) => {
+    const steps = withoutRepetitions(reported);
+    const at = steps.findIndex(({ step }) => step === 'decide');
+    const isBelow = steps[at]?.timestamp === 1;
+    return isBelow && steps.slice(0, at).some(({ step, timestamp }) => step === 'prepare' && timestamp === 2);
+  });
+});
+
 test('unfounded-outcome: an ending is not that of the first decision before it', () => {
   expectSameAnomaly('unfounded-outcome', commitSteps, checkSteps, (reported) =>
     withoutRepetitions(reported).some((end, at, steps) => {
@@ -83,27 +92,6 @@ test('dropped-copy: a version is deleted that one of its owners has not taken be
           taken.some((step) => step.owners.includes(owner) && step.versions.includes(version));
         return isDrop && !owners.every((owner) => versions.every((version) => has(owner, version)));
       }),
-  );
-});
-
-test('commit-below-prepare: a successful commit is below one of its prepares', () => {
-  const commit = fc.record({
-    outcome: fc.constantFrom('ok', 'ok', 'info', 'fail'),
-    offsets: fc.array(fc.integer({ min: -2, max: 1 }), { maxLength: 3 }),
-  });
-  expectSameAnomaly(
-    'commit-below-prepare',
-    fc.array(commit, { maxLength: 5 }),
-    (commits) => {
-      const recording = new Recording();
-      commits.forEach(({ outcome, offsets }, i) => {
-        const commitTimestamp = 10 * (i + 1);
-        const prepareTimestamps = offsets.map((offset) => commitTimestamp + offset);
-        recording.invoke(i, 'write', ['x', i]).complete(i, outcome, undefined, { commitTimestamp, prepareTimestamps });
-      });
-      return externalConsistency({ read: 'read', write: 'write' }).check(recording.history());
-    },
-    (commits) => commits.some(({ outcome, offsets }) => outcome === 'ok' && offsets.some((offset) => offset > 0)),
   );
 });
 

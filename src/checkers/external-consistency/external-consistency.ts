@@ -1,7 +1,4 @@
-import type { History } from '../../history/history.ts';
-import { cite, sentence } from '../../text/sentence.ts';
 import type { Guarantee } from '../guarantee.ts';
-import { type Anomaly, verdictOf } from '../verdict.ts';
 import { checkExternalConsistency } from './check-external-consistency.ts';
 import { standardName, withStandardNames } from '../standard-names.ts';
 
@@ -13,8 +10,6 @@ export const EXTERNAL_CONSISTENCY: Omit<Guarantee, 'check'> = {
   anomalies: {
     'stale-order':
       'A transaction began after another had completed, but its timestamp does not place it after that one.',
-    'commit-below-prepare':
-      'A transaction got an earlier timestamp than one of its participants had allowed, so reads there may miss it.',
     'missing-commit': 'A read missed a write that was committed before the read timestamp.',
     'future-commit': 'A read saw a write that was not yet committed at the read timestamp.',
     'duplicate-timestamp': 'Two transactions on the same key committed at the same timestamp.',
@@ -47,28 +42,7 @@ export function externalConsistency({ read, write, staleReads = [] }: Timestampe
       const strongReads = [...new Set(history.invocations.map(({ invoke }) => invoke.f))].filter(
         (f) => !stale.includes(f),
       );
-      const verdict = checkExternalConsistency(history, { strongReads });
-      const early = verdict.verdict === 'violated' ? [] : findCommitsBelowPrepares(history);
-      return early.length === 0 ? verdict : verdictOf(early, verdict.exercised);
+      return checkExternalConsistency(history, { strongReads });
     },
   };
-}
-
-/**
- * A participant serves reads below its prepare timestamp without waiting for the decision (Corbett et al., OSDI 2012,
- * section 4.1.3). Few reads fall into that gap, so commits that report their `prepareTimestamps` are compared with them.
- */
-function findCommitsBelowPrepares({ invocations }: History): readonly Anomaly[] {
-  return invocations.flatMap((operation) => {
-    const prepares = operation.completion?.['prepareTimestamps'];
-    if (operation.outcome !== 'ok' || !Array.isArray(prepares)) return [];
-    const gap = Math.max(...prepares.map(Number)) - Number(operation.completion?.['commitTimestamp']);
-    if (!(gap > 0)) return [];
-    return [
-      {
-        kind: 'commit-below-prepare',
-        ...sentence`${operation} committed ${cite.duration(gap)} below the timestamp at which a participant had prepared it.`,
-      },
-    ];
-  });
 }

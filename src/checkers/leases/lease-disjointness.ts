@@ -12,7 +12,7 @@ export const LEASE_DISJOINTNESS: Guarantee = {
   evidence: 'white-box',
   anomalies: {
     'overlapping-leases': 'Two servers led the same group at the same time.',
-    'answer-without-lease': 'A server answered as the leader of a group after its lease had ended.',
+    'answer-without-lease': 'A server answered as the leader of a group without a valid lease.',
   },
   check: checkLeaseDisjointness,
 };
@@ -29,7 +29,7 @@ interface LeadershipInterval {
 /**
  * Checks that a group has at most one leader at a time: the lease intervals of different holders (a server under a
  * ballot) never overlap (Corbett et al., Spanner, OSDI 2012, section 4.1.1). A released lease ends at its release.
- * Answers that name their lease and their time (`underLease`) must precede its end. O(n log n).
+ * Answers that name their lease and their time (`underLease`) must name a claimed one, and precede its end. O(n log n).
  */
 export function checkLeaseDisjointness(history: History): Verdict {
   const claims = history.view(readLeaseClaims);
@@ -137,11 +137,13 @@ function findLateAnswers(answers: readonly LeasedAnswer[], claims: readonly Leas
   }
   return answers.flatMap(({ group, ballot, lease, at, operation }) => {
     const end = ends.get(lease);
-    if (end === undefined || at <= end) return [];
+    if (end !== undefined && at <= end) return [];
     const answered = sentence`${operation} was answered by the leader of group ${group} (ballot ${cite.value(ballot)}) at ${cite.timestamp(at)}`;
-    return [
-      { kind: 'answer-without-lease', ...sentence`${answered}, ${cite.duration(at - end)} after its lease had ended.` },
-    ];
+    const problem =
+      end === undefined
+        ? sentence`but no server claimed that lease`
+        : sentence`${cite.duration(at - end)} after its lease had ended`;
+    return [{ kind: 'answer-without-lease', ...sentence`${answered}, ${problem}.` }];
   });
 }
 

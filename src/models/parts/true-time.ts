@@ -83,7 +83,9 @@ export class TrueTime implements IntervalClock {
     const drift = this.#driftIn(at - sentAt);
     const agreed = agreeOnInterval(offsets.map((offset) => widen(offset, drift)));
     if (agreed === undefined) return;
-    this.#synced = { earliest: at + agreed.earliest, latest: at + agreed.latest, at };
+    const polled = { earliest: at + agreed.earliest, latest: at + agreed.latest };
+    this.#host.always(!this.isReady || !isApart(polled, this.now()), 'a poll agrees with the interval before it');
+    this.#synced = { ...polled, at };
     this.#host.annotate('clock', () => agreed);
     this.#host.sometimes(
       'true time: a master was outvoted',

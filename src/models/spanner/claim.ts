@@ -10,8 +10,9 @@ import {
 } from 'capcheck/checkers';
 import { faultsOf } from 'capcheck/simulation';
 import { CONSTANT_TOTAL } from './checks/constant-total.ts';
+import { exactBalances } from './checks/exact-balances.ts';
 import { REPEATABLE_SNAPSHOTS } from './checks/repeatable-snapshots.ts';
-import { reshardingProgress } from './checks/resharding-progress.ts';
+import { snapshotBounds } from './checks/snapshot-bounds.ts';
 import { TWO_PHASE_COMMIT } from './checks/two-phase-commit.ts';
 import { VOCABULARY } from './operations.ts';
 
@@ -32,13 +33,14 @@ export const SPANNER_CLAIM: Claim = {
       ignore: ['txn', 'snapshot', 'transfer', 'balances', 'split', 'merge', 'move'],
     }),
     CONSTANT_TOTAL,
+    exactBalances({ openingBalance: 100 }),
     REPEATABLE_SNAPSHOTS,
+    snapshotBounds({ uncertaintyMicros: 250_000 }),
     noLostCommit({ txn: 'txn', read: 'read', write: 'write' }),
     TWO_PHASE_COMMIT,
     LEASE_DISJOINTNESS,
     minorityRefuses({ leaseMargin: 1.5 }),
     LIVENESS,
-    reshardingProgress({ toleratedRefusals: 1 }),
   ],
   tradeoffs: [],
   contract: {

@@ -1,9 +1,16 @@
-import type { Client, Completion, Host, PlannedOperation, Task } from 'capcheck/simulation';
+import {
+  type Client,
+  type Completion,
+  type Host,
+  type PlannedOperation,
+  type Task,
+  timeoutOf,
+} from 'capcheck/simulation';
 import type { MergeRequest, MoveRequest, SnapshotRequest, SpannerMessage, SplitRequest } from './messages.ts';
 import { type Attempt, Session, Transaction } from './transaction.ts';
 import { type MicroOperation, onHotKey } from './workload.ts';
 
-const OPERATION_TIMEOUT_MICROS = 2_500_000;
+export const OPERATION_TIMEOUT_MICROS = 2_500_000;
 const RETRY_MICROS = 20_000;
 /**
  * Applications compute between their reads and the commit. Some take long, so that tablets move and leaders change
@@ -11,6 +18,7 @@ const RETRY_MICROS = 20_000;
  */
 const LONG_TRANSACTIONS_PERCENT = 20;
 const LONG_MICROS = 400_000;
+const CANCELLED_PERCENT = 5;
 const REPEATED_TIMESTAMPS_PERCENT = 75;
 
 export interface Transfer {
@@ -23,11 +31,19 @@ export interface Transfer {
 export class SpannerClient implements Client {
   readonly #host: Host<SpannerMessage>;
   readonly #session: Session;
+  readonly #shortTimeoutMicros: number;
   /** The last timestamp that this client received, from a commit or a snapshot. */
   #lastTimestamp: number | null = null;
 
-  constructor(host: Host<SpannerMessage>, servers: readonly string[], home: string) {
+  /** @param shortTimeoutMicros timeout of most transactions and reads during faults */
+  constructor(
+    host: Host<SpannerMessage>,
+    servers: readonly string[],
+    home: string,
+    shortTimeoutMicros = OPERATION_TIMEOUT_MICROS,
+  ) {
     this.#host = host;
+    this.#shortTimeoutMicros = shortTimeoutMicros;
     this.#session = new Session(host, servers, home);
   }
 
@@ -92,7 +108,7 @@ export class SpannerClient implements Client {
   *#attempt(operation: PlannedOperation, run: (transaction: Transaction) => Task<unknown>): Task<Completion> {
     const { id, value } = operation;
     const priority = this.#host.now();
-    const deadline = this.#deadline();
+    const deadline = this.#deadline(operation);
     for (let i = 0; this.#host.now() < deadline; i++) {
       const owner = { id: `${this.#host.name}/${id}/${i}`, priority };
       const transaction = new Transaction(this.#host, this.#session, owner, deadline);
@@ -104,12 +120,11 @@ export class SpannerClient implements Client {
       if (result !== undefined) {
         if (this.#host.randomBelow(100) < LONG_TRANSACTIONS_PERCENT)
           yield* this.#host.sleep(this.#host.randomBelow(LONG_MICROS));
-        const attempt: Attempt = yield* transaction.commit();
+        const attempt: Attempt = yield* transaction.commit(this.#host.randomBelow(100) < CANCELLED_PERCENT);
         const { underLease } = transaction;
         if (attempt.type === 'committed') {
           this.#lastTimestamp = attempt.timestamp;
-          const prepares = attempt.prepared.length > 0 && { prepareTimestamps: attempt.prepared };
-          return { type: 'ok', value: result, extra: { commitTimestamp: attempt.timestamp, ...prepares, underLease } };
+          return { type: 'ok', value: result, extra: { commitTimestamp: attempt.timestamp, underLease } };
         }
         if (attempt.type === 'unknown')
           return { type: 'info', value, error: 'the outcome of the commit is unknown', extra: { underLease } };
@@ -130,7 +145,7 @@ export class SpannerClient implements Client {
   ): Task<Completion> {
     const keys = steps.map(([, key]) => key);
     const request: SnapshotRequest = { kind: 'snapshot', keys, at, stalenessMicros };
-    const server = yield* this.#snapshotFromAnyone(request);
+    const server = yield* this.#snapshotFromAnyone(request, this.#deadline(operation));
     if (server === undefined) return { type: 'fail', value: operation.value, error: 'no replica was up to date' };
     const { values, timestamp, replica } = server;
     const value = steps.map(([step, key], i) => [step, key, values[i] ?? null]);
@@ -147,8 +162,10 @@ export class SpannerClient implements Client {
     const at = isRepeated ? this.#lastTimestamp : null;
     const completion = yield* this.#readAtOnce(operation, steps, at, stalenessMicros);
     const timestamp = completion.extra?.['readTimestamp'];
-    if (typeof timestamp === 'number') this.#lastTimestamp = timestamp;
-    return completion;
+    if (typeof timestamp !== 'number') return completion;
+    this.#lastTimestamp = timestamp;
+    const bound = at === null ? { stalenessMicros } : { requestedTimestamp: at };
+    return { ...completion, extra: { ...completion.extra, ...bound } };
   }
 
   *#balances(operation: PlannedOperation, accounts: readonly string[]): Task<Completion> {
@@ -163,8 +180,8 @@ export class SpannerClient implements Client {
 
   *#snapshotFromAnyone(
     request: SnapshotRequest,
+    deadline: number,
   ): Task<{ values: readonly unknown[]; timestamp: number; replica: string } | undefined> {
-    const deadline = this.#deadline();
     for (const replica of this.#session.nearestFirst(this.#host.randomBelow(3))) {
       const timeout = Math.min(900_000, deadline - this.#host.now());
       if (timeout <= 0) return undefined;
@@ -180,7 +197,7 @@ export class SpannerClient implements Client {
    */
   *#reshard({ f, id, value }: PlannedOperation): Task<Completion> {
     const { at, from } = value as { readonly at: string; readonly from?: string };
-    const deadline = this.#deadline();
+    const deadline = this.#host.now() + OPERATION_TIMEOUT_MICROS;
     const group = yield* this.#session.locate(at, deadline);
     if (group === undefined) return { type: 'fail', value, error: 'no server knows the key' };
     const change: SplitRequest | MergeRequest =
@@ -191,8 +208,8 @@ export class SpannerClient implements Client {
     return reply.status === 'ok' ? { type: 'ok', value } : { type: 'fail', value, error: reply.why };
   }
 
-  #deadline(): number {
-    return this.#host.now() + OPERATION_TIMEOUT_MICROS;
+  #deadline(operation: PlannedOperation): number {
+    return this.#host.now() + timeoutOf(operation, OPERATION_TIMEOUT_MICROS, this.#shortTimeoutMicros);
   }
 }
 

@@ -52,7 +52,7 @@ export class Coordinator {
     if (!tablet.outcomes.has(id) && !(yield* this.#manager.replica.propose({ type: 'abort', id }))) return NOT_LEADING;
     const timestamp = tablet.outcomes.get(id) ?? null;
     if (timestamp !== null) yield* this.#commitWait(timestamp);
-    return { status: 'ended', timestamp };
+    return { status: 'ended', timestamp: timestamp === null ? null : this.#revealed(timestamp) };
   }
 
   /** Sends a request to the leader of its group. Undefined if none answers in time. */
@@ -89,6 +89,15 @@ export class Coordinator {
     if (prepared === undefined) return yield* this.#abort(transaction.id, participants, 'a participant refused');
     if (!this.#manager.isServing) return yield* this.#abort(transaction.id, participants, 'the lease ran out');
     host.sometimes('spanner: transaction over several groups', participants.length > 0);
+    host.always(
+      replica.tablet.outcomes.has(transaction.id) ||
+        locks.holdsAll(
+          transaction.id,
+          own.reads.map(({ key }) => key),
+          own.writes,
+        ),
+      'a coordinator holds its own locks when it decides',
+    );
     const floors = replica.environment.mechanisms.arePreparesRespected ? prepared : [];
     const timestamp = Math.max(this.#manager.nextTimestamp(), ...floors);
     this.#manager.assigned(timestamp);
@@ -98,7 +107,7 @@ export class Coordinator {
     yield* this.#commitWait(timestamp);
     locks.release(transaction.id);
     this.#notifyParticipants(participants, transaction.id, timestamp);
-    return { status: 'committed', timestamp, prepared };
+    return { status: 'committed', timestamp: this.#revealed(timestamp) };
   }
 
   /** Phase one at all participants. Returns their prepare timestamps, or undefined if one did not prepare. */
@@ -156,7 +165,7 @@ export class Coordinator {
   *#announce(outcome: number | null): Task<CommitReply> {
     if (outcome === null) return { status: 'aborted', why: 'already aborted' };
     yield* this.#commitWait(outcome);
-    return { status: 'committed', timestamp: outcome };
+    return { status: 'committed', timestamp: this.#revealed(outcome) };
   }
 
   *#commitWait(timestamp: number): Task<void> {
@@ -164,10 +173,17 @@ export class Coordinator {
     yield* mechanisms.commitWait(host, clock, timestamp);
   }
 
+  /** Asserts that others may learn of a commit. */
+  #revealed(timestamp: number): number {
+    const { host, clock } = this.#manager.replica.environment;
+    host.always(timestamp < clock.now().earliest, 'a commit is revealed only after its timestamp has passed');
+    return timestamp;
+  }
+
   #notifyParticipants(participants: readonly string[], id: string, timestamp: number | null): void {
     for (const group of participants) {
       const request: DecideRequest = { kind: 'decide', group, id, timestamp };
-      this.#manager.host.spawn(`tell ${group} of ${id}`, this.askLeaderOf(request, DECIDE_TIMEOUT_MICROS));
+      this.#manager.host.spawn(`notify ${group} of ${id}`, this.askLeaderOf(request, DECIDE_TIMEOUT_MICROS));
     }
   }
 

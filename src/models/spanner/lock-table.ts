@@ -67,6 +67,7 @@ export class LockTable {
       if (held !== undefined && this.#rules.suffices(held, mode)) return true;
       if (this.#woundBlockers(owner, key, mode)) {
         own.locks.set(key, mode);
+        this.#verifyExclusion(key);
         return true;
       }
       const timeout = deadline - this.#host.now();
@@ -86,10 +87,17 @@ export class LockTable {
   restore(owner: LockOwner, key: string, mode: LockMode): void {
     this.enter(owner);
     this.#holders.get(owner.id)?.locks.set(key, mode);
+    this.#verifyExclusion(key);
   }
 
   holds(id: string, key: string): boolean {
     return this.#holders.get(id)?.locks.has(key) === true;
+  }
+
+  /** Whether a transaction holds the locks that it needs to commit. */
+  holdsAll(id: string, reads: readonly string[], writes: readonly { readonly key: string }[]): boolean {
+    const locks = this.#holders.get(id)?.locks;
+    return reads.every((key) => this.holds(id, key)) && writes.every(({ key }) => locks?.get(key) === 'exclusive');
   }
 
   /** Protects a prepared or committing transaction from being wounded. */
@@ -121,6 +129,11 @@ export class LockTable {
     const now = this.#host.now();
     for (const [id, holder] of [...this.#holders])
       if (!holder.isProtected && now - holder.touchedAt > idleMicros) this.release(id);
+  }
+
+  #verifyExclusion(key: string): void {
+    const modes = [...this.#holders.values()].flatMap(({ locks }) => locks.get(key) ?? []);
+    this.#host.always(modes.length <= 1 || !modes.includes('exclusive'), 'an exclusive lock has no other holder');
   }
 
   /** Wounds younger transactions that block a lock. Returns whether none is left. */

@@ -61,7 +61,7 @@ export interface DecideRequest extends Message<'decide', DoneReply> {
   readonly timestamp: number | null;
 }
 
-/** Participant → coordinator: requests the outcome of a transaction. */
+/** Participant or client → coordinator: requests the outcome of a transaction, and aborts it if it is unknown. */
 export interface OutcomeRequest extends Message<'ending', OutcomeReply> {
   readonly group: string;
   readonly id: string;
@@ -128,9 +128,9 @@ export type ReadReply =
 export type LocateReply =
   { readonly status: 'ok'; readonly group: string; readonly leader: string | null } | NotLeading;
 
-/** `aborted` is final: the transaction will never commit. Only a first answer has the timestamps of the prepares. */
+/** `aborted` is final: the transaction will never commit. */
 export type CommitReply =
-  | { readonly status: 'committed'; readonly timestamp: number; readonly prepared?: readonly number[] }
+  | { readonly status: 'committed'; readonly timestamp: number }
   | { readonly status: 'aborted'; readonly why: string }
   | NotLeading;
 

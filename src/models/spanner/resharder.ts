@@ -70,6 +70,10 @@ export class Resharder {
     if (to === undefined) return { status: 'refused', why: 'every server has a replica' };
     const next = voters.with(voters.indexOf(from), to);
     const isChosen = log.leadership !== undefined && (yield* log.leadership.reconfigure(next));
+    environment.host.always(
+      !isChosen || (!next.includes(from) && new Set(next).size === voters.length),
+      'a move replaces exactly one replica',
+    );
     return isChosen ? { status: 'ok' } : { status: 'not-leading', leader: null };
   }
 
@@ -110,6 +114,7 @@ export class Resharder {
     const { replica, host } = this.#manager;
     const { environment, group: from } = replica;
     const handover = replica.tablet.handover();
+    host.always(replica.tablet.isFrozen, 'only a frozen group hands over its keys');
     while (replica.manager === this.#manager) {
       const group = environment.heirOf(from, handover.range.low);
       const request: AbsorbRequest | undefined =

@@ -10,13 +10,14 @@ import {
   type Phases,
   phasesOf,
   type PlannedServer,
+  positiveSettings,
   type Random,
   type Simulation,
   type SystemPlan,
   type Topology,
 } from 'capcheck/simulation';
 import { SPANNER_CLAIM } from './claim.ts';
-import { SpannerClient } from './client.ts';
+import { OPERATION_TIMEOUT_MICROS, SpannerClient } from './client.ts';
 import type { SpannerMessage } from './messages.ts';
 import { contains, type Handover, type KeyRange } from './tablet.ts';
 import { Spanserver } from './spanserver.ts';
@@ -34,6 +35,8 @@ const CLIENTS = 6;
 const MASTERS = 3;
 const SPARE_SERVER_PERCENT = 25;
 const WIDE_READS_PERCENT = 30;
+/** With a short timeout, requests end within a partition, and show whether its minority refuses them. */
+const SHORT_TIMEOUTS_MICROS = [300_000, 300_000, 500_000, OPERATION_TIMEOUT_MICROS];
 const GROUPS = [
   { group: 'g1', origin: openTablet({ low: '', high: 'm' }) },
   { group: 'g2', origin: openTablet({ low: 'm', high: '' }) },
@@ -63,7 +66,11 @@ export const SPANNER: DefinedSystem<Mechanisms> = defineSystem({
       .map(({ name }) => name);
   },
   drawTopology,
-  drawSettings: (random) => ({ skewedKeys: random.percent(50), wideReads: random.percent(WIDE_READS_PERCENT) }),
+  drawSettings: (random) => ({
+    skewedKeys: random.percent(50),
+    wideReads: random.percent(WIDE_READS_PERCENT),
+    shortTimeoutMicros: random.pick(SHORT_TIMEOUTS_MICROS),
+  }),
   drawOperations: drawSpannerOperations,
   build: buildSpanner,
 });
@@ -122,5 +129,7 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, mechanisms: Mech
     if (!server.votes) node.clock.leapSecond = mechanisms.leapSecond;
     else node.clock.shift(1_000_000 * (members.indexOf(server.name) + 1));
   }
-  addClients(simulation, plan, PHASES, (host, { home }) => new SpannerClient(host, members, home));
+  const defaults = { shortTimeoutMicros: OPERATION_TIMEOUT_MICROS };
+  const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...defaults, ...settings });
+  addClients(simulation, plan, PHASES, (host, { home }) => new SpannerClient(host, members, home, shortTimeoutMicros));
 }

@@ -173,6 +173,10 @@ export class Spanserver implements Program {
         return { status: 'refused', why: 'timestamp beyond safe time' };
       if (!replica.tablet.owns(key)) return { status: 'refused', why: `${key} moved` };
       this.#host.sometimes('spanner: snapshot read at a follower', replica.log.leadership === undefined);
+      this.#host.always(
+        [...replica.tablet.prepared.values()].every((prepared) => prepared.timestamp > timestamp),
+        'a snapshot is below every undecided transaction',
+      );
       values.push(replica.tablet.valueAt(key, timestamp));
     }
     return { status: 'ok', values, timestamp };

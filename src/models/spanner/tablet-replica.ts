@@ -1,5 +1,6 @@
 import { type LogOwner, ReplicatedLog } from 'capcheck/parts';
 import { Condition, hashText, type Task } from 'capcheck/simulation';
+import { verifyCommand, verifyState } from './invariants.ts';
 import type { Placement } from './messages.ts';
 import { type Command, type Offspring, Tablet, type TabletState } from './tablet.ts';
 import { TransactionManager } from './transaction-manager.ts';
@@ -35,6 +36,7 @@ export class TabletReplica implements LogOwner {
     this.environment = environment;
     this.group = group;
     this.tablet = new Tablet(origin, environment.mechanisms);
+    verifyState(environment.host, this.tablet);
     this.#safer = new Condition(environment.host, `safe time of ${group}`);
     this.log = new ReplicatedLog(
       environment.host,
@@ -132,7 +134,9 @@ export class TabletReplica implements LogOwner {
     const chosen = command as Command;
     const written = this.#keysWritten(chosen);
     if (this.log.leadership !== undefined) this.#observeStep(chosen, written);
+    const verifyResult = verifyCommand(this.environment.host, this.tablet, chosen, written, this.#closedTimestamp);
     const handover = this.tablet.apply(chosen);
+    verifyResult(handover);
     for (const key of written) this.environment.host.annotate('state', () => ({ key, value: this.tablet.latest(key) }));
     if (chosen.type === 'split' && handover !== undefined)
       this.environment.createGroup({ group: chosen.into, origin: handover, voters: chosen.voters });
@@ -142,6 +146,7 @@ export class TabletReplica implements LogOwner {
   }
 
   takeSnapshot(): TabletState {
+    verifyState(this.environment.host, this.tablet);
     return this.tablet.snapshot();
   }
 
@@ -152,6 +157,16 @@ export class TabletReplica implements LogOwner {
   installSnapshot(state: unknown): void {
     const installed = state as TabletState;
     this.tablet.install(installed);
+    const { host } = this.environment;
+    const { isFrozen, floor, prepared, outcomes } = this.tablet;
+    verifyState(host, this.tablet);
+    host.always(
+      isFrozen === installed.isFrozen &&
+        floor === installed.handover.floor &&
+        prepared.size === installed.prepared.length &&
+        outcomes.size === installed.handover.outcomes.length,
+      'a snapshot replaces the whole state of a tablet',
+    );
     for (const offspring of installed.offspring) this.environment.createGroup(offspring);
     this.#safer.notify();
   }
@@ -163,8 +178,9 @@ export class TabletReplica implements LogOwner {
       if (!tablet.outcomes.has(id)) environment.host.observe('commit-step', { group, id, ...step });
     };
     if (command.type === 'prepare') {
-      const { transaction, reads, writes } = command;
-      observe(transaction.id, { step: 'prepare', reads, writes: writes.map(({ key }) => key) });
+      const { transaction, reads, writes, timestamp } = command;
+      const step = { step: 'prepare', reads, writes: writes.map(({ key }) => key), timestamp };
+      if (!tablet.prepared.has(transaction.id)) observe(transaction.id, step);
     } else if (command.type === 'commit')
       observe(command.id, { step: 'decide', writes: written, timestamp: command.timestamp });
     else if (command.type === 'abort') observe(command.id, { step: 'decide', timestamp: null });
@@ -194,8 +210,10 @@ export class TabletReplica implements LogOwner {
   *#startServing(): Task<void> {
     const { host, clock, mechanisms } = this.environment;
     const { leadership } = this.log;
-    yield* mechanisms.commitWait(host, clock, this.tablet.floor);
+    const { floor } = this.tablet;
+    yield* mechanisms.commitWait(host, clock, floor);
     if (leadership === undefined || this.log.leadership !== leadership) return;
+    host.always(floor < clock.now().earliest, 'a new leader serves only after the timestamps in its log have passed');
     this.manager = new TransactionManager(this, leadership.ballot);
     this.manager.start();
     this.announcePlacement();
@@ -208,6 +226,8 @@ export class TabletReplica implements LogOwner {
   }
 
   timestampClosed(timestamp: number): void {
+    const { host, clock } = this.environment;
+    host.always(timestamp <= clock.now().latest, 'only a past timestamp is closed');
     this.#closedTimestamp = Math.max(this.#closedTimestamp, timestamp);
     this.#safer.notify();
   }

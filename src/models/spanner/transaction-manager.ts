@@ -67,6 +67,7 @@ export class TransactionManager implements Leader {
   /** A commit or prepare timestamp: above all assigned and closed ones, and not before the current time. */
   nextTimestamp(): number {
     const { clock, mechanisms } = this.replica.environment;
+    this.host.always(this.isServing, 'only the holder of the lease assigns timestamps');
     const min = mechanisms.minCommitTimestamp(clock.now());
     this.#lastAssigned = Math.max(min, this.#lastAssigned + 1, this.replica.timestampFloor + 1);
     return this.#lastAssigned;
@@ -124,8 +125,15 @@ export class TransactionManager implements Leader {
 
   /** Phase two at a participant. */
   *decide({ id, timestamp }: Pick<DecideRequest, 'id' | 'timestamp'>): Task<DoneReply> {
-    if (!this.replica.tablet.prepared.has(id)) {
-      if (this.replica.tablet.outcomes.has(id) || timestamp !== null) return { status: 'ok' };
+    const prepared = this.replica.tablet.prepared.get(id);
+    const isKnown = this.replica.tablet.outcomes.has(id);
+    if (timestamp !== null && this.isServing)
+      this.host.always(
+        prepared === undefined ? isKnown : this.locks.holdsAll(id, prepared.reads, prepared.writes),
+        'a transaction commits only where it is prepared and still holds its locks',
+      );
+    if (prepared === undefined) {
+      if (isKnown || timestamp !== null) return { status: 'ok' };
       this.locks.release(id);
     }
     const isChosen = yield* this.replica.propose({ type: 'decide', id, timestamp });

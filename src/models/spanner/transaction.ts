@@ -6,6 +6,7 @@ import type {
   LeaderRequest,
   LocateRequest,
   LockedRead,
+  OutcomeRequest,
   ReadRequest,
   SpannerMessage,
 } from './messages.ts';
@@ -13,7 +14,7 @@ import type { Write } from './tablet.ts';
 
 /** Outcome of an attempt to commit. `aborted` is certain. */
 export type Attempt =
-  | { readonly type: 'committed'; readonly timestamp: number; readonly prepared: readonly number[] }
+  | { readonly type: 'committed'; readonly timestamp: number }
   | { readonly type: 'aborted'; readonly why: string }
   | { readonly type: 'unknown' };
 
@@ -60,8 +61,12 @@ export class Transaction {
     this.#session.release(this.#owner.id);
   }
 
-  /** Commits. Retries under the same id until the outcome is known or the deadline has passed. */
-  *commit(): Task<Attempt> {
+  /**
+   * Commits. Retries under the same id until the outcome is known or the deadline has passed.
+   *
+   * @param isCancelled whether the application cancels the call at once, so that a rollback races with the commit
+   */
+  *commit(isCancelled: boolean): Task<Attempt> {
     const [first] = this.#writes;
     if (first === undefined) throw new Error('a transaction without writes has nothing to commit');
     const group = yield* this.#session.locate(first.key, this.#deadline);
@@ -73,11 +78,23 @@ export class Transaction {
       reads: [...this.#reads.values()].map(({ key, lockTable }) => ({ key, lockTable })),
       writes: this.#writes,
     };
+    const rollback = isCancelled ? this.#host.spawn('roll back', this.#rollBack(group)) : undefined;
     const reply = yield* this.#session.ask(group, request, this.#deadline);
+    if (rollback !== undefined && (yield* this.#host.wait(rollback, Infinity, 'the rollback')) === true)
+      return { type: 'aborted', why: 'rolled back' };
     if (reply === undefined) return { type: 'unknown' };
     if (reply.status === 'aborted') return { type: 'aborted', why: reply.why };
     this.#host.reachable('spanner: transaction committed');
-    return { type: 'committed', timestamp: reply.timestamp, prepared: reply.prepared ?? [] };
+    return { type: 'committed', timestamp: reply.timestamp };
+  }
+
+  /** Returns whether the transaction is certainly aborted. */
+  *#rollBack(group: string): Task<boolean> {
+    const request: OutcomeRequest = { kind: 'ending', group, id: this.#owner.id };
+    const reply = yield* this.#session.ask(group, request, this.#deadline);
+    const isAborted = reply?.status === 'ended' && reply.timestamp === null;
+    this.#host.sometimes('spanner: rollback overtakes its commit', isAborted);
+    return isAborted;
   }
 }
 

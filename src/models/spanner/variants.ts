@@ -170,10 +170,8 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     name: 'prepare-timestamps-ignored',
     bug: 'The coordinator chooses the commit timestamp from its own clock alone.',
     anomaly: 'commit-below-prepare: a participant treats a timestamp as safe although the commit is still missing',
-    guarantee: 'external-consistency',
+    guarantee: 'two-phase-commit',
     preset: 'everything',
     mechanisms: { arePreparesRespected: false },
   },
 ];
-
-/** The variants as data, without their mechanisms. */

@@ -26,6 +26,10 @@ export class VersionStore {
     return this.#versions.get(key)?.at(-1);
   }
 
+  keys(): Iterable<string> {
+    return this.#versions.keys();
+  }
+
   /** All versions of keys that satisfy the condition, as plain data. */
   extract(isWanted: (key: string) => boolean): readonly (readonly [string, readonly Version[]])[] {
     return [...this.#versions].filter(([key]) => isWanted(key)).map(([key, versions]) => [key, [...versions]]);

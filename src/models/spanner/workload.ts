@@ -16,8 +16,14 @@ export type MicroOperation = readonly ['r' | 'append' | 'w', string, unknown];
 const REGISTERS = ['a-register', 'c-register', 'w-register', 'y-register'];
 const LISTS = ['b-list', 'd-list', 'v-list', 'z-list'];
 export const ACCOUNTS: readonly string[] = ['a-account', 'd-account', 'x-account', 'y-account'];
-/** Split points between keys of each kind. */
-const SPLIT_KEYS = ['b', 'd', 'w', 'y'] as const;
+/** Split points between keys of each kind. Most are keys themselves, so that the bounds of ranges matter. */
+const SPLIT_KEYS = ['b-list', 'd-account', 'w-register', 'y'] as const;
+/** A split point above all keys, so that the final reshardings delay no other operation. */
+const SPARE_KEY = 'zz';
+/** Time until every server knows of a split. */
+const ANNOUNCED_MICROS = 400_000;
+/** Accounts open with 100, so transfers often take exactly the balance, or more. */
+const AMOUNTS = [10, 20, 50, 50, 100] as const;
 const MAX_SPLITS = 6;
 const MERGE_PACE = { burstPercent: 50, burstMicros: 100_000, spreadMicros: 1_500_000 };
 /** Replicas of a group in a cluster with one server more. A majority of the servers then has one of every group. */
@@ -81,6 +87,10 @@ export function drawSpannerOperations(
   for (const { name } of users.slice(0, 2)) for (const drawn of finalReads()) add(name, 'final', 10_000, drawn);
   for (const { name } of users.slice(0, 1))
     for (const drawn of finalWrites(operations.length)) add(name, 'final', 10_000, drawn);
+  add('admin', 'final', 10_000, ['split', { at: SPARE_KEY }]);
+  if (servers.length === MOVING_REPLICAS + 1)
+    add('admin', 'final', ANNOUNCED_MICROS, ['move', { at: SPARE_KEY, from: moves.pick(servers) }]);
+  add('admin', 'final', ANNOUNCED_MICROS, ['merge', { at: SPARE_KEY }]);
   return operations;
 }
 
@@ -152,7 +162,7 @@ function drawReads(random: Random, keys: readonly string[]): readonly MicroOpera
 
 function drawTransfer(random: Random): unknown {
   const [from, to] = random.shuffle(ACCOUNTS);
-  return { from, to, amount: random.between(1, 20) };
+  return { from, to, amount: random.pick(AMOUNTS) };
 }
 
 /**

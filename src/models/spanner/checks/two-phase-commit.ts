@@ -15,11 +15,13 @@ import {
 export const TWO_PHASE_COMMIT: Guarantee = {
   name: 'two-phase-commit',
   promise:
-    'A prepared transaction keeps its locks until its coordinator has decided, and participants apply only the ' +
-    "outcome in the coordinator's log.",
+    'A prepared transaction keeps its locks until its coordinator has decided, it commits at or above the ' +
+    "timestamps of its prepares, and participants apply only the outcome in the coordinator's log.",
   evidence: 'white-box',
   anomalies: {
     'broken-lock': 'A transaction used a key locked by a prepared transaction that could still commit.',
+    'commit-below-prepare':
+      'A transaction got an earlier timestamp than one of its participants had allowed, so reads there may miss it.',
     'unfounded-outcome': 'A participant ended a transaction with an outcome that its coordinator had not logged.',
   },
   check: checkTwoPhaseCommit,
@@ -34,7 +36,7 @@ interface Step {
   readonly step: 'prepare' | 'decide' | 'end';
   readonly reads: readonly unknown[];
   readonly writes: readonly unknown[];
-  /** The outcome: the commit timestamp, or null for an abort. */
+  /** The timestamp of the prepare or of the commit; null for an abort. */
   readonly timestamp: unknown;
   readonly source: Operation;
 }
@@ -58,7 +60,9 @@ export function checkTwoPhaseCommit(history: History): Verdict {
     exercised[step]++;
     if (step === 'end') compareOutcome(record, decisions.get(id), findings);
     if (step === 'end' || decisions.has(id)) continue;
-    for (const holder of undecided) if (holder.id !== id) compareLocks(holder, record, findings);
+    for (const holder of undecided)
+      if (holder.id !== id) compareLocks(holder, record, findings);
+      else if (step === 'decide') compareTimestamps(holder, record, findings);
     if (step === 'prepare') undecided.push(record);
     else {
       decisions.set(id, record);
@@ -81,6 +85,20 @@ function compareLocks(holder: Step, { id, reads, writes, source }: Step, finding
     'broken-lock',
     () =>
       sentence`Transaction ${id} used key ${cite.key(key)}${cite.entries(source)}, although transaction ${holder.id} had prepared with a lock on it${cite.entries(holder.source)} and was still undecided.`,
+  );
+}
+
+/**
+ * A participant serves reads below its prepare timestamp without waiting for the decision (Corbett et al., OSDI 2012,
+ * section 4.1.3). Few reads fall into that gap, so the timestamps themselves are compared.
+ */
+function compareTimestamps(prepare: Step, { id, timestamp, source }: Step, findings: Findings): void {
+  const gap = timestamp === null ? 0 : Number(prepare.timestamp) - Number(timestamp);
+  if (gap <= 0) return;
+  findings.add(
+    'commit-below-prepare',
+    () =>
+      sentence`Transaction ${id} committed${cite.entries(source)} ${cite.duration(gap)} below the timestamp at which group ${prepare.group} had prepared it${cite.entries(prepare.source)}.`,
   );
 }
 

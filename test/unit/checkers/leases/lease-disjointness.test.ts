@@ -69,6 +69,13 @@ describe('lease-disjointness', () => {
     expect(summaryOf(check())).toBe('vacuous');
   });
 
+  test('an answer under a lease that nobody claimed', () => {
+    const underLease = [{ group: 'g', ballot: 2, at: 5 }];
+    const recording = new Recording().observe('s1', 'lease', { group: 'g', ballot: 1, from: 0, until: 10 });
+    const verdict = checkLeaseDisjointness(recording.perform(0, 'txn', [], [], { underLease }).history());
+    expect(messageOf(verdict)).toContain('but no server claimed that lease');
+  });
+
   test('an answer under an expired lease', () => {
     const answeredAt = (at: number): ReturnType<typeof checkLeaseDisjointness> => {
       const underLease = [{ group: 'g', ballot: 1, at }];

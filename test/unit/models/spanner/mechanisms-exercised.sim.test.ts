@@ -15,6 +15,7 @@ const MARKS = [
   'spanner: client retries an aborted transaction',
   'spanner: leader elected',
   'spanner: participant queries the coordinator for the outcome',
+  'spanner: rollback overtakes its commit',
   'spanner: snapshot read at a follower',
   'spanner: snapshot read forwarded',
   'spanner: tablet split',

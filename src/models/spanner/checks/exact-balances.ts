@@ -1,0 +1,96 @@
+import {
+  cite,
+  endOf,
+  fieldsOf,
+  Findings,
+  type Guarantee,
+  type History,
+  type Invocation,
+  readFields,
+  resultOf,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+
+/** A read is skipped if the transfers of unknown order can lead to more states. */
+const MAX_STATES = 5_000;
+
+interface Transfer {
+  readonly from: string;
+  readonly to: string;
+  readonly amount: number;
+  readonly operation: Invocation;
+}
+
+export function exactBalances({ openingBalance }: { readonly openingBalance: number }): Guarantee {
+  return {
+    name: 'exact-balances',
+    promise: 'Balances reflect exactly the committed transfers. A transfer is rejected only if it would overdraw.',
+    evidence: 'black-box',
+    parameters: { openingBalance },
+    anomalies: {
+      'wrong-balances': 'No choice of the concurrent transfers explains the balances that a read returned.',
+      overdraft: 'An account had a negative balance.',
+      'needless-rejection': 'A transfer was rejected although its account had enough money.',
+    },
+    check: (history) => check(history, openingBalance),
+  };
+}
+
+/**
+ * Compares each read and each rejection with the transfers that were acknowledged before it began, plus any subset of
+ * those that were concurrent or have an unknown outcome. O(reads × transfers × states).
+ */
+function check(history: History, opening: number): Verdict {
+  const transfers = history.of('transfer').map((operation): Transfer => {
+    return { ...readFields(operation.invoke, { from: 'string', to: 'string', amount: 'number' }), operation };
+  });
+  const possible = transfers.filter(({ operation }) => operation.outcome !== 'fail');
+  const statesDuring = (
+    during: Invocation,
+    accounts: readonly string[],
+  ): readonly (readonly number[])[] | undefined => {
+    let states = [accounts.map(() => opening)];
+    for (const { from, to, amount, operation } of possible) {
+      if (operation.invoke.index > endOf(during)) break;
+      const changes = accounts.map((account) => amount * (Number(account === to) - Number(account === from)));
+      const next = states.map((state) => state.map((balance, i) => balance + changes[i]!));
+      const isCertain = operation.outcome === 'ok' && endOf(operation) < during.invoke.index;
+      states = isCertain ? next : [...new Map([...states, ...next].map((state) => [state.join(), state])).values()];
+      if (states.length > MAX_STATES) return undefined;
+    }
+    return states;
+  };
+  const findings = new Findings();
+  const exercised = { reads: 0, transfers: possible.length, rejections: 0 };
+  for (const read of history.of('balances').filter(({ outcome }) => outcome === 'ok')) {
+    const balances = fieldsOf(resultOf(read), '{ account: balance, … }');
+    const found = Object.values(balances);
+    if (found.some((balance) => Number(balance) < 0))
+      findings.add('overdraft', () => sentence`${read} found a negative balance: ${cite.value(balances)}.`);
+    const states = statesDuring(read, Object.keys(balances));
+    if (states !== undefined) exercised.reads++;
+    if (states?.every((state) => state.some((balance, i) => balance !== found[i])) === true)
+      findings.add(
+        'wrong-balances',
+        () => sentence`${read} found ${cite.value(balances)}, which the transfers before and during it cannot produce.`,
+      );
+  }
+  for (const { from, amount, operation } of transfers) {
+    if (operation.completion?.error !== 'insufficient funds') continue;
+    exercised.rejections++;
+    const min = Math.min(...(statesDuring(operation, [from])?.flat() ?? [-Infinity]));
+    if (min >= amount)
+      findings.add(
+        'needless-rejection',
+        () => sentence`${operation} ${cite.outcome(operation)}, although ${cite.key(from)} had at least ${min}.`,
+      );
+  }
+  const isIdle = exercised.reads === 0 || possible.length === 0;
+  return verdictOf(
+    findings.all(),
+    exercised,
+    isIdle ? 'balances were not read, or nothing was transferred' : undefined,
+  );
+}

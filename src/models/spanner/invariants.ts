@@ -1,0 +1,60 @@
+import type { Host } from 'capcheck/simulation';
+import { type Command, contains, type Handover, type Tablet } from './tablet.ts';
+
+/** Asserts that the parts of a tablet's state agree. O(keys + prepared transactions). */
+export function verifyState(host: Host, tablet: Tablet): void {
+  const { range, floor, store, prepared, outcomes } = tablet;
+  host.always(range.high === '' || range.low < range.high, 'the range of a tablet is not empty');
+  for (const key of store.keys()) {
+    host.always(contains(range, key), 'a tablet stores only keys of its range');
+    host.always((store.latest(key)?.timestamp ?? 0) <= floor, 'the floor of a tablet covers its versions');
+  }
+  for (const [id, { timestamp }] of prepared) {
+    host.always(timestamp <= floor, 'the floor of a tablet covers its prepares');
+    host.always(!outcomes.has(id), 'a prepared transaction has no outcome yet');
+  }
+  host.always(!tablet.isPrepared((key) => !tablet.owns(key)), 'the keys of a prepared transaction stay in its group');
+}
+
+/**
+ * Asserts the preconditions of a chosen command. Returns a function that asserts its postconditions.
+ *
+ * @param written the keys that the command writes if it takes effect
+ * @param closed the timestamp that earlier commands and heartbeats have closed
+ */
+export function verifyCommand(
+  host: Host,
+  tablet: Tablet,
+  command: Command,
+  written: readonly string[],
+  closed: number,
+): (handover: Handover | undefined) => void {
+  const { floor } = tablet;
+  if (command.type === 'split' || command.type === 'freeze' || command.type === 'absorb') {
+    const moved = command.type === 'absorb' ? command.handover.floor : command.floor;
+    host.always(command.type === 'absorb' || moved > closed, 'keys move with a floor above the closed timestamp');
+    return (handover) => {
+      const isAbsorbed = command.type === 'absorb' && tablet.hasAbsorbed(command.from);
+      const next = handover ?? (command.type === 'freeze' || isAbsorbed ? tablet : undefined);
+      host.always((next?.floor ?? Infinity) >= Math.max(floor, moved), 'moved keys keep their floor');
+      verifyState(host, tablet);
+    };
+  }
+  const id = command.type === 'prepare' ? command.transaction.id : command.id;
+  const outcome = tablet.outcomes.get(id);
+  if (command.type === 'prepare' || command.type === 'commit')
+    host.always(command.timestamp > closed, 'a closed timestamp is never assigned');
+  if (command.type === 'decide')
+    host.always(outcome === undefined || outcome === command.timestamp, 'all groups learn the same outcome');
+  if (outcome === undefined && (command.type === 'commit' || command.type === 'decide'))
+    for (const key of written) {
+      host.always(tablet.owns(key), 'a group writes only its own keys');
+      const latest = tablet.store.latest(key)?.timestamp ?? 0;
+      host.always((command.timestamp ?? Infinity) > latest, 'the versions of a key ascend');
+    }
+  const first = tablet.prepared.get(id);
+  return () => {
+    host.always(outcome === undefined || tablet.outcomes.get(id) === outcome, 'an outcome never changes');
+    host.always(first === undefined || (tablet.prepared.get(id) ?? first) === first, 'a prepare never changes');
+  };
+}
