@@ -43,6 +43,18 @@ export const INVENTORY: readonly Bug[] = [
     wrong: 'undefined',
   },
   {
+    bug: 'a reservation is confirmed while its expiry is uncertain',
+    file: 'inventory/stock-replica.ts',
+    right: 'latest >= before',
+    wrong: 'earliest > before + 1',
+  },
+  {
+    bug: 'an item is sold out when one of its counters is',
+    file: 'inventory/shop-server.ts',
+    right: "isBelieved ? 'believed' : 'unknown'",
+    wrong: "isBelieved ? 'believed' : 'sold-out'",
+  },
+  {
     bug: "a shop releases another's lock",
     file: 'inventory/lock-replica.ts',
     right: '?.token === change.token',

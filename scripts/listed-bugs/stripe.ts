@@ -74,6 +74,30 @@ export const STRIPE: readonly Bug[] = [
     file: 'stripe/keys.ts',
     right: 'const isFree = ',
     wrong: 'const isFree = true || ',
-    invisible: 'All attempts have one token and one answer; conflicts are not promised.',
+  },
+  {
+    bug: 'a primary serves after its lease has expired',
+    file: 'parts/fenced-lease.ts',
+    right: ' && this.#host.now() < this.#until;',
+    wrong: ';',
+  },
+  {
+    bug: 'a standby accepts records of a fenced primary',
+    file: 'parts/primary-backup-log.ts',
+    right:
+      'if (token < voter.promised) return this.#refuse();\n    yield* voter.promise(token);\n    if (token < voter.promised) return this.#refuse();',
+    wrong: 'yield* voter.promise(token);',
+  },
+  {
+    bug: "a merchant refunds another merchant's charge",
+    file: 'stripe/payments.ts',
+    right: 'charge?.merchant !== order.merchant',
+    wrong: 'charge === undefined',
+  },
+  {
+    bug: 'an expired authorization is captured',
+    file: 'stripe/payments.ts',
+    right: "if (now >= authorization.expiresAt) return 'the authorization has expired';",
+    wrong: '',
   },
 ];

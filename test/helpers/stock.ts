@@ -5,11 +5,11 @@ export type Listed = readonly (readonly [reservation: string, units: number])[];
 /** How long reservations of these histories live, and how wrong clocks may be. */
 export const LIFE_MILLIS = 100;
 export const CLOCK_ERROR_MILLIS = 5;
+export const CLOCKS: { readonly clockErrorMicros: number } = { clockErrorMicros: CLOCK_ERROR_MILLIS * 1_000 };
 
-/** A recording of a shop that has so many units of the item `a`, as its servers state them. */
+/** A recording of a shop that has so many units of the item `a`, as a first request states them. */
 export function shop(units = 5): Recording {
-  const catalog = { stock: { a: units }, clockErrorMicros: CLOCK_ERROR_MILLIS * 1_000 };
-  return new Recording().observe('s1', 'catalog', catalog);
+  return new Recording().invoke(0, 'stock', { item: 'a', stock: units }).complete(0, 'fail');
 }
 
 export function reserve(reservation: string, units = 2): object {

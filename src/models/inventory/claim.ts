@@ -1,12 +1,16 @@
 import { type Claim, idempotentReplies, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
-import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { CLOCK_START_MICROS, EVERYDAY_FAULTS } from 'capcheck/simulation';
 import { LINEARIZABLE_STOCK } from './checks/linearizable-stock.ts';
 import { NO_LOST_RESERVATION } from './checks/no-lost-reservation.ts';
 import { NO_OVERSELL } from './checks/no-oversell.ts';
 import { nothingStranded } from './checks/nothing-stranded.ts';
-import { RESERVATION_LIFE_CYCLE } from './checks/reservation-life-cycle.ts';
+import { reservationLifeCycle } from './checks/reservation-life-cycle.ts';
 import { STOCK_CONSERVATION } from './checks/stock-conservation.ts';
+import { truthfulReplies } from './checks/truthful-replies.ts';
 import { VOCABULARY } from './operations.ts';
+
+/** The error of the store's clocks that the claim allows for. */
+const clockErrorMicros = 25_000;
 
 /** The inventory's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
@@ -20,14 +24,15 @@ export const CLAIM: Claim = {
     NO_OVERSELL,
     STOCK_CONSERVATION,
     LINEARIZABLE_STOCK,
-    RESERVATION_LIFE_CYCLE,
+    reservationLifeCycle({ clockErrorMicros }),
     NO_LOST_RESERVATION,
     idempotentReplies({
       f: ['reserve', 'confirm', 'cancel'],
       key: ({ request }: { request: string }, { f }) => [f, request],
       finalErrors: ['sold out', 'cancelled before it arrived', 'no such reservation', 'reservation timed out'],
     }),
-    nothingStranded({ returnMicros: 2_000_000 }),
+    truthfulReplies({ clockErrorMicros, clockStartMicros: CLOCK_START_MICROS }),
+    nothingStranded({ returnMicros: 2_000_000, clockErrorMicros }),
     LEASE_DISJOINTNESS,
     minorityRefuses({ leaseMargin: 1.5 }),
     LIVENESS,

@@ -6,6 +6,7 @@ import {
   hasShortTimeout,
   type PlannedOperation,
   type Task,
+  timeoutOf,
 } from 'capcheck/simulation';
 import {
   CLIENT_TIMEOUT_MICROS,
@@ -21,8 +22,9 @@ export interface ReserveValue {
   readonly request: string;
   readonly item: string;
   readonly units: number;
-  /** Lifetime of the reservation. */
+  /** For the checks: the promised lifetime of the reservation, and the item's initial units. */
   readonly lifeMicros: number;
+  readonly stock: number;
 }
 
 export interface EndValue {
@@ -34,16 +36,26 @@ export interface EndValue {
 /** The customer side: performs operations through the shops. */
 export class Customer implements Client {
   readonly #shops: ShopSession;
+  readonly #shortTimeoutMicros: number;
 
-  /** @param shops all shops, starting with the client's local one */
-  constructor(host: Host<InventoryMessage>, shops: readonly string[]) {
+  /**
+   * @param shops all shops, starting with the client's local one
+   * @param shortTimeoutMicros timeout of most reads, confirmations and cancellations during faults
+   */
+  constructor(host: Host<InventoryMessage>, shops: readonly string[], shortTimeoutMicros: number) {
+    this.#shortTimeoutMicros = shortTimeoutMicros;
     this.#shops = new ShopSession(host, shops);
   }
 
   *perform(operation: PlannedOperation): Task<Completion> {
     const { f, value } = operation;
-    const isReaderInHaste = f === 'stock' && hasShortTimeout(operation);
-    const timeoutMicros = isReaderInHaste ? READER_TIMEOUT_MICROS : CLIENT_TIMEOUT_MICROS;
+    const shortMicros = Math.min(this.#shortTimeoutMicros, f === 'stock' ? READER_TIMEOUT_MICROS : Infinity);
+    // Each reservation of unknown outcome doubles the states that the check of linearizability must search.
+    const timeoutMicros = timeoutOf(
+      operation,
+      CLIENT_TIMEOUT_MICROS,
+      f === 'reserve' ? CLIENT_TIMEOUT_MICROS : shortMicros,
+    );
     const answer = yield* this.#shops.ask(questionOf(f, value), timeoutMicros, !hasShortTimeout(operation));
     if (answer.status === 'done')
       return {

@@ -4,12 +4,14 @@ import {
   defineSystem,
   type Host,
   isDiskDamage,
+  positiveSettings,
   type Simulation,
   type SystemPlan,
 } from 'capcheck/simulation';
 import { Catalog } from './catalog.ts';
 import { CLAIM } from './claim.ts';
 import { Customer } from './client.ts';
+import { CLIENT_TIMEOUT_MICROS } from './config.ts';
 import type { InventoryMessage } from './messages.ts';
 import { ShopServer } from './shop-server.ts';
 import { StockServer } from './stock-server.ts';
@@ -40,6 +42,7 @@ export const INVENTORY: DefinedSystem<Mechanisms> = defineSystem({
     stripes: random.pick([3, 6]),
     shards: random.pick([2, 3]),
     flashLifeMicros: random.pick([500_000, 900_000, 1_500_000]),
+    shortTimeoutMicros: random.pick([250_000, 250_000, CLIENT_TIMEOUT_MICROS]),
   }),
   drawOperations: drawInventoryOperations,
   smallWorkloads,
@@ -57,7 +60,9 @@ function buildInventory(simulation: Simulation, plan: SystemPlan, mechanisms: Me
         ? new StockServer(host, stores, shops, catalog, mechanisms)
         : new ShopServer(host, stores, { catalog, mechanisms }),
     );
+  const defaults = { shortTimeoutMicros: CLIENT_TIMEOUT_MICROS };
+  const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...defaults, ...settings });
   addClients(simulation, plan, PHASES, (host, { home }) => {
-    return new Customer(host, [home, ...shops.filter((shop) => shop !== home)]);
+    return new Customer(host, [home, ...shops.filter((shop) => shop !== home)], shortTimeoutMicros);
   });
 }

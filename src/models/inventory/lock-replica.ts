@@ -46,6 +46,7 @@ export class LockReplica implements LogOwner {
   apply(slot: number, command: unknown): void {
     const change = command as LockCommand | null;
     if (change?.type === 'grant') {
+      this.#host.always(slot > (this.#locks.get(change.stripe)?.token ?? 0), 'fencing tokens ascend');
       this.#locks.set(change.stripe, { holder: change.holder, token: slot });
       this.#extend(change.stripe);
     } else if (change?.type === 'release' && this.#locks.get(change.stripe)?.token === change.token)
@@ -74,6 +75,7 @@ export class LockReplica implements LogOwner {
     const isBound = lock !== undefined && lock.holder !== from && this.#host.now() < (this.#until.get(stripe) ?? 0);
     if (isBound) return { status: 'held', holder: lock.holder };
     this.#host.sometimes('inventory: a lock expired while it was held', lock !== undefined && lock.holder !== from);
+    this.#host.always(lock === undefined || this.#until.has(stripe), 'the leader knows the lease of every lock');
     this.#undecided.set(stripe, from);
     const isGranted = yield* this.log.propose({ type: 'grant', stripe, holder: from } satisfies LockCommand);
     this.#undecided.delete(stripe);

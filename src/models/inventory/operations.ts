@@ -5,6 +5,7 @@ const REFUSALS = [
   'no such reservation',
   'reservation timed out',
   'reservation is cancelled',
+  'reservation is closing',
   'reservation is expired',
   'reservation is refused',
   'reservation is sold',
@@ -46,7 +47,6 @@ export const VOCABULARY: Vocabulary = {
         `releases ${unitsText(units)} of ${shown(item)} from expired reservation ${shown(reservation)}`,
     },
     'stock-levels': { describe: describeLevels },
-    catalog: {},
   },
 };
 

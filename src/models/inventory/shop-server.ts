@@ -2,7 +2,16 @@ import { Connections } from 'capcheck/parts';
 import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { type Catalog, counterOf } from './catalog.ts';
 import { YIELD_TRY_MICROS } from './config.ts';
-import type { GetStock, InventoryMessage, Order, Reserve, ShopMessage, ShopReply, YieldStripe } from './messages.ts';
+import {
+  endOf,
+  type GetStock,
+  type InventoryMessage,
+  type Order,
+  type Reserve,
+  type ShopMessage,
+  type ShopReply,
+  type YieldStripe,
+} from './messages.ts';
 import { type Answer, decide, type Decision, type Rules, type Supply } from './decide.ts';
 import { ANY_TIME, HeldStripe, NO_CHANGE, Stripes } from './stripes.ts';
 
@@ -11,7 +20,7 @@ const UNSURE: ShopReply = { status: 'retry', why: WHY };
 /** The reply if no change was requested from the store. */
 const UNAVAILABLE: ShopReply = { status: 'unavailable', why: WHY };
 /** Maximum number of times that a shop gathers units for one order while the store reports enough. */
-const GATHERINGS = 3;
+const MAX_GATHERINGS = 3;
 
 /** A shop: accepts orders, holds locks on stripes, and changes them in the store. It has no durable state. */
 export class ShopServer implements Program {
@@ -60,7 +69,7 @@ export class ShopServer implements Program {
    * of a counter is stale if it has lost that lock.
    */
   *#gatherAndReserve(order: Reserve): Task<ShopReply> {
-    for (let i = 0; i < GATHERINGS; i++) {
+    for (let i = 0; i < MAX_GATHERINGS; i++) {
       if (!(yield* gather(this.#host, this.#stripes, this.#rules.catalog, order))) break;
       const reply = yield* this.#attempt(order, 'unknown');
       if (reply !== undefined) return reply;
@@ -109,6 +118,12 @@ export class ShopServer implements Program {
     const reply = yield* this.#stripes.change([[held, draft]], window);
     const isWithdrawn = order.kind !== 'reserve' && draft.reservations.some(({ status }) => status === 'refused');
     this.#host.sometimes('inventory: a reservation is cancelled before it arrives', isWithdrawn);
+    if (reply?.status === 'changed')
+      for (const row of draft.reservations) {
+        const isInTime = reply.at < endOf(row);
+        this.#host.always(row.status !== 'sold' || isInTime, 'a reservation is sold only before its expiry');
+        this.#host.always(row.status !== 'expired' || !isInTime, 'a reservation expires only after its lifetime');
+      }
     if (reply?.status === 'too-late') return yield* this.#close(held, order);
     return reply?.status === 'changed' ? replyOf(answer, reply.at) : UNSURE;
   }

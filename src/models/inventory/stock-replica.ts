@@ -10,6 +10,7 @@ import {
   SHOP_TRY_MICROS,
   STOCK_TRY_MICROS,
 } from './config.ts';
+import { verifyChanges } from './invariants.ts';
 import {
   type ChangeStripes,
   endOf,
@@ -35,7 +36,7 @@ export class StockReplica implements LogOwner {
   /** Outcomes of commands that this server proposed. */
   readonly #outcomes = new Map<string, boolean | undefined>();
   #isServing = false;
-  #questions = 0;
+  #commands = 0;
 
   constructor(
     host: Host<InventoryMessage>,
@@ -66,12 +67,16 @@ export class StockReplica implements LogOwner {
   apply(_slot: number, command: unknown): void {
     if (command === null) return;
     const decided = command as StockCommand;
+    // Followers apply the same commands to the same state.
+    const isVerified = this.#isServing && decided.type === 'change';
+    const verify = isVerified ? verifyChanges(this.#host, this.table, decided.changes) : undefined;
     const isDone = this.table.apply(decided);
+    if (isDone) verify?.();
     this.#host.sometimes('inventory: the store rejects a stale token', !isDone);
     if (this.#outcomes.has(decided.id)) this.#outcomes.set(decided.id, isDone);
     if (!isDone || decided.type !== 'change') return;
     this.#expirer.changed();
-    if (this.#isServing) for (const { reservations } of decided.changes) this.#state(reservations);
+    if (this.#isServing) for (const { reservations } of decided.changes) this.#reportExpiries(reservations);
   }
 
   elected(): void {
@@ -126,14 +131,15 @@ export class StockReplica implements LogOwner {
     const isDecided = yield* this.log.propose(command);
     const outcome = this.#outcomes.get(command.id);
     this.#outcomes.delete(command.id);
+    this.#host.always(!isDecided || outcome !== undefined, 'a chosen command has been applied');
     return isDecided ? outcome : undefined;
   }
 
   #nextId(): string {
-    return `${this.#host.name}/${this.#host.restarts}/${++this.#questions}`;
+    return `${this.#host.name}/${this.#host.restarts}/${++this.#commands}`;
   }
 
-  #state(reservations: readonly Reservation[]): void {
+  #reportExpiries(reservations: readonly Reservation[]): void {
     for (const { reservation, item, units, status } of reservations)
       if (status === 'expired') {
         this.#host.reachable('inventory: a reservation expires');
@@ -203,13 +209,13 @@ class Expirer {
 
   #expire(row: Reservation): void {
     this.#inWork.add(row.reservation);
-    this.#host.spawn(`expire ${row.reservation}`, this.#have(row)).onResolved(() => {
+    this.#host.spawn(`expire ${row.reservation}`, this.#requestExpiry(row)).onResolved(() => {
       this.#inWork.delete(row.reservation);
       this.changed();
     });
   }
 
-  *#have(reservation: Reservation): Task<void> {
+  *#requestExpiry(reservation: Reservation): Task<void> {
     const message: Expire = { kind: 'expire', reservation };
     const session = new LeaderSession(this.#host, this.#shops);
     const reply = yield* session.ask(message, STOCK_TRY_MICROS, SHOP_TRY_MICROS);

@@ -1,7 +1,6 @@
 import type { LogMessage } from 'capcheck/parts';
 import type { Host, Program, Request } from 'capcheck/simulation';
 import type { Catalog } from './catalog.ts';
-import { CLOCK_ERROR_MICROS } from './config.ts';
 import { LockReplica, LOCK_LOG } from './lock-replica.ts';
 import type { Mechanisms } from './variants.ts';
 import type { InventoryMessage, LockMessage, StoreMessage } from './messages.ts';
@@ -33,7 +32,6 @@ export class StockServer implements Program {
   }
 
   start(): void {
-    if (this.#host.restarts === 0) this.#stateCatalog();
     this.#stock.log.start();
     this.#locks.log.start();
   }
@@ -53,11 +51,6 @@ export class StockServer implements Program {
   report(): void {
     const levels = this.#catalog.items.map((item) => this.#stock.table.read(item));
     this.#host.observe('stock-levels', { applied: this.#stock.log.chosenUpTo, levels });
-  }
-
-  #stateCatalog(): void {
-    const stock = this.#catalog.items.map((item) => [item, this.#catalog.stockOf(item)] as const);
-    this.#host.observe('catalog', { stock: Object.fromEntries(stock), clockErrorMicros: CLOCK_ERROR_MICROS });
   }
 
   #noteRequest(): void {

@@ -49,6 +49,10 @@ export class StockTable {
     return true;
   }
 
+  rowOf(stripe: number, reservation: string): Reservation | undefined {
+    return this.#stripeAt(stripe).reservations.get(reservation);
+  }
+
   contentsOf(stripe: number): StripeContents {
     const { free, reservations } = this.#stripeAt(stripe);
     return { free: [...free], reservations: [...reservations.values()] };

@@ -1,6 +1,7 @@
 import { LeaderSession, Mutex } from 'capcheck/parts';
 import type { Host, Task } from 'capcheck/simulation';
 import { LOCK_IDLE_MICROS, LOCK_RENEWAL_MICROS, STOCK_TIMEOUT_MICROS, STOCK_TRY_MICROS } from './config.ts';
+import { isSuccessor } from './invariants.ts';
 import type {
   ChangeStripes,
   InventoryMessage,
@@ -117,6 +118,13 @@ export class Stripes {
     const opened = yield* this.askStore({ kind: 'open-stripe', stripe, token });
     if (opened?.status !== 'opened') return this.#lastKnown(stripe);
     const held = new HeldStripe(stripe, token, opened.contents, this.#host.now());
+    const earlier = this.#known.get(stripe);
+    this.#host.always(token > (earlier?.token ?? 0), 'a stripe is opened under a new token');
+    for (const row of earlier?.reservations.values() ?? [])
+      this.#host.always(
+        isSuccessor(row, held.reservations.get(row.reservation)),
+        'the store keeps acknowledged changes',
+      );
     this.#held.set(stripe, held);
     this.#known.set(stripe, held);
     this.#keepRenewing();
@@ -125,6 +133,8 @@ export class Stripes {
 
   /** Changes stripes atomically. After an unknown outcome, they must be opened again. */
   *change(drafts: readonly (readonly [HeldStripe, Draft])[], window: TimeWindow): Task<Served<StoreReply> | undefined> {
+    for (const [{ stripe }] of drafts)
+      this.#host.always(this.#mutexes[stripe]?.isLocked === true, 'one task at a time changes a stripe');
     const changes = drafts.map(([held, draft]) => held.sign(draft));
     const answered = yield* this.askStore({ kind: 'change-stripes', changes, ...window });
     const reply = answered ?? this.#assume();

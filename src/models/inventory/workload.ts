@@ -4,6 +4,7 @@ import {
   type Phases,
   phasesOf,
   type PlannedOperation,
+  positiveSettings,
   type Random,
   serverRow,
   type Settings,
@@ -12,9 +13,7 @@ import {
   type Topology,
 } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
-import { Catalog } from './catalog.ts';
 import type { EndValue, ReserveValue } from './client.ts';
-import { LIFE_MICROS } from './config.ts';
 
 const ZONES = 3;
 const CLIENTS = 6;
@@ -35,6 +34,14 @@ function makeTopology(zones: number, isSpread: boolean, homes: readonly number[]
 }
 
 const SECOND_MICROS = 1_000_000;
+
+/** The promised stock of each kind of item, and lifetime of a reservation. The checks take them from the requests. */
+const STOCK: Readonly<Record<string, number>> = { hot: 20, shelf: 12, flash: 9, last: 8 };
+const LIFE_MICROS = 15 * 60 * SECOND_MICROS;
+
+function stocked(item: string): Pick<ReserveValue, 'item' | 'stock'> {
+  return { item, stock: STOCK[item.slice(0, item.indexOf('-'))] ?? 0 };
+}
 
 /** Time from the first final operation until every reservation of the run has expired. */
 const ALL_OVER_MICROS: number = LIFE_MICROS + 5 * SECOND_MICROS;
@@ -67,7 +74,7 @@ type Drawn = readonly [f: string, value: unknown, thinkMicros?: number];
 /** State of the generator. */
 interface Drawing {
   readonly random: Random;
-  readonly catalog: Catalog;
+  readonly flashLifeMicros: number;
   readonly reserved: ReserveValue[];
   readonly ended: Drawn[];
   /** The last operation of each client. */
@@ -86,10 +93,10 @@ export function drawInventoryOperations(
   settings: Settings,
   count: number,
 ): readonly PlannedOperation[] {
-  const catalog = Catalog.of([], settings);
+  const { flashLifeMicros } = positiveSettings(['flashLifeMicros'], settings);
   const drawing: Drawing = {
     random: random.stream('chaos'),
-    catalog,
+    flashLifeMicros,
     reserved: [],
     ended: [],
     latest: new Map(),
@@ -104,7 +111,7 @@ export function drawInventoryOperations(
     const usual = drawing.random.percent(40) ? drawing.random.below(2_000) : drawing.random.below(3 * paceMicros);
     return { id, client, phase: 'chaos', thinkMicros: aimedMicros ?? usual, f, value };
   });
-  return [...chaos, ...drawFinal(topology, catalog, count, itemsOf(chaos))];
+  return [...chaos, ...drawFinal(topology, count, itemsOf(chaos))];
 }
 
 function drawOperation(drawing: Drawing, id: number, client: string): Drawn {
@@ -115,7 +122,7 @@ function drawOperation(drawing: Drawing, id: number, client: string): Drawn {
   if (kind < 44) return ['reserve', drawReserve(drawing, id)];
   if (kind < 57) return drawEnd(drawing, id, 'confirm');
   if (kind < 76) return drawEnd(drawing, id, 'cancel');
-  return ['stock', { item: drawItem(random, id) }];
+  return ['stock', stocked(drawItem(random, id))];
 }
 
 /** After a reservation in a flash sale, half of the clients confirm close to its expiry. */
@@ -131,34 +138,38 @@ function drawLastMoment({ random, latest, ended }: Drawing, id: number, client: 
 }
 
 /**
- * A new request, a repetition of a recent one by any client, or a recent one with a different number of units, which
+ * A new request, a repetition of an earlier one by any client, or an earlier one with a different number of units, which
  * must be refused.
  */
-function drawReserve({ random, catalog, reserved }: Drawing, id: number): ReserveValue {
+function drawReserve({ random, flashLifeMicros, reserved }: Drawing, id: number): ReserveValue {
   const recent = reserved.slice(-RECENT);
   const kind = random.below(100);
   if (kind < 18 && recent.length > 0) {
-    const again = random.pick(recent);
+    const again = random.pick(random.percent(75) ? recent : reserved);
     return kind < 15 ? again : { ...again, units: again.units + 1 };
   }
   const item = drawItem(random, id);
   const units = random.between(1, MAX_UNITS);
-  const value: ReserveValue = { request: `r${id}`, item, units, lifeMicros: catalog.lifeOf(item) };
+  const lifeMicros = item.startsWith('flash') ? flashLifeMicros : LIFE_MICROS;
+  const value: ReserveValue = { request: `r${id}`, ...stocked(item), units, lifeMicros };
   reserved.push(value);
   return value;
 }
 
-/** The end of a recent reservation, or a repetition of such a request. */
+/** The end of a reservation, mostly a recent one, or a repetition of such a request. */
 function drawEnd({ random, reserved, ended }: Drawing, id: number, f: 'confirm' | 'cancel'): Drawn {
-  const again = ended.slice(-RECENT).filter(([other]) => other === f);
+  const isOld = random.percent(15);
+  // A confirmation and a cancellation may share a request id, and must not be taken for each other.
+  const isShared = random.percent(15);
+  const again = (isOld ? ended : ended.slice(-RECENT)).filter(([other]) => isShared || other === f);
   if (again.length > 0 && random.percent(30)) {
     const [, value] = random.pick(again);
     return [f, value];
   }
   const pending = random.percent(90) ? PENDING : 0;
   const recent = reserved.slice(0, reserved.length - pending).slice(-RECENT);
-  if (recent.length === 0) return ['stock', { item: drawItem(random, id) }];
-  const { request, item } = random.pick(recent);
+  if (recent.length === 0) return ['stock', stocked(drawItem(random, id))];
+  const { request, item } = random.pick(isOld ? reserved : recent);
   const drawn: Drawn = [f, { request: `q${id}`, reservation: request, item } satisfies EndValue];
   ended.push(drawn);
   return drawn;
@@ -176,35 +187,29 @@ function drawItem(random: Random, id: number): string {
  * and one never returns. After all reservations must have expired, all stock is read, and the returned units are
  * reserved again.
  */
-function drawFinal(
-  { clients }: Topology,
-  catalog: Catalog,
-  count: number,
-  items: readonly string[],
-): readonly PlannedOperation[] {
+function drawFinal({ clients }: Topology, count: number, items: readonly string[]): readonly PlannedOperation[] {
   const operations: PlannedOperation[] = [];
   const plan = (client: number, thinkMicros: number, f: string, value: unknown): void => {
     const { name = '' } = clients[client % clients.length] ?? {};
     operations.push({ id: count + operations.length, client: name, phase: 'final', thinkMicros, f, value });
   };
   const item = 'last-0';
-  const lifeMicros = catalog.lifeOf(item);
   const requestOf = (name: string): string => `${name}-${count}`;
   const reserve = (name: string, units: number): ReserveValue => ({
     request: requestOf(name),
-    item,
+    ...stocked(item),
     units,
-    lifeMicros,
+    lifeMicros: LIFE_MICROS,
   });
   const end = (name: string): EndValue => ({ request: requestOf(`end-${name}`), reservation: requestOf(name), item });
   plan(0, 0, 'reserve', reserve('bought', 2));
   plan(1, 0, 'reserve', reserve('regretted', 3));
   plan(2, 0, 'reserve', reserve('forgotten', 3));
-  for (const client of [3, 4, 5]) plan(client, 0, 'stock', { item });
+  for (const client of [3, 4, 5]) plan(client, 0, 'stock', stocked(item));
   plan(0, 10_000, 'confirm', end('bought'));
   plan(1, 10_000, 'cancel', end('regretted'));
-  items.forEach((name, i) => plan(3 + (i % 3), i < 3 ? ALL_OVER_MICROS : 1_000, 'stock', { item: name }));
-  plan(2, ALL_OVER_MICROS, 'stock', { item });
+  items.forEach((name, i) => plan(3 + (i % 3), i < 3 ? ALL_OVER_MICROS : 1_000, 'stock', stocked(name)));
+  plan(2, ALL_OVER_MICROS, 'stock', stocked(item));
   plan(2, 1_000, 'reserve', reserve('again', 6));
   return operations;
 }
@@ -225,10 +230,10 @@ export function smallWorkloads(servers: number, operations: number): readonly Sm
     topologyOf: (zones, homes) => makeTopology(zones, false, homes),
     startMicros: START_MICROS,
     write(client) {
-      const wish: ReserveValue = { request: `r${client + 1}`, item: ITEM, units: UNITS, lifeMicros: LIFE_MICROS };
+      const wish: ReserveValue = { request: `r${client + 1}`, ...stocked(ITEM), units: UNITS, lifeMicros: LIFE_MICROS };
       return ['reserve', wish];
     },
-    read: () => ['stock', { item: ITEM }],
+    read: () => ['stock', stocked(ITEM)],
   });
   return worlds.map((world) => ({ ...world, settings: SETTINGS, deviable: DEVIABLE }));
 }

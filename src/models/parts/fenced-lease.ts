@@ -108,6 +108,11 @@ export class FencedLease {
     return this.#token === token && this.voter.promised === token && this.#host.now() < this.#until;
   }
 
+  /** End of this server's last lease, by its own clock. */
+  get until(): number {
+    return this.#until;
+  }
+
   /**
    * For a request that this server can't serve: returns the holder, as far as it knows. The request also wakes a
    * dormant server: the others may be reachable again, but dormant as well, or bound to this one.

@@ -11,6 +11,10 @@ export class Mutex {
     this.#freed = new Condition(host, name);
   }
 
+  get isLocked(): boolean {
+    return this.#isTaken;
+  }
+
   *lock(): Task<void> {
     while (this.#isTaken) yield* this.#freed.wait(Infinity);
     this.#isTaken = true;

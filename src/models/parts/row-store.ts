@@ -131,6 +131,8 @@ export class ReplicatedRowStore implements PrimaryBackupLogOwner {
   *change(type: string, procedure: (rows: RowStore) => void): Task<boolean> {
     const term = this.log.serving;
     if (term === undefined) return false;
+    const { host, lease } = this.log;
+    host.always(host.now() < lease.until, 'a transaction runs only under a valid lease');
     procedure(this.#rows);
     const writes = this.#rows.takeWrites();
     const position = writes.length > 0 ? term.append(type, writes) : this.log.wal.length;

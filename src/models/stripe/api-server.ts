@@ -138,10 +138,12 @@ class Admission {
     this.#host.sometimes('stripe: rate limited', wait > 0);
     if (wait > 0) return wait;
     this.#working++;
+    this.#host.always(this.#working <= concurrentRequests, 'concurrent requests stay within their limit');
     return undefined;
   }
 
   done(): void {
     this.#working--;
+    this.#host.always(this.#working >= 0, 'only admitted requests end');
   }
 }

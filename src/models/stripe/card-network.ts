@@ -65,7 +65,7 @@ export class CardNetwork implements Program {
   receive(request: Request<NetworkMessage>): void {
     const { kind, message } = request;
     if (kind === 'reverse') this.#host.serve(request, this.#reverse(message));
-    else if (kind === 'statement') this.#host.serve(request, this.#state(message));
+    else if (kind === 'statement') this.#host.serve(request, this.#statement(message));
     else this.#host.serve(request, this.#move(message));
   }
 
@@ -84,6 +84,11 @@ export class CardNetwork implements Program {
     if ('card' in order && order.card === DECLINED_CARD) return { status: 'declined' };
     if (this.#reversed.has(token)) return { status: 'declined' };
     const known = this.#moved.get(token);
+    this.#host.always(
+      known === undefined ||
+        this.#ledger.entries.every((entry) => entry.token !== token || entry.reference === order.key),
+      'a token identifies one payment',
+    );
     this.#host.sometimes('stripe: card network request retried', known !== undefined);
     const moved = known ?? this.#host.spawn('write an entry', this.#ledger.append([entryOf(token, order, now)]));
     this.#moved.set(token, moved);
@@ -93,7 +98,7 @@ export class CardNetwork implements Program {
   }
 
   /** All requests that were accepted before now are in the statement, and durable. */
-  *#state({ since }: GetStatement): Task<Statement> {
+  *#statement({ since }: GetStatement): Task<Statement> {
     const until = this.#host.now();
     yield* this.#ledger.append([]);
     const entries = this.#ledger.entries.filter(({ at, type }) => type !== 'reversal' && at >= since && at <= until);

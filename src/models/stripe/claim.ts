@@ -12,11 +12,22 @@ import {
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
 import { EVENT_DELIVERY } from './checks/event-delivery.ts';
 import { EXACTLY_ONCE_CHARGE, EXACTLY_ONCE_REFUND } from './checks/exactly-once-payments.ts';
+import { holdLifeCycle } from './checks/hold-life-cycle.ts';
 import { LEDGER_AGREEMENT } from './checks/ledger-agreement.ts';
 import { NO_OVER_CAPTURE } from './checks/no-over-capture.ts';
 import { NO_OVER_REFUND } from './checks/no-over-refund.ts';
-import { DECLINED, PAYMENTS } from './checks/payments.ts';
+import { paymentRules } from './checks/payment-rules.ts';
+import { DECLINED, PAYMENTS, type Terms } from './checks/payments.ts';
 import { VOCABULARY } from './operations.ts';
+
+export const TERMS: Terms = {
+  feePercent: 3,
+  holdMicros: 12 * 3_600_000_000,
+  prepaidHoldMicros: 3_000_000,
+  releaseMicros: 3_600_000_000,
+  reversalMicros: 1_200_000,
+  clockErrorMicros: 20_000,
+};
 
 export const CLAIM: Claim = {
   cap: 'CP',
@@ -30,6 +41,8 @@ export const CLAIM: Claim = {
     EXACTLY_ONCE_REFUND,
     NO_OVER_REFUND,
     NO_OVER_CAPTURE,
+    holdLifeCycle(TERMS),
+    paymentRules(TERMS),
     idempotentReplies({ f: PAYMENTS, key: 'key', finalErrors: [DECLINED] }),
     LEDGER_AGREEMENT,
     EVENT_DELIVERY,

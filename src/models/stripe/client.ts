@@ -42,14 +42,14 @@ export class MerchantClient implements Client {
   readonly #host: Host<StripeMessage>;
   readonly #sdk: Sdk;
   readonly #mechanisms: Mechanisms;
-  readonly #impatientTimeoutMicros: number;
+  readonly #shortTimeoutMicros: number;
 
-  /** @param impatientTimeoutMicros client timeout of most operations during faults */
-  constructor(host: Host<StripeMessage>, sdk: Sdk, mechanisms: Mechanisms, impatientTimeoutMicros: number) {
+  /** @param shortTimeoutMicros client timeout of most operations during faults */
+  constructor(host: Host<StripeMessage>, sdk: Sdk, mechanisms: Mechanisms, shortTimeoutMicros: number) {
     this.#host = host;
     this.#sdk = sdk;
     this.#mechanisms = mechanisms;
-    this.#impatientTimeoutMicros = impatientTimeoutMicros;
+    this.#shortTimeoutMicros = shortTimeoutMicros;
   }
 
   perform(operation: PlannedOperation): Task<Completion> {
@@ -93,7 +93,7 @@ export class MerchantClient implements Client {
   }
 
   #timeoutOf(operation: PlannedOperation): number {
-    return timeoutOf(operation, SDK_TIMEOUT_MICROS, this.#impatientTimeoutMicros);
+    return timeoutOf(operation, SDK_TIMEOUT_MICROS, this.#shortTimeoutMicros);
   }
 
   *#read(operation: PlannedOperation): Task<Completion> {

@@ -30,6 +30,8 @@ export const REVERSAL_MICROS = 1_200_000;
  * run.
  */
 export const AUTHORIZATION_MICROS: number = 12 * HOUR_MICROS;
+/** The same for a prepaid card. It is so short that expiry, captures and faults coincide. */
+export const PREPAID_AUTHORIZATION_MICROS: number = 3 * SECOND_MICROS;
 
 /**
  * Time for which the card network accepts a request under a token. Networks keep tokens for a day or more; this value
@@ -43,7 +45,7 @@ export const RETRY_WINDOW_MICROS: number = 23 * HOUR_MICROS;
 export const SDK_TRY_MICROS = 900_000;
 export const SDK_TIMEOUT_MICROS = 2_500_000;
 /** Timeouts of callers that give up early. */
-export const IMPATIENT_TIMEOUTS_MICROS: readonly number[] = [250_000, 500_000];
+export const SHORT_TIMEOUTS_MICROS: readonly number[] = [250_000, 500_000];
 export const SDK_FIRST_BACK_OFF_MICROS = 60_000;
 export const SDK_MAX_BACK_OFF_MICROS = 800_000;
 /** Delays after which an unanswered read is also sent to another server. */

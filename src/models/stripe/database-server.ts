@@ -14,6 +14,7 @@ import {
   REPLICA_REPLY_MICROS,
   IDLE_LEASE_MICROS,
 } from './config.ts';
+import { verifyTables } from './invariants.ts';
 import { OUTBOX } from './keys.ts';
 import type { Mechanisms } from './variants.ts';
 import type { ChargeEvent, Deliver } from './messages.ts';
@@ -75,7 +76,7 @@ export class DatabaseServer implements Program, ReplicatedRowStoreOwner {
 
   opened(isAfterAnother: boolean): void {
     this.#host.sometimes('stripe: database leader changed', isAfterAnother);
-    this.#transactions = new TransactionManager(this.#host, this.#store);
+    this.#transactions = new TransactionManager(this.#host, this.#store, verifyTables);
     if (this.#mechanisms.outbox === 'none') return;
     const isCurrent = (): boolean => this.#relay === relay;
     const relay = new OutboxRelay<ChargeEvent>(this.#host, isCurrent, {

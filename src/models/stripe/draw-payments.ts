@@ -11,6 +11,8 @@ export type DrawnPayment = readonly [f: string, value: Charge | FollowUp];
 const PRICES = [999, 1_999, 4_999] as const;
 const MERCHANTS = ['m1', 'm2', 'm3', 'm4'] as const;
 
+const UNKNOWN_ORDER = 'order-unknown';
+
 /** Number of recent requests from which repetitions are chosen. */
 const RECENT = 4;
 
@@ -18,7 +20,10 @@ const RECENT = 4;
 const PENDING = 3;
 
 /** Parts of an order that are captured or refunded, in percent. Most pairs are more than the whole. */
-const PARTS_PERCENT = [50, 60, 100] as const;
+const PARTS_PERCENT = [40, 50, 60, 100, 100] as const;
+
+/** Share of captures, voids and refunds with one invalid field. */
+const INVALID_PERCENT = 15;
 
 /** Draws merchants' requests: charges, their follow-ups, repeated requests, and misused keys. */
 export class PaymentDrawing {
@@ -32,24 +37,38 @@ export class PaymentDrawing {
     return this.#charged.filter(({ key, card }) => !this.#doubtful.has(key) && card === 'good');
   }
 
-  /** A new request, a repetition of a recent one by any client, or one with different content, which must be refused. */
+  /** A new request, a repetition of an earlier one by any client, or one with different content, which must be refused. */
   draw(random: Random, id: number): DrawnPayment {
     const kind = random.below(100);
     const recent = this.#drawn.slice(-RECENT);
-    if (kind < 24 && recent.length > 0) return random.pick(recent);
+    if (kind < 24 && recent.length > 0) return random.pick(kind < 20 ? recent : this.#drawn);
     if (kind < 30 && recent.length > 0) {
-      const [f, value] = random.pick(recent);
-      this.#doubtful.add(value.key);
-      return [f, { ...value, ...drawBug(random, value) }];
+      const original = random.pick(recent);
+      this.#doubtful.add(original[1].key);
+      return drawMismatch(random, original);
     }
     const drawn = mix<DrawnPayment>(random, [
-      [50, () => ['charge', drawCharge(random, id, this.#charged)]],
-      [18, () => ['authorize', drawCharge(random, id, this.#authorized)]],
+      [50, () => ['charge', drawCharge(random, id, this.#charged, 'good')]],
+      [18, () => ['authorize', drawCharge(random, id, this.#authorized, random.percent(30) ? 'prepaid' : 'good')]],
       [this.#authorized.length > PENDING ? 26 : 0, () => this.#drawEnd(random, id)],
       [this.#charged.length > PENDING ? 20 : 0, () => this.#drawRefund(random, id)],
     ]);
-    this.#drawn.push(drawn);
-    return drawn;
+    const [f, value] = drawn;
+    const isInvalid = 'order' in value && random.percent(INVALID_PERCENT);
+    const sent: DrawnPayment = isInvalid ? [f, { ...value, ...this.#drawInvalid(random, value) }] : drawn;
+    this.#drawn.push(sent);
+    return sent;
+  }
+
+  /** Another merchant, an order that is unknown or was never authorized, or one cent more than the whole. */
+  #drawInvalid(random: Random, value: FollowUp): Partial<AmountOrder> {
+    const whole = [...this.#charged, ...this.#authorized].find(({ key }) => key === value.order)?.amount ?? 0;
+    const charge = this.#charged.find(({ merchant }) => merchant === value.merchant);
+    const changes: Partial<AmountOrder>[] = [
+      { merchant: otherMerchant(value) },
+      { order: random.percent(50) ? (charge?.key ?? UNKNOWN_ORDER) : UNKNOWN_ORDER },
+    ];
+    return 'amount' in value && random.percent(50) ? { amount: whole + 1 } : random.pick(changes);
   }
 
   /** The end of an authorization, often of the one that another client ends at the same moment. */
@@ -74,8 +93,8 @@ export class PaymentDrawing {
   }
 }
 
-function drawCharge(random: Random, id: number, orders: Charge[]): Charge {
-  const card = random.percent(8) ? 'declined' : 'good';
+function drawCharge(random: Random, id: number, orders: Charge[], usualCard: string): Charge {
+  const card = random.percent(8) ? 'declined' : usualCard;
   const order: Charge = { key: `order-${id}`, merchant: random.pick(MERCHANTS), card, amount: random.pick(PRICES) };
   orders.push(order);
   return order;
@@ -86,10 +105,17 @@ function drawPart(random: Random, { key, merchant, amount }: Charge): Omit<Amoun
 }
 
 /** Changes one field of a request that reuses the key of another. Only one, so that each comparison is tested. */
-function drawBug(random: Random, value: Charge | FollowUp): Partial<Charge> {
-  const merchant = value.merchant === MERCHANTS[0] ? MERCHANTS[1] : MERCHANTS[0];
-  const bugs: Partial<Charge>[] = [{ merchant }];
-  if ('amount' in value) bugs.push({ amount: PRICES.find((price) => price !== value.amount) ?? value.amount + 1 });
-  if ('card' in value) bugs.push({ card: value.card === 'good' ? 'declined' : 'good' });
-  return random.pick(bugs);
+function drawMismatch(random: Random, [f, value]: DrawnPayment): DrawnPayment {
+  const changed: DrawnPayment[] = [[f, { ...value, merchant: otherMerchant(value) }]];
+  if ('amount' in value) changed.push([f, { ...value, amount: value.amount + 1 }]);
+  if ('order' in value) changed.push([f, { ...value, order: UNKNOWN_ORDER }]);
+  else {
+    changed.push([f, { ...value, card: value.card === 'good' ? 'declined' : 'good' }]);
+    changed.push([f === 'charge' ? 'authorize' : 'charge', value]);
+  }
+  return random.pick(changed);
+}
+
+function otherMerchant({ merchant }: Charge | FollowUp): string {
+  return merchant === MERCHANTS[0] ? MERCHANTS[1] : MERCHANTS[0];
 }

@@ -54,7 +54,7 @@ const ID_PREFIXES: Readonly<Record<PaymentOrder['type'], string>> = {
   void: 'vo',
   refund: 're',
 };
-const KEYS = 'keys';
+export const KEYS = 'keys';
 export const OUTBOX = 'outbox';
 
 /** Atomic phase 1: claims the key for this attempt, unless it is answered, refused or locked. */

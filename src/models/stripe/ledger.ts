@@ -8,14 +8,14 @@ interface LedgerEntry {
   readonly charge: string;
   /** The key of the charge, capture or refund. */
   readonly reference: string;
-  /** Accounts and amounts in cents. Positive amounts are owed to Stripe. */
+  /** Accounts and amounts in cents. Positive amounts are due to Stripe. */
   readonly postings: readonly Posting[];
 }
 
-type Posting = readonly [account: string, cents: number];
+export type Posting = readonly [account: string, cents: number];
 
-const JOURNAL = 'journal';
-const ACCOUNTS = 'accounts';
+export const JOURNAL = 'journal';
+export const ACCOUNTS = 'accounts';
 const FEE_PERCENT = 3;
 
 /**

@@ -17,7 +17,12 @@ export const VOCABULARY: Vocabulary = {
     },
     capture: {
       access: 'write',
-      rejections: ['no open authorization', 'key reused with different parameters'],
+      rejections: [
+        'no open authorization',
+        'the authorization has expired',
+        'capture exceeds the authorized amount',
+        'key reused with different parameters',
+      ],
       idempotencyKey: 'key',
       ...payment('capture'),
     },

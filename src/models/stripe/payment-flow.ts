@@ -69,6 +69,7 @@ export class PaymentFlow {
     if (claim.status === 'answered') return replyOf(claim.answer);
     if (claim.status === 'busy') return { status: 'conflict', isOwn: claim.isOwn };
     if (claim.status !== 'claimed') return { status: 'mismatch' };
+    this.#host.always(claim.row.attempt === attempt, 'an attempt works only on a key that it has claimed');
     this.#host.sometimes('stripe: payment resumed', !claim.row.id.endsWith(`_${attempt}`));
     this.#host.sometimes('stripe: payment resumed after the money had moved', claim.row.point === 'accepted');
     return yield* this.#work(claim.row);
@@ -80,9 +81,9 @@ export class PaymentFlow {
    */
   *reconcile(payments: readonly KeyRow[]): Task<boolean> {
     const since = Math.min(...payments.map(({ issuedAt }) => issuedAt)) - CLOCK_MARGIN_MICROS;
-    const observation = yield* this.#readStatement(since);
-    if (observation === undefined) return false;
-    const result = yield* this.#database.transact('reconcile', observation);
+    const statement = yield* this.#readStatement(since);
+    if (statement === undefined) return false;
+    const result = yield* this.#database.transact('reconcile', statement);
     this.#host.sometimes('stripe: unknown payment found in the statement', (result?.found ?? 0) > 0);
     this.#host.sometimes('stripe: unknown payment missing from the statement', (result?.missing ?? 0) > 0);
     return result !== undefined && result.found + result.missing > 0;

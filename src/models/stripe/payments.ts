@@ -1,12 +1,12 @@
 import type { Task } from 'capcheck/simulation';
-import { AUTHORIZATION_MICROS } from './config.ts';
+import { AUTHORIZATION_MICROS, PREPAID_AUTHORIZATION_MICROS } from './config.ts';
 import { post } from './ledger.ts';
 import type { AmountOrder, ChargeEvent, EventType, PaymentOrder, VoidOrder } from './messages.ts';
 import type { Transaction } from './transactions.ts';
 import type { Mechanisms } from './variants.ts';
 
 /** A successful charge, by the key of its order. */
-interface ChargeRow {
+export interface ChargeRow {
   readonly charge: string;
   readonly merchant: string;
   /** Amount taken from the card: the limit of refunds. */
@@ -31,11 +31,11 @@ export interface Payment {
   readonly createdAt: number;
 }
 
-const CHARGES = 'charges';
-const AUTHORIZATIONS = 'authorizations';
+export const CHARGES = 'charges';
+export const AUTHORIZATIONS = 'authorizations';
 
 /** Table of the refunds of a charge: their amounts, by id. It models an index on the charge. */
-function refundsOf({ order }: AmountOrder): string {
+export function refundsOf({ order }: Pick<AmountOrder, 'order'>): string {
   return `refunds of ${order}`;
 }
 
@@ -98,7 +98,8 @@ export function* closePayment(
   const isCaptured = order.type === 'charge';
   const captured = isCaptured || !mechanisms.isRefundLimitedToCapture ? amount : 0;
   yield* tx.put(CHARGES, key, { charge: id, merchant, captured, events: 2 } satisfies ChargeRow);
-  const expiresAt = payment.createdAt + AUTHORIZATION_MICROS;
+  const expiresAt =
+    payment.createdAt + (order.card === 'prepaid' ? PREPAID_AUTHORIZATION_MICROS : AUTHORIZATION_MICROS);
   if (isCaptured) yield* post(tx, id, id, order, mechanisms);
   else yield* tx.put(AUTHORIZATIONS, key, { order: key, merchant, amount, expiresAt } satisfies AuthorizationRow);
   return eventOf(id, order, 2, 'charge.succeeded');

@@ -35,7 +35,7 @@ interface OnceArgument extends Request {
 
 type MicroOperation = readonly [f: string, key: string, value: unknown];
 
-const ANSWERS = 'answers';
+export const ANSWERS = 'answers';
 const SETTINGS = 'settings';
 const LISTS = 'lists';
 

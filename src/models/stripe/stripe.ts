@@ -16,14 +16,14 @@ import { type AdmissionLimits, ApiServer } from './api-server.ts';
 import { CardNetwork } from './card-network.ts';
 import { CLAIM } from './claim.ts';
 import { MerchantClient, Sdk } from './client.ts';
-import { IMPATIENT_TIMEOUTS_MICROS, SDK_TIMEOUT_MICROS } from './config.ts';
+import { SHORT_TIMEOUTS_MICROS, SDK_TIMEOUT_MICROS } from './config.ts';
 import { DatabaseServer } from './database-server.ts';
 import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 import { EventForwarder, MerchantEndpoint } from './webhooks.ts';
 import { BROKER, CARD_NETWORK, drawStripeOperations, drawTopology, MERCHANT, PHASES, WEBHOOKS } from './workload.ts';
 
 /** Default for plans without the setting: no short client timeouts. */
-const DEFAULT_SETTINGS: Settings = { impatientTimeoutMicros: SDK_TIMEOUT_MICROS };
+const DEFAULT_SETTINGS: Settings = { shortTimeoutMicros: SDK_TIMEOUT_MICROS };
 
 /** Clock faults affect only servers that hold or grant leases. */
 const CLOCK_FAULTS: readonly string[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'leap-second'];
@@ -47,7 +47,7 @@ export const STRIPE: DefinedSystem<Mechanisms> = defineSystem({
     requestsPerSecond: random.pick([6, 15, 2_000]),
     burst: 4,
     concurrentRequests: random.pick([4, 64]),
-    impatientTimeoutMicros: random.pick(IMPATIENT_TIMEOUTS_MICROS),
+    shortTimeoutMicros: random.pick(SHORT_TIMEOUTS_MICROS),
     reversals: random.percent(50),
   }),
   drawOperations: (random, topology, _settings, count) => drawStripeOperations(random, topology, count),
@@ -57,7 +57,7 @@ export const STRIPE: DefinedSystem<Mechanisms> = defineSystem({
 function buildStripe(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
   const { topology, settings } = plan;
   const limits = positiveSettings(['requestsPerSecond', 'burst', 'concurrentRequests'], settings);
-  const { impatientTimeoutMicros } = positiveSettings(['impatientTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
+  const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...DEFAULT_SETTINGS, ...settings });
   const databases = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const api = topology.servers.map(({ name }) => name).filter((name) => name.startsWith('api-'));
   for (const server of topology.servers) {
@@ -67,7 +67,7 @@ function buildStripe(simulation: Simulation, plan: SystemPlan, mechanisms: Mecha
   }
   addClients(simulation, plan, PHASES, (host, { home }) => {
     const servers = [home, ...api.filter((name) => name !== home)];
-    return new MerchantClient(host, new Sdk(host, servers), mechanisms, impatientTimeoutMicros);
+    return new MerchantClient(host, new Sdk(host, servers), mechanisms, shortTimeoutMicros);
   });
 }
 

@@ -28,11 +28,18 @@ const PAGE_MISS_ONE_IN = 4;
 const PAGE_MICROS = 2_000;
 
 /** A row as a transaction leaves it; null for a deleted one. */
-interface Change {
+export interface Change {
   readonly table: string;
   readonly id: string;
   readonly row: unknown;
 }
+
+/** Asserts the constraints of the tables after a commit, given each changed row and its previous version. */
+export type Verifier = (
+  host: Host,
+  rows: RowStore,
+  changes: readonly (Change & { readonly before: unknown })[],
+) => void;
 
 /** A row that a commit replaced, for snapshots from before that commit. Undefined where there was none. */
 interface OldVersion extends Change {
@@ -58,12 +65,16 @@ export class TransactionManager {
   readonly released: Condition;
   readonly #store: Store;
   readonly #rows: RowStore;
+  readonly #verify: Verifier;
   readonly #running = new Set<Transaction>();
   #commits = 0;
+  /** Old versions are kept for snapshots from this commit on. */
+  #horizon = 0;
   #oldVersions: OldVersion[] = [];
   #footprints: Footprint[] = [];
 
-  constructor(host: Host, store: Store) {
+  constructor(host: Host, store: Store, verify: Verifier) {
+    this.#verify = verify;
     this.host = host;
     this.#store = store;
     this.#rows = store.rows;
@@ -128,6 +139,7 @@ export class TransactionManager {
   }
 
   #firstVersionAfter(item: string, commit: number): OldVersion | undefined {
+    this.host.always(commit >= this.#horizon, 'the versions of a snapshot are kept while it is in use');
     if (commit === this.#commits) return undefined;
     return this.#oldVersions.find((old) => old.replacedBy > commit && old.item === item);
   }
@@ -145,17 +157,29 @@ export class TransactionManager {
     return { reads, writes, hasMissedWrite: missed.length > 0 };
   }
 
-  #apply({ changes }: Transaction, rows: RowStore): void {
+  #apply(transaction: Transaction, rows: RowStore): void {
+    const { changes, level, snapshot } = transaction;
+    for (const item of changes.keys()) {
+      this.host.always(
+        this.locks.get(item) === transaction,
+        'a transaction holds the locks of the rows that it commits',
+      );
+      const isFirst = level === 'read committed' || !this.isChangedSince(item, snapshot);
+      this.host.always(isFirst, 'of two concurrent snapshots, only one changes a row');
+    }
+    const changed = [...changes.values()].map((change) => ({ ...change, before: rows.get(change.table, change.id) }));
     this.#commits++;
     for (const [item, { table, id, row }] of changes) {
       this.#oldVersions.push({ replacedBy: this.#commits, item, table, id, row: rows.get(table, id) });
       rows.put(table, id, row);
     }
+    this.#verify(this.host, rows, changed);
   }
 
   #end(transaction: Transaction): void {
     if (!this.#running.delete(transaction)) return;
     for (const item of transaction.locked) this.locks.delete(item);
+    this.host.always(this.#running.size > 0 || this.locks.size === 0, 'no lock outlasts its transaction');
     this.#forget();
     if (transaction.locked.length > 0) this.released.notify();
   }
@@ -168,6 +192,7 @@ export class TransactionManager {
       oldest = snapshot;
       break;
     }
+    this.#horizon = oldest;
     this.#oldVersions = this.#oldVersions.filter(({ replacedBy }) => replacedBy > oldest);
     this.#footprints = this.#footprints.filter(({ commit }) => commit > oldest);
   }

@@ -38,14 +38,9 @@ export class EventForwarder implements Program {
   }
 
   *#take(events: readonly ChargeEvent[]): Task<void> {
-    const fresh: ChargeEvent[] = [];
-    for (const event of events) {
-      const isKnown = this.#seen.has(event.event);
-      this.#host.sometimes('stripe: event redelivered', isKnown);
-      this.#seen.add(event.event);
-      if (!isKnown || !this.#isDeduplicating) fresh.push(event);
-    }
-    yield* this.#queue.add(fresh);
+    const fresh = noteEvents(this.#host, this.#seen, events);
+    this.#host.sometimes('stripe: event redelivered', fresh.length < events.length);
+    yield* this.#queue.add(this.#isDeduplicating ? fresh : events);
   }
 
   *#passOn(events: readonly ChargeEvent[]): Task<boolean> {
@@ -82,13 +77,18 @@ export class MerchantEndpoint implements Program {
   }
 
   *#apply(events: readonly ChargeEvent[]): Task<void> {
-    const fresh: ChargeEvent[] = [];
-    for (const event of events) {
-      const isKnown = this.#seen.has(event.event);
-      this.#host.sometimes('stripe: webhook received again', isKnown);
-      this.#seen.add(event.event);
-      if (!isKnown || !this.#isDeduplicating) fresh.push(event);
-    }
-    yield* this.#applied.append(fresh);
+    const fresh = noteEvents(this.#host, this.#seen, events);
+    this.#host.sometimes('stripe: webhook received again', fresh.length < events.length);
+    yield* this.#applied.append(this.#isDeduplicating ? fresh : events);
   }
+}
+
+/** Adds events to the known ones, and returns those that were new. */
+function noteEvents(host: Host, seen: Set<string>, events: readonly ChargeEvent[]): readonly ChargeEvent[] {
+  return events.filter(({ event, charge, sequence }) => {
+    host.always(sequence === 1 || seen.has(`${charge}/${sequence - 1}`), 'an event arrives after its predecessor');
+    const isNew = !seen.has(event);
+    seen.add(event);
+    return isNew;
+  });
 }

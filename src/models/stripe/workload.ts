@@ -10,8 +10,8 @@ import {
   stagger,
   type Topology,
 } from 'capcheck/simulation';
-import { CLAIM } from './claim.ts';
-import { AUTHORIZATION_MICROS, RETRY_WINDOW_MICROS } from './config.ts';
+import { CLAIM, TERMS } from './claim.ts';
+import { RETRY_WINDOW_MICROS } from './config.ts';
 import { PaymentDrawing } from './draw-payments.ts';
 
 const ZONES = ['zone-a', 'zone-b', 'zone-c'] as const;
@@ -124,7 +124,7 @@ function drawSteps(random: Random, id: number): readonly (readonly [string, stri
 /**
  * At the end, three clerks of a merchant submit the same order at the same time, and then refund it in two halves, while
  * a setting is changed and read. Then everything is read. For a day, old orders are charged again under their keys, an
- * authorization is captured, and others expire; after that, the ledgers are read.
+ * authorization is captured, one is voided, and others expire; after that, the ledgers are read.
  */
 function drawFinal(
   random: Random,
@@ -156,8 +156,12 @@ function drawFinal(
   const booked = { ...last, key: `order-${count + 1}` };
   const capture = { key: 'capture-late', order: booked.key, merchant: booked.merchant, amount: 1_000 };
   plan(6, 0, ['authorize', booked]);
-  plan(6, random.below(AUTHORIZATION_MICROS / 2), ['capture', capture]);
+  plan(6, random.below(TERMS.holdMicros - 60 * SECOND_MICROS), ['capture', capture]);
   plan(6, 0, ['refund', { ...capture, key: 'refund-late' }]);
+  const cancelled = { ...last, key: `order-${count + 2}` };
+  plan(7, 0, ['authorize', cancelled]);
+  const release = { key: 'void-late', order: cancelled.key, merchant: cancelled.merchant };
+  for (const thinkMicros of [0, 10_000]) plan(7, thinkMicros, ['void', release]);
   plan(5, RETRY_WINDOW_MICROS + 600_000_000, ['journal', null]);
   plan(5, 10_000, ['balances', null]);
   return operations;

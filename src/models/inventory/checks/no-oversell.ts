@@ -15,7 +15,7 @@ import { readStockHistory } from './stock-history.ts';
 export const NO_OVERSELL: Guarantee = {
   name: 'no-oversell',
   promise: 'The reserved and sold units of an item never exceed its stock.',
-  evidence: 'white-box',
+  evidence: 'black-box',
   anomalies: {
     oversold: 'More units were reserved and sold than were in stock.',
   },
@@ -54,7 +54,7 @@ export function checkNoOversell(history: History): Verdict {
   return verdictOf(
     findings.all(),
     exercised,
-    intervals.length === 0 || stock.size === 0 ? 'nothing was reserved, or no server reported its stock' : undefined,
+    intervals.length === 0 || stock.size === 0 ? 'nothing was reserved, or no request states the stock' : undefined,
   );
 }
 

@@ -17,6 +17,8 @@ import { type Booking, readStockHistory } from './stock-history.ts';
 type ReturnLimit = {
   /** The time that a server may need, without faults, to notice an expired reservation and return its units. */
   readonly returnMicros: number;
+  /** Maximum error of the store's clocks. */
+  readonly clockErrorMicros: number;
 };
 
 export function nothingStranded(limit: ReturnLimit): Guarantee {
@@ -37,7 +39,8 @@ export function nothingStranded(limit: ReturnLimit): Guarantee {
  * that expired before it. O(reads + reservations in them).
  */
 function checkNothingStranded(history: History, limit: ReturnLimit): Verdict {
-  const { bookings, clockErrorMicros } = history.view(readStockHistory);
+  const { bookings } = history.view(readStockHistory);
+  const { clockErrorMicros } = limit;
   const final = finalInvocations(history);
   const [first] = final;
   const findings = new Findings();

@@ -17,20 +17,24 @@ import {
 import { earliestEndNanos, latestEndNanos } from './moments.ts';
 import { type Booking, readStockHistory } from './stock-history.ts';
 
-export const RESERVATION_LIFE_CYCLE: Guarantee = {
-  name: 'reservation-life-cycle',
-  promise:
-    'A reservation ends exactly once, by confirmation, cancellation or expiry. It never expires early and ' +
-    'cannot be confirmed after it has expired.',
-  evidence: 'white-box',
-  anomalies: {
-    'two-ends': 'A reservation ended twice: its units were sold and returned, or returned more than once.',
-    'phantom-end': 'A reservation that was never made ended.',
-    'early-expiry': 'The units of a reservation were released before it expired.',
-    'late-confirmation': 'A reservation was confirmed after it had expired.',
-  },
-  check: checkReservationLifeCycle,
-};
+/** @param clockErrorMicros maximum error of the store's clocks */
+export function reservationLifeCycle({ clockErrorMicros }: { readonly clockErrorMicros: number }): Guarantee {
+  return {
+    name: 'reservation-life-cycle',
+    promise:
+      'A reservation ends exactly once, by confirmation, cancellation or expiry. It never expires early and ' +
+      'cannot be confirmed after it has expired.',
+    evidence: 'white-box',
+    parameters: { clockErrorMicros },
+    anomalies: {
+      'two-ends': 'A reservation ended twice: its units were sold and returned, or returned more than once.',
+      'phantom-end': 'A reservation that was never made ended.',
+      'early-expiry': 'The units of a reservation were released before it expired.',
+      'late-confirmation': 'A reservation was confirmed after it had expired.',
+    },
+    check: (history) => check(history, clockErrorMicros),
+  };
+}
 
 /** A successful confirmation or cancellation, or a server's report of the expiry. */
 type Ending = Invocation | Operation;
@@ -40,8 +44,8 @@ type Ending = Invocation | Operation;
  * It must not expire early, and it cannot be confirmed after its expiry. A reservation that was refused or never
  * requested has no end. O(operations).
  */
-export function checkReservationLifeCycle(history: History): Verdict {
-  const { bookings, clockErrorMicros } = history.view(readStockHistory);
+function check(history: History, clockErrorMicros: number): Verdict {
+  const { bookings } = history.view(readStockHistory);
   const findings = new Findings();
   const counts = { reservations: 0, confirmed: 0, cancelled: 0, expired: 0, lateRefused: 0 };
   for (const booking of bookings.values()) {

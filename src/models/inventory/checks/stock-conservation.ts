@@ -41,7 +41,7 @@ export function checkStockConservation(history: History): Verdict {
     findings.all(),
     exercised,
     moved === 0 || stock.size === 0
-      ? 'no read showed reserved or sold units, or no server reported its stock'
+      ? 'no read showed reserved or sold units, or no request states the stock'
       : undefined,
   );
 }

@@ -1,4 +1,4 @@
-import { type History, type Invocation, isFields, type Operation, readFields, resultOf } from 'capcheck/checkers';
+import { type History, type Invocation, type Operation, readFields, resultOf } from 'capcheck/checkers';
 import { readingOf, type StockReading } from './readings.ts';
 
 const END = { reservation: 'string', item: 'string' } as const;
@@ -20,10 +20,8 @@ export interface Booking {
 
 /** The parsed history of an inventory. */
 export interface StockHistory {
-  /** Initial units of each item, as servers reported them. */
+  /** Initial units of each item, as the planned requests state them. */
   readonly stock: ReadonlyMap<string, number>;
-  /** Maximum error of the store's clocks. */
-  readonly clockErrorMicros: number;
   readonly bookings: ReadonlyMap<string, Booking>;
   /** Successful client reads, in the order of their completions. */
   readonly readings: readonly { readonly read: Invocation; readonly reading: StockReading }[];
@@ -62,7 +60,7 @@ export function readStockHistory(history: History): StockHistory {
   const reads = history.of('stock').filter(({ outcome }) => outcome === 'ok');
   const bookings = new Map([...drafts].map(([reservation, draft]) => [reservation, { reservation, ...draft }]));
   return {
-    ...readCatalog(history),
+    stock: readStock(history),
     bookings,
     readings: reads
       .map((read) => ({ read, reading: readingOf(resultOf(read)) }))
@@ -86,13 +84,11 @@ function addAttempt(attempt: Invocation, draftOf: (reservation: string, item: st
   draft.attempts.push(attempt);
 }
 
-function readCatalog(history: History): Pick<StockHistory, 'stock' | 'clockErrorMicros'> {
-  const [report] = history.observations('catalog');
-  if (report === undefined) return { stock: new Map(), clockErrorMicros: 0 };
-  const { stock, clockErrorMicros } = readFields(report, { stock: isStock, clockErrorMicros: 'number' });
-  return { stock: new Map(Object.entries(stock)), clockErrorMicros };
-}
-
-function isStock(value: unknown): value is Readonly<Record<string, number>> {
-  return isFields(value) && Object.values(value).every((units) => typeof units === 'number');
+function readStock(history: History): ReadonlyMap<string, number> {
+  const stocks = new Map<string, number>();
+  for (const { invoke } of history.of('reserve', 'stock')) {
+    const { item, stock } = readFields(invoke, { item: 'string', stock: 'unknown' });
+    if (typeof stock === 'number') stocks.set(item, stock);
+  }
+  return stocks;
 }

@@ -111,7 +111,7 @@ function compareWithLedger(
     const { type, charge, reference, event, report } = application;
     const events = byPayment.get(paymentName(charge, reference));
     events?.push(application);
-    const isAuthorized = keys.get(reference)?.[0]?.invoke.f === 'authorize';
+    const isAuthorized = keys.get(reference)?.some(({ invoke }) => invoke.f === 'authorize') === true;
     if (events !== undefined || isAuthorized || !MONEY_MOVED.includes(type) || report.index > read.invoke.index)
       continue;
     findings.add(

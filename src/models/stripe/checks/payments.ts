@@ -17,6 +17,50 @@ export const MOVING: readonly string[] = ['charge', 'capture', 'refund'];
 /** The final error of a charge or authorization. */
 export const DECLINED = 'card declined';
 
+/** The terms that merchants are promised. Times in microseconds. */
+export type Terms = {
+  /** The fee of a charge or capture, rounded down to cents. */
+  readonly feePercent: number;
+  /** Lifetime of an authorization, and of one on a prepaid card. */
+  readonly holdMicros: number;
+  readonly prepaidHoldMicros: number;
+  /** Maximum time from the expiry of an authorization to its void, without faults. */
+  readonly releaseMicros: number;
+  /** Time after which an unanswered authorization may be declined. */
+  readonly reversalMicros: number;
+  /** Maximum error of a duration that servers measure. */
+  readonly clockErrorMicros: number;
+};
+
+/** A request about money. Fields that its operation doesn't have are undefined. */
+export interface PaymentRequest {
+  readonly operation: Invocation;
+  readonly f: string;
+  readonly key: string;
+  readonly merchant: string;
+  readonly order: string | undefined;
+  readonly card: string | undefined;
+  readonly amount: number;
+}
+
+/** All requests about money, in the order of their invocations. A void has the amount 0. */
+export function readRequests(history: History): readonly PaymentRequest[] {
+  return history.of(...PAYMENTS).map((operation) => {
+    const shape = { key: 'string', merchant: 'string', order: isText, card: isText, amount: 'unknown' } as const;
+    const { key, merchant, order, card, amount } = readFields(operation.invoke, shape);
+    return { operation, f: operation.invoke.f, key, merchant, order, card, amount: Number(amount ?? 0) };
+  });
+}
+
+function isText(value: unknown): value is string | undefined {
+  return value === undefined || typeof value === 'string';
+}
+
+/** Lifetime of an authorization in nanoseconds. */
+export function holdNanosOf({ card }: PaymentRequest, terms: Terms): number {
+  return (card === 'prepaid' ? terms.prepaidHoldMicros : terms.holdMicros) * 1000;
+}
+
 /** An entry of the card network's ledger. */
 export interface NetworkEntry {
   readonly type: 'authorization' | 'capture' | 'void' | 'refund' | 'reversal';
@@ -34,7 +78,7 @@ const NETWORK_ENTRY = {
   entry: 'number',
   type: oneOf('authorization', 'capture', 'void', 'refund', 'reversal'),
   reference: 'string',
-  order: (order: unknown): order is string | undefined => order === undefined || typeof order === 'string',
+  order: isText,
   merchant: 'string',
   amount: 'number',
 } as const;

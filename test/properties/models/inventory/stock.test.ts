@@ -2,11 +2,12 @@ import fc from 'fast-check';
 import { test } from 'vitest';
 import { checkNoLostReservation } from '../../../../src/models/inventory/checks/no-lost-reservation.ts';
 import { checkNoOversell } from '../../../../src/models/inventory/checks/no-oversell.ts';
-import { checkReservationLifeCycle } from '../../../../src/models/inventory/checks/reservation-life-cycle.ts';
+import { reservationLifeCycle } from '../../../../src/models/inventory/checks/reservation-life-cycle.ts';
 import { checkStockConservation } from '../../../../src/models/inventory/checks/stock-conservation.ts';
 import type { History } from '../../../../src/history/history.ts';
 import { expectAgreement } from '../../../helpers/expect-agreement.ts';
 import {
+  CLOCKS,
   CLOCK_ERROR_MILLIS,
   ending,
   expired,
@@ -103,7 +104,12 @@ test('conservation: reading by reading', () => {
 
 test('life cycles: by maps as by the definition', () => {
   const some = histories('reserve', 'reserve', 'confirm', 'cancel', 'expired');
-  expectAgreement(some, checkReservationLifeCycle, (history) => endsWrongly(history, CLOCK_ERROR_MILLIS * 1_000), RUNS);
+  expectAgreement(
+    some,
+    reservationLifeCycle(CLOCKS).check,
+    (history) => endsWrongly(history, CLOCK_ERROR_MILLIS * 1_000),
+    RUNS,
+  );
 });
 
 test('lost reservations: in one sweep as reading by reading', () => {

@@ -23,7 +23,7 @@ function openShops() {
   for (const shop of SHOPS) {
     simulation.addNode(shop, PLACE, 'server', (host) => new ShopServer(host, STORES, { catalog, mechanisms: CORRECT }));
     simulation.addNode(`customer of ${shop}`, PLACE, 'client', (host) => {
-      hosts.set(shop, [host, new Customer(host, [shop, ...SHOPS.filter((other) => other !== shop)])]);
+      hosts.set(shop, [host, new Customer(host, [shop, ...SHOPS.filter((other) => other !== shop)], Infinity)]);
       return { receive: () => undefined };
     });
   }

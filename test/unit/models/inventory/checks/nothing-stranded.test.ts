@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { nothingStranded } from '../../../../../src/models/inventory/checks/nothing-stranded.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import type { Recording } from '../../../../helpers/recording.ts';
-import { expired, ITEM, level, LIFE_MILLIS, reserve, reserved, shop } from '../../../../helpers/stock.ts';
+import { CLOCKS, expired, ITEM, level, LIFE_MILLIS, reserve, reserved, shop } from '../../../../helpers/stock.ts';
 
-const checkNothingStranded = nothingStranded({ returnMicros: 2_000_000 }).check;
+const checkNothingStranded = nothingStranded({ returnMicros: 2_000_000, ...CLOCKS }).check;
 
 const SLACK_MILLIS = 2_200;
 const checkHistory = (recording: Recording): string => summaryOf(checkNothingStranded(recording.history()));

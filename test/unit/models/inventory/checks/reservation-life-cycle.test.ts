@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
-import { checkReservationLifeCycle } from '../../../../../src/models/inventory/checks/reservation-life-cycle.ts';
+import { reservationLifeCycle } from '../../../../../src/models/inventory/checks/reservation-life-cycle.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import type { Recording } from '../../../../helpers/recording.ts';
 import {
+  CLOCKS,
   CLOCK_ERROR_MILLIS,
   ending,
   expired,
@@ -13,11 +14,11 @@ import {
 } from '../../../../helpers/stock.ts';
 
 const made = (): Recording => shop().perform(0, 'reserve', reserve('r1'), reserved('r1'));
-const check = (recording: Recording): string => summaryOf(checkReservationLifeCycle(recording.history()));
+const check = (recording: Recording): string => summaryOf(reservationLifeCycle(CLOCKS).check(recording.history()));
 
 test('an end that is answered twice is one end', () => {
   const twice = made().perform(0, 'confirm', ending('r1')).perform(1, 'confirm', ending('r1'));
-  expect(checkReservationLifeCycle(twice.history())).toMatchObject({
+  expect(reservationLifeCycle(CLOCKS).check(twice.history())).toMatchObject({
     verdict: 'holds',
     exercised: { reservations: 1, confirmed: 1, cancelled: 0, expired: 0 },
   });
@@ -66,7 +67,7 @@ test('a confirmation first requested after the expiry, whichever clock is wrong'
   ).toBe('holds');
   const late = made().wait(slack).perform(0, 'confirm', ending('r1'));
   expect(check(late)).toBe('violated late-confirmation');
-  expect(messageOf(checkReservationLifeCycle(late.history()))).toMatch(
+  expect(messageOf(reservationLifeCycle(CLOCKS).check(late.history()))).toMatch(
     /had expired before the first attempt to confirm it/,
   );
   const again = made().invoke(1, 'confirm', ending('r1')).complete(1, 'info');

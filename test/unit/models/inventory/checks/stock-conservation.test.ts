@@ -20,6 +20,6 @@ test("the servers' final reports count as reads", () => {
   expect(checkStockConservation(good.history())).toMatchObject({ verdict: 'holds', exercised: { reports: 1 } });
   const bad = good.observe('s3', 'stock-levels', { applied: 7, levels: [level([['r1', 2]], [], 1)] });
   expect(messageOf(checkStockConservation(bad.history()))).toBe(
-    's3 (observation 5) saw 1 unit of a free, 2 reserved and 0 sold: 3 in total, but the stock is 5.',
+    's3 (observation 6) saw 1 unit of a free, 2 reserved and 0 sold: 3 in total, but the stock is 5.',
   );
 });
