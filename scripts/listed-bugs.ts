@@ -3,6 +3,7 @@ import { DYNAMO } from './listed-bugs/dynamo.ts';
 import { INVENTORY } from './listed-bugs/inventory.ts';
 import { KAFKA } from './listed-bugs/kafka.ts';
 import type { Edit, Bug } from './listed-bugs/bug.ts';
+import { SCHEMALESS } from './listed-bugs/schemaless.ts';
 import { SPANNER } from './listed-bugs/spanner.ts';
 import { STRIPE } from './listed-bugs/stripe.ts';
 import { WHATSAPP } from './listed-bugs/whatsapp.ts';
@@ -14,6 +15,7 @@ const BY_SYSTEM = {
   dynamo: DYNAMO,
   inventory: INVENTORY,
   kafka: KAFKA,
+  schemaless: SCHEMALESS,
   spanner: SPANNER,
   stripe: STRIPE,
   whatsapp: WHATSAPP,

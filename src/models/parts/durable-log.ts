@@ -7,6 +7,7 @@ export class DurableLog<Entry> {
   readonly #host: Host;
   readonly #name: string;
   #durable = 0;
+  #truncations = 0;
 
   constructor(host: Host, name: string) {
     this.#host = host;
@@ -27,11 +28,20 @@ export class DurableLog<Entry> {
     this.#host.append(this.#name, entry);
   }
 
+  /** Removes all entries after the first `length`. A power loss may restore them until a later entry is durable. */
+  truncate(length: number): void {
+    this.#host.replace(this.#name, this.entries.slice(0, length));
+    this.#durable = Math.min(this.#durable, length);
+    this.#truncations++;
+  }
+
   /** Returns once all entries appended so far are durable. */
   *settle(): Task<void> {
     const { length } = this.entries;
     if (length <= this.#durable) return;
+    const truncations = this.#truncations;
     yield* this.#host.sync(this.#name);
+    if (truncations !== this.#truncations) return yield* this.settle();
     if (length <= this.#durable) return;
     this.#durable = length;
     this.progress.notify();

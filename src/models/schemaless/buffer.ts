@@ -4,6 +4,7 @@ import type { ClusterLog } from './cluster-log.ts';
 import { IDLE_WAIT_MICROS, REPLAY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type { Cell, ReplayCells } from './messages.ts';
+import type { Replication } from './replication.ts';
 import type { Mechanisms } from './variants.ts';
 
 /**
@@ -16,13 +17,15 @@ export class WriteBuffer {
   readonly #map: ShardMap;
   readonly #mechanisms: Mechanisms;
   readonly #log: ClusterLog;
+  readonly #replication: Replication;
   readonly #added: Condition;
 
-  constructor(host: Host, map: ShardMap, log: ClusterLog, mechanisms: Mechanisms) {
+  constructor(host: Host, map: ShardMap, replication: Replication, mechanisms: Mechanisms) {
     this.#host = host;
     this.#map = map;
     this.#mechanisms = mechanisms;
-    this.#log = log;
+    this.#log = replication.log;
+    this.#replication = replication;
     this.#added = new Condition(host, 'a cell in the buffer');
   }
 
@@ -30,12 +33,12 @@ export class WriteBuffer {
     return this.#log.buffered.size;
   }
 
-  /** Stores a copy. Returns once it survives the loss of this server's disk. */
+  /** Stores a copy. Returns once it is committed. */
   *add(cell: Cell): Task<true> {
     if (this.#mechanisms.isBufferOnDisk) this.#log.append({ type: 'buffered', cell });
     else this.#log.buffered.set(cell.request, cell);
     this.#added.notify();
-    yield* this.#log.secure();
+    yield* this.#replication.commit();
     return true;
   }
 
@@ -56,6 +59,10 @@ export class WriteBuffer {
     if (reply === undefined) return;
     for (const placement of reply.moved) this.#map.learn(placement);
     if (reply.done.length === 0) return;
+    this.#host.always(
+      reply.done.every((request) => cells.some((cell) => cell.request === request)),
+      'a leader releases only copies that it was sent',
+    );
     this.#log.append({ type: 'replayed', requests: reply.done });
     yield* this.#log.settle();
   }

@@ -2,8 +2,10 @@ import { type Claim, drainedQueues, LIVENESS } from 'capcheck/checkers';
 import { replicaConvergence } from 'capcheck/parts';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
 import { CONSISTENT_PREFIX, LINEARIZABLE_CELLS } from './checks/cell-reads.ts';
+import { EXACT_READS } from './checks/exact-reads.ts';
 import { IMMUTABLE_CELLS } from './checks/immutable-cells.ts';
 import { INDEX_AGREEMENT } from './checks/index-agreement.ts';
+import { leaderRecovery } from './checks/leader-recovery.ts';
 import { NO_LOST_CELL, OVERRULED_WRITES } from './checks/no-lost-cell.ts';
 import { TRIGGER_DELIVERY } from './checks/trigger-delivery.ts';
 import { VOCABULARY } from './operations.ts';
@@ -15,18 +17,20 @@ export const CLAIM: Claim = {
   statement:
     "A cell is written once and never changes, and no acknowledged cell is lost. While a shard's leader is " +
     'unreachable, its writes are buffered elsewhere and are not yet readable; if two such writes to one cell ' +
-    'are acknowledged, one may lose. A minority keeps serving: leaders are not elected, so a leader that is ' +
-    'cut off from its followers continues.',
+    'are acknowledged, one may lose. A leader that is dead or cut off is replaced by a follower that has ' +
+    'every committed cell; meanwhile followers serve reads, which may be stale.',
   ...VOCABULARY,
   guarantees: [
     IMMUTABLE_CELLS,
     LINEARIZABLE_CELLS,
     NO_LOST_CELL,
     CONSISTENT_PREFIX,
+    EXACT_READS,
     TRIGGER_DELIVERY,
     INDEX_AGREEMENT,
     replicaConvergence('replica-state', false),
     drainedQueues({ observation: 'backlog' }),
+    leaderRecovery({ maxFallbacks: 2 }),
     LIVENESS,
   ],
   tradeoffs: [OVERRULED_WRITES],
@@ -35,7 +39,7 @@ export const CLAIM: Claim = {
     clockOffsetMicros: 60 * SECOND_MICROS,
     clockDriftPpm: 50_000,
     disksLost: 1,
-    settleMicros: 2 * SECOND_MICROS,
+    settleMicros: 0,
   },
   pastContract: [
     {

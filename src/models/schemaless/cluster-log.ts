@@ -1,28 +1,49 @@
 import { DurableLog } from 'capcheck/parts';
-import type { Host, Task } from 'capcheck/simulation';
+import type { Host } from 'capcheck/simulation';
 import type { Layout } from './layout.ts';
-import type { Cell, LogRecord } from './messages.ts';
+import type { Cell, LogEnd, LogRecord, TermStart } from './messages.ts';
 import { ShardTable } from './shard-table.ts';
 
+const CURSOR = 'indexed';
+
 /**
- * A server's copy of its cluster's log, and the resulting state: the leader, the shards, and copies of other clusters'
+ * A server's copy of its cluster's log, and the resulting state: the terms, the shards, and copies of other clusters'
  * cells.
  */
 export class ClusterLog extends DurableLog<LogRecord> {
-  readonly table: ShardTable;
+  table: ShardTable;
   /** Copies of other clusters' cells by request. */
   readonly buffered: Map<string, Cell> = new Map();
-  term = 0;
-  leader: string;
-  /** Present while this server leads. */
-  replication: { readonly secured: number } | undefined;
+  /** The terms in the log, in order. */
+  terms: readonly TermStart[] = [];
+  /** Number of records that this server knows to be committed. It is 0 after a restart. */
+  committed = 0;
+  readonly #host: Host;
+  readonly #layout: Layout;
+  #indexed: number;
 
-  /** @param leader the cluster's first leader */
-  constructor(host: Host, layout: Layout, leader: string) {
+  constructor(host: Host, layout: Layout) {
     super(host, 'cells');
-    this.table = new ShardTable(layout);
-    this.leader = leader;
+    this.#host = host;
+    this.#layout = layout;
+    this.#indexed = host.read<number>(CURSOR).at(-1) ?? 0;
+    this.table = new ShardTable(host, layout);
     this.entries.forEach((record, at) => this.#apply(record, at + 1));
+  }
+
+  get end(): LogEnd {
+    return { term: this.terms.at(-1)?.term ?? 0, length: this.entries.length };
+  }
+
+  /** Number of records whose cells are in the index. It is not synced, since indexing is idempotent. */
+  get indexed(): number {
+    return this.#indexed;
+  }
+
+  markIndexed(length: number): void {
+    if (length <= this.#indexed) return;
+    this.#indexed = length;
+    this.#host.append(CURSOR, length);
   }
 
   override append(record: LogRecord): void {
@@ -30,32 +51,29 @@ export class ClusterLog extends DurableLog<LogRecord> {
     this.#apply(record, this.entries.length);
   }
 
-  /** Appends a record. Returns once it survives the loss of this server's disk. */
-  *write(record: LogRecord): Task<void> {
-    this.append(record);
-    yield* this.secure();
-  }
-
-  /** Length of the log that would survive the loss of this server's disk. */
-  get secured(): number {
-    return this.replication?.secured ?? 0;
-  }
-
-  /**
-   * Returns once all records appended so far would survive the loss of this server's disk. Only then may they be
-   * visible to others.
-   */
-  *secure(): Task<void> {
+  /** Removes the records that a leader with these terms does not have. */
+  alignWith(terms: readonly TermStart[]): void {
     const { length } = this.entries;
-    yield* this.settle();
-    while (this.secured < length) yield* this.progress.waitFor(() => this.secured >= length, Infinity);
+    const differing = this.terms.findIndex(({ term }, i) => term !== terms[i]?.term);
+    const next = differing < 0 ? this.terms.length : differing;
+    const shared = Math.min(this.terms[next]?.start ?? length, terms[next]?.start ?? length);
+    if (shared === length) return;
+    this.#host.reachable('schemaless: a former leader discarded uncommitted records');
+    const { committed } = this;
+    this.#host.always(shared >= committed, 'committed records are never discarded', () => ({ shared, committed }));
+    this.truncate(shared);
+    this.table = new ShardTable(this.#host, this.#layout);
+    this.buffered.clear();
+    this.terms = [];
+    this.entries.forEach((record, at) => this.#apply(record, at + 1));
   }
 
   #apply(record: LogRecord, end: number): void {
     this.table.apply(record, end);
     if (record.type === 'lead') {
-      this.term = record.term;
-      this.leader = record.leader;
+      const { term, leader } = record;
+      this.#host.always(term > (this.terms.at(-1)?.term ?? -1), 'the terms of a log increase', () => record);
+      this.terms = [...this.terms, { term, leader, start: end - 1 }];
     } else if (record.type === 'buffered') this.buffered.set(record.cell.request, record.cell);
     else if (record.type === 'replayed') for (const request of record.requests) this.buffered.delete(request);
   }

@@ -1,48 +1,45 @@
 import { backOffMicros } from 'capcheck/parts';
 import type { Host, Task } from 'capcheck/simulation';
-import type { ClusterLog } from './cluster-log.ts';
-import { FIRST_BACK_OFF_MICROS, IDLE_WAIT_MICROS, MAX_BACK_OFF_MICROS } from './config.ts';
+import { FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS } from './config.ts';
 import { entryOf } from './index-entry.ts';
 import type { Cell, LogRecord, PutCell } from './messages.ts';
+import type { Replication } from './replication.ts';
 import type { Router } from './router.ts';
 import type { Mechanisms } from './variants.ts';
 
-const CURSOR = 'indexed';
 /**
  * Maintains a secondary index from the log. An index entry and its cell are on different shards, so no transaction
- * covers both. The relay writes entries once each cell is durable, and again after a crash or a move, which is
+ * covers both. The relay writes entries once each cell is committed, and again after a crash or a move, which is
  * idempotent.
  */
 export class IndexRelay {
   readonly #host: Host;
   readonly #router: Router;
-  readonly #log: ClusterLog;
+  readonly #replication: Replication;
   readonly #mechanisms: Mechanisms;
-  #cursor: number;
 
-  constructor(host: Host, router: Router, log: ClusterLog, mechanisms: Mechanisms) {
+  constructor(host: Host, router: Router, replication: Replication, mechanisms: Mechanisms) {
     this.#host = host;
     this.#router = router;
-    this.#log = log;
+    this.#replication = replication;
     this.#mechanisms = mechanisms;
-    this.#cursor = Math.min(host.read<number>(CURSOR).at(-1) ?? 0, log.entries.length);
   }
 
   /** Number of log records that are not indexed yet. */
   get backlog(): number {
-    return this.#mechanisms.isIndexRepaired ? this.#log.entries.length - this.#cursor : 0;
+    const { entries, indexed } = this.#replication.log;
+    return this.#mechanisms.isIndexRepaired ? Math.max(0, entries.length - indexed) : 0;
   }
 
   *run(): Task<void> {
+    const { log } = this.#replication;
+    this.#host.always(log.indexed <= log.entries.length, 'a leader has every record that was indexed');
     while (this.#mechanisms.isIndexRepaired) {
-      const record = this.#cursor < this.#log.secured ? this.#log.entries[this.#cursor] : undefined;
-      if (record === undefined) {
-        yield* this.#log.progress.waitFor(() => this.#cursor < this.#log.secured, IDLE_WAIT_MICROS);
-        continue;
-      }
+      yield* this.#replication.until(() => log.indexed < this.#replication.committed);
+      const record = log.entries[log.indexed];
+      if (record === undefined) return this.#host.always(false, 'a leader has every committed record');
       for (const cell of cellsOf(record)) yield* this.#enter(cell);
-      this.#cursor++;
-      this.#host.append(CURSOR, this.#cursor);
+      log.markIndexed(log.indexed + 1);
     }
   }
 
@@ -56,6 +53,8 @@ export class IndexRelay {
   }
 
   *#enter(cell: Cell): Task<void> {
+    const { log, committed } = this.#replication;
+    this.#host.always(log.indexed < committed, 'only committed cells are indexed', () => cell);
     const entry = entryOf(cell);
     for (let i = 0; entry !== undefined && !(yield* this.#put(entry)); i++)
       yield* this.#host.sleep(backOffMicros(this.#host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
@@ -64,6 +63,7 @@ export class IndexRelay {
   *#put(entry: Cell): Task<boolean> {
     const message: PutCell = { kind: 'put-cell', cell: entry };
     const reply = yield* this.#router.ask(this.#router.map.layout.shardOf(entry.row), message);
+    this.#host.always(reply?.status !== 'exists', 'an index entry belongs to one write', () => entry);
     return reply?.status === 'stored' || reply?.status === 'exists';
   }
 }

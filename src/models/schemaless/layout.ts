@@ -28,7 +28,7 @@ const HINTS = 2;
 
 /**
  * A server's view of shard placements and cluster leaders. Outdated entries only cost an additional hop: a shard's
- * previous cluster knows its new one, and a cluster's previous leader knows the current one.
+ * previous cluster knows its new one, and followers know their leader.
  */
 export class ShardMap {
   readonly layout: Layout;
@@ -44,17 +44,22 @@ export class ShardMap {
 
   /**
    * Sends a request to a cluster's leader. Undefined if no answer came in time, or the cluster currently has no leader.
+   * After a timeout, the next request goes to another member.
    */
   *ask<K extends LeaderMessage['kind']>(
     cluster: number,
     message: MessageOf<LeaderMessage, K>,
     timeoutMicros: number = STORAGE_TRY_MICROS,
   ): Task<Served<ReplyTo<LeaderMessage, K>> | undefined> {
+    const members = this.layout.clusters[cluster] ?? [];
     for (let i = 0; i <= HINTS; i++) {
-      const reply = yield* this.#host.call(this.#leaders[cluster] ?? '', message, timeoutMicros);
+      const server = this.#leaders[cluster] ?? '';
+      const reply = yield* this.#host.call(server, message, timeoutMicros);
       if (isServed(reply)) return reply;
-      if (!isNotLeading(reply) || reply.leader === null) return undefined;
-      this.#leaders[cluster] = reply.leader;
+      const next = members[(members.indexOf(server) + 1) % members.length] ?? server;
+      // Another request may have found the leader meanwhile.
+      if (this.#leaders[cluster] === server) this.#leaders[cluster] = (isNotLeading(reply) && reply.leader) || next;
+      if (reply === undefined) break;
     }
     return undefined;
   }
@@ -64,7 +69,9 @@ export class ShardMap {
   }
 
   learn(placement: Placement): void {
-    const known = this.#placements.get(placement.shard);
-    if (placement.epoch > (known?.epoch ?? 0)) this.#placements.set(placement.shard, placement);
+    const known = this.#placements.get(placement.shard) ?? this.layout.firstPlacement(placement.shard);
+    const isConsistent = placement.epoch !== known.epoch || placement.cluster === known.cluster;
+    this.#host.always(isConsistent, 'a shard has one cluster in each epoch', () => ({ known, placement }));
+    if (placement.epoch > known.epoch) this.#placements.set(placement.shard, placement);
   }
 }

@@ -24,7 +24,7 @@ export interface Placement {
   readonly epoch: number;
 }
 
-/** A record of a cluster's log. A follower's log is a prefix of its leader's. */
+/** A record of a cluster's log. */
 export type LogRecord =
   /** From this record on, the server leads the cluster. */
   | { readonly type: 'lead'; readonly term: number; readonly leader: string }
@@ -74,31 +74,54 @@ export interface ReplayReply {
   readonly moved: readonly Placement[];
 }
 
-/** Leader → follower: log records from a position on. Answered by the length of the follower's durable log. */
-export interface Replicate extends Message<'replicate', number> {
-  readonly term: number;
-  readonly from: number;
-  readonly records: readonly LogRecord[];
-}
-
-/**
- * A server that lost its disk → the other members of its cluster: requests the known leader and the length of the log.
- * If the sender was the leader, the receivers reject all records that it sent before.
- */
-export type AskLeader = Message<'ask-leader', LeaderReply>;
-
-export interface LeaderReply {
+/** A term, and the position of its `lead` record in a log. */
+export interface TermStart {
   readonly term: number;
   readonly leader: string;
+  readonly start: number;
+}
+
+/** The last term of a log, and its length. Logs are ordered by both. */
+export interface LogEnd {
+  readonly term: number;
   readonly length: number;
 }
 
 /**
- * A leader that lost its disk → the follower with the longest log: become leader. Answered by true once that is
- * durable.
+ * Leader → follower: log records from a position on, or none as a heartbeat. Answered by the follower's term and the
+ * length of its durable log.
  */
-export interface Promote extends Message<'promote', true> {
+export interface Replicate extends Message<'replicate', LogEnd> {
+  /** All terms of the leader's log. The last one is its own. */
+  readonly terms: readonly TermStart[];
+  readonly from: number;
+  readonly records: readonly LogRecord[];
+  /** Number of records whose cells are in the index, so that a successor need not start over. */
+  readonly indexed: number;
+}
+
+/** A follower without a leader → the other members of its cluster: requests to lead a term. */
+export interface Vote extends Message<'vote', VoteReply> {
   readonly term: number;
+  readonly end: LogEnd;
+}
+
+/** The decision of a voter, its term and its log. */
+export interface VoteReply {
+  readonly isGranted: boolean;
+  readonly term: number;
+  readonly end: LogEnd;
+}
+
+/** A server that lost its disk → the other members of its cluster: ends all terms before this one. */
+export interface Fence extends Message<'fence', FenceReply> {
+  readonly term: number;
+}
+
+export interface FenceReply {
+  /** The highest term that the server has heard of or asked for. */
+  readonly highest: number;
+  readonly end: LogEnd;
 }
 
 /** Client → worker → storage: reads the cells of a row, or the newest cell (highest ref key) of a column. */
@@ -164,7 +187,7 @@ export type LeaderMessage =
   | PutCell
   | (ReadCells & Message<'read-cells', Found | Moved | Frozen | NotLeading>)
   | (MoveShard & Message<'move-shard', { readonly status: 'moving' } | Moved | NotLeading>);
-export type StorageMessage = LeaderMessage | Replicate | AskLeader | Promote;
+export type StorageMessage = LeaderMessage | Replicate | Vote | Fence;
 
 export type WorkerMessage =
   WriteCell | (ReadCells & Message<'read-cells', WorkerReply>) | (MoveShard & Message<'move-shard', WorkerReply>);

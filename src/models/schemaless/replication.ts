@@ -1,73 +1,146 @@
+import { isFields } from 'capcheck/checkers';
 import type { Host, Task } from 'capcheck/simulation';
 import type { ClusterLog } from './cluster-log.ts';
-import { IDLE_WAIT_MICROS, REPLICATION_RETRY_MICROS, REPLICATION_TRY_MICROS } from './config.ts';
-import type { Replicate, StorageMessage } from './messages.ts';
-
-/** Number of consecutive unanswered tries after which a follower is considered down. */
-const TIME_LIMIT = 2;
+import { HEARTBEAT_MICROS, REPLICATION_RETRY_MICROS, REPLICATION_TRY_MICROS } from './config.ts';
+import type { LogRecord, Replicate, StorageMessage } from './messages.ts';
 
 interface Follower {
   /** Durable length of its log, as it last reported. */
   length: number;
-  misses: number;
+  /** The latest round of `confirm` that it has answered. */
+  round: number;
 }
 
 /**
- * Semi-synchronous replication: an acknowledged record is on the disks of the leader and one follower, unless all
- * followers are down; the others receive it later. Only durable records are sent, so a follower's log is always a
- * prefix of its leader's.
+ * Semi-synchronous replication during one term of a leader: a record is committed once it is on the disks of the leader
+ * and one follower; the others receive it later. Only durable records are sent, so a leader can continue its term after
+ * a restart.
  */
 export class Replication {
+  readonly log: ClusterLog;
   readonly #host: Host<StorageMessage>;
-  readonly #log: ClusterLog;
   readonly #followers = new Map<string, Follower>();
+  readonly #term: number;
+  /** Length of the log up to the first record of this term. */
+  readonly #opening: number;
+  #round = 0;
+  #isOver = false;
 
+  /** @param log its last term is that of this leader */
   constructor(host: Host<StorageMessage>, log: ClusterLog, followers: readonly string[]) {
     this.#host = host;
-    this.#log = log;
-    for (const name of followers) this.#followers.set(name, { length: 0, misses: 0 });
+    this.log = log;
+    this.#term = log.end.term;
+    this.#opening = (log.terms.at(-1)?.start ?? 0) + 1;
+    for (const name of followers) this.#followers.set(name, { length: 0, round: 0 });
   }
 
-  start(): void {
-    for (const [name, follower] of this.#followers) this.#host.spawn(`feed ${name}`, this.#feed(name, follower));
+  /** @param onLaterTerm called when a follower has moved on to a later term */
+  start(onLaterTerm: (term: number) => void): void {
+    for (const [name, follower] of this.#followers) this.spawn(`feed ${name}`, this.#feed(name, follower, onLaterTerm));
+  }
+
+  /** Ends the term, and with it all its tasks. */
+  stop(): void {
+    this.log.committed = Math.max(this.log.committed, this.committed);
+    this.#isOver = true;
+    this.log.progress.notify();
+  }
+
+  /** Runs a task until it ends or the term does. In the latter case it takes no further step, and returns undefined. */
+  *whileLeading<R>(task: Task<R>, resumed?: unknown): Task<R | undefined> {
+    while (!this.#isOver) {
+      const step = task.next(resumed);
+      if (step.done === true) return step.value;
+      resumed = yield step.value;
+    }
+    return undefined;
+  }
+
+  /** Like `whileLeading`, for a request that is answered from the log as the task's first step leaves it. */
+  *serve<R>(task: Task<R>): Task<R | undefined> {
+    if (this.#isOver) return undefined;
+    const first = task.next();
+    const { length } = this.log.entries;
+    const reply = first.done === true ? first.value : yield* this.whileLeading(task, yield first.value);
+    const isFinal = reply === undefined || isRefusal(reply) || this.committed >= length;
+    this.#host.always(isFinal, 'a leader answers only from committed records', () => ({ length, reply }));
+    return reply;
+  }
+
+  spawn(name: string, task: Task<unknown>): void {
+    this.#host.spawn(name, this.whileLeading(task));
   }
 
   /** Length of the log that is on the disks of this server and all followers. */
   get everywhere(): number {
-    return Math.min(this.#log.durable, ...[...this.#followers.values()].map(({ length }) => length));
+    let length = this.committed;
+    for (const follower of this.#followers.values()) length = Math.min(length, follower.length);
+    return length;
   }
 
-  /** Length of the log that is on this server and one follower, or only here if no follower answers. */
-  get secured(): number {
-    let isAlone = true;
-    let longest = 0;
-    for (const { length, misses } of this.#followers.values()) {
-      isAlone &&= misses >= TIME_LIMIT;
-      longest = Math.max(longest, length);
-    }
-    return isAlone ? this.#log.durable : Math.min(this.#log.durable, longest);
+  /**
+   * Length of the log that every later leader will have. Records of earlier terms count only together with one of this
+   * term (Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014, figure 8).
+   */
+  get committed(): number {
+    let length = this.#followers.size === 0 ? this.log.durable : 0;
+    for (const follower of this.#followers.values()) length = Math.max(length, follower.length);
+    return length < this.#opening ? 0 : length;
   }
 
-  *#feed(name: string, follower: Follower): Task<void> {
-    let from = this.#log.durable;
-    let isKnown = false;
+  /** Appends a record. Returns once it is committed. */
+  *write(record: LogRecord): Task<void> {
+    this.log.append(record);
+    yield* this.commit();
+  }
+
+  /** Returns once the log is committed up to a length. Only then may its records be visible to others. */
+  *commit(length: number = this.log.entries.length): Task<void> {
+    if (this.log.durable < length) yield* this.log.settle();
+    yield* this.until(() => this.committed >= length);
+  }
+
+  /** Returns once a follower has accepted this term again, which shows that no other server has been promoted. */
+  *confirm(): Task<void> {
+    if (this.#followers.size === 0) return;
+    const round = ++this.#round;
+    this.log.progress.notify();
+    yield* this.until(() => [...this.#followers.values()].some((follower) => follower.round >= round));
+  }
+
+  /** Waits for a condition on the progress of replication, for the timeout, or for the end of the term. */
+  *until(isMet: () => boolean, timeoutMicros: number = Infinity): Task<void> {
+    if (!isMet()) yield* this.log.progress.waitFor(() => this.#isOver || isMet(), timeoutMicros);
+  }
+
+  *#feed(name: string, follower: Follower, onLaterTerm: (term: number) => void): Task<void> {
+    const { log } = this;
+    yield* log.settle();
+    let from = log.durable;
     for (;;) {
-      if (isKnown && from >= this.#log.durable) {
-        yield* this.#log.progress.waitFor(() => from < this.#log.durable, IDLE_WAIT_MICROS);
+      const round = this.#round;
+      const records = log.entries.slice(from, log.durable);
+      const message: Replicate = { kind: 'replicate', terms: log.terms, from, records, indexed: log.indexed };
+      const reply = yield* this.#host.call(name, message, REPLICATION_TRY_MICROS);
+      if (reply === undefined) {
+        yield* this.#host.sleep(REPLICATION_RETRY_MICROS);
         continue;
       }
-      const records = this.#log.entries.slice(from, this.#log.durable);
-      const message: Replicate = { kind: 'replicate', term: this.#log.term, from, records };
-      const length = yield* this.#host.call(name, message, REPLICATION_TRY_MICROS);
-      isKnown = length !== undefined;
-      if (length === undefined) follower.misses++;
-      else {
-        from = length;
-        follower.length = length;
-        follower.misses = 0;
-      }
-      this.#log.progress.notify();
-      if (length === undefined) yield* this.#host.sleep(REPLICATION_RETRY_MICROS);
+      const { term, length } = reply;
+      if (term > this.#term) return onLaterTerm(term);
+      const details = (): object => ({ name, before: follower.length, length, durable: log.durable });
+      this.#host.always(length >= follower.length, 'a follower keeps the records that it has acknowledged', details);
+      this.#host.always(length <= log.durable, 'a follower has only records that are durable on its leader', details);
+      from = length;
+      follower.length = length;
+      follower.round = round;
+      log.progress.notify();
+      yield* this.until(() => from < log.durable || round < this.#round, HEARTBEAT_MICROS);
     }
   }
+}
+
+function isRefusal(reply: unknown): boolean {
+  return isFields(reply) && (reply['status'] === 'moved' || reply['status'] === 'frozen');
 }

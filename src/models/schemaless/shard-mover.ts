@@ -4,29 +4,32 @@ import type { ClusterLog } from './cluster-log.ts';
 import { FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type { Moved, MoveShard, Placement, TakeShard } from './messages.ts';
+import type { Replication } from './replication.ts';
 
 /**
  * Moves shards between clusters during writes. The shard is frozen, so that writes wait in buffers, then copied, and
- * released once the copy is durable. Each step is logged before the next one, so a restarted leader continues where it
- * stopped.
+ * released once the copy is durable. Each step is logged before the next one, so the next leader continues where
+ * the last one stopped.
  */
 export class ShardMover {
   readonly #host: Host;
   readonly #map: ShardMap;
   readonly #cluster: number;
   readonly #log: ClusterLog;
+  readonly #replication: Replication;
 
-  constructor(host: Host, map: ShardMap, cluster: number, log: ClusterLog) {
+  constructor(host: Host, map: ShardMap, cluster: number, replication: Replication) {
     this.#host = host;
     this.#map = map;
     this.#cluster = cluster;
-    this.#log = log;
+    this.#log = replication.log;
+    this.#replication = replication;
   }
 
-  /** Continues the moves that a crash interrupted. */
+  /** Continues the moves that a crash or a failover interrupted. */
   start(): void {
     for (const { placement, movesTo } of this.#log.table.shardsOf(this.#cluster))
-      if (movesTo !== null) this.#host.spawn('move a shard', this.#give(placement, movesTo));
+      if (movesTo !== null) this.#replication.spawn('move a shard', this.#give(placement, movesTo));
   }
 
   /** Executes an order to move a shard. Returns once the move is certain to happen. Idempotent. */
@@ -35,9 +38,9 @@ export class ShardMover {
     const isHere = placement.cluster === this.#cluster;
     if (!isHere) return { status: 'moved', placement };
     if (to !== this.#cluster && movesTo === null) {
-      yield* this.#log.write({ type: 'freeze', shard, to });
-      this.#host.spawn('move a shard', this.#give(placement, to));
-    } else yield* this.#log.secure();
+      yield* this.#replication.write({ type: 'freeze', shard, to });
+      this.#replication.spawn('move a shard', this.#give(placement, to));
+    } else yield* this.#replication.commit();
     return { status: 'moving' };
   }
 
@@ -45,19 +48,21 @@ export class ShardMover {
   *take({ placement, cells }: TakeShard): Task<true> {
     const known = this.#log.table.shard(placement.shard).placement;
     if (placement.epoch > known.epoch) this.#log.append({ type: 'take', placement, cells });
-    yield* this.#log.secure();
+    yield* this.#replication.commit();
     return true;
   }
 
   *#give({ shard, epoch }: Placement, to: number): Task<void> {
-    // After a restart, the freeze may only be in the page cache. If it were lost now, both clusters would own the shard.
-    yield* this.#log.secure();
+    const { length } = this.#log.entries;
+    // After a restart, the freeze may not be committed yet. If it were lost now, both clusters would own the shard.
+    yield* this.#replication.commit();
     const placement: Placement = { shard, cluster: to, epoch: epoch + 1 };
     const { cells, entries } = this.#log.table.shard(shard);
     const message: TakeShard = { kind: 'take-shard', placement, cells: [...cells, ...entries] };
+    this.#host.always(this.#replication.committed >= length, 'a shard is copied only after its freeze is committed');
     for (let i = 0; (yield* this.#map.ask(to, message)) !== true; i++)
       yield* this.#host.sleep(backOffMicros(this.#host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
-    yield* this.#log.write({ type: 'give', placement });
+    yield* this.#replication.write({ type: 'give', placement });
     this.#host.reachable('schemaless: a shard moved');
   }
 }

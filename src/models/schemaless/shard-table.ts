@@ -1,3 +1,4 @@
+import type { Host } from 'capcheck/simulation';
 import { isIndexEntry } from './index-entry.ts';
 import type { Layout } from './layout.ts';
 import { type Cell, type LogRecord, nameOfCell, type Placement } from './messages.ts';
@@ -23,10 +24,12 @@ interface Shard {
 
 /** The shards of a cluster: the state machine of its log. */
 export class ShardTable {
+  readonly #host: Pick<Host, 'always'>;
   readonly #layout: Layout;
   readonly #shards: Shard[];
 
-  constructor(layout: Layout) {
+  constructor(host: Pick<Host, 'always'>, layout: Layout) {
+    this.#host = host;
     this.#layout = layout;
     this.#shards = Array.from({ length: layout.shards }, (_, shard) => emptyShard(layout.firstPlacement(shard)));
   }
@@ -38,14 +41,24 @@ export class ShardTable {
       case 'buffered':
       case 'replayed':
         return;
-      case 'cell':
-        return this.#add(this.shard(record.shard), record.cell, end);
+      case 'cell': {
+        const shard = this.shard(record.shard);
+        this.#host.always(shard === this.shardOf(record.cell.row), 'a cell is in the shard of its row', () => record);
+        this.#host.always(shard.movesTo === null, 'a frozen shard accepts no cells', () => record);
+        return this.#add(shard, record.cell, end);
+      }
       case 'freeze':
+        this.#host.always(this.shard(record.shard).movesTo === null, 'a shard has one move at a time', () => record);
         this.#shards[record.shard] = { ...this.shard(record.shard), movesTo: record.to };
         return;
       case 'give':
         // The shard may have come back before the confirmation of this move did.
         if (record.placement.epoch <= this.shard(record.placement.shard).placement.epoch) return;
+        this.#host.always(
+          this.shard(record.placement.shard).movesTo === record.placement.cluster,
+          'a shard is given to the cluster for which it was frozen',
+          () => record,
+        );
         this.#shards[record.placement.shard] = {
           ...this.shard(record.placement.shard),
           placement: record.placement,
@@ -55,6 +68,14 @@ export class ShardTable {
       case 'take': {
         const shard = emptyShard(record.placement);
         for (const cell of record.cells) this.#add(shard, cell, end);
+        const { placement, cells, entries } = this.shard(record.placement.shard);
+        const details = (): object => ({ before: placement, after: record.placement });
+        this.#host.always(record.placement.epoch > placement.epoch, 'the epoch of a shard increases', details);
+        this.#host.always(
+          startsWith(shard.cells, cells) && startsWith(shard.entries, entries),
+          'a shard returns with all its earlier cells in their order',
+          details,
+        );
         this.#shards[record.placement.shard] = shard;
       }
     }
@@ -95,12 +116,17 @@ export class ShardTable {
     const row = byRow.get(cell.row) ?? [];
     const name = nameOfCell(cell);
     const replaced = byName.has(name) ? row.findIndex((other) => nameOfCell(other) === name) : -1;
+    this.#host.always(replaced < 0, 'a shard stores each cell once', () => cell);
     if (replaced >= 0) row.splice(replaced, 1);
     row.push(cell);
     (isIndexEntry(cell) ? entries : cells).push(cell);
     byName.set(name, { cell, end });
     byRow.set(cell.row, row);
   }
+}
+
+function startsWith(cells: readonly Cell[], prefix: readonly Cell[]): boolean {
+  return prefix.every(({ request }, i) => cells[i]?.request === request);
 }
 
 function emptyShard(placement: Placement): Shard {

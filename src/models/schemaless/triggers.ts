@@ -1,30 +1,29 @@
 import { DurableLog } from 'capcheck/parts';
 import type { Host, Program, Task } from 'capcheck/simulation';
-import type { ClusterLog } from './cluster-log.ts';
 import { POLL_MICROS, POLL_TRY_MICROS, REPLICATION_RETRY_MICROS } from './config.ts';
 import type { ShardMap } from './layout.ts';
 import type { Cell, Placement, PollCells, PollReply } from './messages.ts';
+import type { Replication } from './replication.ts';
 import type { Mechanisms } from './variants.ts';
 
-/**
- * The leader's side: returns the cells of its shards in insertion order, once they would survive the loss of a disk.
- */
+/** The leader's side: returns the committed cells of its shards in insertion order. */
 export class TriggerFeed {
   readonly #cluster: number;
-  readonly #log: ClusterLog;
+  readonly #replication: Replication;
 
-  constructor(cluster: number, log: ClusterLog) {
+  constructor(cluster: number, replication: Replication) {
     this.#cluster = cluster;
-    this.#log = log;
+    this.#replication = replication;
   }
 
   *poll({ from }: PollCells): Task<PollReply> {
     let reply = this.#look(from);
     if (reply.cells.length === 0 && reply.moved.length === 0) {
-      yield* this.#log.progress.wait(POLL_MICROS);
+      const { length } = this.#replication.log.entries;
+      yield* this.#replication.until(() => this.#replication.committed > length, POLL_MICROS);
       reply = this.#look(from);
     }
-    yield* this.#log.secure();
+    yield* this.#replication.commit();
     return reply;
   }
 
@@ -32,7 +31,7 @@ export class TriggerFeed {
     const cells: { shard: number; position: number; cell: Cell }[] = [];
     const moved: Placement[] = [];
     for (const [shard, start] of from) {
-      const { placement, cells: added } = this.#log.table.shard(shard);
+      const { placement, cells: added } = this.#replication.log.table.shard(shard);
       if (placement.cluster !== this.#cluster) moved.push(placement);
       else
         for (let position = start; position < added.length; position++)
@@ -96,6 +95,11 @@ export class TriggerRunner implements Program {
         continue;
       }
       for (const placement of reply.moved) this.#map.learn(placement);
+      const expected = new Map(from);
+      for (const { shard, position } of reply.cells) {
+        this.#host.always(position === expected.get(shard), 'a poll continues at the requested offset', () => reply);
+        expected.set(shard, position + 1);
+      }
       if (reply.cells.length > 0) yield* this.#runTriggers(reply.cells);
     }
   }

@@ -2,8 +2,10 @@ import type { VariantDefinition } from 'capcheck/simulation';
 
 /** The mechanisms that make cells durable and immutable. Each variant breaks one. */
 export interface Mechanisms {
-  /** Whether a read waits until the cells that it found are durable. */
+  /** Whether a read waits until the cells that it found are committed. */
   readonly areReadsDurable: boolean;
+  /** Whether a follower is promoted only if it has every record that its voters have. */
+  readonly isLagChecked: boolean;
   /** Whether a write replaces an existing cell. */
   readonly isOverwriting: boolean;
   /** Whether buffered cells survive a crash. */
@@ -16,6 +18,7 @@ export interface Mechanisms {
 
 export const CORRECT: Mechanisms = {
   areReadsDurable: true,
+  isLagChecked: true,
   isOverwriting: false,
   isBufferOnDisk: true,
   isOffsetSavedAfterwards: true,
@@ -62,5 +65,13 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     guarantee: 'linearizable-cells',
     preset: 'everything',
     mechanisms: { areReadsDurable: false },
+  },
+  {
+    name: 'promotes-lagging-replica',
+    bug: 'A failover promotes the first follower that notices the silence, however far it lags behind.',
+    anomaly: 'lost write: the new leader lacks a committed cell or its buffered copy',
+    guarantee: 'no-lost-cell',
+    preset: 'gameday',
+    mechanisms: { isLagChecked: false },
   },
 ];

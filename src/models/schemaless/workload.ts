@@ -53,7 +53,20 @@ const COLUMNS = ['base', 'status'] as const;
 const SEASON = 40;
 const TRIPS_AT_ONCE = 3;
 
-/** Draws operations on few trips by several clients, so that some write the same cell. Shards move meanwhile. */
+/** Ref keys start at 0 and reach two digits. Writers skip some, and return to them or to taken ones later. */
+function drawRef(random: Random, highest: number | undefined): number {
+  if (highest === undefined) return random.pick([0, 1, 9]);
+  return mix<number>(random, [
+    [55, () => highest + random.pick([1, 1, 2])],
+    [30, () => highest],
+    [15, () => Math.max(0, highest - 1 - random.below(2))],
+  ]);
+}
+
+/**
+ * Draws operations on few trips by several clients, so that some write the same cell. Some return to old trips. Shards
+ * move meanwhile, in some runs often enough to come back.
+ */
 export function drawSchemalessOperations(
   random: Random,
   { clients }: Topology,
@@ -64,22 +77,26 @@ export function drawSchemalessOperations(
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
   /** The highest ref key of each column. */
   const refs = new Map<string, number>();
+  const moves = random.pick([2, 2, 8]);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
-    const row = `trip-${Math.floor(id / SEASON)}${'abc'[random.below(TRIPS_AT_ONCE)]}`;
+    const current = Math.floor(id / SEASON);
+    const season = random.percent(10) ? random.below(current + 1) : current;
+    const row = `trip-${season}${'abc'[random.below(TRIPS_AT_ONCE)]}`;
     const column = random.pick(COLUMNS);
     const write = (): DrawnOperation => {
-      const latest = refs.get(`${row}/${column}`) ?? 0;
-      const ref = latest === 0 || random.percent(60) ? latest + 1 : latest;
-      refs.set(`${row}/${column}`, ref);
-      return ['write-cell', { row, column, ref, body: [random.pick(DRIVERS), id] }];
+      const highest = refs.get(`${row}/${column}`);
+      const ref = drawRef(random, highest);
+      refs.set(`${row}/${column}`, Math.max(ref, highest ?? 0));
+      const driver = random.percent(10) ? null : random.pick(DRIVERS);
+      return ['write-cell', { row, column, ref, body: [driver, id] }];
     };
     const [f, value] = mix<DrawnOperation>(random, [
       [50, write],
       [25, () => ['read-row', { row }]],
       [15, () => ['read-latest', { row, column }]],
       [8, () => ['find-cells', { driver: random.pick(DRIVERS) }]],
-      [2, () => ['move-shard', { shard: random.below(shards), to: random.below(CLUSTERS) }]],
+      [moves, () => ['move-shard', { shard: random.below(shards), to: random.below(CLUSTERS) }]],
     ]);
     return { id, client, phase: 'chaos', thinkMicros: random.below(2 * paceMicros), f, value };
   });
@@ -100,6 +117,7 @@ function drawFinal(
       { row: 'last', column: name, ref: 1, body: [null, name] },
     ]),
     ...[...rows].map((row): DrawnOperation => ['read-row', { row }]),
+    ...[...rows].slice(-clients.length).map((row): DrawnOperation => ['read-latest', { row, column: COLUMNS[0] }]),
     ...DRIVERS.map((driver): DrawnOperation => ['find-cells', { driver }]),
   ];
   return drawn.map(([f, value], i): PlannedOperation => {

@@ -61,9 +61,9 @@ describe('a link of the playground', () => {
   });
 
   test('cannot add a partition that takes the run outside the fault model', () => {
-    const system = systemNamed(systems, 'schemaless');
+    const system = systemNamed(systems, 'kafka');
     const plans = Array.from({ length: 30 }, (_, seed) => drawPlan(system, { seed }));
     const { seed } = plans.find(({ faults }) => faults.some(({ kind }) => kind === 'disk-loss'))!;
-    expect(() => planIn(`#system=schemaless&seed=${seed}&partition=primaries@200-10000`)).toThrow('disk damage');
+    expect(() => planIn(`#system=kafka&seed=${seed}&partition=primaries@200-10000`)).toThrow('disk damage');
   });
 });

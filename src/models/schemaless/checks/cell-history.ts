@@ -47,6 +47,13 @@ export interface Evidence {
 const WRITE_SHAPE = '{ row, column, ref, body }';
 const READ_SHAPE = '{ row, cells: [{ column, ref, body }, …] }';
 
+/** Whether the leader of the shard gave a successful result. @throws HistoryError for an unknown source */
+export function isFromLeader(result: Operation): boolean {
+  const source = result['acceptedBy'] ?? result['answeredBy'];
+  if (source === 'leader' || source === 'buffer' || source === 'follower') return source === 'leader';
+  throw invalidValue(result, 'a result with acceptedBy (leader or buffer) or answeredBy (leader or follower)');
+}
+
 export function readCellWrites(history: History): readonly CellWrite[] {
   return history.of('write-cell').map((operation) => ({ operation, ...cellOf(operation.invoke, WRITE_SHAPE) }));
 }
@@ -59,7 +66,7 @@ export function readCellReadings(history: History): readonly CellReading[] {
     const { row, column, cells } = fieldsOf(result, READ_SHAPE);
     if (typeof row !== 'string' || !Array.isArray(cells)) throw invalidValue(result, READ_SHAPE);
     const seen = cells.map((cell: object) => asCell({ row, ...cell }) ?? fail(result, READ_SHAPE));
-    const isByLeader = result['answeredBy'] === 'leader';
+    const isByLeader = isFromLeader(result);
     return { read, row, column: typeof column === 'string' ? column : undefined, cells: seen, isByLeader };
   });
   return readings.toSorted((a, b) => resultOf(a.read).index - resultOf(b.read).index);
@@ -78,7 +85,7 @@ export function readEvidence(history: History): readonly Evidence[] {
       return [
         { cell: { ...cell, body: canonicalText(completion['existing']), content: completion['existing'] }, ...at },
       ];
-    return operation.outcome === 'ok' && completion['acceptedBy'] === 'leader' ? [{ cell, ...at }] : [];
+    return operation.outcome === 'ok' && isFromLeader(completion) ? [{ cell, ...at }] : [];
   });
   const read = history
     .view(readCellReadings)

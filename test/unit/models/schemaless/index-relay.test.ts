@@ -18,12 +18,12 @@ test('a cell is indexed only once it is durable, so that no entry points to a ce
   const indexed: string[] = [];
   const start = (host: Host<Message>): void => {
     if (host.name !== 'n1') return;
-    const log = new ClusterLog(host, LAYOUT, 'n1');
-    log.replication = new Replication(host, log, []);
+    const log = new ClusterLog(host, LAYOUT);
+    log.append({ type: 'lead', term: 0, leader: 'n1' });
     log.append({ type: 'cell', shard: 0, cell: CELL });
     host.spawn('sync', log.settle());
     const router = new Router(host, new ShardMap(host, LAYOUT));
-    host.spawn('relay', new IndexRelay(host, router, log, CORRECT).run());
+    host.spawn('relay', new IndexRelay(host, router, new Replication(host, log, []), CORRECT).run());
   };
   const receive = (request: Request): void => {
     indexed.push((request.message as PutCell).cell.row);

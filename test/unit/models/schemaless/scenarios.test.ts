@@ -1,11 +1,14 @@
 import { expect, test } from 'vitest';
+import { BROKEN_INVARIANT, type BrokenInvariant } from '../../../../src/history/broken-invariant.ts';
 import { replicaConvergence } from '../../../../src/models/parts/checks/replica-states.ts';
+import { Layout } from '../../../../src/models/schemaless/layout.ts';
 import { SCHEMALESS } from '../../../../src/models/schemaless/schemaless.ts';
 import { drawTopology } from '../../../../src/models/schemaless/workload.ts';
+import type { Fault } from '../../../../src/nemesis/faults/catalogue.ts';
 import { Simulation } from '../../../../src/simulation/simulation.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
 import { Random } from '../../../../src/workloads/random.ts';
-import { simulate } from '../../../helpers/bundled.ts';
+import { drawPlan, simulate } from '../../../helpers/bundled.ts';
 
 const checkConvergence = replicaConvergence('replica-state', false).check;
 
@@ -31,7 +34,7 @@ test('a follower takes the place of a leader that lost its disk, and has every c
   const writes = ROWS.map((row, id) =>
     planned(id, 1_000, 'write-cell', { row, column: 'base', ref: 1, body: [null, row] }),
   );
-  const reads = ROWS.map((row, i) => planned(10 + i, i === 0 ? 6 * SECOND : 1_000, 'read-row', { row }));
+  const reads = ROWS.map((row, i) => planned(10 + i, i === 0 ? 9 * SECOND : 1_000, 'read-row', { row }));
   const simulation = start([...writes, ...reads]);
   simulation.kernel.runUntil(SECOND);
   const first = CLUSTERS.map((cluster) => `${cluster}a`);
@@ -41,15 +44,58 @@ test('a follower takes the place of a leader that lost its disk, and has every c
     simulation.loseDisk(leader);
     simulation.kernel.runUntil(simulation.kernel.nowMicros + SECOND / 2);
     simulation.restart(leader);
-    simulation.kernel.runUntil(simulation.kernel.nowMicros + SECOND);
+    simulation.kernel.runUntil(simulation.kernel.nowMicros + 2 * SECOND);
   }
   expect(leadersOf(simulation).map((name) => name.slice(0, -1))).toEqual(CLUSTERS);
   for (const name of first) expect(leadersOf(simulation)).not.toContain(name);
-  simulation.kernel.runUntil(9 * SECOND);
+  simulation.kernel.runUntil(12 * SECOND);
   const found = simulation.recorder.operations.filter(({ f, type }) => f === 'read-row' && type === 'ok');
   expect(found.map(({ value, answeredBy }) => [(value as { cells: unknown[] }).cells.length, answeredBy])).toEqual(
     ROWS.map(() => [1, 'leader']),
   );
+});
+
+/** One row of the first cluster is written at 1 s, and read at 6 s. Returns the last answer, and the broken invariants. */
+function failOver(faults: readonly object[], variant: string | null = null) {
+  const plan = drawPlan({ system: 'schemaless', variant, seed: 1, preset: 'none', pastContract: null, operations: 0 });
+  const row = ROWS.find((name) => new Layout([[], [], []], 3).shardOf(name) === 0);
+  const client = { client: 'c2', phase: 'chaos' } as const;
+  const value = { row, column: 'base', ref: 1, body: [null, 1] };
+  const reads = [5 * SECOND, 1_000, 1_000].map((thinkMicros, i) => {
+    return { ...client, id: 1 + i, thinkMicros, f: 'read-row', value: { row } };
+  });
+  const { history } = simulate({
+    ...plan,
+    settings: { shards: 3 },
+    operations: [{ ...client, id: 0, thinkMicros: SECOND, f: 'write-cell', value }, ...reads],
+    faults: faults.map((fault, id) => ({ id, ...fault }) as Fault),
+  });
+  const { value: found, answeredBy } = history.of('read-row').at(-1)!.completion!;
+  const broken = history.observations(BROKEN_INVARIANT).map((line) => (line.value as BrokenInvariant).invariant);
+  return { cells: (found as { cells?: unknown[] }).cells?.length, answeredBy, broken };
+}
+
+function down(server: string, from: number, until: number, kind = 'crash'): object {
+  return { kind, atMicros: from * SECOND, durationMicros: (until - from) * SECOND, targets: [`cells-1${server}`] };
+}
+
+test('a follower replaces a leader that stays dead', () => {
+  expect(failOver([down('a', 2, 10)])).toEqual({ cells: 1, answeredBy: 'leader', broken: [] });
+});
+
+test('a follower that missed a committed cell is not promoted, although it notices the silence first', () => {
+  // The complete follower restarts when the lagging one is already asking for votes.
+  const faults = [down('b', 0.5, 2), down('a', 2, 10), down('c', 2, 4)];
+  expect(failOver(faults)).toEqual({ cells: 1, answeredBy: 'leader', broken: [] });
+  expect(failOver(faults, 'promotes-lagging-replica').broken).toContain('a promoted follower is not behind its voters');
+});
+
+test('a server that lost its disk does not help to promote a follower that lacks what it had acknowledged', () => {
+  const deaf = { 'cells-1b': ['cells-1a'] };
+  const lag = { kind: 'partition', shape: 'halves', atMicros: SECOND / 2, durationMicros: 2 * SECOND, deaf };
+  // The third server has only its floor to show that b is behind: a answers its query, and then stays dead.
+  const faults = [lag, down('c', 2, 2.125, 'disk-loss'), down('a', 2.25, 10)];
+  expect(failOver(faults).answeredBy).not.toBe('leader');
 });
 
 test('a cluster whose disks are all lost begins again', () => {

@@ -1,4 +1,6 @@
 import { expect, test } from 'vitest';
+import { EXACT_READS } from '../../../../../src/models/schemaless/checks/exact-reads.ts';
+import { leaderRecovery } from '../../../../../src/models/schemaless/checks/leader-recovery.ts';
 import { INDEX_AGREEMENT } from '../../../../../src/models/schemaless/checks/index-agreement.ts';
 import { CONSISTENT_PREFIX, LINEARIZABLE_CELLS } from '../../../../../src/models/schemaless/checks/cell-reads.ts';
 import { checkImmutableCells } from '../../../../../src/models/schemaless/checks/immutable-cells.ts';
@@ -139,4 +141,24 @@ test('an index lists the cells in the store', () => {
   expect(find(store(), ['trip/base/1'])).toBe('holds');
   expect(find(store(), [])).toBe('violated missing-entry');
   expect(find(store(), ['trip/base/1', 'trip/base/2'])).toBe('violated phantom-entry');
+});
+
+test('a result has only matching cells, each once', () => {
+  const summary = (recording: CellRecording): string => summaryOf(EXACT_READS.check(recording.history()));
+  const [first, second] = [cell(1, 'a'), cell(2, 'b')];
+  expect(summary(run().read(1, [first, second]).latest(1, [second]))).toBe('holds');
+  expect(summary(run().read(1, [first, first]))).toBe('violated repeated-cell');
+  expect(summary(run().latest(1, [first, second]))).toBe('violated repeated-cell');
+  expect(summary(run().latest(1, [{ ...first, column: 'status' }]))).toBe('violated unrelated-cell');
+  const find = (driver: string): CellRecording =>
+    new CellRecording().write(0, 1, ['ann']).perform(1, 'find-cells', { driver }, { driver, cells: ['trip/base/1'] });
+  expect(summary(find('ann'))).toBe('holds');
+  expect(summary(find('bo'))).toBe('violated unrelated-cell');
+});
+
+test('after the recovery, only single requests may miss the leader', () => {
+  const { check } = leaderRecovery({ maxFallbacks: 1 });
+  const final = new CellRecording().heal().final().read(0, []).read(0, [], FOLLOWER);
+  expect(summaryOf(check(final.history()))).toBe('holds');
+  expect(summaryOf(check(final.write(0, 1, 'a', BUFFERED).history()))).toBe('violated no-leader');
 });

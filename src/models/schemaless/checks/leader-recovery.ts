@@ -1,0 +1,26 @@
+import { cite, finalInvocations, type Guarantee, resultOf, sentence, verdictOf } from 'capcheck/checkers';
+import { isFromLeader } from './cell-history.ts';
+
+/**
+ * Buffers and followers answer for a missing leader, so `liveness` holds without one. `maxFallbacks` allows for single
+ * slow messages, after which a worker falls back although the leader is healthy.
+ */
+export function leaderRecovery({ maxFallbacks }: { readonly maxFallbacks: number }): Guarantee {
+  return {
+    name: 'leader-recovery',
+    promise: 'After the recovery, leaders serve all shards again.',
+    evidence: 'black-box',
+    parameters: { maxFallbacks },
+    anomalies: { 'no-leader': 'After the recovery, writes were still only buffered, or followers still served reads.' },
+    check(history) {
+      const answers = finalInvocations(history, 'write-cell', 'read-row', 'read-latest', 'find-cells').filter(({ outcome }) => outcome === 'ok');
+      const fallbacks = answers.filter((answer) => !isFromLeader(resultOf(answer)));
+      const exercised = { requests: answers.length, fallbacks: fallbacks.length };
+      const [first] = fallbacks;
+      if (first === undefined || fallbacks.length <= maxFallbacks)
+        return verdictOf([], exercised, answers.length > maxFallbacks ? undefined : 'too few final requests succeeded');
+      const text = sentence`After the recovery, ${cite.count(fallbacks.length, 'request')} did not reach a leader, such as ${first}.`;
+      return verdictOf([{ kind: 'no-leader', ...text }], exercised);
+    },
+  };
+}
