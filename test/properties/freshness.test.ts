@@ -108,7 +108,7 @@ test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the defi
     return it.perform(1, 'timeline', { user: 'al', device: 1, tweets: [[`t${pick}`, `${pick}`]] });
   };
   const following = (): Recording =>
-    twoRegions().observe('east', 'timeline-terms', { length: 1 }).perform(1, 'follow', { user: 'al', author: 'bo' });
+    twoRegions().planned({ timelineLength: 1 }).perform(1, 'follow', { user: 'al', author: 'bo' });
   expectSameAnomaly(
     kind,
     STORIES,

@@ -1,30 +1,33 @@
 import { type Claim, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
-import { completeTimelines } from './checks/complete-timelines.ts';
+import { COMPLETE_TIMELINES } from './checks/complete-timelines.ts';
 import { NO_REAPPEARING_TWEET } from './checks/no-reappearing-tweet.ts';
 import { ORDERLY_TIMELINES } from './checks/orderly-timelines.ts';
+import { READ_YOUR_REMOVALS } from './checks/read-your-removals.ts';
 import { readYourTweets } from './checks/read-your-tweets.ts';
 import { freshTimelines, RESURRECTED_TWEETS, STALE_TIMELINES } from './checks/stale-timelines.ts';
 import { timeOrderedIds } from './checks/time-ordered-ids.ts';
-import { ID_BOUND_MICROS, OBJECTIVE } from './config.ts';
 import { VOCABULARY } from './operations.ts';
 
-const ID_BOUND = { idBoundMicros: ID_BOUND_MICROS };
+/** Maximum deviation of ids from the order of time: one second as promised by Snowflake, and one for leap seconds. */
+const ID_BOUND = { idBoundMicros: 2_000_000 };
 
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Any server that a client can reach accepts tweets and serves timelines, under any partition. Soon after ' +
-    'the faults end, each timeline has the newest tweets of the authors that its user follows, and no others.',
+    'Any server that a client can reach accepts tweets and serves timelines, under any partition that is shorter ' +
+    'than its worker id lease. Soon after the faults end, each timeline has the newest tweets of the authors ' +
+    'that its user follows, and no others.',
   ...VOCABULARY,
   guarantees: [
     timeOrderedIds(ID_BOUND),
-    completeTimelines(ID_BOUND),
-    freshTimelines({ ...ID_BOUND, staleMicros: OBJECTIVE.staleMicros }),
+    COMPLETE_TIMELINES,
+    freshTimelines({ ...ID_BOUND, staleMicros: 2_000_000 }),
     ORDERLY_TIMELINES,
     readYourTweets(ID_BOUND),
+    READ_YOUR_REMOVALS,
     NO_REAPPEARING_TWEET,
-    goodputRecovery(OBJECTIVE),
+    goodputRecovery({ percent: 90, withinMicros: 1_000_000, recoveryMicros: 2_000_000 }),
     TOTAL_AVAILABILITY,
     LIVENESS,
   ],

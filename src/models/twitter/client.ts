@@ -1,8 +1,9 @@
 import { Failover } from 'capcheck/parts';
 import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
 import { Device } from './device.ts';
-import type { Change, Edit, Post, Read, TwitterMessage } from './messages.ts';
+import type { Change, Edit, NewId, Post, Read, TwitterMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
+import { UNKNOWN_TWEET } from './operations.ts';
 import { onStar } from './workload.ts';
 
 const TRY_MICROS = 500_000;
@@ -28,6 +29,9 @@ export class UserClient implements Client {
   readonly #timelineLength: number;
   readonly #mechanisms: Mechanisms;
   readonly #devices = new Map<number, Device>();
+  /** Ids of the user's tweets. A plan can't know them, so it names a tweet by its text. */
+  readonly #ids = new Map<string, string>();
+  #lastId: NewId['previous'] = null;
 
   /** @param servers all servers, starting with the client's local one */
   constructor(host: Host<TwitterMessage>, servers: readonly string[], timelineLength: number, mechanisms: Mechanisms) {
@@ -39,7 +43,7 @@ export class UserClient implements Client {
   }
 
   perform({ id, f, value }: PlannedOperation): Task<Completion> {
-    const { user, text, author, device } = value as Value;
+    const { user, author, device } = value as Value;
     const app = this.#deviceOf(device);
     switch (f) {
       case 'tweet':
@@ -47,7 +51,7 @@ export class UserClient implements Client {
       case 'timeline':
         return this.#read(app, value as Value);
       case 'delete-tweet':
-        return this.#edit({ type: 'delete', text }, value, () => app.deleted(text));
+        return this.#delete(app, value as Value);
       case 'follow':
         return this.#edit({ type: f, user, author, isFollowing: true, version: id }, value, () => app.followed(author));
       case 'unfollow':
@@ -69,20 +73,32 @@ export class UserClient implements Client {
 
   *#tweet(app: Device, value: Value): Task<Completion> {
     const { user: author, text } = value;
-    const message: Post = { kind: 'post', author, text };
-    const reply = yield* this.#ask(message, ({ status }) => status === 'posted');
-    if (reply?.status !== 'posted') return { type: 'info', value, error: reply?.why ?? NO_ANSWER };
-    app.wrote({ author, text, id: reply.id });
-    return { type: 'ok', value: { ...value, id: reply.id }, extra: { node: this.#servers.preferred } };
+    const request: NewId = { kind: 'new-id', previous: this.#lastId };
+    const id = yield* this.#ask(request, (reply) => reply !== null);
+    if (typeof id !== 'string') return { type: 'fail', value, error: id === null ? 'no tweet id available' : NO_ANSWER };
+    this.#lastId = { id, server: this.#servers.preferred };
+    this.#ids.set(text, id);
+    const message: Post = { kind: 'post', author, text, id };
+    if ((yield* this.#ask(message)) === undefined) return { type: 'info', value, error: NO_ANSWER };
+    app.wrote({ author, text, id });
+    return { type: 'ok', value: { ...value, id }, extra: { node: this.#servers.preferred } };
+  }
+
+  *#delete(app: Device, value: Value): Task<Completion> {
+    const id = this.#ids.get(value.text);
+    if (id === undefined) return { type: 'fail', value, error: UNKNOWN_TWEET };
+    return yield* this.#edit({ type: 'delete', id }, value, () => app.deleted(id));
   }
 
   *#read(app: Device, value: Value): Task<Completion> {
     if (this.#host.randomBelow(100) < REBALANCED_PERCENT)
       this.#servers.preferred = this.#names[this.#host.randomBelow(this.#names.length)]!;
-    const message: Read = { kind: 'read', user: value.user };
+    const message: Read = { kind: 'read', user: value.user, cached: app.cached };
     const reply = yield* this.#ask(message);
     if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };
-    const tweets = app.refresh(reply).map(({ text, id }) => [text, id]);
+    const isAsked = (id: string): boolean => message.cached.includes(id);
+    this.#host.always(reply.gone.every(isAsked), 'a timeline reports only removals of tweets that the app has');
+    const tweets = app.refresh(reply).map(({ text, id, author }) => [text, id, author]);
     return { type: 'ok', value: { ...value, tweets }, extra: { node: this.#servers.preferred } };
   }
 

@@ -19,9 +19,6 @@ export function readConfig(settings: Settings): Config {
   return positiveSettings(['timelineLength', 'celebrityFollowers', 'copyMicros', 'leaseMicros'], settings);
 }
 
-/** Maximum deviation of ids from the order of time: one second as promised by Snowflake, and one for leap seconds. */
-export const ID_BOUND_MICROS = 2_000_000;
-
 /**
  * The default worker id lease. It outlasts every partition; otherwise a server that is cut off could not accept tweets.
  */
@@ -31,11 +28,3 @@ export const LEASE_MICROS = 30_000_000;
 export const READ_MICROS = 3_000;
 /** Limit of the time to copy a batch of tweets, below the timeout of the sender. Above it, a server leaves the copies to reads. */
 export const COPYING_MICROS = 200_000;
-
-/** The service-level objective, for `goodput-recovery` and `fresh-timelines`. */
-export const OBJECTIVE = {
-  percent: 90,
-  withinMicros: 1_000_000,
-  recoveryMicros: 2_000_000,
-  staleMicros: 2_000_000,
-} as const;

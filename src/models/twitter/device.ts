@@ -22,12 +22,17 @@ export class Device {
     this.#mechanisms = mechanisms;
   }
 
+  /** Ids of the tweets that the app has. A server says which of them are gone. */
+  get cached(): readonly string[] {
+    return this.#tweets.map(({ id }) => id);
+  }
+
   wrote(tweet: Shown): void {
     this.#show([tweet]);
   }
 
-  deleted(text: string): void {
-    this.#gone.add(text);
+  deleted(id: string): void {
+    this.#gone.add(id);
   }
 
   followed(author: string): void {
@@ -45,19 +50,19 @@ export class Device {
   /** Applies a server's answer. Returns the timeline as shown to the user. */
   refresh({ tweets, gone }: Timeline): readonly Shown[] {
     if (!this.#mechanisms.isGoneKept) this.#gone.clear();
-    for (const text of gone) this.#gone.add(text);
+    for (const id of gone) this.#gone.add(id);
     this.#show(tweets);
     return this.#tweets.slice(0, this.#length);
   }
 
   #show(news: readonly Shown[]): void {
-    const texts = new Set(news.map(({ text }) => text));
-    const kept = this.#mechanisms.isShownKept ? this.#tweets.filter(({ text }) => !texts.has(text)) : [];
+    const ids = new Set(news.map(({ id }) => id));
+    const kept = this.#mechanisms.isShownKept ? this.#tweets.filter(({ id }) => !ids.has(id)) : [];
     const visible = [...news, ...kept].filter((tweet) => this.#isVisible(tweet));
     this.#tweets = visible.sort(this.#mechanisms.newestFirst);
   }
 
-  #isVisible({ author, text }: Shown): boolean {
-    return !this.#gone.has(text) && !this.#unfollowed.has(author) && !this.#blocked.has(author);
+  #isVisible({ author, id }: Shown): boolean {
+    return !this.#gone.has(id) && !this.#unfollowed.has(author) && !this.#blocked.has(author);
   }
 }

@@ -27,6 +27,7 @@ export class IdWorker {
   readonly #lease: Pick<WorkerLease, 'number'>;
   #lastTick: number;
   #sequence = 0n;
+  #last: { readonly id: bigint; readonly worker: number } | undefined;
 
   /** @param lastId the last id that this worker issued before a restart */
   constructor(host: Host, lease: Pick<WorkerLease, 'number'>, lastId: string | undefined, mechanisms: Mechanisms) {
@@ -47,7 +48,18 @@ export class IdWorker {
     this.#sequence = tick === this.#lastTick ? this.#sequence + 1n : 0n;
     this.#lastTick = tick;
     const millis = BigInt(START_MILLIS + (tick * TICK_MICROS) / MILLI_MICROS);
-    return String((((millis << WORKER_BITS) | BigInt(worker)) << SEQUENCE_BITS) | this.#sequence);
+    const id = (((millis << WORKER_BITS) | BigInt(worker)) << SEQUENCE_BITS) | this.#sequence;
+    const fits = BigInt(worker) >> WORKER_BITS === 0n && this.#sequence >> SEQUENCE_BITS === 0n;
+    this.#host.always(fits, 'the worker id and the sequence number fit their bits');
+    this.#host.always(this.#last?.worker !== worker || id > this.#last.id, 'the ids of a worker increase');
+    this.#host.always(tickOf(String(id)) === tick + 1, 'the tick of an id can be recovered from it');
+    this.#last = { id, worker };
+    return String(id);
+  }
+
+  /** Whether the guard covers an id of this worker, so that it can't be generated again. */
+  hasPassed(id: string): boolean {
+    return tickOf(id) <= this.#lastTick + (this.#last === undefined ? 0 : 1);
   }
 }
 

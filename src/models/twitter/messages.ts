@@ -1,10 +1,9 @@
 import type { Message } from 'capcheck/simulation';
 
-/** A tweet. The texts of an author are unique. */
 export interface Tweet {
   readonly author: string;
   readonly text: string;
-  /** A decimal string, since ids exceed the range of exact numbers in JavaScript. */
+  /** Identifies the tweet. A decimal string, since ids exceed the range of exact numbers in JavaScript. */
   readonly id: string;
   /** Whether the tweet is copied into the timelines of followers. Otherwise it is merged on read. */
   readonly isFannedOut: boolean;
@@ -28,18 +27,18 @@ export interface Block {
 /** A change that servers replicate. Changes are commutative and idempotent. */
 export type Change =
   | ({ readonly type: 'tweet' } & Tweet)
-  | { readonly type: 'delete'; readonly text: string }
+  | { readonly type: 'delete'; readonly id: string }
   | ({ readonly type: 'follow' } & Follow)
   | ({ readonly type: 'block' } & Block);
 
-/** App → any server. */
-export interface Post extends Message<'post', PostReply> {
-  readonly author: string;
-  readonly text: string;
+/** App → any server: requests an id for a tweet. Answered by null if the server can't generate one now. */
+export interface NewId extends Message<'new-id', string | null> {
+  /** The last id that the app got, and the server that gave it. */
+  readonly previous: { readonly id: string; readonly server: string } | null;
 }
 
-export type PostReply =
-  { readonly status: 'posted'; readonly id: string } | { readonly status: 'refused'; readonly why: string };
+/** App → any server. The id is the same in all retries, so they create no second tweet. */
+export interface Post extends Message<'post', true>, Pick<Tweet, 'author' | 'text' | 'id'> {}
 
 /** App → any server: any change except a tweet. */
 export interface Edit extends Message<'edit', true> {
@@ -49,12 +48,14 @@ export interface Edit extends Message<'edit', true> {
 /** App → any server. */
 export interface Read extends Message<'read', Timeline> {
   readonly user: string;
+  /** Ids of the tweets that the app has. */
+  readonly cached: readonly string[];
 }
 
 export interface Timeline {
   /** Newest first. */
   readonly tweets: readonly Pick<Tweet, 'author' | 'text' | 'id'>[];
-  /** Texts that are hidden from the user: deleted tweets and those of blocked users. */
+  /** The ids among `cached` that are hidden from the user: deleted tweets and those of blocked users. */
   readonly gone: readonly string[];
 }
 
@@ -66,13 +67,17 @@ export interface Feed extends Message<'feed', number> {
 /** Server → every server: claims a worker id for the duration of a lease. */
 export interface Claim extends Message<'claim', ClaimReply> {
   readonly number: number;
+  /** The ends of the grants for the sender's current lease of this number, by server. */
+  readonly renews: Readonly<Record<string, number>>;
 }
 
 export interface ClaimReply {
   readonly isGranted: boolean;
+  /** The end of the latest grant of the number, on the clock of the server that replies. */
+  readonly until: number;
 }
 
-export type TwitterMessage = Post | Edit | Read | Feed | Claim;
+export type TwitterMessage = NewId | Post | Edit | Read | Feed | Claim;
 
 /** Order of a timeline. */
 export function newestFirst(a: Pick<Tweet, 'id'>, b: Pick<Tweet, 'id'>): number {

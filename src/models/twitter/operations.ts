@@ -1,10 +1,14 @@
 import { type Fields, found, phrase, type Vocabulary } from 'capcheck/checkers';
 
+/** The app can't delete a tweet that never got an id. */
+export const UNKNOWN_TWEET = 'unknown tweet';
+
 export const VOCABULARY: Vocabulary = {
   operations: {
     tweet: { access: 'write', describe: ({ text }: Fields) => phrase`tweet ${text}`, keyFields: ['user', 'text'] },
     'delete-tweet': {
       access: 'write',
+      rejections: [UNKNOWN_TWEET],
       describe: ({ text }: Fields) => phrase`deletion of tweet ${text}`,
       keyFields: ['user', 'text'],
     },
@@ -29,8 +33,5 @@ export const VOCABULARY: Vocabulary = {
       describeResult: ({ tweets }: { tweets: readonly (readonly unknown[])[] }) => found(tweets.map(([text]) => text)),
       keyFields: ['user'],
     },
-  },
-  observations: {
-    'timeline-terms': {},
   },
 };

@@ -6,18 +6,18 @@ import { IdWorker } from './id-worker.ts';
 import {
   type Change,
   type Feed,
-  newestFirst,
+  type NewId,
   type Post,
-  type PostReply,
   type Read,
   type Timeline,
-  type Tweet,
   type TwitterMessage,
 } from './messages.ts';
 import { SocialGraph } from './social-graph.ts';
 import { TweetStore } from './tweet-store.ts';
 import type { Mechanisms } from './variants.ts';
 import { WorkerLease } from './worker-lease.ts';
+
+const IDS = 'ids';
 
 /** Accepts tweets and other changes from any app, replicates them to all other servers, and serves timelines. */
 export class TwitterServer implements Program {
@@ -32,17 +32,17 @@ export class TwitterServer implements Program {
   readonly #timelines: HomeTimelines;
   readonly #log: BroadcastLog<Change>;
   readonly #processor: Processor;
-  /** Tweets with ids by text, so that a retry does not create a second tweet. */
-  readonly #posted = new Map<string, Tweet>();
+  /** Unfinished fan-out: its total time, and the number of batches. */
   #copyingMicros = 0;
+  #batches = 0;
 
   constructor(host: Host<TwitterMessage>, servers: readonly string[], config: Config, mechanisms: Mechanisms) {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
     this.#others = servers.filter((name) => name !== host.name);
-    this.#tweets = new TweetStore(mechanisms);
-    this.#timelines = new HomeTimelines(config, mechanisms, this.#graph, this.#tweets);
+    this.#tweets = new TweetStore(host, mechanisms);
+    this.#timelines = new HomeTimelines(host, config, mechanisms, this.#graph, this.#tweets);
     this.#processor = new Processor(host);
     this.#log = new BroadcastLog<Change>(host, {
       name: 'changes',
@@ -54,13 +54,11 @@ export class TwitterServer implements Program {
     for (const change of this.#log.entries) this.#store(change);
     // Timelines built during replay are incomplete; drop them.
     this.#timelines.forgetAll();
-    const [lastTweet] = this.#log.entries.filter((change) => change.type === 'tweet').sort(newestFirst);
     this.#lease = new WorkerLease(host, servers, config.leaseMicros, mechanisms);
-    this.#ids = new IdWorker(host, this.#lease, lastTweet?.id, mechanisms);
+    this.#ids = new IdWorker(host, this.#lease, host.read<string>(IDS).at(-1), mechanisms);
   }
 
   start(): void {
-    if (this.#host.restarts === 0) this.#host.observe('timeline-terms', { length: this.#config.timelineLength });
     this.#host.spawn('keep a worker number', this.#lease.keep());
     for (const name of this.#others) this.#host.spawn(`relay to ${name}`, this.#log.relay(name));
   }
@@ -68,6 +66,8 @@ export class TwitterServer implements Program {
   receive(request: Request<TwitterMessage>): void {
     const { kind, message } = request;
     switch (kind) {
+      case 'new-id':
+        return this.#host.serve(request, this.#newId(message));
       case 'post':
         return this.#host.serve(request, this.#post(message));
       case 'edit':
@@ -81,23 +81,22 @@ export class TwitterServer implements Program {
     }
   }
 
-  *#post({ author, text }: Post): Task<PostReply> {
-    const tweet = this.#posted.get(text) ?? this.#tweets.get(text) ?? this.#write(author, text);
-    if (tweet === undefined) return { status: 'refused', why: 'no tweet id available' };
-    this.#posted.set(text, tweet);
-    yield* this.#accept({ type: 'tweet', ...tweet });
-    return { status: 'posted', id: tweet.id };
+  /** An id is durable before it is used, so that a restarted worker does not repeat it. */
+  *#newId({ previous }: NewId): Task<string | null> {
+    if (previous?.server === this.#host.name)
+      this.#host.always(this.#ids.hasPassed(previous.id), 'a worker remembers the time of its ids', () => previous);
+    const id = this.#ids.next();
+    if (id === undefined) return null;
+    this.#host.append(IDS, id);
+    yield* this.#host.sync(IDS);
+    return id;
   }
 
-  /**
-   * Creates a tweet. Fan-out on write or on read is decided here once, since the author's number of followers can
-   * change later.
-   */
-  #write(author: string, text: string): Tweet | undefined {
-    const id = this.#ids.next();
+  /** Fan-out on write or on read is decided here once, since the author's number of followers can change later. */
+  #post({ author, text, id }: Post): Task<true> {
     const isFannedOut = !this.#graph.isCelebrity(author, this.#config.celebrityFollowers);
     this.#host.sometimes('twitter: a tweet is merged into timelines on read', !isFannedOut);
-    return id === undefined ? undefined : { author, text, id, isFannedOut };
+    return this.#accept({ type: 'tweet', author, text, id, isFannedOut });
   }
 
   /** Replies as soon as the change is durable. Timelines are updated later. */
@@ -108,10 +107,10 @@ export class TwitterServer implements Program {
     return true;
   }
 
-  *#read({ user }: Read): Task<Timeline> {
+  *#read(message: Read): Task<Timeline> {
     yield* this.#processor.work(READ_MICROS);
-    const authors = this.#timelines.authorsToFetch(user);
-    const timeline = this.#timelines.read(user);
+    const authors = this.#timelines.authorsToFetch(message.user);
+    const timeline = this.#timelines.read(message);
     if (authors > 0) yield* this.#processor.work(authors * this.#config.copyMicros);
     return timeline;
   }
@@ -128,7 +127,7 @@ export class TwitterServer implements Program {
       case 'tweet':
         return this.#tweets.add(change);
       case 'delete':
-        return this.#tweets.delete(change.text);
+        return this.#tweets.delete(change.id);
       case 'follow':
         if (!this.#graph.follow(change)) return;
         if (change.isFollowing || this.#mechanisms.isUnfollowApplied) this.#timelines.renew(change.user);
@@ -152,8 +151,12 @@ export class TwitterServer implements Program {
       return;
     }
     this.#copyingMicros += micros;
+    this.#batches++;
+    this.#host.always(this.#copyingMicros <= COPYING_MICROS, 'the fan-out backlog stays within its limit');
     yield* this.#processor.work(micros);
     this.#copyingMicros -= micros;
+    this.#batches--;
+    this.#host.always(this.#batches > 0 || this.#copyingMicros === 0, 'the fan-out backlog ends with its last batch');
     for (const tweet of tweets) this.#timelines.copy(tweet);
   }
 }

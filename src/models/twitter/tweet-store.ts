@@ -1,42 +1,48 @@
-import { isLaterId, type Tweet } from './messages.ts';
+import type { Host } from 'capcheck/simulation';
+import type { Tweet } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 
-/** All tweets by text. Deletions are permanent, even if they arrive before their tweet. */
+/** All tweets by id. Deletions are permanent, even if they arrive before their tweet. */
 export class TweetStore {
+  readonly #host: Host;
   readonly #mechanisms: Mechanisms;
   readonly #tweets = new Map<string, Tweet>();
   readonly #byAuthor = new Map<string, Set<string>>();
   readonly #deleted = new Set<string>();
 
-  constructor(mechanisms: Mechanisms) {
+  constructor(host: Host, mechanisms: Mechanisms) {
+    this.#host = host;
     this.#mechanisms = mechanisms;
   }
 
-  get deleted(): ReadonlySet<string> {
-    return this.#deleted;
-  }
-
-  /** Adds a tweet. If two servers accepted the same text because the app retried, the lower id wins. */
+  /** Adds a tweet. If the app retried at another server, the first copy that arrives stays. */
   add(tweet: Tweet): void {
-    const held = this.#tweets.get(tweet.text);
-    if (held !== undefined && !isLaterId(held.id, tweet.id)) return;
-    this.#tweets.set(tweet.text, tweet);
-    this.#byAuthor.set(tweet.author, (this.#byAuthor.get(tweet.author) ?? new Set()).add(tweet.text));
+    const held = this.#tweets.get(tweet.id);
+    if (held !== undefined) {
+      const isSame = held.author === tweet.author && held.text === tweet.text;
+      return this.#host.always(isSame, 'an id belongs to one tweet', () => ({ held, tweet }));
+    }
+    this.#tweets.set(tweet.id, tweet);
+    this.#byAuthor.set(tweet.author, (this.#byAuthor.get(tweet.author) ?? new Set()).add(tweet.id));
   }
 
-  delete(text: string): void {
-    if (this.#mechanisms.hasTombstones) this.#deleted.add(text);
-    else this.#tweets.delete(text);
+  delete(id: string): void {
+    if (this.#mechanisms.hasTombstones) this.#deleted.add(id);
+    else this.#tweets.delete(id);
+  }
+
+  isDeleted(id: string): boolean {
+    return this.#deleted.has(id);
   }
 
   /** Undefined if the tweet is unknown or deleted. */
-  get(text: string): Tweet | undefined {
-    return this.#deleted.has(text) ? undefined : this.#tweets.get(text);
+  get(id: string): Tweet | undefined {
+    return this.#deleted.has(id) ? undefined : this.#tweets.get(id);
   }
 
-  /** The tweets with these texts, without unknown and deleted ones. */
-  lookUp(texts: readonly string[]): Tweet[] {
-    return texts.map((text) => this.get(text)).filter((tweet) => tweet !== undefined);
+  /** The tweets with these ids, without unknown and deleted ones. */
+  lookUp(ids: readonly string[]): Tweet[] {
+    return ids.map((id) => this.get(id)).filter((tweet) => tweet !== undefined);
   }
 
   /** Tweets of an author, without deleted ones. */

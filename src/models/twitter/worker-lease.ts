@@ -1,4 +1,4 @@
-import type { Host, Task } from 'capcheck/simulation';
+import { CLOCK_START_MICROS, type Host, type Task } from 'capcheck/simulation';
 import type { Claim, ClaimReply, TwitterMessage } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 
@@ -14,13 +14,18 @@ interface Lease {
   readonly until: number;
 }
 
+interface HeldLease extends Lease {
+  readonly grants: Claim['renews'];
+}
+
 interface Grant extends Lease {
   readonly holder: string;
 }
 
 /**
  * A lease on a unique worker id. A majority of all servers grants it for longer than any partition lasts, and it
- * survives restarts, so a server that is cut off keeps issuing ids.
+ * survives restarts, so a server that is cut off keeps issuing ids. The first leases are part of the deployment, so
+ * that this holds from the start.
  */
 export class WorkerLease {
   readonly #host: Host<TwitterMessage>;
@@ -28,15 +33,18 @@ export class WorkerLease {
   readonly #micros: number;
   readonly #mechanisms: Mechanisms;
   readonly #grants = new Map<number, Grant>();
-  #lease: Lease | undefined;
+  #lease: HeldLease | undefined;
 
   constructor(host: Host<TwitterMessage>, servers: readonly string[], micros: number, mechanisms: Mechanisms) {
     this.#micros = micros;
     this.#host = host;
     this.#servers = servers;
     this.#mechanisms = mechanisms;
-    const last = host.read<Lease>(HELD).at(-1);
-    if (last !== undefined && last.until > host.now()) this.#lease = last;
+    const first = { number: servers.indexOf(host.name), until: CLOCK_START_MICROS + micros, grants: {} };
+    const last = host.read<HeldLease>(HELD).at(-1) ?? first;
+    if (last.until > host.now()) this.#lease = last;
+    const until = this.#endOfGrant(CLOCK_START_MICROS);
+    for (const [number, holder] of servers.entries()) this.#grants.set(number, { number, holder, until });
     for (const grant of host.read<Grant>(GRANTED)) this.#grants.set(grant.number, grant);
   }
 
@@ -63,11 +71,19 @@ export class WorkerLease {
   *#claim(number: number): Task<boolean> {
     const until = this.#host.now() + this.#micros;
     const majority = (this.#servers.length >> 1) + 1;
-    const message: Claim = { kind: 'claim', number };
+    const renews = this.#lease?.number === number ? this.#lease.grants : {};
+    const message: Claim = { kind: 'claim', number, renews };
     const isGranted = (reply: ClaimReply): boolean => reply.isGranted;
     const answers = yield* this.#host.quorum(this.#servers, message, majority, CLAIM_MICROS, isGranted);
+    const isHeld = this.#lease !== undefined && this.#lease.until > this.#host.now();
+    const isRevoked = isHeld && answers.rejected.some(({ from }) => from in renews);
+    this.#host.always(!isRevoked, 'a server renews a lease that it has granted', () => message);
     if (!answers.isReached) return answers.rejected.length > 0;
-    const lease: Lease = { number, until };
+    const grants = Object.fromEntries(answers.accepted.map(({ from, reply }) => [from, reply.until]));
+    const ends = Object.values(grants);
+    this.#host.always(2 * ends.length > this.#servers.length, 'a majority grants a lease', () => grants);
+    this.#host.always(Math.min(...ends) >= until, 'a lease ends before its grants', () => ({ until, grants }));
+    const lease: HeldLease = { number, until, grants };
     this.#host.append(HELD, lease);
     yield* this.#host.sync(HELD);
     this.#lease = lease;
@@ -75,14 +91,21 @@ export class WorkerLease {
   }
 
   /** Grants a number to a server unless another server may hold it. */
-  *grant({ number }: Claim, holder: string): Task<ClaimReply> {
+  *grant({ number, renews }: Claim, holder: string): Task<ClaimReply> {
     const held = this.#grants.get(number);
-    if (held !== undefined && held.holder !== holder && held.until > this.#host.now()) return { isGranted: false };
-    const margin = this.#mechanisms.isLeaseWatched ? MARGIN_MICROS : 0;
-    const grant: Grant = { number, holder, until: this.#host.now() + this.#micros + margin };
+    const granted = held?.until ?? 0;
+    const isRemembered = granted >= (renews[this.#host.name] ?? 0);
+    this.#host.always(isRemembered, 'a server remembers its grants', () => ({ number, holder, granted, renews }));
+    if (held?.holder !== holder && granted > this.#host.now()) return { isGranted: false, until: granted };
+    // After the clock has moved backwards, a renewal must not shorten the grant.
+    const grant: Grant = { number, holder, until: Math.max(granted, this.#endOfGrant(this.#host.now())) };
     this.#grants.set(number, grant);
     this.#host.append(GRANTED, grant);
     yield* this.#host.sync(GRANTED);
-    return { isGranted: true };
+    return { isGranted: true, until: grant.until };
+  }
+
+  #endOfGrant(from: number): number {
+    return from + this.#micros + (this.#mechanisms.isLeaseWatched ? MARGIN_MICROS : 0);
   }
 }

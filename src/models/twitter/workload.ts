@@ -34,6 +34,9 @@ export const PHASES: Phases = phasesOf({
 /** Percentage of operations at the beginning that only create follows. */
 const OPENING_PERCENT = 12;
 
+/** Percentage of reads on a new device, which shows a server's answer without the help of its cache. */
+const NEW_DEVICE_PERCENT = 25;
+
 /** Weights of the operations: users mostly change whom they follow, or mostly delete tweets. */
 const HABITS = [
   { tweet: 38, read: 32, follow: 12, unfollow: 8, delete: 8, block: 2 },
@@ -58,6 +61,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
   const users = clients.map(({ name }) => name);
   const written = new Map<string, string[]>();
+  const followed = new Map<string, string[]>();
   const habit = random.pick(HABITS);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const user = users[id % users.length] ?? '';
@@ -67,16 +71,23 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
       written.set(user, [...texts, `t${id}`]);
       return ['tweet', { text: `t${id}` }];
     };
+    const earlier = followed.get(user) ?? [];
+    // Most decisions revise an earlier follow, so that servers get contradicting ones in different orders.
+    const known = earlier.length > 0 && random.percent(70) ? random.pick(earlier) : author;
+    const follow = (whom: string): Drawn => {
+      followed.set(user, [...earlier, whom]);
+      return ['follow', { author: whom }];
+    };
     const isOpening = id * 100 < count * OPENING_PERCENT;
     const [f, value] = isOpening
-      ? (['follow', { author }] as const)
+      ? follow(author)
       : mix<Drawn>(random, [
           [habit.tweet, tweet],
-          [user === users.at(-1) ? 0 : habit.read, () => ['timeline', {}]],
-          [habit.follow, () => ['follow', { author }]],
-          [habit.unfollow, () => ['unfollow', { author }]],
+          [user === users.at(-1) ? 0 : habit.read, () => ['timeline', random.percent(NEW_DEVICE_PERCENT) ? { device: 3 + id } : {}]],
+          [habit.follow, () => follow(random.pick([author, known]))],
+          [habit.unfollow, () => ['unfollow', { author: known }]],
           [habit.delete, () => (texts.length === 0 ? tweet() : ['delete-tweet', { text: random.pick(texts) }])],
-          [habit.block, () => ['block', { author }]],
+          [habit.block, () => ['block', { author: known }]],
         ]);
     const thinkMicros = random.between(0, 2 * paceMicros);
     return {

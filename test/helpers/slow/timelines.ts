@@ -25,7 +25,7 @@ export function hasWrongIds(history: History, boundNanos: number): boolean {
 }
 
 /** Whether a final timeline misses a required tweet or shows a forbidden one, directly from the definition. */
-export function hasWrongTimeline(history: History, length: number, boundNanos: number): boolean {
+export function hasWrongTimeline(history: History, length: number): boolean {
   const tweets = history.of('tweet');
   const deletions = history.of('delete-tweet').filter(({ outcome }) => outcome !== 'fail');
   const isDeleted = (tweet: Invocation, isSurely: boolean): boolean =>
@@ -37,7 +37,7 @@ export function hasWrongTimeline(history: History, length: number, boundNanos: n
       const { user: author, text } = valueOf(tweet);
       const followed = followings(history, user, author);
       if (shown.some(([name]) => name === text)) return !followed.has(true) || isDeleted(tweet, true);
-      const pushers = visible.filter((other) => !(endOf(other) < startOf(tweet) - boundNanos));
+      const pushers = visible.filter((other) => other.outcome !== 'ok' || Number(valueOf(other).id) >= Number(valueOf(tweet).id));
       const isExpected = tweet.outcome === 'ok' && !followed.has(false) && !isDeleted(tweet, false);
       return isExpected && pushers.length <= length;
     });
@@ -64,8 +64,8 @@ function followings(history: History, user: string, author: string): ReadonlySet
 const textsOf = (timeline: Invocation): readonly string[] => valueOf(timeline).tweets.map(([text]) => text);
 const lineOf = ({ completion }: Invocation): number => completion?.index ?? Infinity;
 
-/** Whether some timeline has two tweets in the wrong order, one twice, or one that nobody had written. */
-export function isDisorderly(history: History): boolean {
+/** Whether some timeline is too long, has two tweets in the wrong order, one twice, or one that nobody had written. */
+export function isDisorderly(history: History, length: number): boolean {
   const isWritten = (text: string, until: number): boolean =>
     history.of('tweet').some((tweet) => valueOf(tweet).text === text && tweet.invoke.index < until);
   return history.of('timeline').some((timeline) => {
@@ -73,7 +73,7 @@ export function isDisorderly(history: History): boolean {
     const isWrong = ([text, id]: readonly [string, string], i: number): boolean =>
       !isWritten(text, lineOf(timeline)) ||
       tweets.slice(i + 1).some(([later, laterId]) => later === text || BigInt(laterId) > BigInt(id));
-    return tweets.some(isWrong);
+    return tweets.length > length || tweets.some(isWrong);
   });
 }
 

@@ -61,9 +61,12 @@ describe('a link of the playground', () => {
   });
 
   test('cannot add a partition that takes the run outside the fault model', () => {
-    const system = systemNamed(systems, 'kafka');
+    const bundled = systemNamed(systems, 'schemaless');
+    const contract = { ...bundled.claim.contract, settleMicros: 2_000_000 };
+    const system = { ...bundled, claim: { ...bundled.claim, contract } };
     const plans = Array.from({ length: 30 }, (_, seed) => drawPlan(system, { seed }));
     const { seed } = plans.find(({ faults }) => faults.some(({ kind }) => kind === 'disk-loss'))!;
-    expect(() => planIn(`#system=kafka&seed=${seed}&partition=primaries@200-10000`)).toThrow('disk damage');
+    const { request } = parseLink(`#system=schemaless&seed=${seed}&partition=primaries@200-10000`)!;
+    expect(() => planOf(system, request)).toThrow('disk damage');
   });
 });

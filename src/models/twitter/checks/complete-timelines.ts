@@ -13,44 +13,33 @@ import {
   verdictOf,
 } from 'capcheck/checkers';
 import { Relations } from './relations.ts';
-import {
-  endOf,
-  type IdBound,
-  readMaxLength,
-  readTweets,
-  type ShownTimeline,
-  timelineOf,
-  type Tweeted,
-} from './timeline-history.ts';
+import { readMaxLength, readTweets, type ShownTimeline, timelineOf, type Tweeted } from './timeline-history.ts';
 
-export function completeTimelines(parameters: IdBound): Guarantee {
-  return {
-    name: 'complete-timelines',
-    promise:
-      'Once the system has recovered, a timeline shows the newest tweets of the authors that its user follows, and nothing else.',
-    evidence: 'white-box',
-    parameters,
-    anomalies: {
-      'missing-tweet': "An acknowledged tweet is missing from a follower's timeline.",
-      'stranger-in-timeline': 'A timeline shows a tweet by an author who is not followed or is blocked.',
-      'deleted-tweet': 'A timeline shows a tweet that its author had deleted.',
-    },
-    check: (history) => check(history, parameters.idBoundMicros * 1000),
-  };
-}
+export const COMPLETE_TIMELINES: Guarantee = {
+  name: 'complete-timelines',
+  promise:
+    'Once the system has recovered, a timeline shows the newest tweets of the authors that its user follows, and nothing else.',
+  evidence: 'black-box',
+  anomalies: {
+    'missing-tweet': "An acknowledged tweet is missing from a follower's timeline.",
+    'stranger-in-timeline': 'A timeline shows a tweet by an author who is not followed or is blocked.',
+    'deleted-tweet': 'A timeline shows a tweet that its author had deleted.',
+  },
+  check,
+};
 
 /**
  * Compares each final timeline with the tweets that it must contain: every acknowledged tweet of the authors whom the
- * user certainly follows, up to the timeline's length. A tweet may have been displaced by any tweet that is not
- * certainly older. After the tweets are sorted, a timeline costs its length for each followed author.
+ * user certainly follows, up to the timeline's length. A tweet may have been displaced by any tweet with a higher or
+ * unknown id, even a deleted one. After the tweets are sorted, a timeline costs its length for each followed author.
  */
-function check(history: History, idBoundNanos: number): Verdict {
+function check(history: History): Verdict {
   const start = finalPhaseStart(history) ?? Infinity;
   const hasReached = reachesCore(history);
   const timelines = finalInvocations(history, 'timeline')
     .filter((reading) => reading.outcome === 'ok' && hasReached(reading))
     .map(timelineOf);
-  const comparison = new FinalTimelines(history, start, idBoundNanos);
+  const comparison = new FinalTimelines(history, start);
   for (const timeline of timelines) comparison.compare(timeline);
   const { findings, expected } = comparison;
   const exercised = { finalTimelines: timelines.length, expected };
@@ -65,23 +54,21 @@ class FinalTimelines {
   readonly findings = new Findings();
   expected = 0;
   readonly #length: number;
-  readonly #idBoundNanos: number;
   readonly #relations: Relations;
   readonly #tweets: ReadonlyMap<string, Tweeted>;
-  /** The tweets of each author, the last to complete first. */
+  /** The tweets of each author, the highest id first. */
   readonly #written: ReadonlyMap<string, readonly Tweeted[]>;
   readonly #deletions = new Map<string, Invocation>();
   readonly #hasReached: (operation: Invocation) => boolean;
   readonly #isSure: (operation: Invocation) => boolean;
 
-  constructor(history: History, start: number, idBoundNanos: number) {
+  constructor(history: History, start: number) {
     const hasReached = reachesCore(history);
     this.#hasReached = hasReached;
     this.#length = readMaxLength(history);
-    this.#idBoundNanos = idBoundNanos;
     this.#relations = new Relations(history, start);
     this.#tweets = readTweets(history);
-    this.#written = groupBy([...this.#tweets.values()].sort(lastFirst), ({ author }) => author);
+    this.#written = groupBy([...this.#tweets.values()].sort(highestFirst), ({ author }) => author);
     this.#isSure = (operation) =>
       operation.outcome === 'ok' && (operation.completion?.index ?? Infinity) < start && hasReached(operation);
     for (const deletion of history.of('delete-tweet')) {
@@ -96,7 +83,7 @@ class FinalTimelines {
     const { user, tweets, operation } = timeline;
     const shown = new Set(tweets.map(([text]) => text));
     for (const text of shown) this.#checkShown(timeline, text);
-    for (const tweet of this.#expectedBy(user)) {
+    for (const tweet of this.#expectedIn(timeline)) {
       this.expected++;
       if (shown.has(tweet.text)) continue;
       this.findings.add(
@@ -125,28 +112,24 @@ class FinalTimelines {
       );
   }
 
-  #expectedBy(user: string): readonly Tweeted[] {
-    const length = this.#length;
-    const possible = this.#relations
+  #expectedIn({ user, tweets }: ShownTimeline): readonly Tweeted[] {
+    const followed = this.#relations
       .authorsOf(user)
-      .flatMap((author) => this.#written.get(author)?.slice(0, length + 1) ?? [])
-      .sort(lastFirst);
-    const rival = possible[length];
-    return possible
-      .slice(0, length)
+      .flatMap((author) => this.#written.get(author)?.slice(0, this.#length) ?? []);
+    const shown = tweets.flatMap(([text]) => this.#tweets.get(text) ?? []);
+    return [...new Set([...followed, ...shown])]
+      .sort(highestFirst)
+      .slice(0, this.#length)
       .reverse()
-      .filter(({ text, author, operation }) => {
-        if (
-          !this.#isSure(operation) ||
-          this.#deletions.has(text) ||
-          this.#relations.between(user, author) !== 'follows'
-        )
-          return false;
-        return rival === undefined || endOf(rival) < operation.invoke.time - this.#idBoundNanos;
-      });
+      .filter(
+        ({ text, author, operation }) =>
+          this.#isSure(operation) && !this.#deletions.has(text) && this.#relations.between(user, author) === 'follows',
+      );
   }
 }
 
-function lastFirst(a: Tweeted, b: Tweeted): number {
-  return endOf(b) - endOf(a);
+/** Unknown ids come first. */
+function highestFirst({ id: a }: Tweeted, { id: b }: Tweeted): number {
+  if (a === b) return 0;
+  return a === undefined || (b !== undefined && a > b) ? -1 : 1;
 }

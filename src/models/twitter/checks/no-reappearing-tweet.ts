@@ -13,7 +13,7 @@ import { readDeletions, readMaxLength, readTimelines, readTweets, type ShownTime
 export const NO_REAPPEARING_TWEET: Guarantee = {
   name: 'no-reappearing-tweet',
   promise: 'Once a deleted tweet has disappeared from a timeline, it never comes back on the same device.',
-  evidence: 'white-box',
+  evidence: 'black-box',
   anomalies: {
     'reappeared-tweet': 'A deleted tweet disappeared from a timeline and later came back.',
   },

@@ -1,14 +1,17 @@
-import { Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
-import { readTimelines, readTweets, type ShownTimeline, type Tweeted } from './timeline-history.ts';
+import { fieldsOf, Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+import { readMaxLength, readTimelines, readTweets, type ShownTimeline, type Tweeted } from './timeline-history.ts';
 
 export const ORDERLY_TIMELINES: Guarantee = {
   name: 'orderly-timelines',
-  promise: 'Every timeline is ordered newest first, has no duplicates, and shows only tweets that were posted.',
+  promise: 'Every timeline is ordered newest first, has no duplicates, and shows only posted tweets of authors whom its user has followed.',
   evidence: 'black-box',
   anomalies: {
     'unsorted-timeline': 'A timeline shows an older tweet above a newer one.',
     'doubled-tweet': 'A timeline shows a tweet twice.',
     'phantom-tweet': 'A timeline shows a tweet that was never posted.',
+    'altered-tweet': 'A timeline shows a tweet with another id or author than it was posted with.',
+    'unrequested-tweet': 'A timeline shows a tweet by an author whom its user never asked to follow.',
+    'overlong-timeline': 'A timeline has more tweets than its limit.',
   },
   check: checkOrderlyTimelines,
 };
@@ -18,7 +21,24 @@ export function checkOrderlyTimelines(history: History): Verdict {
   const written = readTweets(history);
   const timelines = readTimelines(history);
   const findings = new Findings();
-  for (const timeline of timelines) checkTimeline(timeline, written, findings);
+  const length = readMaxLength(history);
+  /** The first request to follow, by user and author. */
+  const follows = new Map<string, number>();
+  for (const { invoke } of history.of('follow').toReversed()) {
+    const { user, author } = fieldsOf(invoke, '{ user, author }');
+    follows.set(JSON.stringify([user, author]), invoke.index);
+  }
+  for (const timeline of timelines) {
+    const { operation, tweets, user } = timeline;
+    checkTimeline(timeline, written, findings);
+    if (tweets.length > length)
+      findings.add('overlong-timeline', () => sentence`${operation} shows more than ${length} tweets.`);
+    for (const author of new Set(tweets.map(([text]) => written.get(text)?.author ?? user))) {
+      const since = author === user ? 0 : (follows.get(JSON.stringify([user, author])) ?? Infinity);
+      if (since > (operation.completion?.index ?? 0))
+        findings.add('unrequested-tweet', () => sentence`${operation} shows ${author}, whom ${user} never followed.`);
+    }
+  }
   const shown = timelines.reduce((sum, { tweets }) => sum + tweets.length, 0);
   const exercised = { timelines: timelines.length, tweetsShown: shown };
   return verdictOf(
@@ -34,7 +54,7 @@ function checkTimeline(
   findings: Findings,
 ): void {
   const texts = new Set<string>();
-  tweets.forEach(([text, id], i) => {
+  tweets.forEach(([text, id, author], i) => {
     const above = tweets[i - 1];
     if (texts.has(text)) findings.add('doubled-tweet', () => sentence`${operation} shows ${text} twice.`);
     else if (above !== undefined && above[1] < id)
@@ -43,8 +63,11 @@ function checkTimeline(
         () => sentence`${operation} shows ${text} below ${above[0]}, which has a lower id.`,
       );
     texts.add(text);
-    const author = written.get(text);
-    if (author === undefined || author.operation.invoke.index > (operation.completion?.index ?? Infinity))
+    const tweet = written.get(text);
+    const isBegun = tweet !== undefined && tweet.operation.invoke.index < (operation.completion?.index ?? Infinity);
+    if (!isBegun || tweet.operation.outcome === 'fail')
       findings.add('phantom-tweet', () => sentence`${operation} shows ${text}, which had not been posted.`);
+    else if (id !== (tweet.id ?? id) || (author ?? tweet.author) !== tweet.author)
+      findings.add('altered-tweet', () => sentence`${operation} shows ${tweet.operation} with another id or author.`);
   });
 }

@@ -15,6 +15,7 @@ import {
   readDeletions,
   readMaxLength,
   readTweets,
+  sessionOf,
   timelineOf,
   type Tweeted,
 } from './timeline-history.ts';
@@ -23,7 +24,7 @@ export function readYourTweets(parameters: IdBound): Guarantee {
   return {
     name: 'read-your-tweets',
     promise: 'Users always see their own tweets on the device that posted them.',
-    evidence: 'white-box',
+    evidence: 'black-box',
     parameters,
     anomalies: {
       'missing-own-tweet': 'A timeline lacked a tweet that its user had posted from the same device.',
@@ -56,7 +57,9 @@ function check(history: History, idBoundNanos: number): Verdict {
       continue;
     }
     const { tweets } = timelineOf(operation);
-    const since = tweets.length < length ? -Infinity : madeBy(written, tweets.at(-1)) + idBoundNanos;
+    const last = written.get(tweets.at(-1)?.[0] ?? '');
+    const lastMadeBy = last?.id === undefined ? Infinity : endOf(last);
+    const since = tweets.length < length ? -Infinity : lastMadeBy + idBoundNanos;
     const recent = before.splice(before.findLastIndex((tweet) => tweet.operation.invoke.time <= since) + 1);
     const shown = new Set(tweets.map(([text]) => text));
     let missing: Tweeted | undefined;
@@ -79,18 +82,4 @@ function check(history: History, idBoundNanos: number): Verdict {
     exercised,
     expected === 0 ? 'no device read its timeline after it had tweeted' : undefined,
   );
-}
-
-/**
- * The time by which the id of a shown tweet had certainly been made. Ids alone don't show which tweets are newer: a tweet
- * that was sent to two servers has two, and its author knows one.
- */
-function madeBy(written: ReadonlyMap<string, Tweeted>, shown: readonly [string, bigint] | undefined): number {
-  const tweet = shown && written.get(shown[0]);
-  return shown !== undefined && tweet?.id !== undefined && shown[1] <= tweet.id ? endOf(tweet) : Infinity;
-}
-
-function sessionOf({ invoke }: Invocation): string {
-  const { user, device } = fieldsOf(invoke, '{ user, device }');
-  return JSON.stringify([user, device]);
 }

@@ -60,7 +60,7 @@ export function freshTimelines(bounds: FreshnessBounds): Guarantee {
   return {
     name: 'fresh-timelines',
     promise: 'In the absence of faults, tweets and deletions reach the timelines of followers within a fixed time.',
-    evidence: 'white-box',
+    evidence: 'black-box',
     parameters: bounds,
     anomalies: {
       'late-tweet': 'A timeline lacked a tweet for longer than the bound, although no server or link had failed.',

@@ -1,6 +1,6 @@
-import { fieldsOf, type History, invalidValue, type Invocation, resultOf } from 'capcheck/checkers';
+import { fieldsOf, type History, invalidValue, type Invocation, plannedSetting, resultOf } from 'capcheck/checkers';
 
-/** An attempt to write a tweet. An author never writes the same text twice. */
+/** An attempt to write a tweet. Workloads write each text once, since an unacknowledged tweet has no known id. */
 export interface Tweeted {
   readonly text: string;
   readonly author: string;
@@ -13,7 +13,7 @@ export interface Tweeted {
 export interface ShownTimeline {
   readonly user: string;
   readonly device: unknown;
-  readonly tweets: readonly (readonly [text: string, id: bigint])[];
+  readonly tweets: readonly (readonly [text: string, id: bigint, author?: unknown])[];
   readonly operation: Invocation;
 }
 
@@ -23,16 +23,17 @@ export type IdBound = {
   readonly idBoundMicros: number;
 };
 
-const TIMELINE = '{ user, device, tweets: [[text, id], …] }';
+const TIMELINE = '{ user, device, tweets: [[text, id, author], …] }';
 
-/** The maximum length of a timeline, which differs from run to run. Unbounded if no server reports it. */
+/** The maximum length of a timeline, which differs from plan to plan. Unbounded if the plan has none. */
 export function readMaxLength(history: History): number {
-  const lengths = history.observations('timeline-terms').map((observation) => {
-    const { length } = fieldsOf(observation, '{ length }');
-    if (typeof length !== 'number') throw invalidValue(observation, '{ length }');
-    return length;
-  });
-  return Math.max(...lengths, 0) || Infinity;
+  return plannedSetting(history, 'timelineLength', Infinity);
+}
+
+/** Identifies the device on which an operation was performed. */
+export function sessionOf({ invoke }: Invocation): string {
+  const { user, device } = fieldsOf(invoke, '{ user, device }');
+  return JSON.stringify([user, device]);
 }
 
 /**
@@ -85,8 +86,8 @@ export function timelineOf(operation: Invocation): ShownTimeline {
   const { user, device, tweets } = fieldsOf(result, TIMELINE);
   const isShown = (tweet: unknown): boolean => Array.isArray(tweet) && typeof tweet[0] === 'string';
   if (!Array.isArray(tweets) || !tweets.every(isShown)) throw invalidValue(result, TIMELINE);
-  const shown = (tweets as readonly (readonly [string, unknown])[]).map(
-    ([text, id]) => [text, idOf(id, operation)] as const,
+  const shown = (tweets as readonly (readonly [string, unknown, unknown])[]).map(
+    ([text, id, author]) => [text, idOf(id, operation), author] as const,
   );
   return { user: String(user), device, tweets: shown, operation };
 }

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { timeOrderedIds } from '../../../../src/models/twitter/checks/time-ordered-ids.ts';
 import { readYourTweets } from '../../../../src/models/twitter/checks/read-your-tweets.ts';
-import { completeTimelines } from '../../../../src/models/twitter/checks/complete-timelines.ts';
+import { COMPLETE_TIMELINES } from '../../../../src/models/twitter/checks/complete-timelines.ts';
 import { checkNoReappearingTweet } from '../../../../src/models/twitter/checks/no-reappearing-tweet.ts';
 import { checkOrderlyTimelines } from '../../../../src/models/twitter/checks/orderly-timelines.ts';
 import type { History } from '../../../../src/history/history.ts';
@@ -18,13 +18,13 @@ import {
 
 const NANOS_PER_MICRO = 1_000;
 const BOUND_MICROS = 3_000;
-const checkCompleteTimelines = completeTimelines({ idBoundMicros: BOUND_MICROS }).check;
+const checkCompleteTimelines = COMPLETE_TIMELINES.check;
 const checkReadYourTweets = readYourTweets({ idBoundMicros: BOUND_MICROS }).check;
 const checkTimeOrderedIds = timeOrderedIds({ idBoundMicros: BOUND_MICROS }).check;
 const LENGTH = 3;
 
 function start(): Recording {
-  return new Recording().observe('s1', 'timeline-terms', { length: LENGTH });
+  return new Recording().planned({ timelineLength: LENGTH });
 }
 
 /** Three users tweet at the same time, and get ids that are more or less those of the time. */
@@ -81,7 +81,7 @@ const reading: fc.Arbitrary<History> = fc
   });
 
 test('a timeline is wrong exactly where the definition says so', () => {
-  const isWrong = (history: History): boolean => hasWrongTimeline(history, LENGTH, BOUND_MICROS * NANOS_PER_MICRO);
+  const isWrong = (history: History): boolean => hasWrongTimeline(history, LENGTH);
   expectAgreement(reading, checkCompleteTimelines, isWrong, 2_000);
 });
 
@@ -113,7 +113,7 @@ const alone: fc.Arbitrary<History> = fc
   });
 
 test('a timeline is disorderly exactly where two of its tweets are', () => {
-  expectAgreement(alone, checkOrderlyTimelines, isDisorderly, 2_000);
+  expectAgreement(alone, checkOrderlyTimelines, (history) => isDisorderly(history, LENGTH), 2_000);
 });
 
 test('an own tweet is missing exactly where the definition says so', () => {

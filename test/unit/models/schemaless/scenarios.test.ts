@@ -67,6 +67,7 @@ function failOver(faults: readonly object[], variant: string | null = null) {
   const { history } = simulate({
     ...plan,
     settings: { shards: 3 },
+    topology: { ...plan.topology, servers: plan.topology.servers.map((server) => ({ ...server, region: 'one' })) },
     operations: [{ ...client, id: 0, thinkMicros: SECOND, f: 'write-cell', value }, ...reads],
     faults: faults.map((fault, id) => ({ id, ...fault }) as Fault),
   });
@@ -94,7 +95,7 @@ test('a server that lost its disk does not help to promote a follower that lacks
   const deaf = { 'cells-1b': ['cells-1a'] };
   const lag = { kind: 'partition', shape: 'halves', atMicros: SECOND / 2, durationMicros: 2 * SECOND, deaf };
   // The third server has only its floor to show that b is behind: a answers its query, and then stays dead.
-  const faults = [lag, down('c', 2, 2.125, 'disk-loss'), down('a', 2.25, 10)];
+  const faults = [lag, down('c', 2, 2.125, 'disk-loss'), down('a', 2.14, 10)];
   expect(failOver(faults).answeredBy).not.toBe('leader');
 });
 

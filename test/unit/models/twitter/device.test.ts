@@ -19,7 +19,7 @@ test('a server that knows less takes nothing away', () => {
 
 test('a deleted tweet stays deleted, even when a server still has it', () => {
   const device = phone();
-  expect(textsOf(device.refresh({ tweets: [], gone: ['t3'] }))).toEqual(['t1']);
+  expect(textsOf(device.refresh({ tweets: [], gone: ['3'] }))).toEqual(['t1']);
   expect(textsOf(device.refresh({ tweets: [tweet(3)], gone: [] }))).toEqual(['t1']);
 });
 

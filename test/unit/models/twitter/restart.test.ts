@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { TOTAL_AVAILABILITY } from '../../../../src/checkers/availability/total-availability.ts';
 import { checkClaim } from '../../../../src/claims/check-claim.ts';
 import { TWITTER } from '../../../../src/models/twitter/twitter.ts';
 import type { PlannedOperation } from '../../../../src/workloads/planned-operation.ts';
@@ -25,7 +26,7 @@ test('a timeline is complete after a restart, even if its user followed an autho
   const crash = { kind: 'crash', id: 1, atMicros: 1_000_000, durationMicros: 50_000, targets: ['s2'] } as const;
   const { history } = simulate({ ...drawPlan(REQUEST), operations, faults: [crash] });
   const [timeline] = history.of('timeline');
-  expect(timeline?.completion?.value).toMatchObject({ tweets: [['hello', expect.any(String)]] });
+  expect(timeline?.completion?.value).toMatchObject({ tweets: [['hello', expect.any(String), 'c2']] });
   const { guarantees } = checkClaim(history, TWITTER.claim);
   expect(guarantees.find(({ name }) => name === 'complete-timelines')?.verdict.verdict).toBe('holds');
 });
@@ -47,4 +48,18 @@ test('the read that rebuilds a timeline takes the time of a copy for each follow
     .of('timeline')
     .map(({ invoke, completion }) => Math.floor((completion!.time - invoke.time) / 1000 / copyMicros));
   expect(copies).toEqual([authors.length, 0]);
+});
+
+test('a server that is cut off from the start accepts tweets, and equal texts are different tweets', () => {
+  const plan = drawPlan(REQUEST);
+  const operations = ['tweet', 'tweet', 'timeline'].map((f, id): PlannedOperation => {
+    const value = { user: 'c1', device: id, text: 'hello' };
+    return { id, client: 'c1', phase: 'chaos', thinkMicros: 100_000, f, value };
+  });
+  const others = plan.topology.servers.slice(1).map(({ name }) => name);
+  const deaf = { s1: others, ...Object.fromEntries(others.map((name) => [name, ['s1']])) };
+  const cut = { kind: 'partition', shape: 'halves', id: 1, atMicros: 0, durationMicros: 10_000_000, deaf } as const;
+  const { history } = simulate({ ...plan, operations, faults: [cut] });
+  expect(TOTAL_AVAILABILITY.check(history).verdict).toBe('holds');
+  expect(history.of('timeline')[0]?.completion?.value).toMatchObject({ tweets: { length: 2 } });
 });

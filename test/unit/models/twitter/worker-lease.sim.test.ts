@@ -5,7 +5,7 @@ import { clusterOf } from '../../../helpers/cluster.ts';
 import { drawPlan, runPlan } from '../../../helpers/bundled.ts';
 import { CORRECT } from '../../../../src/models/twitter/variants.ts';
 
-// Servers claim the lowest ids only at startup, so full runs rarely show an id being granted twice.
+// Servers compete for worker ids only after a lease has expired, which takes longer than the faults of most runs.
 
 const MECHANISMS = CORRECT;
 
@@ -16,7 +16,7 @@ test('a server remembers after a restart to whom it gave a number', () => {
       if (host.name !== 'n1') return;
       const lease = new WorkerLease(host, ['n1'], LEASE_MICROS, MECHANISMS);
       const asking = host.restarts === 0 ? 'n2' : 'n3';
-      const granted = host.spawn('grant', lease.grant({ kind: 'claim', number: 0 }, asking));
+      const granted = host.spawn('grant', lease.grant({ kind: 'claim', number: 1, renews: {} }, asking));
       granted.onResolved(({ isGranted }) => answers.push(isGranted));
     },
   });

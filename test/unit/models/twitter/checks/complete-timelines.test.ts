@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { completeTimelines } from '../../../../../src/models/twitter/checks/complete-timelines.ts';
+import { COMPLETE_TIMELINES } from '../../../../../src/models/twitter/checks/complete-timelines.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
-const checkCompleteTimelines = completeTimelines({ idBoundMicros: 0 }).check;
+const checkCompleteTimelines = COMPLETE_TIMELINES.check;
 
 type Step = readonly [client: 1 | 2, f: string, value?: object];
 
@@ -12,7 +12,7 @@ const TWEET: Step = [2, 'tweet', { text: 'hello', id: '5' }];
 
 /** The actions of u1 and u2, then u1's final timeline. */
 function check(steps: readonly Step[], shown: readonly string[], length = 800) {
-  const recording = new Recording().observe('s1', 'timeline-terms', { length });
+  const recording = new Recording().planned({ timelineLength: length });
   for (const [client, f, value] of steps) recording.wait(10).perform(client, f, { user: `u${client}`, ...value });
   const tweets = shown.map((text) => [text, '5']);
   return checkCompleteTimelines(

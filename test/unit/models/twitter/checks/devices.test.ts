@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { READ_YOUR_REMOVALS } from '../../../../../src/models/twitter/checks/read-your-removals.ts';
 import { readYourTweets } from '../../../../../src/models/twitter/checks/read-your-tweets.ts';
 import { checkNoReappearingTweet } from '../../../../../src/models/twitter/checks/no-reappearing-tweet.ts';
 import { checkOrderlyTimelines } from '../../../../../src/models/twitter/checks/orderly-timelines.ts';
@@ -55,4 +56,34 @@ test('a deleted tweet that has gone does not come back', () => {
   expect(messageOf(verdict)).toMatch(
     /shows the deleted tweet a again, although it had disappeared from .*\(operation 9\)/,
   );
+});
+
+/** u2 writes a, u1 makes these decisions about u2, and then the phone of u1 shows a tweet. */
+function showing(tweet: readonly string[], ...decisions: readonly string[]): Recording {
+  const recording = new Recording().perform(1, 'tweet', { user: 'u2', device: 1, text: 'a', id: '1' });
+  for (const f of decisions) recording.perform(0, f, { ...PHONE, author: 'u2' });
+  return recording.perform(0, 'timeline', PHONE, { ...PHONE, tweets: [tweet] });
+}
+
+test.each([
+  [['a', '1', 'u2'], ['follow'], 'vacuous'],
+  [['a', '2', 'u2'], ['follow'], 'violated altered-tweet'],
+  [['a', '1', 'u3'], ['follow'], 'violated altered-tweet'],
+  [['a', '1', 'u2'], [], 'violated unrequested-tweet'],
+])('a timeline with only %j after %j: %s', (tweet, decisions, summary) => {
+  expect(summaryOf(checkOrderlyTimelines(showing(tweet, ...decisions).history()))).toBe(summary);
+});
+
+test.each([
+  [['follow', 'unfollow'], 'violated ignored-removal'],
+  [['unfollow', 'follow'], 'vacuous'],
+  [['block', 'follow'], 'violated ignored-removal'],
+])('a device shows an author after %j: %s', (decisions, summary) => {
+  expect(summaryOf(READ_YOUR_REMOVALS.check(showing(['a', '1'], ...decisions).history()))).toBe(summary);
+});
+
+test('a device does not show a tweet that it has deleted', () => {
+  const summary = (...texts: string[]): string => summaryOf(READ_YOUR_REMOVALS.check(phone(true, [], texts).history()));
+  expect(summary('b')).toBe('holds');
+  expect(summary('b', 'a')).toBe('violated ignored-removal');
 });

@@ -7,7 +7,7 @@ const checkTimeOrderedIds = timeOrderedIds({ idBoundMicros: 1_000_000 }).check;
 
 /** Tweets with these ids, each acknowledged before the next one begins. */
 function tweets(ids: readonly unknown[], pauseMillis: number): Recording {
-  const recording = new Recording().observe('s1', 'timeline-terms', { length: 800 });
+  const recording = new Recording();
   ids.forEach((id, i) => {
     const value = { user: 'u1', text: `t${i}` };
     recording.wait(pauseMillis).perform(0, 'tweet', value, { ...value, id });

@@ -1,0 +1,50 @@
+import {
+  fieldsOf,
+  Findings,
+  type Guarantee,
+  type History,
+  type Invocation,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { readTweets, sessionOf, timelineOf } from './timeline-history.ts';
+
+export const READ_YOUR_REMOVALS: Guarantee = {
+  name: 'read-your-removals',
+  promise: 'Deleting a tweet, unfollowing and blocking take effect immediately on the device that did it.',
+  evidence: 'black-box',
+  anomalies: {
+    'ignored-removal': 'A timeline showed a tweet that had been deleted, unfollowed or blocked on the same device.',
+  },
+  check,
+};
+
+/** A device performs one operation at a time, so the order of invocations is its own. O(tweets shown). */
+function check(history: History): Verdict {
+  const written = readTweets(history);
+  /** The removals in force on each device, by operation and its object. */
+  const sessions = new Map<string, Map<string, Invocation>>();
+  const findings = new Findings();
+  let timelines = 0;
+  for (const operation of history.of('delete-tweet', 'follow', 'unfollow', 'block', 'timeline')) {
+    const { f } = operation.invoke;
+    const removals = sessions.get(sessionOf(operation)) ?? new Map<string, Invocation>();
+    sessions.set(sessionOf(operation), removals);
+    const { text, author } = fieldsOf(operation.invoke, '{ user, device }');
+    if (f === 'follow') removals.delete(`unfollow ${String(author)}`);
+    if (f === 'follow' || operation.outcome !== 'ok') continue;
+    if (f !== 'timeline') removals.set(`${f} ${String(f === 'delete-tweet' ? text : author)}`, operation);
+    if (f !== 'timeline' || removals.size === 0) continue;
+    timelines++;
+    for (const [shown] of timelineOf(operation).tweets) {
+      const by = written.get(shown)?.author;
+      const removal =
+        removals.get(`delete-tweet ${shown}`) ?? removals.get(`unfollow ${by}`) ?? removals.get(`block ${by}`);
+      if (removal !== undefined)
+        findings.add('ignored-removal', () => sentence`${operation} shows ${shown} after ${removal}.`);
+    }
+  }
+  const reason = timelines === 0 ? 'no device read its timeline after a removal' : undefined;
+  return verdictOf(findings.all(), { timelines }, reason);
+}
