@@ -3,9 +3,11 @@ import { DYNAMO } from './listed-bugs/dynamo.ts';
 import { INVENTORY } from './listed-bugs/inventory.ts';
 import { KAFKA } from './listed-bugs/kafka.ts';
 import type { Edit, Bug } from './listed-bugs/bug.ts';
+import { NETFLIX } from './listed-bugs/netflix.ts';
 import { SCHEMALESS } from './listed-bugs/schemaless.ts';
 import { SPANNER } from './listed-bugs/spanner.ts';
 import { STRIPE } from './listed-bugs/stripe.ts';
+import { TWITTER } from './listed-bugs/twitter.ts';
 import { WHATSAPP } from './listed-bugs/whatsapp.ts';
 import type { Mutant } from './inject-mutants.ts';
 
@@ -15,9 +17,11 @@ const BY_SYSTEM = {
   dynamo: DYNAMO,
   inventory: INVENTORY,
   kafka: KAFKA,
+  netflix: NETFLIX,
   schemaless: SCHEMALESS,
   spanner: SPANNER,
   stripe: STRIPE,
+  twitter: TWITTER,
   whatsapp: WHATSAPP,
 };
 

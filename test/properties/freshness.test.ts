@@ -163,3 +163,18 @@ test.each([
     ),
   ).toBe(expected);
 });
+
+test.each([
+  ['loss', 'inner', 'violated late-evacuation'],
+  ['loss', 'west', 'vacuous'],
+  ['loss', 'east', 'vacuous'],
+  ['retry-storm', 'inner', 'vacuous'],
+])('timely-evacuation: a late answer with the east down, and %s at %s: %s', (kind, target, expected) => {
+  const servers = ['east', 'west', 'inner'].map((name) => ({ name, region: name, votes: name !== 'inner' }));
+  const recording = new Recording([], ['east'], servers)
+    .start('crash', 1, { targets: ['east'] })
+    .start(kind, 2, { targets: [target] })
+    .invoke(0, 'get', ['x', null]);
+  const history = recording.wait(200).complete(0, 'ok').history();
+  expect(summaryOf(timelyEvacuation({ withinMicros: 100_000 }).check(history))).toBe(expected);
+});

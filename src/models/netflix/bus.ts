@@ -6,8 +6,13 @@ const LINGER_MICROS = 100_000;
 const TRY_MICROS = 400_000;
 const IDLE_WAIT_MICROS = 3_600_000_000;
 
-/** Calls a consumer with events. */
-type Deliver<Event> = (consumer: string, events: readonly Event[], timeoutMicros: number) => Wait<true | undefined>;
+/** Calls a consumer with events, and with the one before them. */
+type Deliver<Event> = (
+  consumer: string,
+  events: readonly Event[],
+  timeoutMicros: number,
+  previous: Event | null,
+) => Wait<true | undefined>;
 
 /**
  * A gateway's part of the event bus: a durable log that delivers every event to each consumer in order, at least once.
@@ -31,7 +36,9 @@ export class Bus<Event> {
   /** Returns once the event is durable. */
   *publish(event: Event): Task<void> {
     this.#log.append(event);
+    const { length } = this.#log.entries;
     yield* this.#log.settle();
+    this.#host.always(this.#log.durable >= length, 'an event is durable before it is acknowledged');
   }
 
   /** Keeps the event in memory first, like a batching producer. */
@@ -42,12 +49,14 @@ export class Bus<Event> {
 
   *#deliverTo(consumer: string): Task<void> {
     const offsets = `offset of ${consumer} in ${this.#topic}`;
-    let offset = Math.min(this.#host.read<number>(offsets).at(-1) ?? 0, this.#log.entries.length);
+    let offset = this.#host.read<number>(offsets).at(-1) ?? 0;
+    this.#host.always(offset <= this.#log.entries.length, 'a delivered event survives a restart', () => ({ offset }));
     for (;;) {
       while (offset >= this.#log.durable) yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
       const events = this.#log.entries.slice(offset, Math.min(this.#log.durable, offset + BATCH));
-
-      if ((yield* this.#deliver(consumer, events, TRY_MICROS)) !== true) continue;
+      this.#host.always(offset + events.length <= this.#log.durable, 'only durable events are delivered');
+      if ((yield* this.#deliver(consumer, events, TRY_MICROS, this.#log.entries[offset - 1] ?? null)) !== true)
+        continue;
       offset += events.length;
       this.#host.append(offsets, offset);
     }

@@ -5,7 +5,7 @@ export interface BreakerSettings {
   /** Length of the rolling window. */
   readonly windowMicros: number;
   /** The minimum number of calls in the window for the breaker to open. */
-  readonly leastCalls: number;
+  readonly minCalls: number;
   /** The minimum percentage of failures in the window for the breaker to open. */
   readonly failurePercent: number;
   /** Time from a trip until the breaker admits a probe. */
@@ -58,12 +58,12 @@ export class CircuitBreaker {
   }
 
   #count(ended: Ended): void {
-    const { windowMicros, leastCalls, failurePercent } = this.#settings;
+    const { windowMicros, minCalls, failurePercent } = this.#settings;
     this.#window.push(ended);
     if (this.#mechanisms.isWindowRolling)
       while (ended.at - (this.#window[0]?.at ?? Infinity) >= windowMicros) this.#window.shift();
     const failures = this.#window.filter(({ isFailure }) => isFailure).length;
-    if (this.#window.length < leastCalls || failures * 100 < this.#window.length * failurePercent) return;
+    if (this.#window.length < minCalls || failures * 100 < this.#window.length * failurePercent) return;
     this.#openedAt = ended.at;
     this.#window = [];
   }

@@ -8,12 +8,19 @@ import {
 } from 'capcheck/checkers';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
 import { boundedRetries } from './checks/bounded-retries.ts';
-import { BREAKER_CONTRACT } from './checks/breaker-contract.ts';
+import { breakerContract } from './checks/breaker-contract.ts';
 import { EXACTLY_ONCE_VIEWS } from './checks/exactly-once-views.ts';
+import { fallbacksEnd } from './checks/fallbacks-end.ts';
 import { LOCAL_QUORUM } from './checks/local-quorum.ts';
 import { STALE_HOME_PAGES } from './checks/stale-home-pages.ts';
-import { OBJECTIVE, RETRY_PERCENT, RETRY_RESERVE } from './config.ts';
+import { validAnswers } from './checks/valid-answers.ts';
 import { VOCABULARY } from './operations.ts';
+
+/**
+ * The service-level objective. Failures from before the heal can trip a breaker for the three seconds of its window, and
+ * it then refuses calls for up to one.
+ */
+export const OBJECTIVE = { percent: 90, withinMicros: 1_000_000, recoveryMicros: 4_000_000 } as const;
 
 /** Netflix's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
@@ -26,10 +33,13 @@ export const CLAIM: Claim = {
     TOTAL_AVAILABILITY,
     EXACTLY_ONCE_VIEWS,
     LOCAL_QUORUM,
-    timelyEvacuation({ withinMicros: OBJECTIVE.evacuationMicros }),
+    validAnswers({ pageLength: 3 }),
+    // Two rounds of four attempts, since the other region may shed the first.
+    timelyEvacuation({ withinMicros: 4_000_000 }),
     goodputRecovery(OBJECTIVE),
-    BREAKER_CONTRACT,
-    boundedRetries({ retryPercent: RETRY_PERCENT, retryReserve: RETRY_RESERVE }),
+    fallbacksEnd({ fillMicros: 1_000_000, maxAgeMicros: 7_000_000, maxFallbackPages: 3 }),
+    breakerContract({ windowMicros: 3_000_000, failurePercent: 50 }),
+    boundedRetries({ retryPercent: 20, retryReserve: 3 }),
     LIVENESS,
   ],
   tradeoffs: [STALE_HOME_PAGES, DEGRADED_ANSWERS],

@@ -44,12 +44,16 @@ export class Device implements Client {
       return {
         type: 'ok',
         value: { ...argument, titles: reply.titles },
-        extra: { node, isDegraded: reply.isDegraded },
+        extra: { node, server: reply.server, isDegraded: reply.isDegraded },
       };
     if (reply.status === 'user') return { type: 'ok', value: { ...argument, version: reply.version }, extra: { node } };
     if (reply.status === 'activity')
       return { type: 'ok', value: { ...argument, views: reply.views }, extra: { node: reply.server } };
-    return { type: 'ok', value, extra: { node, encoding: reply.encoding, plan: reply.plan } };
+    return {
+      type: 'ok',
+      value,
+      extra: { node, encoding: reply.encoding, plan: reply.plan, isDegraded: reply.isDegraded },
+    };
   }
 
   aimAtHotKey(operation: PlannedOperation): PlannedOperation {

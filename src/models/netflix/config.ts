@@ -6,33 +6,21 @@ export interface Config extends BreakerSettings {
   /** The limit of concurrent calls to a dependency. */
   readonly callsAtOnce: number;
   /** The limit of attempts per call. */
-  readonly mostAttempts: number;
+  readonly maxAttempts: number;
   /** Processing time of a request at a gateway. */
   readonly workMicros: number;
 }
 
 /** Hystrix's defaults are a window of 10 s, 20 calls, 50 % and a sleep of 5 s. Runs are short, so the other values are smaller here. */
 const BREAKER = { windowMicros: 3_000_000, failurePercent: 50 } as const;
-export const LONGEST_SLEEP_MICROS = 1_000_000;
+export const MAX_SLEEP_MICROS = 1_000_000;
 
 export function readConfig(settings: Settings): Config {
   return {
     ...BREAKER,
-    ...positiveSettings(['workMicros', 'leastCalls', 'sleepMicros', 'callsAtOnce', 'mostAttempts'], settings),
+    ...positiveSettings(['workMicros', 'minCalls', 'sleepMicros', 'callsAtOnce', 'maxAttempts'], settings),
   };
 }
-
-/**
- * The service-level objective, for `goodput-recovery`. Failures from before the heal can trip a breaker for as long as they
- * are in its window, and it then refuses calls for its sleep.
- */
-export const OBJECTIVE: Readonly<Record<'percent' | 'withinMicros' | 'recoveryMicros' | 'evacuationMicros', number>> = {
-  percent: 90,
-  withinMicros: 1_000_000,
-  recoveryMicros: BREAKER.windowMicros + LONGEST_SLEEP_MICROS,
-  // For `timely-evacuation`: two rounds of four attempts, since the other region may shed the first.
-  evacuationMicros: 4_000_000,
-};
 
 /** The limit of queueing and processing at a gateway. It is below the timeout of devices. */
 export const QUEUE_MICROS = 400_000;
@@ -48,6 +36,8 @@ export const RETRY_RESERVE = 3;
 
 /** Time for which a gateway serves a record of the catalog or of billing without refreshing it. */
 export const FRESH_MICROS = 5_000_000;
+/** Longest wait of a playback for a record that the gateway does not have. */
+export const MISS_MICROS = 50_000;
 
 /** Interval and length of the leases of instances. */
 export const RENEW_MICROS = 500_000;

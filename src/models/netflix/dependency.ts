@@ -1,4 +1,5 @@
 import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import { AccessLog, type Send } from './access-log.ts';
 import { CircuitBreaker } from './circuit-breaker.ts';
 import { type Config, INSTANCE_TRY_MICROS, RETRY_PERCENT, RETRY_RESERVE } from './config.ts';
 import type { ProfileRequest } from './messages.ts';
@@ -11,7 +12,7 @@ import type { Mechanisms } from './variants.ts';
  */
 export class Dependency {
   readonly #host: Host<ProfileRequest>;
-  readonly #name: string;
+  readonly #log: AccessLog;
   readonly #registry: Registry;
   readonly #config: Config;
   readonly #mechanisms: Mechanisms;
@@ -23,67 +24,57 @@ export class Dependency {
 
   constructor(host: Host<ProfileRequest>, name: string, registry: Registry, config: Config, mechanisms: Mechanisms) {
     this.#host = host;
-    this.#name = name;
+    this.#log = new AccessLog(host, name);
     this.#registry = registry;
     this.#config = config;
     this.#mechanisms = mechanisms;
     this.#breaker = new CircuitBreaker(config, mechanisms);
-    this.#describe();
-  }
-
-  /** Reports the thresholds of the breaker, for `breaker-contract`. */
-  #describe(): void {
-    const { windowMicros, leastCalls, failurePercent, sleepMicros } = this.#config;
-    const breaker = { windowMicros, leastCalls, failurePercent, sleepMicros };
-    this.#host.observe('dependency', { dependency: this.#name, ...breaker });
   }
 
   /** Returns the answer of an instance, or undefined if the call was rejected or all attempts timed out. */
-  *call<K extends ProfileRequest['kind']>(
+  call<K extends ProfileRequest['kind']>(
     message: MessageOf<ProfileRequest, K>,
   ): Task<ReplyTo<ProfileRequest, K> | undefined> {
+    return this.#log.record(message, (send) => this.#call(send));
+  }
+
+  *#call<R>(send: Send<R>): Task<R | undefined> {
     const call = ++this.#calls;
     if (!this.#breaker.admits(call, this.#host.now())) {
       this.#host.reachable('netflix: an open breaker refuses a call');
-      this.#state(call, 'refused');
       return undefined;
     }
-    this.#state(call, 'admitted');
     this.#host.sometimes('netflix: a breaker lets a probe through', this.#breaker.isOpen);
-    this.#budget = Math.min(RETRY_RESERVE * 100, this.#budget + RETRY_PERCENT);
     const isFull = this.#running >= this.#config.callsAtOnce;
     this.#host.sometimes('netflix: a bulkhead is full', isFull);
     this.#running++;
-    const [reply, attempts] = isFull ? [undefined, 0] : yield* this.#try(message);
+    const reply = isFull ? undefined : yield* this.#try(send);
     this.#running--;
     this.#breaker.end(call, reply === undefined, this.#host.now());
-    this.#state(call, reply === undefined ? 'failed' : 'succeeded', { attempts });
     return reply;
   }
 
-  *#try<K extends ProfileRequest['kind']>(
-    message: MessageOf<ProfileRequest, K>,
-  ): Task<readonly [reply: ReplyTo<ProfileRequest, K> | undefined, attempts: number]> {
+  *#try<R>(send: Send<R>): Task<R | undefined> {
+    this.#budget = Math.min(RETRY_RESERVE * 100, this.#budget + RETRY_PERCENT);
     const instances = this.#registry.instances();
-    if (instances.length === 0) return [undefined, 0];
+    if (instances.length === 0) return undefined;
     const first = this.#host.randomBelow(instances.length);
+    let previous: string | undefined;
     for (let attempts = 1; ; attempts++) {
       const instance = instances[(first + attempts - 1) % instances.length] ?? '';
-      const reply = yield* this.#host.call(instance, message, INSTANCE_TRY_MICROS);
-      if (reply !== undefined || !this.#mayRetry(attempts)) return [reply, attempts];
+      this.#host.always(instance !== previous || instances.length === 1, 'a retry goes to another instance');
+      const reply = yield* send(instance, INSTANCE_TRY_MICROS);
+      if (reply !== undefined || !this.#mayRetry(attempts)) return reply;
+      previous = instance;
     }
   }
 
   #mayRetry(attempts: number): boolean {
-    if (attempts >= this.#config.mostAttempts) return false;
+    if (attempts >= this.#config.maxAttempts) return false;
     if (!this.#mechanisms.areRetriesBudgeted) return true;
     this.#host.sometimes('netflix: the retry budget is exhausted', this.#budget < 100);
     if (this.#budget < 100) return false;
     this.#budget -= 100;
     return true;
-  }
-
-  #state(call: number, what: string, more: object = {}): void {
-    this.#host.observe('dependency-call', { dependency: this.#name, call, what, at: this.#host.now(), ...more });
   }
 }

@@ -1,50 +1,48 @@
-import type { Host, Task } from 'capcheck/simulation';
-import { FRESH_MICROS } from './config.ts';
-import type { Dependency } from './dependency.ts';
-import type { GetRecord } from './messages.ts';
+import type { Future, Host, Task } from 'capcheck/simulation';
+import { FRESH_MICROS, MISS_MICROS } from './config.ts';
 
 /** A cached answer. `isFailed`: the last attempt to renew it had no answer. */
-interface CachedRecord {
-  value: string | undefined;
+interface CachedRecord<Value> {
+  value: Value | undefined;
   freshUntil: number;
-  isFilling: boolean;
+  fill: Future<void> | undefined;
   isFailed: boolean;
 }
 
 /**
- * A gateway's cache of a service's records. Requests never wait for the service: an expired record is served while one
- * request renews it, and for as long as that fails (`stale-while-revalidate` and `stale-if-error` of RFC 5861).
+ * A gateway's cache of a service's records. An expired record is served while one request renews it, and for as long as
+ * that fails (`stale-while-revalidate` and `stale-if-error` of RFC 5861). Only a miss waits for the service, briefly.
  */
-export class EdgeCache {
+export class EdgeCache<Value> {
   readonly #host: Host;
-  readonly #origin: Dependency;
-  readonly #kind: GetRecord['kind'];
-  readonly #records = new Map<string, CachedRecord>();
+  readonly #fetch: (key: string) => Task<Value | undefined>;
+  readonly #records = new Map<string, CachedRecord<Value>>();
 
-  constructor(host: Host, origin: Dependency, kind: GetRecord['kind']) {
+  /** @param fetch returns undefined if the service does not answer */
+  constructor(host: Host, fetch: (key: string) => Task<Value | undefined>) {
     this.#host = host;
-    this.#origin = origin;
-    this.#kind = kind;
+    this.#fetch = fetch;
   }
 
-  /** The record of a key. It has no value until its first fill ends. */
-  get(key: string): Readonly<Pick<CachedRecord, 'value' | 'isFailed'>> {
-    const record = this.#records.get(key) ?? { value: undefined, freshUntil: 0, isFilling: false, isFailed: false };
+  /** The record of a key. It has no value until a fill has succeeded. */
+  *get(key: string): Task<Readonly<Pick<CachedRecord<Value>, 'value' | 'isFailed'>>> {
+    const record = this.#records.get(key) ?? { value: undefined, freshUntil: 0, fill: undefined, isFailed: false };
     this.#records.set(key, record);
-    if (record.freshUntil <= this.#host.now() && !record.isFilling)
-      this.#host.spawn(this.#kind, this.#fill(key, record));
+    if (record.freshUntil <= this.#host.now() && record.fill?.isDone !== false)
+      record.fill = this.#host.spawn('fill a record', this.#fill(key, record));
+    if (record.value === undefined && record.fill !== undefined)
+      yield* this.#host.wait(record.fill, MISS_MICROS, 'a record to be filled');
+    const { value, isFailed, freshUntil } = record;
+    this.#host.always((value !== undefined) === freshUntil > 0, 'a record has a value from its first fill on');
     this.#host.sometimes(
       'netflix: a stale record is served while its service is down',
-      record.isFailed && record.value !== undefined,
+      isFailed && value !== undefined,
     );
-    return record;
+    return { value, isFailed };
   }
 
-  *#fill(key: string, record: CachedRecord): Task<void> {
-    const message: GetRecord = { kind: this.#kind, key };
-    record.isFilling = true;
-    const value = yield* this.#origin.call(message);
-    record.isFilling = false;
+  *#fill(key: string, record: CachedRecord<Value>): Task<void> {
+    const value = yield* this.#fetch(key);
     record.isFailed = value === undefined;
     if (value === undefined) return;
     record.value = value;

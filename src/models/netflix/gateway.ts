@@ -1,5 +1,6 @@
 import type { Configurable, Host, Request, Task } from 'capcheck/simulation';
 import { Bus } from './bus.ts';
+import { FALLBACK_ENCODING } from './catalog.ts';
 import { type Config, SCALING_MICROS } from './config.ts';
 import { Dependency } from './dependency.ts';
 import { EdgeCache } from './edge-cache.ts';
@@ -19,7 +20,7 @@ import { type Instances, UserService } from './users.ts';
 import type { Mechanisms } from './variants.ts';
 
 /** Home page that is the same for all profiles. It is served if no profile server answers or the gateway sheds load. */
-const POPULAR: GatewayReply = { status: 'page', titles: ['crown', 'witcher', 'dark'], isDegraded: true };
+const POPULAR: GatewayReply = { status: 'page', titles: ['crown', 'witcher', 'dark'], server: null, isDegraded: true };
 const UNAVAILABLE: GatewayReply = { status: 'unavailable' };
 const BALANCER = 'load balancer';
 
@@ -31,8 +32,8 @@ export class Gateway implements Configurable {
   readonly #shedder: LoadShedder;
   readonly #registry: Registry;
   readonly #profiles: Dependency;
-  readonly #catalog: EdgeCache;
-  readonly #billing: EdgeCache;
+  readonly #catalog: EdgeCache<string>;
+  readonly #billing: EdgeCache<number>;
   readonly #mechanisms: Mechanisms;
   /** Whether the load balancer in front of the gateway has it as a back end. */
   #isRouted: boolean;
@@ -45,8 +46,8 @@ export class Gateway implements Configurable {
     mechanisms: Mechanisms,
   ) {
     this.#host = host;
-    this.#bus = new Bus<View>(host, 'views', profileServers.all, (to, views, micros) =>
-      host.call(to, { kind: 'consume', views }, micros),
+    this.#bus = new Bus<View>(host, 'views', profileServers.all, (to, views, micros, previous) =>
+      host.call(to, { kind: 'consume', views, previous }, micros),
     );
     this.#users = new UserService(host, userReplicas, mechanisms);
     this.#isRouted = host.read<boolean>(BALANCER).at(-1) ?? true;
@@ -55,8 +56,9 @@ export class Gateway implements Configurable {
     this.#mechanisms = mechanisms;
     const dependency = (name: string): Dependency => new Dependency(host, name, this.#registry, config, mechanisms);
     this.#profiles = dependency('profiles');
-    this.#catalog = new EdgeCache(host, dependency('catalog'), 'get-encoding');
-    this.#billing = new EdgeCache(host, dependency('billing'), 'get-plan');
+    const [catalog, billing] = [dependency('catalog'), dependency('billing')];
+    this.#catalog = new EdgeCache(host, (title) => catalog.call({ kind: 'get-encoding', title }));
+    this.#billing = new EdgeCache(host, (user) => billing.call({ kind: 'get-plan', user }));
   }
 
   start(): void {}
@@ -98,18 +100,20 @@ export class Gateway implements Configurable {
   }
 
   *#play({ view, profile, title }: Play): Task<GatewayReply> {
-    const [encoding, plan] = [this.#catalog.get(title), this.#billing.get(profile)];
+    const encoding = yield* this.#catalog.get(title);
+    const plan = yield* this.#billing.get(profile);
     if ((encoding.isFailed || plan.isFailed) && !this.#mechanisms.isStaleServed) return UNAVAILABLE;
     if (this.#mechanisms.isPublishedFirst) yield* this.#bus.publish({ view, profile, title });
     else this.#host.spawn('publish', this.#bus.publishLater({ view, profile, title }));
     // Without a record, playback fails open: at the quality that every title has and every viewer may see.
-    return { status: 'playing', encoding: encoding.value ?? 'sd', plan: plan.value ?? 'basic' };
+    const isDegraded = encoding.value === undefined || plan.value === undefined;
+    return { status: 'playing', encoding: encoding.value ?? FALLBACK_ENCODING, plan: plan.value ?? null, isDegraded };
   }
 
   *#browse(name: string): Task<GatewayReply> {
     const profile = yield* this.#look(name);
     if (profile === undefined) return this.#mechanisms.hasFallback ? POPULAR : UNAVAILABLE;
-    return { status: 'page', titles: profile.recommended, isDegraded: false };
+    return { status: 'page', titles: profile.recommended, server: profile.server, isDegraded: false };
   }
 
   *#listActivity(name: string): Task<GatewayReply> {

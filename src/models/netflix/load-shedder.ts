@@ -1,6 +1,6 @@
 import { Mutex } from 'capcheck/parts';
 import type { Host, Task } from 'capcheck/simulation';
-import { type Config, QUEUE_MICROS } from './config.ts';
+import { type Config, GATEWAY_TRY_MICROS, QUEUE_MICROS } from './config.ts';
 import type { GatewayRequest } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
 
@@ -36,9 +36,15 @@ export class LoadShedder {
   /** Admits and processes a request. Returns false if the request is shed. */
   *admit(kind: GatewayRequest['kind']): Task<boolean> {
     const load = (this.#requests * this.#workMicros) / QUEUE_MICROS;
-    const isShed = PRIORITIES[kind] > 100 * (1 - load * load * load);
+    const threshold = 100 * (1 - load * load * load);
+    const isShed = PRIORITIES[kind] > threshold;
+    const isLast = !isShed || kind !== 'play' || Object.values(PRIORITIES).every((priority) => priority > threshold);
+    this.#host.always(isLast, 'playback is shed only if everything else is', () => ({ load }));
+    this.#host.always(!isShed || this.#requests > 0, 'an idle gateway sheds nothing', () => ({ kind }));
     this.#host.sometimes('netflix: a gateway sheds load', isShed);
     if (isShed && this.#mechanisms.isLoadShed) return false;
+    const waitMicros = this.#requests * this.#workMicros;
+    this.#host.always(waitMicros < GATEWAY_TRY_MICROS, 'an admitted request starts before its device times out');
     this.#requests++;
     yield* this.#processor.lock();
     yield* this.#host.sleep(this.#workMicros);

@@ -39,15 +39,27 @@ export interface GetUser {
 /** Gateway → replica; answered by true once the records are synced to disk. */
 export interface StoreUsers extends Message<'store-users', true> {
   readonly users: readonly User[];
+  /** From the bus: the record before these, which the replica has acknowledged. */
+  readonly previous: User | null;
 }
 
 export type GatewayRequest = Play | Browse | Activity | SetUser | (GetUser & Message<'get-user', GatewayReply>);
 
 export type GatewayReply =
-  /** The best encoding of the title, and the viewer's plan. */
-  | { readonly status: 'playing'; readonly encoding: string; readonly plan: string }
-  /** A home page. `isDegraded` if it is not personalised. */
-  | { readonly status: 'page'; readonly titles: readonly string[]; readonly isDegraded: boolean }
+  /** The best encoding of the title, and the viewer's plan; null for the basic one. `isDegraded` if one is a fallback. */
+  | {
+      readonly status: 'playing';
+      readonly encoding: string;
+      readonly plan: number | null;
+      readonly isDegraded: boolean;
+    }
+  /** A home page from a profile server, or a degraded one that is not personalized. */
+  | {
+      readonly status: 'page';
+      readonly titles: readonly string[];
+      readonly server: string | null;
+      readonly isDegraded: boolean;
+    }
   /** `server` is the profile server that has the views. */
   | { readonly status: 'activity'; readonly views: readonly string[]; readonly server: string }
   | { readonly status: 'user'; readonly version: number }
@@ -72,13 +84,20 @@ export type Renew = Message<'renew'>;
 /** Bus → profile server; answered by true once the views are synced to disk. */
 export interface Consume extends Message<'consume', true> {
   readonly views: readonly View[];
+  /** The view before these, which the server has acknowledged. */
+  readonly previous: View | null;
 }
 
-/** Gateway → the catalog, for a title, or billing, for a profile. Both services run on the profile servers. */
-export interface GetRecord extends Message<'get-encoding' | 'get-plan', string> {
-  readonly key: string;
+/** Gateway → the catalog, which runs on the profile servers. */
+export interface GetEncoding extends Message<'get-encoding', string> {
+  readonly title: string;
+}
+
+/** Gateway → billing, which runs on the profile servers. The version of a user's record stands for the plan in it. */
+export interface GetPlan extends Message<'get-plan', number> {
+  readonly user: string;
 }
 
 export type ReplicaRequest = StoreUsers | (GetUser & Message<'get-user', number>);
 
-export type ProfileRequest = GetProfile | GetRecord | Consume | ReplicaRequest;
+export type ProfileRequest = GetProfile | GetEncoding | GetPlan | Consume | ReplicaRequest;

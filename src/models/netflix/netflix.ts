@@ -11,7 +11,7 @@ import {
 } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { Device } from './client.ts';
-import { LONGEST_SLEEP_MICROS, readConfig } from './config.ts';
+import { MAX_SLEEP_MICROS, readConfig } from './config.ts';
 import { Gateway } from './gateway.ts';
 import { ProfileServer } from './profile-server.ts';
 import { type Instances, UserReplica } from './users.ts';
@@ -28,8 +28,14 @@ export const NETFLIX: DefinedSystem<Mechanisms> = defineSystem({
   variants: VARIANTS,
   incidents: [CHRISTMAS_EVE_2012, NEW_YEARS_EVE_2016],
   phases: PHASES,
+  /**
+   * Breakers open only if a gateway outlives its services, and evacuation needs a region whose gateways are intact. So
+   * delays hit only the services, like Latency Monkey's, and pauses only the gateways. Other faults hit both.
+   */
   faultTargets(kind, { servers }) {
-    return servers.filter(({ votes }) => !votes || kind !== 'slow-dependency').map(({ name }) => name);
+    const isHit = ({ votes }: PlannedServer): boolean =>
+      votes ? kind !== 'slow-dependency' && kind !== 'delay' : kind !== 'pause';
+    return servers.filter(isHit).map(({ name }) => name);
   },
   /** Draws one zone with a gateway of each region, and adds the replica that completes its quorum. */
   drawCore(random, { servers }) {
@@ -50,12 +56,12 @@ export const NETFLIX: DefinedSystem<Mechanisms> = defineSystem({
  */
 function drawSettings(random: Random): Settings {
   const load = { workMicros: random.pick([1_000, 130_000]), callsAtOnce: random.pick([2, 10, 10]) };
-  const sleeps = hasBursts(load) ? [2_000, 2_000, LONGEST_SLEEP_MICROS] : [300_000, LONGEST_SLEEP_MICROS];
+  const sleeps = hasBursts(load) ? [2_000, 2_000, MAX_SLEEP_MICROS] : [300_000, MAX_SLEEP_MICROS];
   return {
     ...load,
-    leastCalls: random.pick([3, 6]),
+    minCalls: random.pick([2, 3, 6]),
     sleepMicros: random.pick(sleeps),
-    mostAttempts: random.pick([2, 4]),
+    maxAttempts: random.pick([2, 4]),
   };
 }
 

@@ -1,4 +1,4 @@
-import { type Fields, found, listText, phrase, shown, type Vocabulary } from 'capcheck/checkers';
+import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/checkers';
 
 export const VOCABULARY: Vocabulary = {
   operations: {
@@ -37,13 +37,12 @@ export const VOCABULARY: Vocabulary = {
   },
   observations: {
     'dependency-call': { describe: describeCall },
-    dependency: {},
   },
 };
 
-function describeCall({ dependency, call, what, attempts }: Fields): string {
+function describeCall({ dependency, call, what }: Fields): string {
   const name = phrase`call ${call} to ${dependency}`;
-  if (what === 'refused') return `rejects ${name}: the circuit breaker is open`;
-  if (what === 'admitted') return `makes ${name}`;
-  return `records that ${name} ${shown(what)}${Number(attempts) > 1 ? phrase` after ${attempts} attempts` : ''}`;
+  if (what === 'rejected') return `rejects ${name}`;
+  if (what === 'sent') return `sends ${name}`;
+  return `gets ${what === 'answered' ? 'an' : 'no'} answer to ${name}`;
 }

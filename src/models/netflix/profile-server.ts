@@ -1,4 +1,5 @@
 import type { Host, Program, Request, Task } from 'capcheck/simulation';
+import { ENCODINGS, FALLBACK_ENCODING } from './catalog.ts';
 import { RENEW_MICROS } from './config.ts';
 import type { Consume, Profile, ProfileRequest, Renew, View } from './messages.ts';
 import { UserReplica } from './users.ts';
@@ -6,8 +7,6 @@ import type { Mechanisms } from './variants.ts';
 
 const LOG = 'views';
 const RECOMMENDATIONS = 3;
-/** Catalog and billing do not change during a run, and are the same for all titles and viewers. */
-const RECORDS = { 'get-encoding': '4k', 'get-plan': 'premium' } as const;
 
 /** Stores the views of each profile and recommends titles. The bus can deliver a view more than once. */
 export class ProfileServer implements Program {
@@ -34,7 +33,8 @@ export class ProfileServer implements Program {
     const { kind, message } = request;
     if (kind === 'get-user' || kind === 'store-users') return this.#users.receive(request);
     if (kind === 'look') return request.reply(this.#look(message.profile));
-    if (kind !== 'consume') return request.reply(RECORDS[kind]);
+    if (kind === 'get-encoding') return request.reply(ENCODINGS[message.title] ?? FALLBACK_ENCODING);
+    if (kind === 'get-plan') return request.reply(this.#users.versionOf(message.user));
     this.#host.serve(request, this.#consume(message), 'consume');
   }
 
@@ -57,7 +57,9 @@ export class ProfileServer implements Program {
   }
 
   /** Applies views. The id of a view is stored in the same record as its effect, so a crash keeps both or neither. */
-  *#consume({ views }: Consume): Task<true> {
+  *#consume({ views, previous }: Consume): Task<true> {
+    const isKept = previous === null || this.#applied.has(previous.view);
+    this.#host.always(isKept, 'a consumer keeps the views that it has acknowledged', () => ({ previous }));
     for (const view of views) {
       const isRepeated = this.#applied.has(view.view);
       this.#host.sometimes('netflix: an event is redelivered to a consumer', isRepeated);
@@ -70,6 +72,7 @@ export class ProfileServer implements Program {
   }
 
   #apply(view: View): void {
+    this.#host.always(!this.#applied.has(view.view), 'a view is applied once', () => view);
     this.#applied.add(view.view);
     const views = this.#profiles.get(view.profile);
     if (views === undefined) this.#profiles.set(view.profile, [view]);

@@ -17,6 +17,7 @@ export class Registry {
   }
 
   renew(instance: string): void {
+    this.#host.always(this.#renewedAt.has(instance), 'only instances of the region register', () => ({ instance }));
     this.#renewedAt.set(instance, this.#host.now());
   }
 
@@ -26,6 +27,8 @@ export class Registry {
     const isPreserved = live.length * 2 < all.length;
     this.#host.sometimes('netflix: an instance is left out of the registry', !isPreserved && live.length < all.length);
     this.#host.sometimes('netflix: a registry keeps silent instances', isPreserved);
-    return isPreserved ? all : live;
+    const listed = isPreserved ? all : live;
+    this.#host.always(listed.length * 2 >= all.length, 'a registry lists at least half of the instances');
+    return listed;
   }
 }

@@ -26,19 +26,23 @@ export class UserService {
     this.#host = host;
     this.#near = near;
     this.#quorum = mechanisms.quorumOf(near.length);
-    this.#bus = new Bus(host, LOG, all, (to, users, micros) => host.call(to, storing(users), micros));
+    this.#bus = new Bus(host, LOG, all, (to, users, micros, previous) =>
+      host.call(to, storing(users, previous), micros),
+    );
   }
 
   *set({ user, version }: SetUser): Task<GatewayReply> {
     yield* this.#bus.publish({ user, version });
-    const { isReached } = yield* this.#host.quorum(
+    const { isReached, accepted } = yield* this.#host.quorum(
       this.#near,
-      storing([{ user, version }]),
+      storing([{ user, version }], null),
       this.#quorum,
       QUORUM_MICROS,
       () => true,
     );
-    return isReached ? { status: 'user', version } : { status: 'unavailable' };
+    if (!isReached) return { status: 'unavailable' };
+    this.#host.always(2 * accepted.length > this.#near.length, 'a majority of the region acknowledges a write');
+    return { status: 'user', version };
   }
 
   *get(message: GetUser): Task<GatewayReply> {
@@ -50,12 +54,13 @@ export class UserService {
       () => true,
     );
     if (!isReached) return { status: 'unavailable' };
+    this.#host.always(2 * accepted.length > this.#near.length, 'a majority of the region answers a read');
     return { status: 'user', version: Math.max(...accepted.map(({ reply }) => reply)) };
   }
 }
 
-function storing(users: readonly User[]): StoreUsers {
-  return { kind: 'store-users', users };
+function storing(users: readonly User[], previous: User | null): StoreUsers {
+  return { kind: 'store-users', users, previous };
 }
 
 /** A replica of the records of all users. The highest version wins. */
@@ -70,13 +75,19 @@ export class UserReplica implements Program {
 
   receive(request: Request<ReplicaRequest>): void {
     const { kind, message } = request;
-    if (kind === 'get-user') return request.reply(this.#versions.get(message.user) ?? 0);
+    if (kind === 'get-user') return request.reply(this.versionOf(message.user));
     this.#host.serve(request, this.#store(message));
   }
 
-  *#store({ users }: StoreUsers): Task<true> {
+  versionOf(user: string): number {
+    return this.#versions.get(user) ?? 0;
+  }
+
+  *#store({ users, previous }: StoreUsers): Task<true> {
+    const isKept = previous === null || this.versionOf(previous.user) >= previous.version;
+    this.#host.always(isKept, 'a replica keeps the records that it has acknowledged', () => ({ previous }));
     for (const record of users) {
-      if (record.version <= (this.#versions.get(record.user) ?? 0)) continue;
+      if (record.version <= this.versionOf(record.user)) continue;
       this.#versions.set(record.user, record.version);
       this.#host.append(LOG, record);
     }

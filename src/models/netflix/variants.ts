@@ -87,7 +87,7 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     name: 'lost-probe',
     bug: 'A circuit breaker stays half-open forever if its probe times out, as in resilience4j by default.',
     anomaly: 'metastable failure: the service has recovered, but the breaker still rejects all calls',
-    guarantee: 'goodput-recovery',
+    guarantee: 'fallbacks-end',
     preset: 'everything',
     mechanisms: { isLostProbeReported: false },
   },

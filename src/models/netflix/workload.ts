@@ -11,8 +11,9 @@ import {
   type Topology,
   zipf,
 } from 'capcheck/simulation';
-import { CLAIM } from './claim.ts';
-import { type Config, OBJECTIVE } from './config.ts';
+import { ENCODINGS } from './catalog.ts';
+import { CLAIM, OBJECTIVE } from './claim.ts';
+import type { Config } from './config.ts';
 
 const REGIONS = ['east', 'west'] as const;
 const ZONES = [1, 2] as const;
@@ -25,12 +26,12 @@ const DEVICES_PER_GATEWAY = 3;
 export function drawTopology(): Topology {
   const zones = REGIONS.flatMap((region) => ZONES.map((i) => ({ region, zone: `${region}-${i}` })));
   const servers = zones.flatMap(({ region, zone }): PlannedServer[] => [
-    { name: zone, rack: `${zone}-edge`, zone, region, votes: true },
-    { name: `${zone}-profiles`, rack: `${zone}-inner`, zone, region, votes: false },
+    { name: zone, rack: `${zone}-edge`, zone, region, quorum: region, votes: true },
+    { name: `${zone}-profiles`, rack: `${zone}-inner`, zone, region, quorum: region, votes: false },
   ]);
   for (const region of REGIONS) {
     const zone = `${region}-3`;
-    servers.push({ name: `${zone}-users`, rack: `${zone}-inner`, zone, region, votes: false });
+    servers.push({ name: `${zone}-users`, rack: `${zone}-inner`, zone, region, quorum: region, votes: false });
   }
   const homes = servers.filter(({ votes }) => votes);
   return buildTopology(servers, { homes, clients: homes.length * DEVICES_PER_GATEWAY });
@@ -48,11 +49,15 @@ export const PHASES: Phases = phasesOf({
 });
 
 const PROFILES = ['ada', 'ben', 'eve'] as const;
-const TITLES = ['crown', 'dark', 'ozark', 'roma', 'witcher'] as const;
+const TITLES = Object.keys(ENCODINGS);
 
 /** Number of home pages that a device loads in a burst, and the longest delay between two. */
 const BURST_PAGES = 4;
 const BURST_MICROS = 20_000;
+
+/** The pause before each final playback, and the offset between the devices of a gateway. */
+const PAUSE_MICROS = 1_200_000;
+const TURN_MICROS = 200_000;
 
 /** Whether gateways have the capacity for bursts. */
 export function hasBursts({ callsAtOnce, workMicros }: Pick<Config, 'callsAtOnce' | 'workMicros'>): boolean {
@@ -66,8 +71,8 @@ export function onHotProfile(operation: PlannedOperation): PlannedOperation {
 }
 
 /**
- * Draws home pages, and playback of titles. In the final phase each device plays one more title and reads the views of
- * all profiles. If gateways have the capacity, most of the load comes in bursts from all devices of a gateway, because
+ * Draws home pages, and playback of titles, and reads and updates of users.
+ * If gateways have the capacity, most of the load comes in bursts from all devices of a gateway, because
  * races in a breaker need overlapping calls.
  */
 export function drawOperations(
@@ -77,7 +82,7 @@ export function drawOperations(
   count: number,
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
-  const hasUsers = !hasBursts(config) && random.percent(40);
+  const userWeight = random.pick([8, 8, 25]);
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const { name: client = '', home = '' } = clients[id % clients.length] ?? {};
     const profile = random.pick(PROFILES);
@@ -94,24 +99,39 @@ export function drawOperations(
     }
     const thinkMicros = stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros: 3 * paceMicros });
     const [f, value] = mix<DrawnOperation>(random, [
-      [hasUsers ? 25 : 0, () => ['set-user', { user: profile, version: id + 1 }]],
-      [hasUsers ? 45 : 0, () => ['get-user', { user: profile }]],
+      [userWeight, () => ['set-user', { user: profile, version: id + 1 }]],
+      [2 * userWeight, () => ['get-user', { user: profile }]],
       [50, () => ['browse', { profile }]],
       [50, () => ['play', { profile, title: zipf(random, TITLES), view: `v${id}` }]],
     ]);
     return { id, client, phase: 'chaos', thinkMicros, f, value };
   });
-  const final = clients.flatMap(({ name: client }, i) => [
-    { client, f: 'play', value: { profile: PROFILES[0], title: TITLES[0], view: `final-${i + 1}` } },
-    ...PROFILES.map((profile) => ({ client, f: 'activity', value: { profile } })),
-    ...(hasUsers ? [{ client, f: 'get-user', value: { user: PROFILES[i % PROFILES.length] } }] : []),
-  ]);
-  return [
-    ...chaos,
-    ...final.map((operation, i): PlannedOperation => {
-      return { id: count + i, phase: 'final', thinkMicros: 1_000, ...operation };
-    }),
-  ];
+  return [...chaos, ...drawFinal(clients, count)];
+}
+
+/**
+ * Each device reads the views of all profiles, a home page and a user. After a pause, in which the views stay as they
+ * are, it plays a title twice, the first time to fill the caches, and loads the page again. The devices of a gateway take turns, because a half-open
+ * breaker refuses concurrent calls.
+ */
+function drawFinal(clients: Topology['clients'], firstId: number): readonly PlannedOperation[] {
+  const final = clients.flatMap(({ name: client, home }, i) => {
+    const turn = clients.slice(0, i).filter((other) => other.home === home).length;
+    const profile = PROFILES[turn % PROFILES.length];
+    const play = (round: number, thinkMicros: number) => {
+      const value = { profile, title: TITLES[i % TITLES.length], view: `final-${i + 1}-${round}` };
+      return { client, f: 'play', value, thinkMicros };
+    };
+    return [
+      ...PROFILES.map((name) => ({ client, f: 'activity', value: { profile: name } })),
+      { client, f: 'browse', value: { profile } },
+      { client, f: 'get-user', value: { user: profile } },
+      play(1, PAUSE_MICROS + turn * TURN_MICROS),
+      play(2, PAUSE_MICROS),
+      { client, f: 'browse', value: { profile } },
+    ];
+  });
+  return final.map((operation, i) => ({ id: firstId + i, phase: 'final', thinkMicros: 1_000, ...operation }));
 }
 
 /** The delay before a page in a burst. All devices of a gateway pause about equally long before its first page. */

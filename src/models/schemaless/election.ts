@@ -172,7 +172,13 @@ export class Election {
   *#fenceAll(term: number): Task<readonly FenceReply[]> {
     const fence: Fence = { kind: 'fence', term };
     for (;;) {
-      const all = yield* this.#host.quorum(this.#others, fence, this.#others.length, REPLICATION_TRY_MICROS, () => true);
+      const all = yield* this.#host.quorum(
+        this.#others,
+        fence,
+        this.#others.length,
+        REPLICATION_TRY_MICROS,
+        () => true,
+      );
       if (all.isReached) return all.accepted.map(({ reply }) => reply);
     }
   }

@@ -75,7 +75,8 @@ export class UserClient implements Client {
     const { user: author, text } = value;
     const request: NewId = { kind: 'new-id', previous: this.#lastId };
     const id = yield* this.#ask(request, (reply) => reply !== null);
-    if (typeof id !== 'string') return { type: 'fail', value, error: id === null ? 'no tweet id available' : NO_ANSWER };
+    if (typeof id !== 'string')
+      return { type: 'fail', value, error: id === null ? 'no tweet id available' : NO_ANSWER };
     this.#lastId = { id, server: this.#servers.preferred };
     this.#ids.set(text, id);
     const message: Post = { kind: 'post', author, text, id };

@@ -83,7 +83,10 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
       ? follow(author)
       : mix<Drawn>(random, [
           [habit.tweet, tweet],
-          [user === users.at(-1) ? 0 : habit.read, () => ['timeline', random.percent(NEW_DEVICE_PERCENT) ? { device: 3 + id } : {}]],
+          [
+            user === users.at(-1) ? 0 : habit.read,
+            () => ['timeline', random.percent(NEW_DEVICE_PERCENT) ? { device: 3 + id } : {}],
+          ],
           [habit.follow, () => follow(random.pick([author, known]))],
           [habit.unfollow, () => ['unfollow', { author: known }]],
           [habit.delete, () => (texts.length === 0 ? tweet() : ['delete-tweet', { text: random.pick(texts) }])],

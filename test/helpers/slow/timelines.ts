@@ -37,7 +37,9 @@ export function hasWrongTimeline(history: History, length: number): boolean {
       const { user: author, text } = valueOf(tweet);
       const followed = followings(history, user, author);
       if (shown.some(([name]) => name === text)) return !followed.has(true) || isDeleted(tweet, true);
-      const pushers = visible.filter((other) => other.outcome !== 'ok' || Number(valueOf(other).id) >= Number(valueOf(tweet).id));
+      const pushers = visible.filter(
+        (other) => other.outcome !== 'ok' || Number(valueOf(other).id) >= Number(valueOf(tweet).id),
+      );
       const isExpected = tweet.outcome === 'ok' && !followed.has(false) && !isDeleted(tweet, false);
       return isExpected && pushers.length <= length;
     });

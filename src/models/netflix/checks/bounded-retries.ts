@@ -1,10 +1,19 @@
-import { cite, Findings, type Guarantee, type History, sentence, type Verdict, verdictOf } from 'capcheck/checkers';
+import {
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  plannedSetting,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
 import { readDependencyCalls } from './dependency-calls.ts';
 
 export type RetryBudget = {
   /** Retries per 100 calls. */
   readonly retryPercent: number;
-  /** Additional retries since the caller's start. */
+  /** Additional retries in any period. */
   readonly retryReserve: number;
 };
 
@@ -14,34 +23,46 @@ export function boundedRetries(budget: RetryBudget): Guarantee {
     promise: 'Retries add only a bounded fraction to the load on a service, even if all calls fail.',
     evidence: 'white-box',
     parameters: budget,
-    anomalies: { 'retry-storm': 'A caller exceeded its retry budget, which multiplies the load on a failing service.' },
+    anomalies: {
+      'retry-storm': 'A caller exceeded its retry budget, which multiplies the load on a failing service.',
+      'too-many-attempts': 'A call was sent more often than the limit.',
+    },
     check: (history) => check(history, budget),
   };
 }
 
 /**
- * Bounds the amplification by retries: since its start, a caller has made at most `retryReserve` retries, plus
- * `retryPercent` per 100 calls. O(calls).
+ * Bounds the amplification by retries: in every period, a caller sends at most `retryReserve` retries, plus
+ * `retryPercent` per 100 calls. It also sends no call more than the plan's `maxAttempts` times. O(calls).
  */
 function check(history: History, { retryPercent, retryReserve }: RetryBudget): Verdict {
   const exercised = { calls: 0, retries: 0 };
   const findings = new Findings();
   for (const { caller, dependency, events } of history.view(readDependencyCalls)) {
-    let calls = 0;
-    let retries = 0;
-    for (const { what, attempts, line } of events) {
-      if (what === 'admitted') calls++;
-      if (attempts < 2) continue;
-      retries += attempts - 1;
-      if (retries * 100 <= retryReserve * 100 + calls * retryPercent) continue;
-      findings.add(
-        'retry-storm',
-        () =>
-          sentence`${cite.node(caller)} had made ${cite.count(retries, 'retry')} for ${cite.count(calls, 'call')} to ${dependency}${cite.entries(line)}, but its budget is ${retryReserve} plus ${retryPercent} per 100 calls.`,
-      );
+    const maxAttempts = plannedSetting(history, 'maxAttempts');
+    const attempts = new Map<number, number>();
+    // Of all periods that end here, the one whose retries exceed their share by the most.
+    let [calls, retries] = [0, 0];
+    for (const { call, what, line } of events) {
+      if (what !== 'sent' && what !== 'retried') continue;
+      const count = (attempts.get(call) ?? 0) + 1;
+      attempts.set(call, count);
+      exercised[what === 'sent' ? 'calls' : 'retries']++;
+      if (what === 'retried') retries++;
+      else if (++calls * retryPercent >= retries * 100) [calls, retries] = [0, 0];
+      if (count > maxAttempts)
+        findings.add(
+          'too-many-attempts',
+          () =>
+            sentence`${cite.node(caller)} sent call ${call} to ${dependency} ${count} times${cite.entries(line)}, but the limit is ${maxAttempts}.`,
+        );
+      if (what === 'retried' && retries * 100 > retryReserve * 100 + calls * retryPercent)
+        findings.add(
+          'retry-storm',
+          () =>
+            sentence`${cite.node(caller)} sent ${cite.count(retries, 'retry')} to ${dependency} in a period with ${cite.count(calls, 'new call')}${cite.entries(line)}, but its budget is ${retryReserve} plus ${retryPercent} per 100 calls.`,
+        );
     }
-    exercised.calls += calls;
-    exercised.retries += retries;
   }
   return verdictOf(findings.all(), exercised, exercised.retries === 0 ? 'no call was retried' : undefined);
 }

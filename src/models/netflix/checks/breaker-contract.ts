@@ -3,130 +3,124 @@ import {
   Findings,
   type Guarantee,
   type History,
+  plannedSetting,
   type Sentence,
   sentence,
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
-import { type CallEvent, type DependencyRules, readDependencyCalls } from './dependency-calls.ts';
+import { type CallEvent, readDependencyCalls } from './dependency-calls.ts';
 
-export const BREAKER_CONTRACT: Guarantee = {
-  name: 'breaker-contract',
-  promise:
-    'A circuit breaker opens when too many recent calls have failed, rejects calls for a while, and closes when one probe succeeds.',
-  evidence: 'white-box',
-  anomalies: {
-    'admitted-while-open': 'A circuit breaker admitted a call while it should have been open.',
-    'second-probe': 'A half-open circuit breaker admitted another call during its probe.',
-    'refused-while-closed': 'A circuit breaker rejected a call although too few calls had failed to open it.',
-    'stuck-open': 'A circuit breaker rejected a call that should have been its probe.',
-  },
-  check: checkBreakerContract,
+export type OutageThreshold = {
+  readonly windowMicros: number;
+  readonly failurePercent: number;
 };
 
-/** The expected state of a circuit breaker, according to its caller's reports. */
-class ExpectedBreaker {
-  readonly #rules: DependencyRules;
-  /** Results since the breaker closed. The rolling window begins at `#first`. */
-  #ended: CallEvent[] = [];
-  #first = 0;
-  #failures = 0;
-  #openedAt: number | undefined;
-  #probe: number | undefined;
-  trips = 0;
-  probes = 0;
-
-  constructor(rules: DependencyRules) {
-    this.#rules = rules;
-  }
-
-  /** Applies an event. Returns the kind of its anomaly, or undefined if the event is correct. */
-  next(event: CallEvent): string | undefined {
-    if (event.what === 'admitted') return this.#admit(event);
-    if (event.what === 'refused') return this.#refuse(event);
-    this.#end(event);
-    return undefined;
-  }
-
-  #admit({ call, at }: CallEvent): string | undefined {
-    if (this.#openedAt === undefined) return undefined;
-    if (this.#probe !== undefined) return 'second-probe';
-    if (!this.#isProbeDue(this.#openedAt, at)) return 'admitted-while-open';
-    this.#probe = call;
-    this.probes++;
-    return undefined;
-  }
-
-  #refuse({ at }: CallEvent): string | undefined {
-    if (this.#openedAt === undefined) return 'refused-while-closed';
-    return this.#probe === undefined && this.#isProbeDue(this.#openedAt, at) ? 'stuck-open' : undefined;
-  }
-
-  #isProbeDue(openedAt: number, at: number): boolean {
-    return at - openedAt >= this.#rules.sleepMicros;
-  }
-
-  /** Only the result of the probe changes the state of an open breaker. */
-  #end(event: CallEvent): void {
-    if (this.#openedAt === undefined) return this.#count(event);
-    if (event.call !== this.#probe) return;
-    this.#probe = undefined;
-    this.#openedAt = event.what === 'failed' ? event.at : undefined;
-  }
-
-  #count(event: CallEvent): void {
-    const { windowMicros, leastCalls, failurePercent } = this.#rules;
-    this.#ended.push(event);
-    if (event.what === 'failed') this.#failures++;
-    for (let oldest = this.#ended[this.#first]; oldest !== undefined; oldest = this.#ended[this.#first]) {
-      if (event.at - oldest.at < windowMicros) break;
-      if (oldest.what === 'failed') this.#failures--;
-      this.#first++;
-    }
-    const calls = this.#ended.length - this.#first;
-    if (calls < leastCalls || this.#failures * 100 < calls * failurePercent) return;
-    this.#openedAt = event.at;
-    this.trips++;
-    this.#ended = [];
-    this.#first = 0;
-    this.#failures = 0;
-  }
+/** The plan has the other limits: `minCalls`, `sleepMicros` and `callsAtOnce`. */
+export function breakerContract(threshold: OutageThreshold): Guarantee {
+  return {
+    name: 'breaker-contract',
+    promise:
+      'A failing service gets only single probes, with pauses between them, until one succeeds. A working one gets every call, up to a limit of concurrent calls.',
+    evidence: 'white-box',
+    parameters: threshold,
+    anomalies: {
+      'admitted-while-open': 'A failing service got a call without the pause before a probe.',
+      'second-probe': 'A failing service got another call during a probe.',
+      'refused-while-closed': 'A call was not sent, although too few calls had failed.',
+      'stuck-open': 'A call was not sent, although a probe was due.',
+      'bulkhead-exceeded': 'A service got more concurrent calls from one caller than the limit.',
+    },
+    check: (history) => check(history, threshold),
+  };
 }
 
-/**
- * Replays the calls of each caller, as it reports them in `dependency-call`, on the state machine of a circuit breaker with
- * the thresholds in `dependency`. Times are those of the caller's clock, because the breaker uses it, too. O(calls).
- */
-export function checkBreakerContract(history: History): Verdict {
-  const exercised = { calls: 0, trips: 0, probes: 0, refused: 0 };
-  const findings = new Findings();
-  for (const { caller, dependency, rules, events } of history.view(readDependencyCalls)) {
-    const breaker = new ExpectedBreaker(rules);
-    for (const event of events) {
-      const { call, what, line } = event;
-      if (what === 'refused') exercised.refused++;
-      if (what === 'admitted') exercised.calls++;
-      const kind = breaker.next(event);
-      if (kind === undefined) continue;
-      findings.add(
-        kind,
-        () =>
-          sentence`Call ${call} from ${cite.node(caller)} to ${dependency} was ${what}${cite.entries(line)}, although ${REASONS[kind]!}.`,
-      );
-    }
-    exercised.trips += breaker.trips;
-    exercised.probes += breaker.probes;
-  }
-  return verdictOf(
-    findings.all(),
-    exercised,
-    exercised.trips === 0 ? 'too few calls failed to open a breaker' : undefined,
-  );
-}
+type Limits = OutageThreshold & Readonly<Record<'minCalls' | 'sleepMicros' | 'callsAtOnce', number>>;
+type Report = (kind: keyof typeof REASONS, event: CallEvent) => void;
 
-const REASONS: Readonly<Record<string, Sentence>> = {
+const REASONS = {
   'admitted-while-open': sentence`the breaker should have been open`,
   'second-probe': sentence`the probe was still pending`,
   'refused-while-closed': sentence`too few calls had failed to open the breaker`,
   'stuck-open': sentence`the breaker should have admitted it as a probe`,
-};
+  'bulkhead-exceeded': sentence`the limit of concurrent calls was reached`,
+} satisfies Record<string, Sentence>;
+
+/**
+ * Divides the traffic to each service into healthy periods and outages, by the answers that arrived, and checks what was
+ * sent in each. Times are those of the caller's clock, because it has no other. O(calls).
+ */
+function check(history: History, threshold: OutageThreshold): Verdict {
+  const exercised = { calls: 0, outages: 0, rejected: 0 };
+  const findings = new Findings();
+  for (const { caller, dependency, events } of history.view(readDependencyCalls)) {
+    const limits: Limits = {
+      ...threshold,
+      minCalls: plannedSetting(history, 'minCalls'),
+      sleepMicros: plannedSetting(history, 'sleepMicros'),
+      callsAtOnce: plannedSetting(history, 'callsAtOnce'),
+    };
+    const report: Report = (kind, { call, what, line }) =>
+      findings.add(
+        kind,
+        () =>
+          sentence`Call ${call} from ${cite.node(caller)} to ${dependency} was ${what}${cite.entries(line)}, although ${REASONS[kind]}.`,
+      );
+    for (const event of events) {
+      if (event.what === 'rejected') exercised.rejected++;
+      if (event.what === 'sent') exercised.calls++;
+      if (event.what === 'sent' && event.pending >= limits.callsAtOnce) report('bulkhead-exceeded', event);
+    }
+    for (let next = 0; next < events.length;) {
+      const last = checkHealthy(events, next, limits, report);
+      if (last < events.length) exercised.outages++;
+      next = checkOutage(events, last, limits, report) + 1;
+    }
+  }
+  const reason = exercised.outages === 0 ? 'too few calls failed to open a breaker' : undefined;
+  return verdictOf(findings.all(), exercised, reason);
+}
+
+/**
+ * Only a full bulkhead excuses a rejection, which then counts as a failure. Returns the index of the result with which
+ * the recent failures reach the threshold; the number of events if none does.
+ */
+function checkHealthy(events: readonly CallEvent[], from: number, limits: Limits, report: Report): number {
+  const results: CallEvent[] = [];
+  let oldest = 0;
+  let failures = 0;
+  for (let i = from; i < events.length; i++) {
+    const event = events[i]!;
+    const isRefused = event.what === 'rejected' && event.pending < limits.callsAtOnce;
+    if (isRefused) report('refused-while-closed', event);
+    if (isRefused || event.what === 'sent' || event.what === 'retried') continue;
+    results.push(event);
+    if (event.what !== 'answered') failures++;
+    while (event.at - results[oldest]!.at >= limits.windowMicros)
+      if (results[oldest++]!.what !== 'answered') failures--;
+    const recent = results.length - oldest;
+    if (recent >= limits.minCalls && failures * 100 >= recent * limits.failurePercent) return i;
+  }
+  return events.length;
+}
+
+/**
+ * The first call after each pause is a probe, and no other is sent. Returns the index of the answer to a probe; the
+ * number of events if none is answered.
+ */
+function checkOutage(events: readonly CallEvent[], start: number, limits: Limits, report: Report): number {
+  let failedAt = events[start]?.at ?? 0;
+  let probe: number | undefined;
+  for (let i = start + 1; i < events.length; i++) {
+    const event = events[i]!;
+    const { call, what, at, pending } = event;
+    const isDue = probe === undefined && at - failedAt >= limits.sleepMicros;
+    if (what === 'sent' && isDue) probe = call;
+    else if (what === 'sent') report(probe === undefined ? 'admitted-while-open' : 'second-probe', event);
+    else if (what === 'rejected' && isDue && pending < limits.callsAtOnce) report('stuck-open', event);
+    else if (what === 'answered' && call === probe) return i;
+    else if ((what === 'unanswered' && call === probe) || (what === 'rejected' && isDue))
+      [failedAt, probe] = [at, undefined];
+  }
+  return events.length;
+}

@@ -13,7 +13,9 @@ export function leaderRecovery({ maxFallbacks }: { readonly maxFallbacks: number
     parameters: { maxFallbacks },
     anomalies: { 'no-leader': 'After the recovery, writes were still only buffered, or followers still served reads.' },
     check(history) {
-      const answers = finalInvocations(history, 'write-cell', 'read-row', 'read-latest', 'find-cells').filter(({ outcome }) => outcome === 'ok');
+      const answers = finalInvocations(history, 'write-cell', 'read-row', 'read-latest', 'find-cells').filter(
+        ({ outcome }) => outcome === 'ok',
+      );
       const fallbacks = answers.filter((answer) => !isFromLeader(resultOf(answer)));
       const exercised = { requests: answers.length, fallbacks: fallbacks.length };
       const [first] = fallbacks;

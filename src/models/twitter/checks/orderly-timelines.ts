@@ -3,7 +3,8 @@ import { readMaxLength, readTimelines, readTweets, type ShownTimeline, type Twee
 
 export const ORDERLY_TIMELINES: Guarantee = {
   name: 'orderly-timelines',
-  promise: 'Every timeline is ordered newest first, has no duplicates, and shows only posted tweets of authors whom its user has followed.',
+  promise:
+    'Every timeline is ordered newest first, has no duplicates, and shows only posted tweets of authors whom its user has followed.',
   evidence: 'black-box',
   anomalies: {
     'unsorted-timeline': 'A timeline shows an older tweet above a newer one.',

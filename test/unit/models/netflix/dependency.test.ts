@@ -13,8 +13,8 @@ import { CORRECT } from '../../../../src/models/netflix/variants.ts';
 const SLEEP_MICROS = 500_000;
 
 /** Makes calls at these times to an instance that never answers, and returns how many reached it. */
-function countArrivals(settings: { leastCalls: number; callsAtOnce: number }, times: readonly number[]): number {
-  const config = readConfig({ workMicros: 1, sleepMicros: SLEEP_MICROS, mostAttempts: 1, ...settings });
+function countArrivals(settings: { minCalls: number; callsAtOnce: number }, times: readonly number[]): number {
+  const config = readConfig({ workMicros: 1, sleepMicros: SLEEP_MICROS, maxAttempts: 1, ...settings });
   let arrivals = 0;
   function* work(host: Host<Message>): Task<void> {
     const dependency = new Dependency(host, 'profiles', new Registry(host, ['n2']), config, CORRECT);
@@ -28,13 +28,13 @@ function countArrivals(settings: { leastCalls: number; callsAtOnce: number }, ti
 }
 
 test('a bulkhead limits concurrent calls, and has room again after they time out', () => {
-  const settings = { leastCalls: 99, callsAtOnce: 2 };
+  const settings = { minCalls: 99, callsAtOnce: 2 };
   expect(countArrivals(settings, [0, 0, 0, 0])).toBe(2);
   expect(countArrivals(settings, [0, 0, 0, 0, 200_000, 200_000, 200_000])).toBe(4);
 });
 
 test('an open breaker sheds all calls during its sleep, and all but one probe after it', () => {
-  const settings = { leastCalls: 2, callsAtOnce: 9 };
+  const settings = { minCalls: 2, callsAtOnce: 9 };
   const shed = [0, 0, 200_000, 400_000];
   expect(countArrivals(settings, shed)).toBe(2);
   expect(countArrivals(settings, [...shed, 700_000, 700_000])).toBe(3);

@@ -9,17 +9,17 @@ import type { Task } from '../../../../src/simulation/task.ts';
 import { clusterWithTask } from '../../../helpers/cluster.ts';
 import { CORRECT } from '../../../../src/models/netflix/variants.ts';
 
-const CONFIG = readConfig({ workMicros: 1, leastCalls: 9, sleepMicros: 1, callsAtOnce: 9, mostAttempts: 1 });
+const CONFIG = readConfig({ workMicros: 1, minCalls: 9, sleepMicros: 1, callsAtOnce: 9, maxAttempts: 1 });
 
-test('one request fills a record, which is served while it is fresh, and while its renewal fails', () => {
+test('a miss waits for its record, which is served while it is fresh, and while its renewal fails', () => {
   const answers = ['old', undefined, 'new'];
   const served: unknown[] = [];
   function* work(host: Host<Message>): Task<void> {
     const origin = new Dependency(host, 'catalog', new Registry(host, ['n2']), CONFIG, CORRECT);
-    const cache = new EdgeCache(host, origin, 'get-encoding');
+    const cache = new EdgeCache(host, (title) => origin.call({ kind: 'get-encoding', title }));
     for (const micros of [0, 0, 100_000, FRESH_MICROS, 100_000, 100_000]) {
       yield* host.sleep(micros);
-      served.push(cache.get('dark').value);
+      served.push((yield* cache.get('dark')).value);
     }
   }
   const receive = (request: Request): void => {
@@ -27,5 +27,5 @@ test('one request fills a record, which is served while it is fresh, and while i
     if (answer !== undefined) request.reply(answer);
   };
   clusterWithTask(work, receive, { names: ['n1', 'n2'] }).kernel.runUntil(2 * FRESH_MICROS);
-  expect(served).toEqual([undefined, undefined, 'old', 'old', 'old', 'new']);
+  expect(served).toEqual(['old', 'old', 'old', 'old', 'old', 'new']);
 });

@@ -1,0 +1,23 @@
+import type { Bug } from './bug.ts';
+
+export const NETFLIX: readonly Bug[] = [
+  {
+    bug: 'an edge cache never retries a failed fill',
+    file: 'netflix/edge-cache.ts',
+    right: 'record.fill?.isDone !== false)',
+    wrong: 'record.fill?.isDone !== false && !record.isFailed)',
+  },
+  {
+    bug: 'an edge cache keeps records a thousand times too long',
+    file: 'netflix/config.ts',
+    right: 'FRESH_MICROS = 5_000_000',
+    wrong: 'FRESH_MICROS = 5_000_000_000',
+  },
+  { bug: 'playback is shed first', file: 'netflix/load-shedder.ts', right: 'play: 10,', wrong: 'play: 90,' },
+  {
+    bug: 'the retry budget is 2,000 %',
+    file: 'netflix/config.ts',
+    right: 'RETRY_PERCENT = 20;',
+    wrong: 'RETRY_PERCENT = 2_000;',
+  },
+];

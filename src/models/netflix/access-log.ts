@@ -1,0 +1,41 @@
+import type { Host, MessageOf, ReplyTo, Task } from 'capcheck/simulation';
+import type { ProfileRequest } from './messages.ts';
+
+/** Sends one attempt of a call to an instance. Returns its answer, or undefined after the timeout. */
+export type Send<R> = (instance: string, timeoutMicros: number) => Task<R | undefined>;
+
+/**
+ * The traffic from a gateway to one service, as a proxy would log it. It knows nothing of breakers and budgets, so the
+ * checks of those see what was sent, and not what the caller believes.
+ */
+export class AccessLog {
+  readonly #host: Host<ProfileRequest>;
+  readonly #dependency: string;
+  #calls = 0;
+
+  constructor(host: Host<ProfileRequest>, dependency: string) {
+    this.#host = host;
+    this.#dependency = dependency;
+  }
+
+  /** Records each attempt that `call` sends, and then whether the call was answered, unanswered or never sent. */
+  *record<K extends ProfileRequest['kind']>(
+    message: MessageOf<ProfileRequest, K>,
+    call: (send: Send<ReplyTo<ProfileRequest, K>>) => Task<ReplyTo<ProfileRequest, K> | undefined>,
+  ): Task<ReplyTo<ProfileRequest, K> | undefined> {
+    const host = this.#host;
+    const identity = { dependency: this.#dependency, restarts: host.restarts, call: ++this.#calls };
+    const observe = (what: string): void => host.observe('dependency-call', { ...identity, what, at: host.now() });
+    let outcome = 'rejected';
+    const result = yield* call(function* (instance, timeoutMicros) {
+      host.always(outcome !== 'answered', 'an answered call is not retried');
+      observe('sent');
+      const reply = yield* host.call(instance, message, timeoutMicros);
+      outcome = reply === undefined ? 'unanswered' : 'answered';
+      return reply;
+    });
+    host.always((result !== undefined) === (outcome === 'answered'), 'a call succeeds if an instance has answered');
+    observe(outcome);
+    return result;
+  }
+}

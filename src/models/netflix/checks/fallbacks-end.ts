@@ -1,0 +1,90 @@
+import {
+  clientOf,
+  fieldsOf,
+  finalInvocations,
+  Findings,
+  groupBy,
+  type Guarantee,
+  type History,
+  type Invocation,
+  readCore,
+  readTopology,
+  resultOf,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+
+export type RecoveryLimits = {
+  /** Time for a gateway to fetch a record, after a playback that needed it. */
+  readonly fillMicros: number;
+  /** Maximum age of a record that a gateway does not renew, including the time to replicate it. */
+  readonly maxAgeMicros: number;
+  /** A gateway that serves more final home pages than this must personalize one of them. */
+  readonly maxFallbackPages: number;
+};
+
+export function fallbacksEnd(limits: RecoveryLimits): Guarantee {
+  return {
+    name: 'fallbacks-end',
+    promise:
+      'After the recovery, devices return to their local gateway, home pages are personalized, and playback uses current records.',
+    evidence: 'black-box',
+    parameters: limits,
+    anomalies: {
+      'lasting-fallback': 'A gateway still served fallbacks, although it had had time to reach its services.',
+      'outdated-plan': "A gateway still used an old version of a viewer's plan, although it had had time to renew it.",
+      'lasting-evacuation': 'A device did not return to its local gateway.',
+    },
+    check: (history) => check(history, limits),
+  };
+}
+
+/**
+ * Caches are filled on demand, so only a final playback that repeats an earlier one at the same gateway must have
+ * current records. O(final plays × updates of users).
+ */
+function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }: RecoveryLimits): Verdict {
+  const topology = readTopology(history);
+  if (topology === undefined || readCore(history) !== undefined)
+    return verdictOf([], { repeatedPlays: 0 }, 'the history records no topology, or some faults never ended');
+  const findings = new Findings();
+  const plays = finalInvocations(history, 'play').filter(({ outcome }) => outcome === 'ok');
+  const valueOf = ({ invoke }: Invocation) => fieldsOf(invoke, '{ profile, title } or { user, version }');
+  const keyOf = (play: Invocation): string =>
+    JSON.stringify([resultOf(play)['node'], valueOf(play)['profile'], valueOf(play)['title']]);
+  let repeatedPlays = 0;
+  for (const [first, ...later] of groupBy(plays, keyOf).values()) {
+    if (first === undefined) continue;
+    const isDue = (write: Invocation): boolean =>
+      write.outcome === 'ok' &&
+      valueOf(write)['user'] === valueOf(first)['profile'] &&
+      resultOf(write).time < first.invoke.time - maxAgeMicros * 1000;
+    const due = history.of('set-user').filter(isDue);
+    for (const play of later.filter(({ invoke }) => invoke.time > resultOf(first).time + fillMicros * 1000)) {
+      repeatedPlays++;
+      const { isDegraded, plan } = resultOf(play);
+      const missed = due.find((write) => Number(valueOf(write)['version']) > Number(plan));
+      if (isDegraded === true)
+        findings.add(
+          'lasting-fallback',
+          () => sentence`${play} got a fallback after the recovery, and after ${first}.`,
+        );
+      else if (missed !== undefined)
+        findings.add('outdated-plan', () => sentence`${play} missed ${missed}, even after ${first}.`);
+    }
+  }
+  // Single requests may be shed, or be refused during a probe.
+  const pages = finalInvocations(history, 'browse').filter(({ outcome }) => outcome === 'ok');
+  for (const own of groupBy(pages, (page) => resultOf(page)['node']).values())
+    if (own.length > maxFallbackPages && own.every((page) => resultOf(page)['isDegraded'] === true))
+      findings.add(
+        'lasting-fallback',
+        () => sentence`${own.at(-1)!} got a fallback, like all final pages of its gateway.`,
+      );
+  for (const [client, own] of groupBy(plays, ({ invoke }) => clientOf(topology, invoke.process)))
+    if (own.length > 1 && own.every((play) => resultOf(play)['node'] !== topology.homes[client]))
+      findings.add('lasting-evacuation', () => sentence`${own.at(-1)!} still went to a remote gateway.`);
+  const reason = repeatedPlays === 0 ? 'no title was played twice at a gateway after the recovery' : undefined;
+  return verdictOf(findings.all(), { repeatedPlays }, reason);
+}
