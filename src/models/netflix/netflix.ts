@@ -59,7 +59,7 @@ function drawSettings(random: Random): Settings {
   const sleeps = hasBursts(load) ? [2_000, 2_000, MAX_SLEEP_MICROS] : [300_000, MAX_SLEEP_MICROS];
   return {
     ...load,
-    minCalls: random.pick([2, 3, 6]),
+    minCalls: random.pick([2, 2, 2, 4]),
     sleepMicros: random.pick(sleeps),
     maxAttempts: random.pick([2, 4]),
   };

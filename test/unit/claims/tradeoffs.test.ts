@@ -93,7 +93,7 @@ describe('a timeline', () => {
   });
 
   test('that is full expects only newer tweets', () => {
-    const short = (): Recording => tweeted().observe('s1', 'timeline-terms', { length: 1 });
+    const short = (): Recording => tweeted().planned({ timelineLength: 1 });
     expect(measured('stale-timelines', read(short(), '6'))).toBe('0 of 0');
     expect(measured('stale-timelines', read(short(), '4'))).toBe('1 of 1');
   });

@@ -3,7 +3,6 @@ import {
   Findings,
   type Guarantee,
   type History,
-  type Invocation,
   isAcknowledgedBefore,
   sentence,
   type Verdict,

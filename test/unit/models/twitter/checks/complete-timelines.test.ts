@@ -26,7 +26,7 @@ test('a tweet of a followed author must be shown', () => {
   expect(verdict.exercised).toEqual({ finalTimelines: 1, expected: 1 });
   const missing = check([FOLLOW, TWEET], []);
   expect(summaryOf(missing)).toBe('violated missing-tweet');
-  expect(messageOf(missing)).toMatch(/\(operation 7\) missed .*\(operation 4\), although .* u1 follows u2\.$/);
+  expect(messageOf(missing)).toMatch(/\(operation 6\) missed .*\(operation 3\), although .* u1 follows u2\.$/);
 });
 
 test.each<[string, readonly Step[]]>([

@@ -25,7 +25,7 @@ test('two tweets with the same id', () => {
   const verdict = checkTimeOrderedIds(tweets(['7', '7'], 0).history());
   expect(summaryOf(verdict)).toBe('violated duplicate-tweet-id');
   expect(messageOf(verdict)).toBe(
-    "client 0's tweet with user u1, text t0 (operation 2) and client 0's tweet with user u1, text t1 (operation 4) got the same id, 7.",
+    "client 0's tweet with user u1, text t0 (operation 1) and client 0's tweet with user u1, text t1 (operation 3) got the same id, 7.",
   );
 });
 
@@ -34,12 +34,12 @@ test('ids may be out of order inside the bound, and not beyond it', () => {
   const verdict = checkTimeOrderedIds(tweets(['8', '7'], 1_100).history());
   expect(summaryOf(verdict)).toBe('violated unordered-ids');
   expect(messageOf(verdict)).toBe(
-    "client 0's tweet with user u1, text t1 (operation 4) got a lower id than client 0's tweet with user u1, text t0 (operation 2), which was acknowledged 1.10 s earlier.",
+    "client 0's tweet with user u1, text t1 (operation 3) got a lower id than client 0's tweet with user u1, text t0 (operation 1), which was acknowledged 1.10 s earlier.",
   );
 });
 
 test('an id that is a number is refused', () => {
   expect(() => checkTimeOrderedIds(tweets([7], 0).history())).toThrow(
-    /operation 3, field "value".*expected ids that are strings of digits/,
+    /operation 2, field "value".*expected ids that are strings of digits/,
   );
 });
