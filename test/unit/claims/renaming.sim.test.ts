@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { DIALECT } from '../../../src/models/kafka/checks/log-guarantees.ts';
 import { checkClaim } from '../../../src/claims/check-claim.ts';
 import type { ClaimResult } from '../../../src/claims/claim-result.ts';
+import { BROKEN_INVARIANT } from '../../../src/history/broken-invariant.ts';
 import { declarationsOf } from '../../../src/history/declarations.ts';
 import { History } from '../../../src/history/history.ts';
 import { hashText } from '../../../src/simulation/hash.ts';
@@ -24,7 +25,7 @@ const DECLARATIVE = [
 ];
 
 /** Observations that capcheck itself defines. */
-const STANDARD_OBSERVATIONS = ['lease', 'voters'];
+const STANDARD_OBSERVATIONS = ['lease', 'voters', BROKEN_INVARIANT];
 
 const alias = (name: unknown): string => `w${(hashText(String(name)) >>> 0).toString(36)}`;
 
