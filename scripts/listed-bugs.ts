@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { DYNAMO } from './listed-bugs/dynamo.ts';
+import { GEO } from './listed-bugs/geo.ts';
 import { INVENTORY } from './listed-bugs/inventory.ts';
 import { KAFKA } from './listed-bugs/kafka.ts';
 import type { Edit, Bug } from './listed-bugs/bug.ts';
@@ -15,6 +16,7 @@ export type ListedBug = Bug & { readonly system: string };
 
 const BY_SYSTEM = {
   dynamo: DYNAMO,
+  geo: GEO,
   inventory: INVENTORY,
   kafka: KAFKA,
   netflix: NETFLIX,

@@ -66,7 +66,7 @@ function someDue(
 test('fresh-locations agrees with its definition', () => {
   const act = (it: Recording, { does, pick }: Step, version: number): Recording =>
     does === 'read'
-      ? it.perform(1, 'nearby', { cell: 'x' }, { cell: 'x', index: 'i', drivers: pick === 0 ? [] : [['d', pick]] })
+      ? it.perform(1, 'nearby', { cell: 'x' }, { cell: 'x', drivers: pick === 0 ? [] : [['d', pick]] })
       : it.perform(0, 'locate', { driver: 'd', version, cell: does === 'write' ? 'x' : null });
   const isReport = ({ does }: Step): boolean => does === 'write' || does === 'remove';
   expectSameAnomaly(
@@ -93,7 +93,7 @@ test.each([
       .start(fault, 1, {})
       .perform(0, 'locate', { driver: 'd', version: 1, cell: 'x' })
       .wait(millis)
-      .perform(1, 'nearby', { cell: 'x' }, { cell: 'x', index: 'i', drivers: [], isStale })
+      .perform(1, 'nearby', { cell: 'x' }, { cell: 'x', drivers: [], isStale })
       .history();
     expect(summaryOf(freshLocations({ staleMicros: 2_000_000, repeatMicros: 1_000_000 }).check(history))).toBe(
       expected,

@@ -1,34 +1,41 @@
-import { type Claim, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
+import { type Claim, DEGRADED_ANSWERS, goodputRecovery, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
 import { missedDrivers } from 'capcheck/parts';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { completeSearches } from './checks/complete-searches.ts';
+import { CURRENT_MAPS } from './checks/current-maps.ts';
+import { DURABLE_BOOKINGS } from './checks/durable-bookings.ts';
 import { exactGeometry } from './checks/exact-geometry.ts';
 import { freshLocations } from './checks/fresh-locations.ts';
 import { LOCATION_AGREEMENT } from './checks/location-agreement.ts';
 import { REGIONAL_REFUSAL } from './checks/regional-refusal.ts';
-import { STEADY_INDEX } from './checks/steady-index.ts';
+import { steadyIndex } from './checks/steady-index.ts';
 import { VOCABULARY } from './operations.ts';
-import { OBJECTIVE } from './server.ts';
 
 const SECOND_MICROS = 1_000_000;
+const GEOMETRY = { toleranceMeters: 1 };
 
 export const CLAIM: Claim = {
   cap: 'AP',
   statement:
-    'Any server that a client can reach accepts locations, finds nearby drivers and books trips within its ' +
-    "region, under any partition. Every index soon has each driver's latest location. A region that is cut off " +
-    'refuses trips into other regions.',
+    'Any server that a client can reach accepts locations, answers searches and books trips within a region, ' +
+    'under any partition. A search that cannot reach the owner of a quarter omits its drivers and says so. ' +
+    "Every region's index soon has each driver's latest location, and no handover loses one. Trips into an " +
+    'unreachable region are refused, and booked trips are never lost.',
   ...VOCABULARY,
   guarantees: [
     LOCATION_AGREEMENT,
-    STEADY_INDEX,
-    exactGeometry({ toleranceMeters: 1 }),
-    freshLocations({ staleMicros: OBJECTIVE.staleMicros, repeatMicros: OBJECTIVE.repeatMicros }),
+    steadyIndex(GEOMETRY),
+    exactGeometry(GEOMETRY),
+    freshLocations({ staleMicros: 2 * SECOND_MICROS, repeatMicros: SECOND_MICROS }),
+    completeSearches({ aftermathMicros: 3 * SECOND_MICROS, searchesAtOnce: 8 }),
+    DURABLE_BOOKINGS,
+    CURRENT_MAPS,
     TOTAL_AVAILABILITY,
     REGIONAL_REFUSAL,
-    goodputRecovery(OBJECTIVE),
+    goodputRecovery({ percent: 90, withinMicros: SECOND_MICROS, recoveryMicros: 2 * SECOND_MICROS }),
     LIVENESS,
   ],
-  tradeoffs: [missedDrivers({ report: 'locate', lookup: 'nearby' })],
+  tradeoffs: [missedDrivers({ report: 'locate', lookup: 'nearby' }), DEGRADED_ANSWERS],
   contract: {
     faults: [...EVERYDAY_FAULTS, 'hot-key'],
     clockOffsetMicros: SECOND_MICROS,

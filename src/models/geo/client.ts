@@ -1,12 +1,13 @@
 import { Failover } from 'capcheck/parts';
 import type { Client, Completion, Host, MessageOf, PlannedOperation, ReplyTo, Task } from 'capcheck/simulation';
-import type { AppMessage, Circle, GeoMessage, MapData } from './messages.ts';
+import type { AppMessage, Booking, Circle, GeoMessage, MapData } from './messages.ts';
 import { canBeDrawn } from './street-map.ts';
 import type { Mechanisms } from './variants.ts';
 import { atStadium, BLOCK, type Report } from './workload.ts';
 
-const TRY_MICROS = 500_000;
+const TRY_MICROS = 700_000;
 const TRIES = 12;
+const NO_ANSWER = 'no server answered';
 /** The retry budget for map data, without which an app can continue. */
 const MAP_TRIES = 2;
 /** The circuit breaker for map data opens after this many consecutive failures, and admits a probe after its sleep. */
@@ -20,13 +21,6 @@ interface NearbyQuery extends Circle {
   readonly crowd?: number;
 }
 
-/** Value of `ride` and `travel`. */
-interface Journey {
-  readonly trip: string;
-  readonly from: string;
-  readonly to: string;
-}
-
 /**
  * The apps of all people in a block. They draw the city from the newest usable map data.
  */
@@ -37,6 +31,8 @@ export class PhoneClient implements Client {
   /** Versions of map data: the newest that a server has, the newest that was read, and the one that is drawn. */
   readonly #map = { known: 0, seen: 0, drawn: 0 };
   readonly #breaker = { failures: 0, openUntil: -Infinity };
+  /** By driver: the cells of the last acknowledged report and of all later ones. */
+  readonly #cells = new Map<string, readonly string[]>();
   #isCrashing = false;
 
   /** @param servers all servers: the client's local one, then the others of its region, then the rest */
@@ -51,14 +47,18 @@ export class PhoneClient implements Client {
       case 'locate':
         return this.#locate(value as Report);
       case 'nearby':
-        return this.#look(value as NearbyQuery);
+        return this.#search(value as NearbyQuery);
       case 'ride':
       case 'travel':
-        return this.#book(value as Journey);
+        return this.#book(value as Booking);
+      case 'bookings':
+        return this.#listBookings();
       case 'publish-map':
         return this.#publish(value as MapData);
       default:
-        throw new RangeError(`unknown operation "${f}". Available: locate, nearby, ride, travel, publish-map`);
+        throw new RangeError(
+          `unknown operation "${f}". Available: locate, nearby, ride, travel, bookings, publish-map`,
+        );
     }
   }
 
@@ -67,38 +67,52 @@ export class PhoneClient implements Client {
   }
 
   *#locate(value: Report): Task<Completion> {
-    const { driver, version, at } = value;
-    const reply = yield* this.#ask({ kind: 'locate', driver, version, at });
-    if (reply?.status === 'accepted') return { type: 'ok', value, extra: { node: this.#servers.preferred } };
-    if (reply !== undefined) return { type: 'fail', value, error: reply.why };
-    return { type: 'info', value, error: 'no server answered' };
+    const { driver, version, at, cell } = value;
+    const earlierCells = this.#cells.get(driver) ?? [];
+    const reply = yield* this.#request({ kind: 'locate', driver, version, at, earlierCells });
+    if (reply?.status === 'invalid') return { type: 'fail', value, error: reply.why };
+    this.#cells.set(driver, [...(reply === undefined ? earlierCells : []), ...(cell === null ? [] : [cell])]);
+    return reply === undefined ? { type: 'info', value, error: NO_ANSWER } : { type: 'ok', value };
   }
 
-  *#look(value: NearbyQuery): Task<Completion> {
+  *#search(value: NearbyQuery): Task<Completion> {
     const message = { kind: 'nearby', at: value.at, radiusMeters: value.radiusMeters } as const;
     for (let other = 1; other < (value.crowd ?? 1); other++)
-      this.#host.spawn('somebody else', this.#ask(message, this.#mechanisms.triesOfCrowd));
-    const reply = yield* this.#ask(message);
-    if (reply === undefined) return { type: 'fail', value, error: 'no server answered' };
-    const { map, ...found } = reply;
+      this.#host.spawn('search of another rider', this.#request(message, this.#mechanisms.triesOfCrowd));
+    const reply = yield* this.#request(message);
+    if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };
+    const { map, isPartial, ...found } = reply;
     this.#map.known = Math.max(this.#map.known, map);
-    return { type: 'ok', value: { ...value, ...found } };
+    return {
+      type: 'ok',
+      value: { ...value, ...found },
+      extra: { node: this.#servers.preferred, map, isDegraded: isPartial },
+    };
   }
 
   /** Books a trip. Riders choose the destination on the map, so the map is updated first. */
-  *#book(value: Journey): Task<Completion> {
+  *#book(value: Booking): Task<Completion> {
     if (this.#map.known > this.#map.seen) yield* this.#readMap();
     if (this.#isCrashing) return { type: 'fail', value, error: 'the app has crashed' };
-    const reply = yield* this.#ask({ kind: 'book', ...value });
-    if (reply?.status === 'booked') return { type: 'ok', value, extra: { map: this.#map.drawn } };
-    return reply === undefined
-      ? { type: 'info', value, error: 'no server answered' }
-      : { type: 'fail', value, error: reply.why };
+    let tries = 0;
+    const mayTry = (i: number): boolean => (tries = i + 1) <= TRIES;
+    const reply = yield* this.#servers.ask({ kind: 'book', ...value }, { tryMicros: TRY_MICROS, mayTry });
+    if (reply?.status === 'booked')
+      return { type: 'ok', value, extra: { node: this.#servers.preferred, map: this.#map.drawn } };
+    // A server that did not answer an earlier try may have booked the trip.
+    return { type: reply !== undefined && tries === 1 ? 'fail' : 'info', value, error: reply?.why ?? NO_ANSWER };
+  }
+
+  *#listBookings(): Task<Completion> {
+    const bookings = yield* this.#request({ kind: 'list-bookings' });
+    if (bookings === undefined) return { type: 'fail', value: null, error: NO_ANSWER };
+    return { type: 'ok', value: { bookings }, extra: { node: this.#servers.preferred } };
   }
 
   *#publish(value: MapData): Task<Completion> {
-    const isThere = yield* this.#ask({ kind: 'publish-map', ...value });
-    return isThere === true ? { type: 'ok', value } : { type: 'info', value, error: 'no server answered' };
+    const reply = yield* this.#request({ kind: 'publish-map', ...value });
+    if (reply === undefined) return { type: 'info', value, error: NO_ANSWER };
+    return { type: 'ok', value, extra: { node: this.#servers.preferred } };
   }
 
   /** Reads the newest map data. If it can't be drawn, the app keeps the previous map. */
@@ -106,8 +120,9 @@ export class PhoneClient implements Client {
     const breaker = this.#breaker;
     const { isMapChecked, hasMapBreaker } = this.#mechanisms;
     if (hasMapBreaker && this.#host.now() < breaker.openUntil) return;
-    const data = yield* this.#ask({ kind: 'read-map' }, hasMapBreaker ? MAP_TRIES : TRIES);
-    if (data === null) return;
+    const data = yield* this.#request({ kind: 'read-map' }, hasMapBreaker ? MAP_TRIES : TRIES);
+    // Another server than the one that announced the map may not have it yet.
+    if (data === null || (data !== undefined && data.version <= this.#map.seen)) return;
     const isUsable = data !== undefined && canBeDrawn(data);
     breaker.failures = isUsable ? 0 : breaker.failures + 1;
     if (breaker.failures >= BREAKER.failures) breaker.openUntil = this.#host.now() + BREAKER.sleepMicros;
@@ -127,13 +142,13 @@ export class PhoneClient implements Client {
 
   *#startAgain(): Task<void> {
     while (this.#isCrashing) {
-      const data = yield* this.#ask({ kind: 'read-map' });
+      const data = yield* this.#request({ kind: 'read-map' });
       if (data !== undefined && data !== null && canBeDrawn(data)) this.#isCrashing = false;
     }
   }
 
   /** Sends a request to one server after another. */
-  #ask<K extends AppMessage['kind']>(
+  #request<K extends AppMessage['kind']>(
     message: MessageOf<AppMessage, K>,
     tries = TRIES,
   ): Task<ReplyTo<AppMessage, K> | undefined> {

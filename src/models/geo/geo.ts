@@ -1,16 +1,18 @@
+import { groupBy } from 'capcheck/checkers';
 import { NEW_YEARS_EVE_2016 } from 'capcheck/parts';
 import { addClients, type DefinedSystem, defineSystem, type Simulation, type SystemPlan } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
 import { PhoneClient } from './client.ts';
+import { Region } from './region.ts';
 import { GeoServer } from './server.ts';
 import { drawOperations, drawTopology, PHASES } from './workload.ts';
 import { MALFORMED_MAP_2019 } from './incidents/malformed-map-2019.ts';
 import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
-/** Driver locations: a store that accepts reports at any server, and indexes on hexagonal cells that follow it. */
+/** Driver locations: any server accepts reports, and each region has an index of hexagonal cells, sharded over its servers. */
 export const GEO: DefinedSystem<Mechanisms> = defineSystem({
   name: 'geo',
-  title: 'driver locations in an index of map cells that split and merge',
+  title: 'driver locations in map cells that are sharded and handed over',
   claim: CLAIM,
   mechanisms: CORRECT,
   variants: VARIANTS,
@@ -25,10 +27,15 @@ export const GEO: DefinedSystem<Mechanisms> = defineSystem({
 
 function build(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
   const { servers } = plan.topology;
-  for (const { name, ...place } of servers) {
-    const neighbours = servers.filter((other) => other.name !== name);
-    simulation.addNode(name, place, 'server', (host) => new GeoServer(host, neighbours, mechanisms));
-  }
+  const regions = [...groupBy(servers, ({ region }) => region)].map(
+    ([region, own]) =>
+      new Region(
+        region,
+        own.map(({ name }) => name),
+      ),
+  );
+  for (const { name, ...place } of servers)
+    simulation.addNode(name, place, 'server', (host) => new GeoServer(host, regions, mechanisms));
   addClients(simulation, plan, PHASES, (host, { home, region }) => {
     const others = servers.filter(({ name }) => name !== home);
     const near = others.filter((server) => server.region === region);

@@ -27,10 +27,15 @@ export const VOCABULARY: Vocabulary = {
       describe: ({ trip, from, to }: Fields) => phrase`booking of trip ${trip} from ${from} to ${to}`,
       keyFields: ['trip'],
     },
+    bookings: {
+      access: 'read',
+      describe: () => 'list of bookings',
+      describeResult: ({ bookings }: { bookings: readonly unknown[] }) => countOf(bookings.length, 'trip'),
+    },
     'publish-map': { access: 'write', describe: ({ version }: Fields) => phrase`release of map version ${version}` },
   },
   observations: {
-    locations: { describe: describeLocations },
+    shard: { describe: describeShard },
   },
 };
 
@@ -39,15 +44,14 @@ function cellText(cell: unknown): string {
   return `cell ${String(cell).replace(/f+$/, '').slice(-4)}`;
 }
 
-/** The version and cell of each driver's location. */
-type Locations = Readonly<Record<string, readonly [number, string | null]>>;
+interface OwnedQuarter {
+  readonly drivers: readonly { readonly driver: string; readonly version: number }[];
+}
 
-function describeLocations({ stored, indexed }: Record<'stored' | 'indexed', Locations>, isCited: IsCited): string {
-  const drivers = Object.keys({ ...stored, ...indexed }).filter(isCited);
-  const entries = drivers.map((driver) => {
-    const [version, cell] = indexed[driver] ?? [];
-    if (version === undefined) return `no entry for ${driver}`;
-    return `${driver} ${cell === null ? 'signed off' : `in ${cellText(cell)}`} at version ${version}`;
-  });
-  return `has ${listText(entries) || countOf(Object.keys(indexed).length, 'driver')} in its index`;
+function describeShard({ quarters }: { quarters: readonly OwnedQuarter[] }, isCited: IsCited): string {
+  const listed = quarters.flatMap(({ drivers }) => drivers);
+  const cited = listed
+    .filter(({ driver }) => isCited(driver))
+    .map(({ driver, version }) => `${driver} at version ${version}`);
+  return `lists ${listText(cited) || countOf(listed.length, 'driver')} in ${countOf(quarters.length, 'quarter')}`;
 }

@@ -1,33 +1,31 @@
+import { DurableLog } from 'capcheck/parts';
 import type { Host, Task } from 'capcheck/simulation';
 import type { MapData } from './messages.ts';
 
-const LOG = 'maps';
-
-/** The newest map data of a server, on disk. Servers forward any data, valid or not, because they never draw it. */
+/** The map data of a server, on disk. Servers forward any data, valid or not, because they never draw it. */
 export class StreetMap {
-  readonly #host: Host;
-  #newest: MapData | undefined;
+  /** In the order of the versions. */
+  readonly #log: DurableLog<MapData>;
 
   constructor(host: Host) {
-    this.#host = host;
-    for (const data of host.read<MapData>(LOG)) this.#take(data);
+    this.#log = new DurableLog(host, 'maps');
   }
 
-  /** Undefined until map data is published. */
-  get newest(): MapData | undefined {
-    return this.#newest;
+  /** Null until map data is published. It may not be durable yet. */
+  get newest(): MapData | null {
+    return this.#log.entries.at(-1) ?? null;
   }
 
-  *adopt(data: MapData): Task<void> {
-    if (!this.#take(data)) return;
-    this.#host.append(LOG, data);
-    yield* this.#host.sync(LOG);
+  /** Returns the newest data once it is durable, so that no app sees a server go back to an older version. */
+  *read(): Task<MapData | null> {
+    const { newest } = this;
+    yield* this.#log.settle();
+    return newest;
   }
 
-  #take(data: MapData): boolean {
-    if (data.version <= (this.#newest?.version ?? 0)) return false;
-    this.#newest = data;
-    return true;
+  /** Stores data, unless this or a newer version is known. It is durable after the next `read`. */
+  adopt(data: MapData): void {
+    if (data.version > (this.newest?.version ?? 0)) this.#log.append(data);
   }
 }
 

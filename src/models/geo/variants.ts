@@ -1,15 +1,16 @@
 import type { VariantDefinition } from 'capcheck/simulation';
-import { cellToParent, latLngToCell } from 'h3-js';
-import type { Location, Placed } from './messages.ts';
+import { latLngToCell } from 'h3-js';
+import { cellAt, QUARTER_RESOLUTION, quarterOf } from './cells.ts';
+import type { Listing, Point } from './messages.ts';
 
 /** Mechanisms on which the claim depends. Each variant breaks one. */
 export interface Mechanisms {
-  /** Whether an index replaces the location `than` by `location`. */
-  isNewer(location: Location, than: Location): boolean;
-  /** The quarter of a district that contains a location. */
-  quarterOf(location: Placed, resolution: number): string;
-  /** Whether lookups read both buckets while drivers move between them. */
-  readonly isReadTwice: boolean;
+  /** Whether a shard replaces the listing `than` by `listing`. */
+  isNewer(listing: Listing, than: Listing): boolean;
+  /** The quarter that lists a driver at a point. */
+  quarterAt(point: Point): string;
+  /** Whether the new owner of a quarter receives its listings. */
+  readonly areListingsHandedOver: boolean;
   /** Whether the number of rings that a lookup reads depends on its radius. */
   readonly isCircleCovered: boolean;
   /** Whether a lookup leaves out the drivers beyond its radius. */
@@ -18,13 +19,13 @@ export interface Mechanisms {
   readonly arePointsChecked: boolean;
   /** Whether a location is synced to disk before it is acknowledged or sent. */
   readonly isSyncedFirst: boolean;
-  /** Whether locations are resent to an index until it has them, and again after its restart. */
+  /** Whether locations are resent to the owner of a quarter until it has them. */
   readonly hasOutbox: boolean;
   /** Whether a trip to another region is booked only after an answer from there. */
-  readonly isExpectedAbroad: boolean;
+  readonly isDestinationContacted: boolean;
   /** Whether a server books trips to a region again after the region was cut off. */
   readonly isRejoining: boolean;
-  /** Whether an index keeps the last version of drivers who signed off. */
+  /** Whether a quarter keeps the last version of drivers who left it. */
   readonly areTombstonesKept: boolean;
   /** Whether apps validate map data before they draw it. */
   readonly isMapChecked: boolean;
@@ -39,15 +40,15 @@ export interface Mechanisms {
 }
 
 export const CORRECT: Mechanisms = {
-  isNewer: (location, than) => location.version > than.version,
-  quarterOf: ({ cell }, resolution) => cellToParent(cell, resolution),
-  isReadTwice: true,
+  isNewer: (listing, than) => listing.version > than.version,
+  quarterAt: (point) => quarterOf(cellAt(point)),
+  areListingsHandedOver: true,
   isCircleCovered: true,
   isDistanceChecked: true,
   arePointsChecked: true,
   isSyncedFirst: true,
   hasOutbox: true,
-  isExpectedAbroad: true,
+  isDestinationContacted: true,
   isRejoining: true,
   areTombstonesKept: true,
   isMapChecked: true,
@@ -60,8 +61,8 @@ export const CORRECT: Mechanisms = {
 export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   {
     name: 'dual-write',
-    bug: 'A server writes a location to its store and sends it to each index once, without an outbox.',
-    anomaly: 'the index disagrees with its store',
+    bug: 'A server stores a location and sends it to each index once, without an outbox.',
+    anomaly: 'an index lacks an acknowledged location',
     guarantee: 'location-agreement',
     preset: 'split-brain',
     mechanisms: { hasOutbox: false },
@@ -84,19 +85,19 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   },
   {
     name: 'split-without-hand-over',
-    bug: 'While a crowded cell is being split, lookups read only the child cells, before all drivers have moved to them.',
+    bug: 'The new owner of a hot quarter starts empty and waits for drivers to report again.',
     anomaly: 'drivers vanish during a split',
     guarantee: 'steady-index',
     preset: 'none',
-    mechanisms: { isReadTwice: false },
+    mechanisms: { areListingsHandedOver: false },
   },
   {
     name: 'quarters-from-coordinates',
-    bug: "When a cell is split, a driver's child cell is computed from the coordinates, although a hexagon's children extend beyond its border.",
-    anomaly: 'drivers vanish after a split',
-    guarantee: 'steady-index',
+    bug: "A driver's quarter is computed from the coordinates, but that of the tombstone from the cell, although a hexagon's children extend beyond its border.",
+    anomaly: 'drivers stay listed where they no longer are',
+    guarantee: 'location-agreement',
     preset: 'none',
-    mechanisms: { quarterOf: ({ at }, resolution) => latLngToCell(...at, resolution) },
+    mechanisms: { quarterAt: (point) => latLngToCell(...point, QUARTER_RESOLUTION) },
   },
   {
     name: 'one-ring',
@@ -136,7 +137,7 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     anomaly: 'a booking on behalf of an unreachable region',
     guarantee: 'regional-refusal',
     preset: 'split-brain',
-    mechanisms: { isExpectedAbroad: false },
+    mechanisms: { isDestinationContacted: false },
   },
   {
     name: 'stays-local',
@@ -148,8 +149,8 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   },
   {
     name: 'no-tombstones',
-    bug: 'When a driver signs off, an index keeps no tombstone, so a late report adds the driver back.',
-    anomaly: 'a driver who signed off is offered to riders',
+    bug: 'When a driver leaves a quarter, its owner keeps no tombstone, so a late report adds the driver back.',
+    anomaly: 'a driver who left is offered to riders',
     guarantee: 'location-agreement',
     preset: 'chaos-monkey',
     mechanisms: { areTombstonesKept: false },

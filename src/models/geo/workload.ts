@@ -9,13 +9,12 @@ import {
   type Random,
   type Topology,
 } from 'capcheck/simulation';
-import { latLngToCell } from 'h3-js';
-import { CELL_RESOLUTION } from './cell-index.ts';
+import { cellAt } from './cells.ts';
 import { CLAIM } from './claim.ts';
-import type { MapData, Placed, Point } from './messages.ts';
+import type { Booking, MapData, Point } from './messages.ts';
 
 /**
- * Value of `locate`. The cell is derived from the point, for readers of the history. Both are null when the driver
+ * Value of `locate`. The cell is that of the point. Both are null when the driver
  * signs off.
  */
 export interface Report {
@@ -26,13 +25,13 @@ export interface Report {
   readonly cell: string | null;
 }
 
-const REGIONS = ['west', 'east'] as const;
-const SERVERS_PER_REGION = 3;
+/** Servers by region. Small regions are cut off more often. */
+const REGIONS = { west: 3, east: 2, north: 1 } as const;
 
-/** Two regions with three zones each. Each zone has one server and one client. */
+/** Each zone has one server and one client. */
 export function drawTopology(): Topology {
-  const servers = REGIONS.flatMap((region) =>
-    Array.from({ length: SERVERS_PER_REGION }, (_, i): PlannedServer => {
+  const servers = Object.entries(REGIONS).flatMap(([region, length]) =>
+    Array.from({ length }, (_, i): PlannedServer => {
       const zone = `${region}-${i + 1}`;
       return { name: zone, rack: `${zone}-rack`, zone, region, votes: true, quorum: region };
     }),
@@ -47,9 +46,9 @@ export const PHASES: Phases = phasesOf({
   recoveryMicros: CLAIM.recoveryMicros,
 });
 
-/** South-west corner and side length of the drivers' area (about two kilometres), in millionths of a degree. */
+/** South-west corner and side length of the drivers' area (about three kilometres), in millionths of a degree. */
 const SOUTH_WEST = [37_770_000, -122_430_000] as const;
-const SPREAD = 18_000;
+const SPREAD = 27_000;
 const MILLION = 1_000_000;
 const DRIVERS_PER_CLIENT = 2;
 
@@ -57,10 +56,18 @@ const DRIVERS_PER_CLIENT = 2;
 const MIN_RADIUS_METERS = 500;
 const MAX_RADIUS_METERS = 750;
 
-type Place = Pick<Placed, 'at' | 'cell'>;
+interface Place {
+  readonly at: Point;
+  readonly cell: string;
+}
 
 /** Number of people in a crowd that sends the same request. */
 export const BLOCK = 50;
+
+/** In a rush: the pause between operations, the driver's distance in millionths of a degree (750 m), and the crowd. */
+const RUSH_MICROS = 50_000;
+const RUSH_DISTANCE = 6_750;
+const RUSH_CROWD = 10;
 
 /** Moves drivers and riders to the stadium. Each lookup becomes that of a crowd. */
 export function atStadium(operation: PlannedOperation): PlannedOperation {
@@ -73,7 +80,7 @@ export function atStadium(operation: PlannedOperation): PlannedOperation {
     : operation;
 }
 
-/** Draws reports of moving drivers, lookups, map updates, and trips within and between regions. */
+/** Draws reports of moving drivers, searches, map updates, and trips within and between regions. */
 export function drawOperations(
   random: Random,
   { clients }: Topology,
@@ -86,21 +93,42 @@ export function drawOperations(
     ...stand,
     radiusMeters: random.between(MIN_RADIUS_METERS, MAX_RADIUS_METERS),
   }));
+  const maps: MapData[] = [];
+  const rides: Booking[] = [];
+  const blocks = clients.map(() => ({ drivers: [] as string[], queued: [] as DrawnOperation[] }));
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
-    const i = id % clients.length;
-    const { name: client = '', region = '' } = clients[i] ?? {};
-    const [f, value] = mix<DrawnOperation>(random, [
-      [43, () => ['locate', drawReport(random, i, id + 1, stands)]],
-      [33, () => ['nearby', random.pick(circles)]],
-      [4, () => ['publish-map', drawMap(random, id + 1, malformedPercent)]],
-      [10, () => ['ride', { trip: `t${id}`, from: region, to: region }]],
-      [10, () => ['travel', { trip: `t${id}`, from: region, to: otherRegion(region) }]],
-    ]);
-    return { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros), f, value };
+    const { name: client, region } = clients[id % clients.length]!;
+    const { drivers, queued } = blocks[id % clients.length]!;
+    const trip = `t${id}`;
+    const draw = (): DrawnOperation =>
+      mix<DrawnOperation>(random, [
+        [
+          42,
+          () => [
+            'locate',
+            { driver: drawDriver(random, drivers, id), version: id + 1, ...drawLocation(random, stands) },
+          ],
+        ],
+        [26, () => ['nearby', random.pick(circles)]],
+        [1, () => drawRush(random, random.pick(stands), id, queued)],
+        [5, () => ['publish-map', drawOrRepeat(random, maps, drawMap(random, id + 1, malformedPercent))]],
+        [6, () => ['ride', drawOrRepeat(random, rides, { trip, from: region, to: region })]],
+        [22, () => ['travel', { trip, from: region, to: drawDestination(random, region) }]],
+        [3, () => ['bookings', null]],
+      ]);
+    const thinkMicros = queued.length > 0 ? RUSH_MICROS : random.between(0, 2 * paceMicros);
+    const [f, value] = queued.shift() ?? draw();
+    return { id, client, phase: 'chaos', thinkMicros, f, value };
   });
-  const final = clients.flatMap(({ name, region }, i) => [
-    ...circles.map((value) => ({ client: name, f: 'nearby', value })),
-    { client: name, f: 'travel', value: { trip: `final-${i + 1}`, from: region, to: otherRegion(region) } },
+  const final = clients.flatMap(({ name: client, region }) => [
+    { client, f: 'bookings', value: null },
+    ...circles.map((value) => ({ client, f: 'nearby', value })),
+    { client, f: 'nearby', value: { ...drawPlace(random), radiusMeters: 2 * MAX_RADIUS_METERS } },
+    ...otherRegions(region).map((to) => ({
+      client,
+      f: 'travel',
+      value: { trip: `${client}-${to}`, from: region, to },
+    })),
   ]);
   return [
     ...chaos,
@@ -110,36 +138,75 @@ export function drawOperations(
   ];
 }
 
-function otherRegion(region: string): string {
-  return REGIONS.find((other) => other !== region) ?? region;
+/**
+ * A search, a new driver at its edge, a wider search, and the first one again by a crowd, in quick succession. The crowd
+ * overloads the server while it has cached answers that are outdated, or that differ only in their radius.
+ *
+ * @param queued receives all operations but the first
+ */
+function drawRush(random: Random, stand: Place, id: number, queued: DrawnOperation[]): DrawnOperation {
+  const narrow = { ...stand, radiusMeters: MIN_RADIUS_METERS };
+  const at = [stand.at[0] + random.between(0, RUSH_DISTANCE) / MILLION, stand.at[1]] as const;
+  queued.push(
+    ['locate', { driver: `d${id}`, version: 1, at, cell: cellAt(at) }],
+    ['nearby', { ...stand, radiusMeters: MAX_RADIUS_METERS }],
+    ['nearby', { ...narrow, crowd: RUSH_CROWD }],
+  );
+  return ['nearby', narrow];
+}
+
+/** Usually the new value; sometimes an earlier one again. */
+function drawOrRepeat<T>(random: Random, earlier: T[], value: T): T {
+  if (earlier.length > 0 && random.percent(20)) return random.pick(earlier);
+  earlier.push(value);
+  return value;
+}
+
+/** Mostly the smallest other region. */
+function drawDestination(random: Random, region: string): string {
+  const others = otherRegions(region);
+  return random.percent(40) ? others.at(-1)! : random.pick(others);
+}
+
+function otherRegions(region: string): readonly string[] {
+  return Object.keys(REGIONS).filter((other) => other !== region);
+}
+
+/** One of a client's drivers. Some stop reporting and are replaced, since each report repairs earlier damage. */
+function drawDriver(random: Random, drivers: string[], id: number): string {
+  const slot = random.below(DRIVERS_PER_CLIENT);
+  if (random.percent(10)) drivers[slot] = `d${id}`;
+  return (drivers[slot] ??= `d${id}`);
 }
 
 /** Some drivers wait where riders look for them: only a driver who was seen can be missed. */
-function drawReport(random: Random, client: number, version: number, stands: readonly Place[]): Report {
-  const driver = `d${client + 1}-${1 + random.below(DRIVERS_PER_CLIENT)}`;
-  const place = random.percent(25) ? random.pick(stands) : drawPlace(random);
-  if (random.percent(3)) return { driver, version, ...exchanged(place) };
-  return { driver, version, ...(random.percent(25) ? HOME : place) };
+function drawLocation(random: Random, stands: readonly Place[]): Pick<Report, 'at' | 'cell'> {
+  const place = random.percent(35) ? random.pick(stands) : drawPlace(random);
+  if (!random.percent(4)) return random.percent(25) ? { at: null, cell: null } : place;
+  const [latitude, longitude] = place.at;
+  const sign = random.pick([1, -1]);
+  // Swapped, each coordinate just out of range, and both at their limits. H3 returns a cell for all of them.
+  const at = random.pick<Point>([
+    [longitude, latitude],
+    [sign * 90.5, longitude],
+    [latitude, sign * 180.5],
+    [sign * 90, sign * 180],
+  ]);
+  return { at, cell: cellAt(at) };
 }
 
 function drawMap(random: Random, version: number, malformedPercent: number): MapData {
-  return { version, streets: random.percent(malformedPercent) ? null : [`Street ${version}`] };
+  const street = `Street ${version}`;
+  return { version, streets: random.percent(malformedPercent) ? random.pick([null, street, [street, 0]]) : [street] };
 }
 
 function drawPlace(random: Random): Place {
   return placeAt(random.below(SPREAD), random.below(SPREAD));
 }
 
-/** Latitude and longitude swapped, which gives a latitude of −122 degrees. H3 still returns a cell for it. */
-function exchanged({ at: [latitude, longitude] }: Place): Place {
-  return { at: [longitude, latitude], cell: latLngToCell(longitude, latitude, CELL_RESOLUTION) };
-}
-
-const HOME = { at: null, cell: null } as const;
-
 /** A point and its cell, given the distance from the south-west corner in millionths of a degree. */
 function placeAt(north: number, east: number): Place {
   const [south, west] = SOUTH_WEST;
   const at = [(south + north) / MILLION, (west + east) / MILLION] as const;
-  return { at, cell: latLngToCell(...at, CELL_RESOLUTION) };
+  return { at, cell: cellAt(at) };
 }

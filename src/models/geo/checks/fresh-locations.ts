@@ -34,7 +34,7 @@ export function freshLocations(bounds: FreshnessBounds): Guarantee {
 }
 
 /** Faults that only add requests. The bounds hold under them. */
-const LOAD = ['hot-key', 'retry-storm'];
+export const LOAD = ['hot-key', 'retry-storm'];
 
 /**
  * Checks bounded staleness of the lookups that follow a fault-free interval as long as the bound: they return no older
@@ -47,7 +47,7 @@ function check(history: History, { staleMicros, repeatMicros }: FreshnessBounds)
   const lookups = new Map(
     history
       .view(readLookups)
-      .filter(({ invocation, isStale }) => (isStale ? wasFaultFree : isFaultFree)!(invocation))
+      .filter(({ invocation, isStale, isPartial }) => !isPartial && (isStale ? wasFaultFree : isFaultFree)!(invocation))
       .map((lookup) => [lookup.invocation, lookup]),
   );
   const staying = groupBy(
@@ -70,7 +70,7 @@ function check(history: History, { staleMicros, repeatMicros }: FreshnessBounds)
     operations: {
       reads: { nearby },
       writes: { locate: (invoke, report) => [versionOf(invoke), visibility(report)] },
-      ignore: ['ride', 'travel', 'publish-map'],
+      ignore: ['ride', 'travel', 'bookings', 'publish-map'],
     },
     kind: 'late-location',
   });

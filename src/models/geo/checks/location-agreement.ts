@@ -1,119 +1,109 @@
 import {
+  arrayOf,
   cite,
-  compareCopies,
-  type Copy,
-  fieldsOf,
   finalObservations,
   Findings,
+  groupBy,
   type Guarantee,
   type History,
-  invalidValue,
-  type Invocation,
-  isFields,
   type Operation,
-  reachesCore,
   readCore,
+  readFields,
   type Sentence,
   sentence,
-  sourceOf,
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
+import { readReports, type Report } from './places.ts';
 
 export const LOCATION_AGREEMENT: Guarantee = {
   name: 'location-agreement',
-  promise: "Once the system has recovered, every index has each driver's latest location.",
+  promise:
+    "Once the system has recovered, no quarter has two owners, and every region's index has each driver's latest location and no other.",
   evidence: 'white-box',
   anomalies: {
-    'lost-location': 'A location that a server had acknowledged is missing from all stores.',
-    'missing-driver': 'A driver whose location is stored is missing from an index.',
-    'stale-location': 'An index has an older location for a driver than the stores.',
-    'phantom-driver': 'An index has a location that no store has.',
+    'two-owners': 'Two servers of a region own the same quarter.',
+    'lost-location': 'An index lacks a location that a server had acknowledged.',
+    'stale-location': 'An index lists a driver at a location that the driver had left.',
+    'diverged-indexes': 'The indexes of two regions have different locations for a driver.',
+    'unfinished-work': 'A server still had reports to deliver or quarters to hand over after the recovery.',
   },
   check: checkLocationAgreement,
 };
 
-const SHAPE = '{ stored: { driver: [version, cell or null] }, indexed: { driver: [version, cell or null] } }';
-
-/** The last location of a driver. The cell is null if the driver went offline. */
-type Last = readonly [version: number, cell: string | null];
-type Location = Copy & { readonly key: string; readonly value: Last };
+const SHARD = {
+  index: 'string',
+  quarters: arrayOf({ quarter: 'string', drivers: arrayOf({ driver: 'string', version: 'number' }) }),
+  undelivered: 'number',
+  unmoved: 'number',
+} as const;
 
 /**
- * Compares the newest stored location of each driver with the last acknowledged report, and with the index of each
- * server. If only a core of the cluster healed, only reports that reached the core count, and an index may be ahead of
- * the stores. O(operations + servers × drivers).
+ * Compares the final shards of each region with the drivers' reports. A report of unknown outcome must be in all regions
+ * or none. If only a core of the cluster healed, reports and quarters may be on the other servers, so only ownership is
+ * checked. O(reports + regions × drivers).
  */
-export function checkLocationAgreement(history: History): Verdict {
-  const reports = finalObservations(history, 'locations');
-  const newest = new Map<string, Location>();
-  for (const stored of reports.flatMap((report) => locationsIn(report, 'stored')))
-    if (stored.value[0] > versionOf(newest.get(stored.key))) newest.set(stored.key, stored);
-  const acknowledged = lastAcknowledged(history);
+function checkLocationAgreement(history: History): Verdict {
+  const shards = finalObservations(history, 'shard').map((source) => ({ source, ...readFields(source, SHARD) }));
+  const quarters = shards.flatMap(({ source, index, quarters: own }) =>
+    own.map((each) => ({ source, index, ...each })),
+  );
   const findings = new Findings();
-  for (const [driver, [version, report]] of acknowledged) {
-    const stored = versionOf(newest.get(driver));
-    if (stored >= version) continue;
-    const instead = stored === -Infinity ? sentence`no location` : sentence`only version ${stored}`;
-    findings.add(
-      'lost-location',
-      () =>
-        sentence`${report} was acknowledged, but the stores have ${instead} for driver ${driver}${cite.entries(...reports)}.`,
-    );
-  }
-  const mayBeAhead = readCore(history) !== undefined;
-  const copies = reports.flatMap((source) => {
-    const indexed = new Map(locationsIn(source, 'indexed').map((copy) => [copy.key, copy]));
-    return [...new Set([...newest.keys(), ...indexed.keys()])].flatMap((key): readonly Copy[] => {
-      const [stored, copy] = [newest.get(key), indexed.get(key)];
-      const isExempt =
-        copy === undefined ? stored?.value[1] === null : mayBeAhead && versionOf(copy) > versionOf(stored);
-      const absent = { key, value: undefined, source };
-      return isExempt ? [] : [stored ?? absent, copy ?? absent];
-    });
+  for (const [first, second] of groupBy(quarters, ({ index, quarter }) => `${index} ${quarter}`).values())
+    if (first !== undefined && second !== undefined)
+      findings.add(
+        'two-owners',
+        () => sentence`${serverOf(first.source)} and ${serverOf(second.source)} both own quarter ${first.quarter}.`,
+      );
+  const reports = readCore(history) === undefined ? history.view(readReports) : undefined;
+  const indexes = [...groupBy(shards, ({ index }) => index)].map(([name, own]): Index => {
+    const listed = own.flatMap((shard) => shard.quarters.flatMap(({ drivers }) => drivers));
+    return { name, sources: own.map(({ source }) => source), listed: groupBy(listed, ({ driver }) => driver) };
   });
-  const { anomalies } = compareCopies(copies, { kind, describe });
-  const exercised = { indexes: reports.length, drivers: newest.size, acknowledged: acknowledged.size };
-  if (reports.length === 0) return verdictOf([], exercised, 'no server reported its locations');
-  const isIdle = newest.size + acknowledged.size === 0;
-  return verdictOf([...findings.all(), ...anomalies], exercised, isIdle ? 'no location was stored' : undefined);
+  for (const [driver, own] of reports ?? []) checkDriver(driver, own, indexes, findings);
+  for (const { source, undelivered, unmoved } of reports === undefined ? [] : shards)
+    if (undelivered + unmoved > 0)
+      findings.add(
+        'unfinished-work',
+        () =>
+          sentence`After the recovery, ${serverOf(source)} had reports for ${cite.count(undelivered, 'quarter')} to deliver, and ${cite.count(unmoved, 'handover')} to complete.`,
+      );
+  const exercised = { indexes: indexes.length, quarters: quarters.length, drivers: reports?.size ?? 0 };
+  const isIdle = exercised.indexes === 0 || exercised.quarters + exercised.drivers === 0;
+  return verdictOf(findings.all(), exercised, isIdle ? 'no index was reported, or no location' : undefined);
 }
 
-/** The last acknowledged report of each driver, among those that must have reached the healed servers. */
-function lastAcknowledged(history: History): ReadonlyMap<string, readonly [version: number, report: Invocation]> {
-  const last = new Map<string, readonly [number, Invocation]>();
-  const hasReached = reachesCore(history);
-  for (const report of history.of('locate')) {
-    if (report.outcome !== 'ok' || !hasReached(report)) continue;
-    const { driver, version } = fieldsOf(report.invoke, '{ driver, version }');
-    if (Number(version) > (last.get(String(driver))?.[0] ?? -Infinity))
-      last.set(String(driver), [Number(version), report]);
+/** The union of a region's shards. */
+interface Index {
+  readonly name: string;
+  readonly sources: readonly Operation[];
+  readonly listed: ReadonlyMap<string, readonly { readonly version: number }[]>;
+}
+
+function checkDriver(driver: string, reports: readonly Report[], indexes: readonly Index[], findings: Findings): void {
+  const last = reports.findLast(({ invocation }) => invocation.outcome === 'ok');
+  const possible = reports.filter(({ version }) => version >= (last?.version ?? -Infinity));
+  const versionsIn = ({ listed }: Index): readonly number[] => listed.get(driver)?.map(({ version }) => version) ?? [];
+  const stateOf = (index: Index): Sentence => {
+    const versions = versionsIn(index).join(' and ');
+    const held = versions === '' ? sentence`no location` : sentence`version ${versions}`;
+    return sentence`the index of ${index.name} has ${held} for driver ${cite.key(driver)}${cite.entries(...index.sources)}`;
+  };
+  for (const index of indexes) {
+    const [version, ...more] = versionsIn(index);
+    const [first = index] = indexes;
+    const isCurrent = (report: Report): boolean => (report.place && report.version) === version;
+    if (last !== undefined && !possible.some(isCurrent))
+      findings.add(
+        version === undefined ? 'lost-location' : 'stale-location',
+        () => sentence`${last.invocation} was acknowledged, but ${stateOf(index)}.`,
+      );
+    else if (more.length > 0) findings.add('stale-location', () => sentence`After the recovery, ${stateOf(index)}.`);
+    else if (version !== versionsIn(first)[0])
+      findings.add('diverged-indexes', () => sentence`After the recovery, ${stateOf(first)}, but ${stateOf(index)}.`);
   }
-  return last;
 }
 
-function versionOf(copy: Copy | undefined): number {
-  return (copy?.value as Last | undefined)?.[0] ?? -Infinity;
-}
-
-function kind(stored: Copy, indexed: Copy): string {
-  if (indexed.value === undefined) return 'missing-driver';
-  return versionOf(indexed) > versionOf(stored) ? 'phantom-driver' : 'stale-location';
-}
-
-function describe(stored: Copy, indexed: Copy): Sentence {
-  const state = (copy: Copy): Sentence =>
-    copy.value === undefined ? sentence`no location` : sentence`version ${versionOf(copy)}`;
-  const cell = versionOf(stored) === versionOf(indexed) ? sentence` in a different cell` : sentence``;
-  return sentence`The index of ${sourceOf(indexed)} has ${state(indexed)} for driver ${cite.key(indexed.key)}, but the stores have ${state(stored)}${cell}.`;
-}
-
-function locationsIn(source: Operation, field: 'stored' | 'indexed'): readonly Location[] {
-  const locations = fieldsOf(source, SHAPE)[field];
-  if (!isFields(locations)) throw invalidValue(source, SHAPE);
-  return Object.entries(locations).map(([key, last]) => {
-    const [version, cell]: readonly unknown[] = Array.isArray(last) ? last : [];
-    if (typeof version !== 'number' || (typeof cell !== 'string' && cell !== null)) throw invalidValue(source, SHAPE);
-    return { key, value: [version, cell], source };
-  });
+function serverOf(source: Operation): Sentence {
+  return sentence`${cite.node(source.process)}${cite.entries(source)}`;
 }

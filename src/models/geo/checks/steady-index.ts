@@ -1,142 +1,103 @@
 import {
-  fieldsOf,
   Findings,
-  groupBy,
   type Guarantee,
   type History,
   type Invocation,
-  partitionPoint,
+  resultOf,
   sentence,
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
 import { type IndexAnswer, readLookups } from './index-answers.ts';
+import { metersFrom, radiusOf, readReports, type Report } from './places.ts';
 
-export const STEADY_INDEX: Guarantee = {
-  name: 'steady-index',
-  promise: 'An index lists each driver once, keeps drivers who have not moved, and never reverts to an older location.',
-  evidence: 'black-box',
-  anomalies: {
-    'doubled-driver': 'A response lists a driver twice.',
-    'vanished-driver': 'A driver disappeared from a cell without sending another report.',
-    'older-location': 'An index returned an older location for a driver than it had returned before.',
-  },
-  check: checkSteadyIndex,
-};
+/** @param parameters the distance from the edge of a search within which a driver may be on either side */
+export function steadyIndex(parameters: { readonly toleranceMeters: number }): Guarantee {
+  return {
+    name: 'steady-index',
+    promise:
+      "Across crashes and handovers, a region's index lists each driver once, keeps drivers who have not moved, and never reverts to an older location.",
+    evidence: 'black-box',
+    parameters,
+    anomalies: {
+      'doubled-driver': 'A response lists a driver twice.',
+      'vanished-driver': 'A driver disappeared from a place without sending another report.',
+      'older-location': 'An index returned an older location for a driver than it had returned before.',
+    },
+    check: (history) => check(history, parameters.toleranceMeters),
+  };
+}
 
-/** A version of a driver's location, and the latest lookup that returned it. */
+/** The newest location that an index has returned for a driver, and the driver's next report. */
 interface Shown {
-  readonly version: number;
+  readonly report: Report;
+  readonly next: Report | undefined;
   readonly lookup: Invocation;
 }
 
-/** For one index: the latest location of each driver, and for each area the drivers who may still be there. */
-interface Known {
-  readonly latest: Map<string, Shown>;
-  readonly byArea: Map<string, Map<string, Shown>>;
-}
-
-/** A driver's location report, from its invocation on. */
-interface Report {
-  readonly driver: unknown;
-  readonly version: number;
-  readonly from: number;
-}
-
 /**
- * Checks that answers of one index never go back in time: compares each with the answers that completed before its
- * invocation. Answers marked as stale do not count. A driver may have left a cell as soon as the next report began.
- * O(n log n) in the size of the history and the number of anomalies.
+ * Compares each answer with the locations in its circle that the same index returned before the lookup began. Answers
+ * that are marked as stale or partial promise nothing, but what they return counts. A driver may have left as soon as
+ * the next report began. O(lookups × drivers + shown drivers × their reports).
  */
-export function checkSteadyIndex(history: History): Verdict {
-  const lookups = history.view(readLookups).filter(({ isStale }) => !isStale);
-  const reports = groupBy(readReports(history), ({ driver }) => driver);
+function check(history: History, toleranceMeters: number): Verdict {
+  const lookups = history.view(readLookups);
+  const reports = history.view(readReports);
   const findings = new Findings();
-  const shown = new Map(lookups.map(({ index }): [string, Known] => [index, { latest: new Map(), byArea: new Map() }]));
-  const completed = lookups.toSorted((a, b) => answeredAt(a.invocation) - answeredAt(b.invocation));
+  const shown = new Map(lookups.map(({ index }) => [index, new Map<string, Shown>()]));
+  const completed = lookups.toSorted((a, b) => resultOf(a.invocation).index - resultOf(b.invocation).index);
   let next = 0;
   let compared = 0;
   for (const lookup of lookups) {
+    const { invocation, index, drivers } = lookup;
     for (let earlier = completed[next]; earlier !== undefined; earlier = completed[++next]) {
-      if (answeredAt(earlier.invocation) > lookup.invocation.invoke.index) break;
-      remember(shown.get(earlier.index)!, earlier);
+      if (resultOf(earlier.invocation).index > invocation.invoke.index) break;
+      remember(shown.get(earlier.index)!, earlier, reports);
     }
-    compared += compare(lookup, shown.get(lookup.index)!, reports, findings);
+    if (new Map(drivers).size < drivers.length)
+      findings.add('doubled-driver', () => {
+        const [driver] = drivers.find(([name], i) => drivers.findIndex(([other]) => other === name) < i)!;
+        return sentence`${invocation} returned driver ${driver} twice.`;
+      });
+    if (lookup.isStale || lookup.isPartial) continue;
+    const [metersTo, radius] = [metersFrom(invocation), radiusOf(invocation)];
+    const due = [...shown.get(index)!.values()].filter(({ report }) => metersTo(report) < radius - toleranceMeters);
+    for (const known of due) compare(lookup, known, findings);
+    compared += due.length;
   }
-  const exercised = { lookups: lookups.length, driversShownBefore: compared };
   return verdictOf(
     findings.all(),
-    exercised,
+    { lookups: lookups.length, driversShownBefore: compared },
     compared === 0 ? 'no index returned a driver and was queried again' : undefined,
   );
 }
 
-function compare(
-  { invocation, area, drivers }: IndexAnswer,
-  { latest, byArea }: Known,
-  reports: ReadonlyMap<unknown, readonly Report[]>,
-  findings: Findings,
-): number {
-  const present = new Map(drivers);
-  if (present.size < drivers.length)
-    findings.add('doubled-driver', () => {
-      const [driver] = drivers.find(([name], i) => drivers.findIndex(([other]) => other === name) < i)!;
-      return sentence`${invocation} returned driver ${driver} twice.`;
-    });
-  let compared = 0;
-  for (const [driver, version] of present) {
-    const known = latest.get(driver);
-    if (known === undefined) continue;
-    compared++;
-    if (version < known.version)
-      findings.add(
-        'older-location',
-        () =>
-          sentence`${invocation} returned driver ${driver} at version ${version}, although the same index had returned version ${known.version} to ${known.lookup}.`,
-      );
-  }
-  const there = byArea.get(area) ?? new Map<string, Shown>();
-  for (const [driver, { version, lookup }] of there) {
-    const isLatest = latest.get(driver)?.version === version;
-    if (!isLatest || sentBefore(invocation.invoke.index, reports.get(driver)) > version) there.delete(driver);
-    if (!isLatest || present.has(driver)) continue;
-    compared++;
-    if (sentBefore(answeredAt(invocation), reports.get(driver)) <= version)
-      findings.add(
-        'vanished-driver',
-        () =>
-          sentence`${invocation} did not return driver ${driver}, although ${lookup} had found the driver there at version ${version}, and no newer report was sent.`,
-      );
-  }
-  return compared;
+function compare({ invocation, drivers }: IndexAnswer, { report, next, lookup }: Shown, findings: Findings): void {
+  const { driver, version } = report;
+  const [, returned] = drivers.find(([name]) => name === driver) ?? [];
+  if (returned !== undefined && returned < version)
+    findings.add(
+      'older-location',
+      () =>
+        sentence`${invocation} returned driver ${driver} at version ${returned}, although the same index had returned version ${version} to ${lookup}.`,
+    );
+  if (returned === undefined && (next?.invocation.invoke.index ?? Infinity) > resultOf(invocation).index)
+    findings.add(
+      'vanished-driver',
+      () =>
+        sentence`${invocation} did not return driver ${driver}, although ${lookup} had found the driver there at version ${version}, and no newer report was sent.`,
+    );
 }
 
-function remember({ latest, byArea }: Known, { invocation: lookup, area, drivers }: IndexAnswer): void {
-  const there = byArea.get(area) ?? new Map<string, Shown>();
-  byArea.set(area, there);
+function remember(
+  shown: Map<string, Shown>,
+  { invocation: lookup, drivers }: IndexAnswer,
+  reports: ReadonlyMap<string, readonly Report[]>,
+): void {
   for (const [driver, version] of drivers) {
-    if (version < (latest.get(driver)?.version ?? -Infinity)) continue;
-    latest.set(driver, { version, lookup });
-    there.set(driver, { version, lookup });
+    const own = reports.get(driver) ?? [];
+    const i = own.findIndex((report) => report.version === version);
+    if (i >= 0 && version >= (shown.get(driver)?.report.version ?? -Infinity))
+      shown.set(driver, { report: own[i]!, next: own[i + 1], lookup });
   }
-}
-
-function readReports(history: History): readonly Report[] {
-  return history
-    .of('locate')
-    .filter(({ outcome }) => outcome !== 'fail')
-    .map(({ invoke }) => {
-      const { driver, version } = fieldsOf(invoke, '{ driver, version }');
-      return { driver, version: Number(version), from: invoke.index };
-    });
-}
-
-/** The latest version that a driver can have sent before an index of the history. */
-function sentBefore(end: number, reports: readonly Report[] = []): number {
-  const later = partitionPoint(0, reports.length, (i) => (reports[i]?.from ?? end) < end);
-  return reports[later - 1]?.version ?? -Infinity;
-}
-
-function answeredAt({ invoke, completion }: Invocation): number {
-  return completion?.index ?? invoke.index;
 }

@@ -1,14 +1,11 @@
 import fc from 'fast-check';
-import { cellToLatLng, getPentagons, greatCircleDistance, latLngToCell } from 'h3-js';
+import { cellToLatLng, getPentagons, greatCircleDistance } from 'h3-js';
 import { expect, test } from 'vitest';
 import { exactGeometry } from '../../../../src/models/geo/checks/exact-geometry.ts';
-import { CELL_RESOLUTION, CellIndex } from '../../../../src/models/geo/cell-index.ts';
-import type { Host } from '../../../../src/simulation/host.ts';
-import { clusterOf } from '../../../helpers/cluster.ts';
+import { CELL_RESOLUTION, cellAt, quarterOf, quartersAround } from '../../../../src/models/geo/cells.ts';
 import { expectSameAnomaly } from '../../../helpers/expect-agreement.ts';
 import { Recording } from '../../../helpers/recording.ts';
 import { scaled } from '../../../helpers/scale.ts';
-import { CORRECT } from '../../../../src/models/geo/variants.ts';
 
 const checkExactGeometry = exactGeometry({ toleranceMeters: 1 }).check;
 
@@ -27,7 +24,7 @@ const offset = fc
   .map(([north, east]): Point => [north / 1e4, east / 1e4]);
 const near = (town: Point, [north, east]: Point): Point => [town[0] + north, town[1] + east];
 
-test('the index finds in a circle whom a look at every driver finds, also while it is split', () => {
+test('the quarters around a circle contain every point in it', () => {
   let found = 0;
   fc.assert(
     fc.property(
@@ -35,24 +32,14 @@ test('the index finds in a circle whom a look at every driver finds, also while 
       offset,
       fc.integer({ min: 50, max: 1500 }),
       fc.array(offset, { minLength: 40, maxLength: 40 }),
-      fc.nat(10),
-      (town, rider, radiusMeters, offsets, seconds) => {
-        const drivers = offsets.map((each, i) => {
-          const at = near(town, each);
-          return { driver: `d${i}`, version: 1, at, cell: latLngToCell(...at, CELL_RESOLUTION) };
-        });
-        let index: CellIndex | undefined;
-        const start = (host: Host): void => {
-          index = new CellIndex(host, CORRECT);
-          for (const driver of drivers) index.put(driver);
-        };
-        const simulation = clusterOf({ start }, { names: ['n1'] });
-        simulation.start();
-        simulation.kernel.runUntil(1 + seconds * 1_000_000);
+      (town, rider, radiusMeters, offsets) => {
         const at = near(town, rider);
-        const within = drivers.filter((driver) => greatCircleDistance(driver.at, at, 'm') <= radiusMeters);
+        const within = offsets
+          .map((each) => near(town, each))
+          .filter((point) => greatCircleDistance(point, at, 'm') <= radiusMeters);
         found += within.length;
-        expect(new Set(index?.within({ at, radiusMeters }))).toEqual(new Set(within));
+        const quarters = quartersAround({ at, radiusMeters }, true);
+        expect(within.filter((point) => !quarters.includes(quarterOf(cellAt(point))))).toEqual([]);
       },
     ),
     { numRuns: scaled(300) },
@@ -90,16 +77,17 @@ function check(story: Story): ReturnType<typeof checkExactGeometry> {
   for (const [version, report] of reports.entries())
     recording
       .invoke(version, 'locate', { driver: report.driver, version, at: pointOf(story, report), cell: 'x' })
-      .complete(version, report.outcome, undefined, report.outcome === 'fail' ? { error: 'invalid coordinates' } : {});
+      .complete(version, report.outcome, undefined, report.outcome === 'fail' ? { error: 'any text' } : {});
   if (isFinal) recording.heal().final();
   const drivers = reports.flatMap(({ driver, isShown }, version) => (isShown ? [[driver, version]] : []));
   const query = { cell: 'x', at, radiusMeters };
-  return checkExactGeometry(recording.perform(9, 'nearby', query, { ...query, index: 'i', drivers }).history());
+  return checkExactGeometry(recording.perform(9, 'nearby', query, { ...query, drivers }).history());
 }
 
 const DEFINITIONS: Readonly<Record<string, (report: Report, story: Story) => boolean>> = {
   'impossible-location': ({ isValid, outcome }) => !isValid && outcome === 'ok',
   'refused-location': ({ isValid, outcome }) => isValid && outcome === 'fail',
+  'phantom-driver': ({ isShown, outcome }) => isShown && outcome === 'fail',
   'distant-driver': (report, story) => report.isShown && report.outcome !== 'fail' && beyond(story, report) > 1,
   'overlooked-driver'(report, story) {
     const own = story.reports.filter(({ driver }) => driver === report.driver);

@@ -1,85 +1,54 @@
 import fc from 'fast-check';
 import { test } from 'vitest';
-import { checkLocationAgreement } from '../../../../src/models/geo/checks/location-agreement.ts';
-import { checkSteadyIndex } from '../../../../src/models/geo/checks/steady-index.ts';
-import type { History } from '../../../../src/history/history.ts';
-import { expectAgreement } from '../../../helpers/expect-agreement.ts';
+import { steadyIndex } from '../../../../src/models/geo/checks/steady-index.ts';
+import { expectSameAnomaly } from '../../../helpers/expect-agreement.ts';
 import { Recording } from '../../../helpers/recording.ts';
-import { isIndexBehind, isUnsteady } from '../../../helpers/slow/locations.ts';
 
-const CLIENTS = 3;
+const SERVERS = { w1: 'west', w2: 'west', e1: 'east' } as const;
 
-/** A driver moves around; riders query two cells and see the driver at some reported version, or not at all. */
-const histories: fc.Arbitrary<History> = fc
-  .array(
-    fc.record({
-      client: fc.nat({ max: CLIENTS }),
-      cell: fc.constantFrom('a', 'b'),
-      index: fc.constantFrom('s1/0', 's1/0', 's2/0'),
-      age: fc.nat({ max: 9 }),
-    }),
-    { minLength: 4, maxLength: 14 },
-  )
-  .map((steps) => {
-    const recording = new Recording();
-    const looking = new Map<number, string>();
-    let version = 0;
-    for (const { client, cell, index, age } of steps) {
-      const asked = looking.get(client);
-      if (client === CLIENTS) recording.perform(client, 'locate', { driver: 'd1', version: ++version });
-      else if (asked === undefined) {
-        recording.invoke(client, 'nearby', { cell });
-        looking.set(client, cell);
-      } else {
-        const seen = version - (age >> 2);
-        const drivers = seen > 0 && age < 9 ? [['d1', seen]] : [];
-        recording.complete(client, 'ok', { cell: asked, drivers, index });
-        looking.delete(client);
-      }
-    }
-    for (const [client, cell] of looking)
-      recording.complete(client, 'ok', { cell, drivers: [], index: `late ${client}` });
-    return recording.history();
-  });
-
-test('an index is unsteady exactly where two of its answers contradict each other', () => {
-  expectAgreement(histories, checkSteadyIndex, isUnsteady, 2_000);
+/** A driver reports at one of two distant places, with the step's number as the version, or a rider searches there. */
+const STEP = fc.record({
+  isReport: fc.constantFrom(true, false, false),
+  latitude: fc.constantFrom(0, 0, 0, 1),
+  node: fc.constantFrom('w1', 'w2', 'e1'),
+  /** A search returns the report that is this many reports old, if there is one. */
+  age: fc.constantFrom(0, 0, 1, 1, 9),
+  flag: fc.constantFrom('none', 'none', 'none', 'none', 'stale', 'partial'),
 });
+type Step = typeof STEP extends fc.Arbitrary<infer T> ? T : never;
 
-/** Reports of two drivers that reach some of three stores, and indexes that mostly have the newest. */
-const statements: fc.Arbitrary<History> = fc
-  .record({
-    reports: fc.array(
-      fc.record({
-        driver: fc.constantFrom('d1', 'd2'),
-        store: fc.nat({ max: 2 }),
-        isHome: fc.boolean(),
-        isLost: fc.nat({ max: 30 }),
-      }),
-      { minLength: 1, maxLength: 6 },
-    ),
-    slips: fc.array(fc.nat({ max: 30 }), { minLength: 3, maxLength: 3 }),
-  })
-  .map(({ reports, slips }) => {
-    const recording = new Recording();
-    type Location = readonly [version: number, cell: string | null];
-    const stores: Record<string, Location>[] = [{}, {}, {}];
-    const index: Record<string, Location> = {};
-    reports.forEach(({ driver, store, isHome, isLost }, i) => {
-      const cell = isHome ? null : `cell ${i}`;
-      recording.perform(0, 'locate', { driver, version: i + 1, cell });
-      if (isLost === 0) return;
-      (stores[store] ?? {})[driver] = [i + 1, cell];
-      if (cell === null) delete index[driver];
-      else index[driver] = [i + 1, cell];
-    });
-    slips.forEach((slip, i) => {
-      const indexed = slip === 0 ? {} : slip === 1 ? { ...index, d1: [1, 'cell 0'] } : index;
-      recording.observe(`s${i + 1}`, 'locations', { stored: stores[i], indexed });
-    });
-    return recording.history();
-  });
+function shownBy(steps: readonly Step[], i: number): number | undefined {
+  const versions = steps.slice(0, i).flatMap(({ isReport }, version) => (isReport ? version : []));
+  return steps[i]!.isReport ? undefined : versions.at(-1 - steps[i]!.age);
+}
 
-test('indexes agree with the stores: as by looking up each driver everywhere', () => {
-  expectAgreement(statements, checkLocationAgreement, isIndexBehind, 1_000);
+function check(steps: readonly Step[]) {
+  const names = Object.keys(SERVERS);
+  const recording = new Recording(
+    names,
+    names,
+    Object.entries(SERVERS).map(([name, region]) => ({ name, region })),
+  );
+  for (const [i, { isReport, latitude, node, flag }] of steps.entries()) {
+    const [at, shown] = [[latitude, 0], shownBy(steps, i)];
+    const answer = { drivers: shown === undefined ? [] : [['d', shown]], isStale: flag === 'stale' };
+    if (isReport) recording.perform(0, 'locate', { driver: 'd', version: i, at });
+    else recording.perform(1, 'nearby', { at, radiusMeters: 500 }, answer, { node, isDegraded: flag === 'partial' });
+  }
+  return steadyIndex({ toleranceMeters: 1 }).check(recording.history());
+}
+
+test.each(['older-location', 'vanished-driver'])('steady-index agrees with the definition of %s', (kind) => {
+  expectSameAnomaly(kind, fc.array(STEP, { minLength: 8, maxLength: 16 }), check, (steps) =>
+    steps.some(({ isReport, flag, node, latitude }, i) => {
+      const before = steps.slice(0, i);
+      const known = Math.max(
+        ...before.map((step, j) => (SERVERS[step.node] === SERVERS[node] ? (shownBy(steps, j) ?? -1) : -1)),
+      );
+      if (isReport || flag !== 'none' || steps[known]?.latitude !== latitude) return false;
+      const shown = shownBy(steps, i);
+      if (kind === 'older-location') return shown !== undefined && shown < known;
+      return shown === undefined && before.findLastIndex((step) => step.isReport) === known;
+    }),
+  );
 });

@@ -1,0 +1,46 @@
+import type { Bug } from './bug.ts';
+
+export const GEO: readonly Bug[] = [
+  {
+    bug: 'answers are cached by their centre, without the radius',
+    file: 'geo/cells.ts',
+    right: '`${at.join()} ${radiusMeters}`',
+    wrong: 'at.join()',
+  },
+  {
+    bug: 'a repeated answer claims to be fresh',
+    file: 'geo/search.ts',
+    right: '{ ...earlier.answer, isStale: true }',
+    wrong: 'earlier.answer',
+  },
+  {
+    bug: 'an older map replaces a newer one',
+    file: 'geo/street-map.ts',
+    right: 'data.version > (this.newest?.version ?? 0)',
+    wrong: 'data.version !== this.newest?.version',
+  },
+  {
+    bug: 'a repeated handover replaces the quarter',
+    file: 'geo/shard.ts',
+    right: 'epoch > this.#stateOf(quarter).epoch',
+    wrong: 'epoch >= this.#stateOf(quarter).epoch',
+  },
+  {
+    bug: 'a handover leaves out the tombstones',
+    file: 'geo/shard.ts',
+    right: '? [...listings.values()] :',
+    wrong: '? [...listings.values()].filter(({ at }) => at !== null) :',
+  },
+  {
+    bug: 'a handover is not resumed after a restart',
+    file: 'geo/balancer.ts',
+    right: "this.#host.spawn('handover', this.#transfer(handover));",
+    wrong: '',
+  },
+  {
+    bug: 'a booking is acknowledged before its sync',
+    file: 'geo/bookings.ts',
+    right: 'isSyncedFirst: true',
+    wrong: 'isSyncedFirst: false',
+  },
+];

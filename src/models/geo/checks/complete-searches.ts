@@ -1,0 +1,77 @@
+import {
+  cite,
+  fieldsOf,
+  Findings,
+  type Guarantee,
+  type History,
+  type Invocation,
+  isUndisturbed,
+  mayPrecede,
+  resultOf,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { LOAD } from './fresh-locations.ts';
+import { readLookups } from './index-answers.ts';
+
+type Limits = {
+  /** How long a fault or a surge of searches may still degrade answers. */
+  readonly aftermathMicros: number;
+  /** Number of searches in that time that do not overload a server. */
+  readonly searchesAtOnce: number;
+};
+
+/** Other checks expect less of partial and repeated answers, so this one limits when they may occur. */
+export function completeSearches(limits: Limits): Guarantee {
+  return {
+    name: 'complete-searches',
+    promise:
+      'In the absence of faults, a search reads every quarter around the rider, also during handovers. Only an overloaded server repeats answers.',
+    evidence: 'black-box',
+    parameters: limits,
+    anomalies: {
+      'partial-answer': 'A search lacked some quarters, although no server or link had recently failed.',
+      'needless-repeat': 'A server repeated an earlier answer, although it was not overloaded.',
+    },
+    check: (history) => check(history, limits),
+  };
+}
+
+/** O(lookups × faults + repeated answers × lookups). */
+function check(history: History, { aftermathMicros, searchesAtOnce }: Limits): Verdict {
+  const nanos = aftermathMicros * 1000;
+  const hasOnlyLoad = isUndisturbed(history, nanos, LOAD);
+  const isFaultFree = isUndisturbed(history, nanos);
+  const isOverloaded = (search: Invocation): boolean => {
+    const recent = history
+      .of('nearby')
+      .filter(
+        (other) => mayPrecede(other, search) && (other.completion?.time ?? Infinity) > search.invoke.time - nanos,
+      );
+    const local = recent.filter((other) => resultOf(other)['node'] === resultOf(search)['node']);
+    // The members of a crowd may turn to any server.
+    return local.length > searchesAtOnce || recent.some(({ invoke }) => 'crowd' in fieldsOf(invoke, '{ crowd? }'));
+  };
+  const due = history.view(readLookups).filter(({ invocation }) => hasOnlyLoad(invocation));
+  const findings = new Findings();
+  for (const { invocation, isPartial, isStale } of due) {
+    if (isPartial)
+      findings.add(
+        'partial-answer',
+        () =>
+          sentence`${invocation} lacked some quarters, although no fault had been active for ${cite.duration(aftermathMicros)}.`,
+      );
+    if (isStale && isFaultFree(invocation) && !isOverloaded(invocation))
+      findings.add(
+        'needless-repeat',
+        () =>
+          sentence`${invocation} got a repeated answer, although its server had at most ${searchesAtOnce} searches in ${cite.duration(aftermathMicros)}.`,
+      );
+  }
+  return verdictOf(
+    findings.all(),
+    { searches: due.length },
+    due.length === 0 ? 'faults overlapped every search' : undefined,
+  );
+}

@@ -1,0 +1,30 @@
+import { hashText } from 'capcheck/simulation';
+import { districtOf } from './cells.ts';
+import type { Ownership } from './messages.ts';
+
+/** The servers of a region. Together they hold one copy of the index. */
+export class Region {
+  readonly name: string;
+  readonly servers: readonly string[];
+  readonly #initial = new Map<string, Ownership>();
+
+  constructor(name: string, servers: readonly string[]) {
+    this.name = name;
+    this.servers = servers;
+  }
+
+  /** The server of a quarter's district. It sends or receives each handover of the quarter, so it knows the owner. */
+  districtServerOf(quarter: string): string {
+    return this.initialOwnership(quarter).owner;
+  }
+
+  /** The ownership of a quarter that was never handed over. */
+  initialOwnership(quarter: string): Ownership {
+    let ownership = this.#initial.get(quarter);
+    if (ownership === undefined) {
+      ownership = { owner: this.servers[(hashText(districtOf(quarter)) >>> 0) % this.servers.length]!, epoch: 0 };
+      this.#initial.set(quarter, ownership);
+    }
+    return ownership;
+  }
+}

@@ -1,0 +1,71 @@
+import { groupBy } from 'capcheck/checkers';
+import type { Host, Task } from 'capcheck/simulation';
+import type { GeoMessage, Listing, Ownership, ReadQuarters, WriteQuarters } from './messages.ts';
+import type { Region } from './region.ts';
+
+/** Timeout for a request to another server. */
+export const SERVER_MICROS = 250_000;
+const ROUNDS = 6;
+/** A stale route takes two redirects. Further rounds wait for a quarter that is in transit. */
+const IMMEDIATE_ROUNDS = 2;
+const PAUSE_MICROS = 40_000;
+
+/** Sends requests to the owners of quarters in one region, and learns from redirects who they are. */
+export class Router {
+  readonly region: Region;
+  readonly #host: Host<GeoMessage>;
+  readonly #routes = new Map<string, Ownership>();
+
+  constructor(host: Host<GeoMessage>, region: Region) {
+    this.#host = host;
+    this.region = region;
+  }
+
+  /**
+   * Returns the listings of each quarter that its owner served. The others are unreachable or in transit.
+   *
+   * @param requestFor the request for the quarters of one owner
+   */
+  *send(
+    quarters: readonly string[],
+    requestFor: (quarters: readonly string[]) => ReadQuarters | WriteQuarters,
+  ): Task<ReadonlyMap<string, readonly Listing[]>> {
+    const host = this.#host;
+    const served = new Map<string, readonly Listing[]>();
+    const silent = new Set<string>();
+    for (let round = 0; round < ROUNDS; round++) {
+      const open = quarters.filter((quarter) => !served.has(quarter) && !silent.has(this.#routeOf(quarter).owner));
+      if (open.length === 0) break;
+      if (round >= IMMEDIATE_ROUNDS) yield* host.sleep(PAUSE_MICROS);
+      const byOwner = groupBy(open, (quarter) => this.#routeOf(quarter).owner);
+      const calls = [...byOwner].map(([owner, own]) => [owner, host.ask(owner, requestFor(own))] as const);
+      const { accepted } = yield* host.collect(calls, calls.length, SERVER_MICROS, () => true, 'quarters');
+      for (const { from, reply } of accepted) {
+        for (const [quarter, listings] of Object.entries(reply.served)) served.set(quarter, listings);
+        for (const [quarter, ownership] of Object.entries(reply.redirected)) this.#learn(quarter, ownership);
+        byOwner.delete(from);
+      }
+      for (const [owner, own] of byOwner) {
+        silent.add(owner);
+        // The silent server may have returned them, which the server of their district knows.
+        for (const quarter of own) this.#routes.delete(quarter);
+      }
+    }
+    return served;
+  }
+
+  #routeOf(quarter: string): Ownership {
+    return this.#routes.get(quarter) ?? this.region.initialOwnership(quarter);
+  }
+
+  #learn(quarter: string, ownership: Ownership): void {
+    const known = this.#routeOf(quarter);
+    this.#host.always(
+      ownership.epoch !== known.epoch || ownership.owner === known.owner,
+      'each epoch of a quarter has one owner',
+      () => ({ quarter, known, ownership }),
+    );
+    this.#host.sometimes('geo: a request met a quarter in transit', ownership.epoch < known.epoch);
+    if (ownership.epoch > known.epoch) this.#routes.set(quarter, ownership);
+  }
+}
