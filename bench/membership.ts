@@ -50,7 +50,9 @@ function measure(size: number, seed: number): Measured {
   simulation.crash(simulation.nodeNamed(dead));
   kernel.runUntil(END);
   const declared = recorder.operations.filter(({ f, value, time }) => {
-    return f === 'declared-dead' && time > SETTLED * 1000 && (value as { readonly member: string }).member === dead;
+    if (f !== 'member' || time <= SETTLED * 1000) return false;
+    const { member, status } = value as { readonly member: string; readonly status: string };
+    return member === dead && status === 'faulty';
   });
   const secondsOf = (nanos = Infinity): number => (nanos / 1000 - SETTLED) / SECOND;
   return {

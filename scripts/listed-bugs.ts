@@ -1,11 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { DYNAMO } from './listed-bugs/dynamo.ts';
+import { EVCACHE } from './listed-bugs/evcache.ts';
 import { GEO } from './listed-bugs/geo.ts';
 import { INVENTORY } from './listed-bugs/inventory.ts';
 import { KAFKA } from './listed-bugs/kafka.ts';
 import type { Edit, Bug } from './listed-bugs/bug.ts';
 import { NETFLIX } from './listed-bugs/netflix.ts';
 import { SCHEMALESS } from './listed-bugs/schemaless.ts';
+import { RINGPOP } from './listed-bugs/ringpop.ts';
 import { SPANNER } from './listed-bugs/spanner.ts';
 import { STRIPE } from './listed-bugs/stripe.ts';
 import { TWITTER } from './listed-bugs/twitter.ts';
@@ -16,11 +18,13 @@ export type ListedBug = Bug & { readonly system: string };
 
 const BY_SYSTEM = {
   dynamo: DYNAMO,
+  evcache: EVCACHE,
   geo: GEO,
   inventory: INVENTORY,
   kafka: KAFKA,
   netflix: NETFLIX,
   schemaless: SCHEMALESS,
+  ringpop: RINGPOP,
   spanner: SPANNER,
   stripe: STRIPE,
   twitter: TWITTER,

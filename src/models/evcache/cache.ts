@@ -48,6 +48,20 @@ export class Cache {
   put(entry: Entry): void {
     if (!this.#mechanisms.hasVersions) return this.#overwrite(entry);
     const held = this.#entries.get(entry.key);
+    this.#putVersioned(entry, held);
+    const kept = this.#entries.get(entry.key)?.version;
+    const details = (): object => ({ entry, held: held ?? null });
+    this.#host.always(
+      held === undefined || kept === undefined || kept.at >= held.version.at,
+      'a key never goes back to an older entry',
+      details,
+    );
+    // Otherwise an older entry could arrive later and be served.
+    const isCovered = entry.version.at <= Math.max(kept?.at ?? 0, this.#forgottenUntil, this.#coldUntil);
+    this.#host.always(isCovered || this.#isExpired(entry), 'an entry that is not kept keeps out older ones', details);
+  }
+
+  #putVersioned(entry: Entry, held: Entry | undefined): void {
     if (held !== undefined && !isLater(entry.version, held.version)) return;
     this.#entries.delete(entry.key);
     if (this.#isExpired(entry)) return;
@@ -64,8 +78,15 @@ export class Cache {
   }
 
   #insert(entry: Entry): void {
+    const host = this.#host;
+    host.always(!this.#entries.has(entry.key), 'a new entry goes to the end of the order of use');
+    host.always(entry.isLost !== true, 'an entry without its value is never served');
     this.#entries.set(entry.key, entry);
     if (this.#entries.size > this.#config.capacity) this.#evict();
+    host.always(
+      this.#entries.size <= this.#config.capacity && this.#entries.has(entry.key),
+      'an eviction makes room for the new entry',
+    );
   }
 
   /** Fills a restarted cache with what it had, from copies of all servers that had the same entries. */
@@ -76,6 +97,7 @@ export class Cache {
     for (const entry of copies.flatMap(({ entries }) => entries))
       if (this.#mechanisms.hasVersions || !this.#entries.has(entry.key)) this.put(entry);
     for (const entry of this.#postponed.splice(0)) this.put(entry);
+    this.#host.always(this.#postponed.length === 0, 'a warm cache postpones nothing');
   }
 
   #evict(): void {

@@ -2,6 +2,8 @@ import { AVAILABLE_READS, type Claim, LIVENESS, noPhantomValues, sessionAnomalie
 import { lostUpdates, resurrectedEntries } from 'capcheck/parts';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
 import { COHERENT_ZONES } from './checks/coherent-zones.ts';
+import { entryLimits } from './checks/entry-limits.ts';
+import { lastWriteWins } from './checks/last-write-wins.ts';
 import { noNeedlessMiss } from './checks/no-needless-miss.ts';
 import { SILENT_SHADOW } from './checks/silent-shadow.ts';
 import { CACHE_OPERATIONS, STALE_HITS, staleWithinLifetime } from './checks/stale-entries.ts';
@@ -19,7 +21,9 @@ export const CLAIM: Claim = {
   guarantees: [
     AVAILABLE_READS,
     staleWithinLifetime({ marginMicros: 500_000 }),
+    entryLimits({ marginMicros: 100_000 }),
     COHERENT_ZONES,
+    lastWriteWins({ clockErrorMicros: 100_000 }),
     noNeedlessMiss({ clockErrorMicros: 100_000, aftermathMicros: 1_000_000 }),
     SILENT_SHADOW,
     noPhantomValues(CACHE_OPERATIONS),

@@ -69,6 +69,7 @@ export class CacheClient implements Client {
       if (entry === undefined) continue;
       isMissing = true;
       if (entry === null) continue;
+      this.#host.always(entry.key === key, 'a read returns the entry of its key');
       this.#host.sometimes('evcache: a local miss is a hit in another zone', i > 0);
       this.#lastAt = Math.max(this.#lastAt, entry.version.at);
       if (i > 0 && this.#mechanisms.fillsOwnZone) {
@@ -90,6 +91,10 @@ export class CacheClient implements Client {
     const need = this.#config.waitsForQuorum
       ? this.#mechanisms.quorumOf(owners.length)
       : Math.max(JOURNAL_COPIES, owners.length - this.#config.missingAnswers);
+    this.#host.always(
+      need >= JOURNAL_COPIES && need <= owners.length,
+      'a write waits for at least two zones and at most all',
+    );
     const message: Put = { kind: 'put', entry };
     const pending = owners.map((server) => [server, this.#host.ask(server, message)] as const);
     this.#host.send(SHADOW, message);

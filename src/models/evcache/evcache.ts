@@ -4,8 +4,11 @@ import { CacheClient } from './client.ts';
 import { JOURNAL_COPIES, readConfig, SHADOW } from './config.ts';
 import { type Placement, placementOf, regionOf } from './placement.ts';
 import { CacheServer, ShadowServer } from './server.ts';
-import { drawOperations, drawTopology, PHASES } from './workload.ts';
+import { drawOperations, drawTopology, faultyServers, PHASES } from './workload.ts';
 import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
+
+/** Appears in every scorecard, so that a pass is not taken for a statement about EVCache. */
+const CAVEAT = 'this model is stronger than the real EVCache; the variant as-shipped behaves like the real one';
 
 /** A cache with a copy in every zone, based on Netflix's EVCache. Stronger than the original: see the variant `as-shipped`. */
 export const EVCACHE: DefinedSystem<Mechanisms> = defineSystem({
@@ -16,8 +19,8 @@ export const EVCACHE: DefinedSystem<Mechanisms> = defineSystem({
   variants: VARIANTS,
   phases: PHASES,
   /** The clocks that matter are those of the writers. */
-  faultTargets: (kind, { servers, clients }) =>
-    (kind === 'clock-jump' ? [...servers, ...clients] : servers).map(({ name }) => name),
+  faultTargets: (kind, topology) =>
+    [...faultyServers(topology), ...(kind === 'clock-jump' ? topology.clients : [])].map(({ name }) => name),
   /** All servers except as many as could hold the only journal entries of an acknowledged write. */
   drawCore: (random, { servers }) =>
     random
@@ -26,13 +29,14 @@ export const EVCACHE: DefinedSystem<Mechanisms> = defineSystem({
       .map(({ name }) => name),
   drawTopology,
   drawSettings: (random) => ({
-    lifeMicros: random.pick([1_500_000, 600_000_000, 600_000_000]),
-    capacity: random.pick([5, 1_000]),
+    lifeMicros: random.pick([1_500_000, 1_500_000, 4_000_000, 600_000_000, 600_000_000, 600_000_000, 600_000_000]),
+    capacity: random.pick([5, 1_000, 1_000]),
     missingAnswers: random.pick([0, 1]),
     waitsForQuorum: random.percent(33),
   }),
   drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
   build(simulation, plan, mechanisms) {
+    simulation.recorder.observe('nemesis', 'caveats', [CAVEAT]);
     const { servers } = plan.topology;
     const config = readConfig(plan.settings);
     const placement = placementOf(servers);

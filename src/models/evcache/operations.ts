@@ -8,7 +8,6 @@ export const VOCABULARY: Vocabulary = {
   },
   observations: {
     cached: { describe: describeCache },
-    'entry-life': {},
     shadow: {},
   },
 };

@@ -1,4 +1,4 @@
-import { HINTS, HintStore } from 'capcheck/parts';
+import { DurableLog, HINTS, HintStore } from 'capcheck/parts';
 import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { Cache } from './cache.ts';
 import { type Config, JOURNAL_COPIES, RELAY_MICROS, REPLAY_MICROS, SERVER_MICROS, STALLED_MICROS } from './config.ts';
@@ -23,13 +23,13 @@ import { warmUp } from './warm-up.ts';
  */
 export class CacheServer implements Program {
   readonly #host: Host<CacheMessage>;
-  readonly #config: Config;
   readonly #mechanisms: Mechanisms;
   readonly #region: RegionPlacement;
   readonly #otherRegions: Placement;
   readonly #cache: Cache;
   /** By target: a server of the same region, or another region. */
   readonly #journal: HintStore<Entry>;
+  readonly #disk: DurableLog<unknown>;
   /** The times of arrival of the writes that wait for the disk, the oldest first. */
   readonly #queue: number[] = [];
 
@@ -41,20 +41,18 @@ export class CacheServer implements Program {
     mechanisms: Mechanisms,
   ) {
     this.#host = host;
-    this.#config = config;
     this.#mechanisms = mechanisms;
     this.#region = region;
     this.#otherRegions = otherRegions;
     this.#cache = new Cache(host, config, mechanisms);
+    this.#disk = new DurableLog(host, HINTS);
     this.#journal = new HintStore(host, (held, incoming) =>
       isLater(incoming.version, held.version) ? incoming : held,
     );
   }
 
   start(): void {
-    const { lifeMicros: micros, capacity } = this.#config;
-    if (this.#host.restarts === 0) this.#host.observe('entry-life', { micros, capacity });
-    else if (this.#mechanisms.hasWarmUp)
+    if (this.#host.restarts > 0 && this.#mechanisms.hasWarmUp)
       this.#host.spawn('warm up', warmUp(this.#host, this.#region, this.#cache, this.#journal, this.#mechanisms));
     this.#host.spawn('replay', this.#replay());
   }
@@ -100,11 +98,18 @@ export class CacheServer implements Program {
    */
   *#accept(entry: Entry, relayed: Entry | undefined): Task<true> {
     const { hasJournal } = this.#mechanisms;
-    this.#cache.put(entry);
+    this.#store(entry);
     const forRegions = relayed === undefined ? [] : hintsFor([...this.#otherRegions.keys()], relayed);
-    this.#journal.holdAll(entry.key, [...forRegions, ...hintsFor(hasJournal ? this.#peersFor(entry) : [], entry)]);
-    if (hasJournal) yield* this.#host.sync(HINTS);
-    return true;
+    const forPeers = hintsFor(hasJournal ? this.#peersFor(entry) : [], entry);
+    return yield* this.#holdDurably(entry.key, [...forRegions, ...forPeers]);
+  }
+
+  #store(entry: Entry): void {
+    this.#host.always(
+      this.#region.ownersOf(entry.key).includes(this.#host.name),
+      'a server receives only the keys that it owns',
+    );
+    this.#cache.put(entry);
   }
 
   /** Leaves out entries that are only here. Their replay brings them into a second journal, and a copy would not. */
@@ -115,14 +120,31 @@ export class CacheServer implements Program {
   }
 
   #takeReplayed({ entry, missedBy }: Replay, request: Request<Replay>): void {
-    this.#cache.put(entry);
+    this.#store(entry);
     if (missedBy === undefined) return request.reply(true);
-    this.#host.spawn('second journal', request.replyWith(this.#holdDurably(missedBy, entry)));
+    this.#host.spawn('second journal', request.replyWith(this.#holdDurably(entry.key, hintsFor(missedBy, entry))));
   }
 
-  *#holdDurably(targets: readonly string[], entry: Entry): Task<true> {
-    this.#journal.holdAll(entry.key, hintsFor(targets, entry));
-    yield* this.#host.sync(HINTS);
+  *#holdDurably(key: string, hints: Hints): Task<true> {
+    const host = this.#host;
+    this.#journal.holdAll(key, hints);
+    for (const [target, { version }] of hints) {
+      host.always(
+        target !== host.name && target !== host.region,
+        'a server holds nothing for itself or its own region',
+      );
+      const held = this.#journal.heldFor(target).get(key);
+      host.always(
+        held !== undefined && held.version.at >= version.at,
+        'the journal has the newest entry for each target',
+      );
+    }
+    const { length } = this.#disk.entries;
+    if (this.#mechanisms.hasJournal) yield* this.#disk.settle();
+    host.always(
+      this.#disk.durable >= length || !this.#mechanisms.hasJournal,
+      'an entry is in the journal on disk before it is acknowledged',
+    );
     return true;
   }
 
@@ -141,6 +163,7 @@ export class CacheServer implements Program {
 
   /** Releases the hints for an entry. Only its first servers notify other regions. */
   #confirm({ key, version, servers }: Confirm): void {
+    this.#host.always(servers.includes(this.#host.name), 'only servers that stored an entry get its confirmation');
     const isRelaying = servers.indexOf(this.#host.name) < JOURNAL_COPIES;
     for (const target of isRelaying ? servers : [...servers, ...this.#otherRegions.keys()]) {
       const held = this.#journal.heldFor(target).get(key);
@@ -182,6 +205,10 @@ export class CacheServer implements Program {
       const message: Relay = { kind: 'relay', key, version: entry.version, isOnlyCopy };
       const targets = owners.filter((_, i) => (i + turn) % owners.length < JOURNAL_COPIES);
       const votes = yield* this.#host.quorum(targets, message, targets.length, RELAY_MICROS, (isDone) => isDone);
+      this.#host.always(
+        targets.length === Math.min(JOURNAL_COPIES, owners.length),
+        'a change is announced to two zones',
+      );
       if (votes.isReached) this.#journal.release(name, key, entry);
       else if (votes.accepted.length === 0) return;
     }
@@ -195,12 +222,18 @@ export class CacheServer implements Program {
     const isGone = found === null || (this.#mechanisms.hasVersions && isLater(version, found.version));
     this.#host.sometimes('evcache: a changed value is gone before another region reads it', isGone);
     const entry: Entry = isGone ? { key, value: null, version, isLost: true } : found;
+    this.#host.always(
+      entry.key === key && entry.version.at >= version.at,
+      'a fetched entry is at least the announced one',
+    );
     const echo: Entry | undefined = isOnlyCopy ? { ...entry, isEcho: true } : undefined;
     return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host), echo);
   }
 }
 
-function hintsFor(targets: readonly string[], entry: Entry): readonly (readonly [target: string, entry: Entry])[] {
+type Hints = readonly (readonly [target: string, entry: Entry])[];
+
+function hintsFor(targets: readonly string[], entry: Entry): Hints {
   return targets.map((target) => [target, entry]);
 }
 

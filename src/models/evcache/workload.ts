@@ -10,7 +10,7 @@ import {
   type Topology,
 } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
-import type { Config } from './config.ts';
+import { type Config, JOURNAL_COPIES } from './config.ts';
 
 const CLIENTS = 6;
 
@@ -19,6 +19,7 @@ const SHAPES = [
   [1, 3, 1],
   [1, 4, 1],
   [1, 3, 2],
+  [1, 3, 3],
   [2, 2, 1],
   [2, 3, 1],
 ] as const;
@@ -36,6 +37,15 @@ export function drawTopology(random: Random): Topology {
   return buildTopology(servers, { clients: CLIENTS });
 }
 
+/**
+ * The servers that faults may target. In the largest clusters they are those of one zone: the claim promises hits only
+ * while the other zones survive, which few runs would otherwise allow.
+ */
+export function faultyServers({ servers }: Topology): readonly PlannedServer[] {
+  const firstZone = servers.filter(({ zone }) => zone === servers[0]?.zone);
+  return firstZone.length > 2 ? firstZone : servers;
+}
+
 export const PHASES: Phases = phasesOf({
   loadAfterHealMicros: 1_500_000,
   recoveryMicros: CLAIM.recoveryMicros,
@@ -49,36 +59,65 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
   return { ...operation, value: [KEYS[0], (operation.value as readonly unknown[])[1]] };
 }
 
+/** The first operation of some clients writes this key at the same instant, so that versions tie. */
+const TIED_KEY = 'launch';
+
 /**
  * Draws mostly reads, as is typical for a cache. Keys stop receiving updates one by one, because each update would
- * repair earlier damage. At the end, every client reads every key. Values are unique.
+ * repair earlier damage. Other keys are written only once, or twice in a row. At the end, every client reads some keys
+ * and writes one. Values are unique.
  *
  * An undersized cache gets mostly updates, because only they evict. They stop for all keys at once, during the faults:
  * later evictions would also remove the incorrect entries.
  */
 export function drawOperations(
   random: Random,
-  { clients }: Topology,
+  { servers, clients }: Topology,
   { capacity }: Config,
   count: number,
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
   const isTooSmall = capacity < KEYS.length;
   const lastUpdate = random.between(count >> 2, (3 * count) >> 2);
+  const rareKeys = [TIED_KEY];
+  /** By client: a key that it has just written, and will update once more. */
+  const unfinished = new Map<string, string>();
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
+    const isTied = !isTooSmall && id < clients.length && id % 2 === 0;
+    const urgent = isTied ? TIED_KEY : unfinished.get(client);
+    unfinished.delete(client);
+    if (urgent !== undefined) return { id, client, phase: 'chaos', thinkMicros: 0, f: 'put', value: [urgent, id] };
+    const writeRareKey = (): DrawnOperation => {
+      rareKeys.push(`movie-${id}`);
+      if (random.percent(60)) unfinished.set(client, `movie-${id}`);
+      return ['put', [`movie-${id}`, id]];
+    };
     const key = random.pick(KEYS);
     const isSettled = id > (isTooSmall ? lastUpdate : (count * (KEYS.length + 1 - KEYS.indexOf(key))) / KEYS.length);
     const [f, value] = mix<DrawnOperation>(random, [
-      [isTooSmall ? 20 : 60, () => ['get', [key, null]]],
-      [isSettled ? 0 : 30, () => ['put', [key, id]]],
-      [isSettled ? 0 : 10, () => ['delete', [key, null]]],
+      [isTooSmall ? 20 : 40, () => ['get', [key, null]]],
+      [isSettled ? 0 : 20, () => ['put', [key, id]]],
+      [isSettled ? 0 : 8, () => ['delete', [key, null]]],
+      [isTooSmall ? 0 : 15, () => ['get', [random.pick(rareKeys), null]]],
+      [isTooSmall ? 0 : 17, writeRareKey],
     ]);
     return { id, client, phase: 'chaos', thinkMicros: random.between(0, 2 * paceMicros), f, value };
   });
-  const reads = clients.flatMap(({ name: client }) => KEYS.map((key) => ({ client, value: [key, null] })));
-  const final = reads.map(({ client, value }, i): PlannedOperation => {
-    return { id: count + i, client, phase: 'final', thinkMicros: 1_000, f: 'get', value };
+  const final = clients.flatMap(({ name: client, region }, i) => {
+    const keys = [...KEYS, ...rareKeys.filter((_, j) => j % clients.length === i)];
+    // With fewer zones, a server that never recovers leaves too few for a write.
+    const zones = new Set(servers.filter((server) => server.region === region).map(({ zone }) => zone));
+    const writes = zones.size > JOURNAL_COPIES ? [{ client, f: 'put', value: [`last-${client}`, count + i] }] : [];
+    return [...keys.map((key) => ({ client, f: 'get', value: [key, null] })), ...writes];
   });
-  return [...chaos, ...final];
+  return [
+    ...chaos,
+    ...final.map((operation, i): PlannedOperation => ({
+      id: count + i,
+      phase: 'final',
+      thinkMicros: 1_000,
+      ...operation,
+    })),
+  ];
 }

@@ -1,13 +1,16 @@
 import { type Claim, LIVENESS, minorityRefuses, TOTAL_AVAILABILITY } from 'capcheck/checkers';
 import { missedDrivers } from 'capcheck/parts';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { currentDrivers } from './checks/current-drivers.ts';
 import { detectorAccuracy } from './checks/detector-accuracy.ts';
+import { detectorCompleteness } from './checks/detector-completeness.ts';
 import { DETECTION_TIME, FALSE_DEATH_RATE, FALSE_DEATHS } from './checks/detector-quality.ts';
 import { MATCH_LATENCY, SLOW_MATCHES } from './checks/match-latency.ts';
 import { NO_DOUBLE_DISPATCH } from './checks/no-double-dispatch.ts';
 import { NO_IDLE_DRIVER } from './checks/no-idle-driver.ts';
 import { NO_LOST_TRIP } from './checks/no-lost-trip.ts';
 import { RING_AGREEMENT } from './checks/ring-agreement.ts';
+import { TRIP_LIFE_CYCLE } from './checks/trip-life-cycle.ts';
 import { VOCABULARY } from './operations.ts';
 
 const SECOND_MICROS = 1_000_000;
@@ -22,9 +25,12 @@ export const CLAIM: Claim = {
   guarantees: [
     NO_DOUBLE_DISPATCH,
     NO_LOST_TRIP,
+    TRIP_LIFE_CYCLE,
     NO_IDLE_DRIVER,
+    currentDrivers({ marginMicros: 2 * SECOND_MICROS }),
     RING_AGREEMENT,
-    detectorAccuracy({ lookBackTolerances: 8 }),
+    detectorAccuracy({ toleratedMicros: 800_000, lookBackTolerances: 8 }),
+    detectorCompleteness({ noticeMicros: 2.5 * SECOND_MICROS, marginMicros: 100_000 }),
     TOTAL_AVAILABILITY,
     minorityRefuses({ leaseMargin: 1.5 }),
     LIVENESS,

@@ -8,11 +8,11 @@ import {
   type Task,
 } from 'capcheck/simulation';
 import type { Config } from './config.ts';
-import type { CellReply, CellRequest, RingpopMessage, TripRequest } from './messages.ts';
+import type { CellReply, CellRequest, Locate, RingpopMessage, TripRequest } from './messages.ts';
 import { inOnePlace } from './workload.ts';
 
 const TRIP_TRY_MICROS = 1_500_000;
-const IMPATIENT_MICROS = 800_000;
+const SHORT_TIMEOUT_MICROS = 800_000;
 const FIRST_BACK_OFF_MICROS = 50_000;
 const MAX_BACK_OFF_MICROS = 400_000;
 
@@ -32,13 +32,14 @@ export class PhoneClient implements Client {
   perform(operation: PlannedOperation): Task<Completion> {
     const { id, f, value } = operation;
     switch (f) {
-      case 'locate': {
-        const { driver, cell } = value as { readonly driver: string; readonly cell: string };
-        return this.#locate({ kind: f, driver, cell, number: id }, value);
+      case 'locate':
+      case 'resend-location': {
+        const { driver, cell, number = id } = value as Pick<Locate, 'driver' | 'cell'> & Partial<Locate>;
+        return this.#locate({ kind: 'locate', driver, cell, number }, value);
       }
       case 'nearby': {
         const { cell } = value as { readonly cell: string };
-        return this.#look({ kind: f, cell }, value);
+        return this.#search({ kind: f, cell }, value);
       }
       case 'dispatch':
       case 'end-trip':
@@ -47,7 +48,9 @@ export class PhoneClient implements Client {
         return this.#decide({ kind: f, trip, cell }, operation);
       }
       default:
-        throw new RangeError(`unknown operation "${f}". Available: locate, nearby, dispatch, end-trip, trip`);
+        throw new RangeError(
+          `unknown operation "${f}". Available: locate, resend-location, nearby, dispatch, end-trip, trip`,
+        );
     }
   }
 
@@ -56,12 +59,12 @@ export class PhoneClient implements Client {
   }
 
   *#locate(message: CellRequest, value: unknown): Task<Completion> {
-    const reply = yield* this.#ask(message);
+    const reply = yield* this.#request(message);
     return reply === undefined ? { type: 'info', value, error: 'no node answered' } : { type: 'ok', value };
   }
 
-  *#look(message: CellRequest, value: unknown): Task<Completion> {
-    const reply = yield* this.#ask(message);
+  *#search(message: CellRequest, value: unknown): Task<Completion> {
+    const reply = yield* this.#request(message);
     if (reply === undefined) return { type: 'fail', value, error: 'no node answered' };
     return { type: 'ok', value: { cell: message.cell, drivers: reply.drivers } };
   }
@@ -69,7 +72,7 @@ export class PhoneClient implements Client {
   /** Retries a trip request until it is decided. The trip's name is the same each time, so it is decided only once. */
   *#decide(message: TripRequest, operation: PlannedOperation): Task<Completion> {
     const { value } = operation;
-    const deadline = this.#host.now() + timeoutOf(operation, this.#config.requestTimeoutMicros, IMPATIENT_MICROS);
+    const deadline = this.#host.now() + timeoutOf(operation, this.#config.requestTimeoutMicros, SHORT_TIMEOUT_MICROS);
     const nodes = this.#nodes.serversToTry();
     let error = 'no node answered';
     for (let i = 0; this.#host.now() < deadline; i++) {
@@ -86,7 +89,7 @@ export class PhoneClient implements Client {
   }
 
   /** Tries the nodes in turn until one answers. */
-  #ask(message: CellRequest): Task<CellReply | undefined> {
+  #request(message: CellRequest): Task<CellReply | undefined> {
     const { tryTimeoutMicros: tryMicros, requestTimeoutMicros } = this.#config;
     return this.#nodes.ask(message, { tryMicros, mayTry: (i) => i * tryMicros < requestTimeoutMicros });
   }

@@ -45,6 +45,7 @@ export class Healer {
   }
 
   *#heal(target: string): Task<void> {
+    this.#host.always(target !== this.#host.name, 'a node never considers itself lost');
     const message: Join = { kind: 'join' };
     const timeout = this.#config.pingRequestTimeoutMicros;
     const theirs = yield* this.#host.call(target, message, timeout);
@@ -54,7 +55,10 @@ export class Healer {
     const suspectThere = mustRefute(theirs, ours);
     if (suspectHere.length + suspectThere.length === 0) {
       this.#host.reachable('ringpop: two rings were merged');
+      const living = this.#members.pingable();
       this.#swim.hear(theirs);
+      const hasDied = ({ name }: Member): boolean => this.#members.get(name)?.status === 'faulty';
+      this.#host.always(!living.some(hasDied), 'merging two rings declares no member dead');
       yield* this.#swim.ping(target, ours);
       return;
     }

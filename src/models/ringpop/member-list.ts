@@ -32,7 +32,8 @@ export class MemberList {
     this.#host = host;
     this.#config = config;
     this.#mechanisms = mechanisms;
-    this.#members.set(host.name, alive(host.name, wallClockMillis(host)));
+    host.observe('start', null);
+    this.#set(alive(host.name, wallClockMillis(host)));
   }
 
   get(name: string): Member | undefined {
@@ -83,7 +84,10 @@ export class MemberList {
 
   /** The owner of a key, on this node's ring. */
   ownerOf(key: string): string {
-    return this.#currentRing().preferenceList(key, 1)[0] ?? this.#host.name;
+    const owner = this.#currentRing().preferenceList(key, 1)[0] ?? this.#host.name;
+    const isInRing = isPingable(this.#members.get(owner) ?? this.own) || this.pingable().length === 0;
+    this.#host.always(isInRing, 'the owner of a key is alive or suspected');
+    return owner;
   }
 
   /** Checksum of the members in the ring. */
@@ -100,8 +104,31 @@ export class MemberList {
       .sort();
   }
 
+  /** Recomputes both checksums, which are cached. */
+  audit(): void {
+    const members = this.ringMembers();
+    this.#host.always(this.checksum === checksumOf(this.all()), 'the checksum is that of the member list');
+    this.#host.always(
+      members.length === 0 || this.ringChecksum === hashText(members.join('\n')),
+      'the ring has the members that are alive or suspected',
+    );
+  }
+
   #set(member: Member): void {
-    const before = this.#members.get(member.name);
+    const host = this.#host;
+    const { name, status, incarnation } = member;
+    const before = this.#members.get(name);
+    const details = (): object => ({ before: before ?? null, member });
+    if (name === host.name)
+      host.always(status === 'alive' || status === 'leave', 'a node never accuses itself', details);
+    else if (before !== undefined) {
+      host.always(incarnation >= before.incarnation, 'the incarnation of another member never decreases', details);
+      const isRevived =
+        (status === 'alive' && before.status !== 'alive') || (isPingable(member) && !isPingable(before));
+      host.always(!isRevived || incarnation > before.incarnation, 'only a new incarnation revives a member', details);
+      host.always(status !== before.status || incarnation !== before.incarnation, 'a known entry is not news', details);
+    }
+    host.observe('member', { member: name, status, incarnation });
     this.#members.set(member.name, member);
     this.#checksum = undefined;
     if (before === undefined || isPingable(before) !== isPingable(member)) this.#ring = undefined;

@@ -5,8 +5,12 @@ export const VOCABULARY: Vocabulary = {
   operations: {
     locate: {
       access: 'write',
-      describe: ({ driver, cell }: Fields) =>
-        cell === null ? phrase`sign-off of ${driver}` : phrase`location update of ${driver} to ${cell}`,
+      describe: ({ driver, cell }: Fields) => phrase`location update of ${driver} to ${cell}`,
+      keyFields: ['driver'],
+    },
+    'resend-location': {
+      access: 'write',
+      describe: ({ driver, cell }: Fields) => phrase`outdated location update of ${driver} to ${cell}`,
       keyFields: ['driver'],
     },
     nearby: {
@@ -40,7 +44,11 @@ export const VOCABULARY: Vocabulary = {
   observations: {
     lease: LEASE,
     ring: { describe: describeRing },
-    'declared-dead': { describe: ({ member }: Fields) => phrase`declares ${member} dead` },
+    start: { describe: () => 'starts with an empty member list' },
+    member: {
+      describe: ({ member, status, incarnation }: Fields) =>
+        phrase`marks ${member} as ${status} at incarnation ${incarnation}`,
+    },
   },
 };
 

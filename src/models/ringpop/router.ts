@@ -48,9 +48,14 @@ export class Router {
     return this.#mechanisms.isServedByOthers ? this.#serve(request) : undefined;
   }
 
-  /** Serves a forwarded request if both nodes have the same ring, without checking the ownership. */
+  /** Serves a forwarded request if both nodes have the same ring. */
   receive({ request, ringChecksum }: Forward): CellReply | Diverged {
-    return ringChecksum === this.#members.ringChecksum ? this.#serve(request) : { status: 'diverged' };
+    if (ringChecksum !== this.#members.ringChecksum) return { status: 'diverged' };
+    this.#host.always(
+      this.#members.ownerOf(request.cell) === this.#host.name,
+      'equal rings give a cell the same owner',
+    );
+    return this.#serve(request);
   }
 
   #serve(request: CellRequest): CellReply {

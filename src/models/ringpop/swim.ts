@@ -1,6 +1,6 @@
 import type { Host, Request, Task } from 'capcheck/simulation';
 import type { Config } from './config.ts';
-import { isPingable, type MemberList } from './member-list.ts';
+import { isPingable, type MemberList, overrides } from './member-list.ts';
 import type {
   Join,
   Member,
@@ -15,8 +15,6 @@ import type { Mechanisms } from './variants.ts';
 
 /** Number of times that each change is piggybacked, for each power of ten of the cluster's size. */
 const PIGGYBACK_FACTOR = 15;
-/** A member that is unreachable for at most this time can refute its suspicion before it is declared dead. */
-const TOLERATED_MICROS = 800_000;
 const SEEDS = 3;
 const JOIN_TRIES = 3;
 
@@ -84,15 +82,13 @@ export class Swim {
   hear(changes: readonly Member[]): void {
     const news = this.#members.update(changes);
     this.#spread(news);
-    for (const member of news) {
+    for (const member of news)
       if (member.status === 'suspect') this.#host.spawn(`suspicion of ${member.name}`, this.#watch(member));
-      if (member.status === 'faulty')
-        this.#host.observe('declared-dead', { member: member.name, toleratedMicros: TOLERATED_MICROS });
-    }
   }
 
   /** Pings a member. Returns whether it answered. */
   *ping(name: string, changes: readonly Member[] = []): Task<boolean> {
+    this.#host.always(name !== this.#host.name, 'a node never pings itself, not even for another');
     const carried = [...changes, ...this.#takeChanges([])];
     const message: Ping = { kind: 'ping', changes: carried, checksum: this.#members.checksum };
     const reply = yield* this.#host.call(name, message, this.#config.pingTimeoutMicros);
@@ -114,12 +110,15 @@ export class Swim {
   }
 
   *#probe({ name }: Member): Task<void> {
+    this.#host.always(this.#members.own.status === 'alive', 'only members of the ring probe');
     if (yield* this.ping(name)) return;
+    this.#members.audit();
     const others = this.#members.pingable().map((member) => member.name);
     const helpers = this.#pick(
       others.filter((other) => other !== name),
       this.#config.helpers,
     );
+    this.#host.always(new Set(helpers).size === helpers.length, 'the helpers of a probe are distinct');
     const message: PingRequest = { kind: 'ping-request', target: name };
     const timeout = this.#config.pingRequestTimeoutMicros;
     const isReached = ({ isReached: hasAnswered }: PingRequestReply): boolean => hasAnswered;
@@ -128,6 +127,10 @@ export class Swim {
     // If no helper answered, this node is probably isolated itself. In a cluster that is too small for all helpers, the
     // member is suspected anyway.
     if (answers.rejected.length === 0 && helpers.length === this.#config.helpers) return;
+    this.#host.always(
+      [...answers.accepted, ...answers.rejected].every(({ reply }) => !reply.isReached),
+      'a member that a helper reached is not accused',
+    );
     const member = this.#members.get(name);
     const status = this.#mechanisms.hasSuspicion ? 'suspect' : 'faulty';
     if (member?.status === 'alive') this.hear([{ ...member, status }]);
@@ -147,6 +150,9 @@ export class Swim {
 
   #answerPing(from: string, { changes, checksum }: Ping): PingReply {
     this.hear(changes);
+    const isKnown = (change: Member): boolean =>
+      change.name === this.#host.name || !overrides(change, this.#members.get(change.name));
+    this.#host.always(changes.every(isKnown), 'a node that answers a ping knows its changes');
     const news = this.#takeChanges(changes);
     if (news.length > 0 || checksum === this.#members.checksum) return { changes: news };
     // The lists differ, but neither node has changes to send. Each gets the whole list of the other.
@@ -173,6 +179,7 @@ export class Swim {
     const reported = new Map(known.map((change) => [change.name, change]));
     const taken: Member[] = [];
     for (const [name, entry] of this.#changes) {
+      this.#host.always(isSame(entry.change, this.#members.get(name)), 'only current entries are gossiped');
       if (isSame(entry.change, reported.get(name))) continue;
       taken.push(entry.change);
       if (++entry.sent >= max) this.#changes.delete(name);

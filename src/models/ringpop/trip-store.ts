@@ -34,6 +34,14 @@ export function tripStore(
 
   function decide(rows: RowStore, { procedure, trip, drivers }: Transact): Trip | null {
     const known = rows.get<Trip>(TRIPS, trip);
+    if (known !== undefined && known.driver !== null) {
+      const isBusy = rows.get(BUSY, known.driver) === trip;
+      host.always(
+        isBusy === (known.status === 'under-way'),
+        'a trip holds its driver exactly while it is under way',
+        () => known,
+      );
+    }
     if (procedure === 'trip' || known?.status === 'ended') return known ?? null;
     if (procedure === 'dispatch') return known ?? assign(rows, trip, drivers);
     const ended: Trip = { trip, driver: known?.driver ?? null, status: 'ended' };
@@ -45,6 +53,13 @@ export function tripStore(
   function assign(rows: RowStore, trip: string, drivers: readonly string[]): Trip {
     const driver = drivers.find((name) => !isConditional || rows.get(BUSY, name) === undefined) ?? null;
     host.sometimes('ringpop: the store refused a busy driver', driver !== (drivers[0] ?? null));
+    for (const name of drivers) {
+      const current = rows.get<string>(BUSY, name);
+      host.always(
+        current === undefined || rows.get<Trip>(TRIPS, current)?.driver === name,
+        "a busy driver's trip names that driver",
+      );
+    }
     const assigned: Trip = { trip, driver, status: driver === null ? 'unmatched' : 'under-way' };
     rows.put(TRIPS, trip, assigned);
     if (driver !== null) rows.put(BUSY, driver, trip);

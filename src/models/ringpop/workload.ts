@@ -75,6 +75,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
       [40, locate],
       [25, dispatch],
       [20, () => (own.length < 2 ? locate() : ['end-trip', { trip: own.shift() }])],
+      [6, () => drawRepeat(random, trips, id)],
       [10, () => ['nearby', { cell: random.pick(CELLS) }]],
       [5, () => (trips.length === 0 ? locate() : ['trip', { trip: random.pick(trips) }])],
     ]);
@@ -83,27 +84,46 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
   return [...chaos, ...drawFinal(clients, trips, count)];
 }
 
+/** Repeats a request for any earlier trip, perhaps with another cell, or names a trip that was never requested. */
+function drawRepeat(random: Random, trips: readonly string[], id: number): DrawnOperation {
+  const trip = trips.length === 0 || random.percent(15) ? `t${id}` : random.pick(trips);
+  const isDispatch = trips.includes(trip) && random.percent(50);
+  return isDispatch
+    ? ['dispatch', { trip, cell: random.pick(CELLS) }]
+    : [random.pick(['end-trip', 'end-trip', 'trip']), { trip }];
+}
+
 /**
- * Every client looks up the drivers in every cell. All trips are looked up, and then ended, by alternating clients. A
- * moment later, each client's drivers are in one cell, where a rider requests one.
+ * Every client searches every cell, reports a driver, and resends outdated reports of that driver. All trips are looked
+ * up, and then ended, by alternating clients. A moment later, the clients search again, and each requests a driver.
  */
 function drawFinal(
   clients: readonly PlannedClient[],
   trips: readonly string[],
   count: number,
 ): readonly PlannedOperation[] {
-  const looks = clients.flatMap(({ name }) => CELLS.map((cell) => ({ client: name, f: 'nearby', value: { cell } })));
+  const searches = clients.flatMap(({ name }) => CELLS.map((cell) => ({ client: name, f: 'nearby', value: { cell } })));
+  const reports = clients.flatMap(({ name: client }, i) => {
+    const [driver, cell] = [`d${i + 1}`, CELLS[i % CELLS.length]];
+    const outdated = CELLS.filter((other) => other !== cell).map((other) => ({ driver, cell: other, number: count }));
+    return [
+      { client, f: 'locate', value: { driver, cell } },
+      ...outdated.map((value) => ({ client, f: 'resend-location', value })),
+    ];
+  });
   const ofTrips = ['trip', 'end-trip'].flatMap((f) =>
     trips.map((trip, i) => ({ client: clients[i % clients.length]?.name ?? '', f, value: { trip } })),
   );
   const rides = clients.flatMap(({ name: client }, i) => {
     const cell = CELLS[i % CELLS.length];
     return [
-      { client, f: 'locate', value: { driver: `d${i + 1}`, cell }, thinkMicros: SECOND_MICROS },
+      { client, f: 'nearby', value: { cell }, thinkMicros: SECOND_MICROS },
+      { client, f: 'nearby', value: { cell: CELLS[(i + 1) % CELLS.length] }, thinkMicros: 2 * SECOND_MICROS },
+      { client, f: 'locate', value: { driver: `d${i + 1}`, cell } },
       { client, f: 'dispatch', value: { trip: `last-${i + 1}`, cell } },
     ];
   });
-  return [...looks, ...ofTrips, ...rides].map((operation, i): PlannedOperation => {
+  return [...searches, ...reports, ...ofTrips, ...rides].map((operation, i): PlannedOperation => {
     return { id: count + i, phase: 'final', thinkMicros: 1_000, ...operation };
   });
 }

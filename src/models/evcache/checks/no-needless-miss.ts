@@ -1,15 +1,16 @@
 import {
   cite,
   Cluster,
-  fieldsOf,
   Findings,
   groupBy,
   type Guarantee,
   type History,
+  invalidValue,
   type Invocation,
   isUndisturbed,
   pairOf,
   partitionPoint,
+  plannedSetting,
   readCore,
   readFaultIntervals,
   resultOf,
@@ -42,37 +43,30 @@ export function noNeedlessMiss(tolerances: MissTolerances): Guarantee {
       'needless-miss': 'A read found nothing, although a reachable server had the entry.',
       'single-copy':
         'A write was acknowledged although at most one zone could have stored it, so a failure of that zone would lose it.',
+      'needless-refusal': 'A server refused a write, although no fault had recently been active.',
       'cold-zone': 'A zone still lacked an entry after the recovery.',
     },
     check: (history) => check(history, tolerances),
   };
 }
 
+/** Faults that delay no message. */
+const HARMLESS_FAULTS = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'hot-key'];
 /** Faults that `Cluster` accounts for, or that delay no answer. Under any other, a server may answer too late. */
-const PLAIN_FAULTS = [
-  'partition',
-  'crash',
-  'power-loss',
-  'mid-write-power-loss',
-  'pause',
-  'clock-offset',
-  'clock-drift',
-  'hot-key',
-];
+const PLAIN_FAULTS = ['partition', 'crash', 'power-loss', 'mid-write-power-loss', 'pause', ...HARMLESS_FAULTS];
 
 /** The put whose entry is certainly the newest of a key, and not expired, at a time in nanoseconds. */
 type CurrentPut = (key: string, nanos: number) => Invocation | undefined;
 
 /**
- * Checks the hit rate of a cache with room for all keys. Servers report `entry-life` { micros, capacity }; a `get` that
+ * Checks the hit rate of a cache with room for all keys. The plan has `lifeMicros` and `capacity`; a `get` that
  * found an entry names its `node`. Sound but incomplete. O(reads × servers × faults).
  */
 function check(history: History, { clockErrorMicros, aftermathMicros }: MissTolerances): Verdict {
   const cluster = Cluster.of(history);
-  const [settings] = history.observations('entry-life');
-  const { micros, capacity = 0 } = settings === undefined ? {} : fieldsOf(settings, '{ micros, capacity }');
+  const [micros, capacity] = [plannedSetting(history, 'lifeMicros'), plannedSetting(history, 'capacity')];
   const updates = groupBy(history.of('put', 'delete'), ({ invoke }) => String(pairOf(invoke)[0]));
-  if (cluster === undefined || updates.size > Number(capacity))
+  if (cluster === undefined || updates.size > capacity)
     return { verdict: 'vacuous', exercised: {}, reason: 'any entry may have been evicted' };
   const currentPut: CurrentPut = (key, nanos) => {
     const all = updates.get(key) ?? [];
@@ -81,10 +75,11 @@ function check(history: History, { clockErrorMicros, aftermathMicros }: MissTole
     if (last?.invoke.f !== 'put') return undefined;
     const earliest = last.invoke.time - clockErrorMicros * 1000;
     const isNewest = (all[begun - 2]?.invoke.time ?? -Infinity) < earliest;
-    return isNewest && nanos < earliest + Number(micros) * 1000 ? last : undefined;
+    return isNewest && nanos < earliest + micros * 1000 ? last : undefined;
   };
   const findings = new Findings();
   checkWrites(history, cluster, findings);
+  checkRefusals(history, cluster, aftermathMicros, findings);
   const dueHits = checkReads(history, cluster, currentPut, aftermathMicros, findings);
   const dueCopies = checkZones(history, cluster, [...updates.keys()], currentPut, findings);
   return verdictOf(
@@ -114,6 +109,21 @@ function checkWrites(history: History, cluster: Cluster, findings: Findings): vo
         : sentence`${cite.list(refusing.map(({ name }) => cite.node(name)))} had refused it, and fewer than two other zones were reachable`;
     findings.add('single-copy', () => sentence`${update} was acknowledged, although ${why}.`);
   }
+}
+
+/** A server refuses writes only while its disk is stalled. */
+function checkRefusals(history: History, { topology }: Cluster, aftermathMicros: number, findings: Findings): void {
+  const isFaultFree = isUndisturbed(history, aftermathMicros * 1000, HARMLESS_FAULTS);
+  for (const update of history.of('put', 'delete'))
+    for (const server of [update.completion?.['refusedBy'] ?? []].flat()) {
+      const name = topology.servers.find((each) => each.name === server)?.name;
+      if (name === undefined) throw invalidValue(resultOf(update), 'names of servers in its field refusedBy');
+      if (isFaultFree(update))
+        findings.add(
+          'needless-refusal',
+          () => sentence`${cite.node(name)} refused ${update} in the absence of faults.`,
+        );
+    }
 }
 
 /**

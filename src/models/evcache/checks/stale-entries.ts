@@ -1,13 +1,12 @@
 import {
   checkStaleness,
   entry,
-  fieldsOf,
   type Guarantee,
   ignoringMisses,
   type KeyOperations,
   measureStaleness,
+  plannedSetting,
   type Tradeoff,
-  verdictOf,
 } from 'capcheck/checkers';
 
 /** A miss is never stale, since a cache may drop any entry. */
@@ -17,7 +16,7 @@ export const CACHE_OPERATIONS: KeyOperations = ignoringMisses({
 });
 
 /**
- * The bound is the lifetime of an entry, which differs from run to run and which servers report in `entry-life`.
+ * The bound is the lifetime of an entry, which is the plan's `lifeMicros`.
  *
  * @param parameters the margin for clock errors and message delays
  */
@@ -25,16 +24,14 @@ export function staleWithinLifetime(parameters: { readonly marginMicros: number 
   return {
     name: 'bounded-staleness',
     promise: 'A value that was replaced or deleted is served for no longer than the lifetime of an entry.',
-    evidence: 'white-box',
+    evidence: 'black-box',
     parameters,
     anomalies: {
       'stale-beyond-bound':
         'A read returned a value that had been replaced or deleted more than one entry lifetime earlier.',
     },
     check(history) {
-      const [life] = history.observations('entry-life');
-      if (life === undefined) return verdictOf([], {}, 'no server reported the lifetime of entries');
-      const micros = Number(fieldsOf(life, '{ micros }')['micros']) + parameters.marginMicros;
+      const micros = plannedSetting(history, 'lifeMicros') + parameters.marginMicros;
       return checkStaleness(history, { operations: CACHE_OPERATIONS, bound: { micros } });
     },
   };

@@ -8,7 +8,7 @@ import {
   sentence,
   type Tradeoff,
 } from 'capcheck/checkers';
-import { readDeclarations } from './declarations.ts';
+import { readDeaths } from './member-changes.ts';
 
 /** The cost of a failure detector with a short timeout. */
 export const FALSE_DEATHS: Tradeoff = {
@@ -44,7 +44,7 @@ function measureDetectionTime(history: History): Measure {
   );
   const millisByFailure = new Map<string, number>();
   let example: Sentence | undefined;
-  for (const { member, report } of readDeclarations(history)) {
+  for (const { member, report } of readDeaths(history)) {
     const { index, time: nanos } = report;
     const alive = statesAlive.get(member) ?? [];
     const lastAlive = alive[partitionPoint(0, alive.length, (i) => alive[i]!.from < index) - 1];
@@ -64,7 +64,7 @@ function measureDetectionTime(history: History): Measure {
 function measureFalseDeaths(history: History): Measure {
   const { states = [], topology } = Cluster.of(history) ?? {};
   const numbers = new Map(topology?.servers.map(({ name }, i) => [name, i]));
-  const declarations = readDeclarations(history);
+  const declarations = readDeaths(history);
   const isRunning = (member: string, index: number): boolean => {
     const state = states[partitionPoint(0, states.length, (i) => states[i]!.until <= index)];
     return state?.live[numbers.get(member) ?? -1] === 1;

@@ -47,7 +47,7 @@ const stories = fc
 function check([steps, warm]: Story): Verdict {
   const described = SERVERS.map((name) => ({ name, votes: true, zone: name, region: 'east' }));
   const recording = new Recording(SERVERS, ['s1'], described);
-  recording.observe('s1', 'entry-life', { micros: (LIFE + 0.5) * 1_000_000, capacity: 1 });
+  recording.planned({ lifeMicros: (LIFE + 0.5) * 1_000_000, capacity: 1 });
   let value = 0;
   steps.forEach(({ what, node, down, unheard, isDelayed }, at) => {
     const deaf = Object.fromEntries(SERVERS.map((server) => [server, unheard.filter((other) => other !== server)]));

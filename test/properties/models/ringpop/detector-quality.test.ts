@@ -27,7 +27,7 @@ test('false deaths and detection time: from the states of the cluster as by a st
         recording.wait(1000 * seconds - 1);
         const failure = down.get(node);
         if (isDeclared) {
-          recording.observe('s1', 'declared-dead', { member: `s${node}`, toleratedMicros: 1 });
+          recording.observe('s1', 'member', { member: `s${node}`, status: 'faulty', incarnation: 1 });
           deaths.of++;
           if (failure === undefined) deaths.observed++;
           else if (!failure.isDetected) {

@@ -6,7 +6,7 @@ import type { History } from '../../../../src/history/history.ts';
 import { expectAgreement } from '../../../helpers/expect-agreement.ts';
 import { Recording } from '../../../helpers/recording.ts';
 
-const checkDetectorAccuracy = detectorAccuracy({ lookBackTolerances: 8 }).check;
+const checkDetectorAccuracy = detectorAccuracy({ toleratedMicros: 4_000, lookBackTolerances: 8 }).check;
 
 const SERVERS = ['s1', 's2', 's3'];
 const MILLI = 1_000_000;
@@ -42,11 +42,10 @@ test('rings agree: by one ring for each set of members as by all pairs', () => {
 test('a declaration is hasty: by intervals as by looking at every millisecond', () => {
   const toleratedMillis = 4;
   const histories = fc.array(fc.tuple(fc.nat(2), fc.nat(20)), { maxLength: 14 }).map((events) => {
-    const recording = new Recording();
+    const recording = new Recording().planned({ suspicionMicros: 0 });
     const active = new Set<number>();
     for (const [fault, millis] of events) {
-      if (fault === 2)
-        recording.observe('s1', 'declared-dead', { member: 's2', toleratedMicros: toleratedMillis * 1000 });
+      if (fault === 2) recording.observe('s1', 'member', { member: 's2', status: 'faulty', incarnation: 1 });
       else if (active.delete(fault)) recording.stop('pause', fault);
       else {
         active.add(fault);
@@ -59,7 +58,7 @@ test('a declaration is hasty: by intervals as by looking at every millisecond', 
   const isWrong = (history: History): boolean => {
     const count = (name: string, at: number): number =>
       history.nemesis().filter(({ f, time }) => f === name && time < at).length;
-    return history.observations('declared-dead').some(({ time }) => {
+    return history.observations('member').some(({ time }) => {
       const remembered = Array.from({ length: 8 * toleratedMillis }, (_, ago) => time - ago * MILLI);
       return remembered.filter((at) => count('start-pause', at) > count('stop-pause', at)).length <= toleratedMillis;
     });

@@ -31,7 +31,7 @@ function locate(driver: string, version: number, latitude: number, longitude = -
 }
 
 const completions = (simulation: Simulation): readonly Operation[] =>
-  simulation.recorder.operations.filter(({ type, process }) => type !== 'invoke' && process === 0);
+  simulation.recorder.operations.filter(({ type, process }) => type !== 'invoke' && typeof process === 'number');
 
 test('an invalid latitude is refused, although H3 has a cell for it', () => {
   expect(latLngToCell(91, 0, CELL_RESOLUTION)).toMatch(/^89/);

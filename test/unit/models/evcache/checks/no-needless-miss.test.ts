@@ -14,7 +14,7 @@ function cache(capacity = 10): Recording {
     SERVERS,
     SERVERS.map((name) => ({ name, votes: true, zone: name, region: 'east' })),
   )
-    .observe('s1', 'entry-life', { micros: 10_000_000, capacity })
+    .planned({ lifeMicros: 10_000_000, capacity })
     .perform(0, 'put', ['k', 1])
     .perform(1, 'get', ['k', null], ['k', [1]], { node: 's2' })
     .wait(200);
@@ -38,7 +38,7 @@ test.each([
 function unread(): Recording {
   const names = [...SERVERS, 's4'];
   const described = names.map((name) => ({ name, votes: true, zone: name, region: name === 's4' ? 'west' : 'east' }));
-  return new Recording(names, names, described).observe('s1', 'entry-life', { micros: 10_000_000, capacity: 10 });
+  return new Recording(names, names, described).planned({ lifeMicros: 10_000_000, capacity: 10 });
 }
 
 const written = (recording = unread()): Recording => recording.perform(1, 'put', ['k', 1]).wait(200);
@@ -91,9 +91,13 @@ test.each([
 });
 
 test.each([
-  [['s2'], 'holds'],
-  [['s2', 's3'], 'violated single-copy'],
-])('a write that is acknowledged although %j of three zones refused it: %s', (refusedBy, summary) => {
-  const history = cache().perform(0, 'put', ['k', 2], ['k', 2], { refusedBy }).history();
+  [['s2'], 'stalled-disk', 'holds'],
+  [['s2', 's3'], 'stalled-disk', 'violated single-copy'],
+  [['s2'], 'hot-key', 'violated needless-refusal'],
+])('a write that is acknowledged although %j of three zones refused it under %s: %s', (refusedBy, fault, summary) => {
+  const history = cache()
+    .start(fault, 1, { targets: refusedBy })
+    .perform(0, 'put', ['k', 2], ['k', 2], { refusedBy })
+    .history();
   expect(summaryOf(checkNoNeedlessMiss(history))).toBe(summary);
 });

@@ -9,18 +9,21 @@ import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 import { rateText } from '../../../../../src/claims/claim-result.ts';
 
-const checkDetectorAccuracy = detectorAccuracy({ lookBackTolerances: 8 }).check;
+const checkDetectorAccuracy = detectorAccuracy({ toleratedMicros: 100_000, lookBackTolerances: 8 }).check;
 
-const DEAD = { member: 's2', toleratedMicros: 100_000 };
+const DEAD = { member: 's2', status: 'faulty', incarnation: 1 };
+
+/** Without a suspicion timeout, only the faults matter. */
+const cluster = (): Recording => new Recording().planned({ suspicionMicros: 0 });
 
 /** Pauses s2 for the first number of milliseconds; s1 declares it dead the second number later. */
 function paused(forMillis: number, thenMillis: number): Recording {
-  return new Recording()
+  return cluster()
     .start('pause', 1, { targets: ['s2'] })
     .wait(forMillis)
     .stop('pause', 1)
     .wait(thenMillis)
-    .observe('s1', 'declared-dead', DEAD);
+    .observe('s1', 'member', DEAD);
 }
 
 test('a long fault justifies a declaration, a short one does not', () => {
@@ -34,33 +37,51 @@ test('a long fault justifies a declaration, a short one does not', () => {
 
 test('faults add up, count while they last, and are eventually forgotten', () => {
   expect(summaryOf(checkDetectorAccuracy(paused(150, 900).history()))).toBe('violated hasty-death');
-  const twice = new Recording();
+  const twice = cluster();
   for (const fault of [1, 2])
     twice
       .start('loss', fault, { targets: ['s1'] })
       .wait(60)
       .stop('loss', fault)
       .wait(60);
-  expect(summaryOf(checkDetectorAccuracy(twice.observe('s1', 'declared-dead', DEAD).history()))).toBe('holds');
-  const lasting = new Recording().start('loss', 1, { targets: ['s1'] }).wait(150);
-  expect(summaryOf(checkDetectorAccuracy(lasting.observe('s1', 'declared-dead', DEAD).history()))).toBe('holds');
+  expect(summaryOf(checkDetectorAccuracy(twice.observe('s1', 'member', DEAD).history()))).toBe('holds');
+  const lasting = cluster()
+    .start('loss', 1, { targets: ['s1'] })
+    .wait(150);
+  expect(summaryOf(checkDetectorAccuracy(lasting.observe('s1', 'member', DEAD).history()))).toBe('holds');
 });
 
 test('without a fault nothing is shown by silence', () => {
-  expect(summaryOf(checkDetectorAccuracy(new Recording().history()))).toBe('vacuous');
+  expect(summaryOf(checkDetectorAccuracy(cluster().history()))).toBe('vacuous');
 });
 
 test('a declaration without any fault is the hastiest of all', () => {
-  const history = new Recording().observe('s1', 'declared-dead', DEAD).history();
+  const history = cluster().observe('s1', 'member', DEAD).history();
   expect(summaryOf(checkDetectorAccuracy(history))).toBe('violated hasty-death');
 });
 
+test.each([
+  [1, 100, 'holds'],
+  [1, 90, 'violated premature-death'],
+  [0, 100, 'violated premature-death'],
+])(
+  'incarnation 1 is declared dead after a suspicion of incarnation %i for %i ms: %s',
+  (incarnation, millis, expected) => {
+    const recording = new Recording()
+      .planned({ suspicionMicros: 100_000 })
+      .start('pause', 1, { targets: ['s2'] })
+      .wait(200);
+    recording.observe('s3', 'member', { member: 's2', status: 'suspect', incarnation }).wait(millis);
+    expect(summaryOf(checkDetectorAccuracy(recording.observe('s1', 'member', DEAD).history()))).toBe(expected);
+  },
+);
+
 test('who was declared dead while it ran is counted', () => {
-  const recording = new Recording()
+  const recording = cluster()
     .start('crash', 1, { targets: ['s2'] })
-    .observe('s1', 'declared-dead', DEAD)
+    .observe('s1', 'member', DEAD)
     .stop('crash', 1)
-    .observe('s3', 'declared-dead', DEAD);
+    .observe('s3', 'member', DEAD);
   expect(FALSE_DEATHS.measure(recording.history())).toEqual({
     observed: 1,
     of: 2,
@@ -69,14 +90,14 @@ test('who was declared dead while it ran is counted', () => {
 });
 
 test('a failure is detected once, by the first declaration; false ones count by the hour', () => {
-  const history = new Recording()
+  const history = cluster()
     .start('crash', 1, { targets: ['s2'] })
     .wait(2_499)
-    .observe('s1', 'declared-dead', DEAD)
+    .observe('s1', 'member', DEAD)
     .wait(500)
-    .observe('s3', 'declared-dead', DEAD)
+    .observe('s3', 'member', DEAD)
     .stop('crash', 1)
-    .observe('s3', 'declared-dead', DEAD)
+    .observe('s3', 'member', DEAD)
     .wait(57_000)
     .heal()
     .history();

@@ -1,0 +1,168 @@
+import {
+  cite,
+  Cluster,
+  fieldsOf,
+  Findings,
+  groupBy,
+  type Guarantee,
+  type History,
+  plannedSetting,
+  readFaultIntervals,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { type MemberChange, readMemberChanges } from './member-changes.ts';
+
+type Deadlines = {
+  /** Time in which some node notices that a member has stopped or left, if the network is healthy. */
+  readonly noticeMicros: number;
+  /** Time by which a timer or a command may be late on a running node. */
+  readonly marginMicros: number;
+};
+
+export function detectorCompleteness(deadlines: Deadlines): Guarantee {
+  return {
+    name: 'detector-completeness',
+    promise: 'A node that stops is soon suspected and then declared dead, and one that is ordered to leave does so.',
+    evidence: 'white-box',
+    parameters: deadlines,
+    anomalies: {
+      'unnoticed-absence': 'A node had stopped or left, but all others still considered it alive.',
+      'endless-suspicion': 'A suspicion was neither refuted nor confirmed in time.',
+      'ignored-leave': 'A running node stayed in the ring although it was ordered to leave.',
+    },
+    check: (history) => new Completeness(history, deadlines).check(),
+  };
+}
+
+const NANOS_PER_MICRO = 1000;
+
+/** Faults that neither lose nor delay messages between running nodes. */
+const SPARING_THE_NETWORK = [
+  ...['crash', 'power-loss', 'pause', 'restart-loop', 'rolling-upgrade', 'membership-change', 'hot-key'],
+  ...['clock-offset', 'clock-drift', 'clock-jump', 'clock-rates', 'slow-disk', 'stalled-disk'],
+];
+/** A node accuses a member only if a helper answers, or if it has fewer than three. Four nodes always have one. */
+const MIN_WITNESSES = 4;
+
+/** Completeness of a failure detector (Chandra and Toueg, JACM 1996), with deadlines. O((changes + faults)²). */
+class Completeness {
+  readonly #history: History;
+  readonly #deadlines: Deadlines;
+  readonly #cluster: Cluster | undefined;
+  /** By node and member. */
+  readonly #changes: ReadonlyMap<string, readonly MemberChange[]>;
+  readonly #findings = new Findings();
+
+  constructor(history: History, deadlines: Deadlines) {
+    this.#history = history;
+    this.#deadlines = deadlines;
+    this.#cluster = Cluster.of(history);
+    this.#changes = groupBy(history.view(readMemberChanges), ({ by, member }) => `${by} ${member}`);
+  }
+
+  check(): Verdict {
+    const exercised = {
+      absences: this.#checkAbsences(),
+      suspicions: this.#checkSuspicions(),
+      orders: this.#checkOrders(),
+    };
+    const isIdle = exercised.absences + exercised.suspicions + exercised.orders === 0;
+    return verdictOf(this.#findings.all(), exercised, isIdle ? 'no node was suspected or absent for long' : undefined);
+  }
+
+  #checkAbsences(): number {
+    const { noticeMicros } = this.#deadlines;
+    const disturbed = readFaultIntervals(this.#history, SPARING_THE_NETWORK);
+    const servers = this.#cluster?.topology.servers.map(({ name }) => name) ?? [];
+    let due = 0;
+    for (const event of this.#history.nemesis().filter(({ f }) => /^(start|stop)-/.test(f))) {
+      const [from, until] = [event.time, event.time + noticeMicros * NANOS_PER_MICRO];
+      if (disturbed.some((fault) => fault.from < until && fault.until > from)) continue;
+      const running = servers.filter((name) => this.#isThroughout(name, 1, from, until));
+      const hasLeft = (name: string): boolean => this.#keeps(name, name, 'leave', from, until);
+      const witnesses = running.filter((name) => !hasLeft(name));
+      if (witnesses.length < MIN_WITNESSES) continue;
+      for (const member of servers.filter((name) => this.#isThroughout(name, 0, from, until) || hasLeft(name))) {
+        due++;
+        if (witnesses.every((name) => this.#keeps(name, member, 'alive', from, until)))
+          this.#findings.add(
+            'unnoticed-absence',
+            () =>
+              sentence`${cite.node(member)} had stopped or left for ${cite.duration(noticeMicros)}${cite.entries(event)}, but ${cite.list(witnesses.map(cite.node))} still considered it alive.`,
+          );
+      }
+    }
+    return due;
+  }
+
+  #checkSuspicions(): number {
+    const suspicions = this.#history.view(readMemberChanges).filter(({ status }) => status === 'suspect');
+    if (suspicions.length === 0) return 0;
+    const micros = plannedSetting(this.#history, 'suspicionMicros') + this.#deadlines.marginMicros;
+    const due = suspicions.filter(({ by, report: { time } }) =>
+      this.#isResponsive(by, time, time + micros * NANOS_PER_MICRO),
+    );
+    for (const { by, member, report } of due) {
+      const next = this.#changes.get(`${by} ${member}`)?.find((change) => change.report.index > report.index);
+      if ((next?.report.time ?? Infinity) > report.time + micros * NANOS_PER_MICRO)
+        this.#findings.add(
+          'endless-suspicion',
+          () =>
+            sentence`${cite.node(by)} suspected ${cite.node(member)}${cite.entries(report)} for more than ${cite.duration(micros)}.`,
+        );
+    }
+    return due.length;
+  }
+
+  #checkOrders(): number {
+    let due = 0;
+    for (const order of this.#history.nemesis().filter(({ f }) => f === 'start-membership-change')) {
+      const [from, until] = [order.time, order.time + this.#deadlines.marginMicros * NANOS_PER_MICRO];
+      const { targets } = fieldsOf(order, '{ targets }');
+      for (const node of [targets]
+        .flat()
+        .map(String)
+        .filter((name) => this.#isResponsive(name, from, until))) {
+        due++;
+        if (!this.#entriesDuring(node, node, from, until).some((change) => change?.status === 'leave'))
+          this.#findings.add(
+            'ignored-leave',
+            () => sentence`${cite.node(node)} was ordered to leave${cite.entries(order)}, but stayed in its own ring.`,
+          );
+      }
+    }
+    return due;
+  }
+
+  /** Whether a node ran at full speed during an interval that the history covers. */
+  #isResponsive(node: string, from: number, until: number): boolean {
+    const slow = this.#history.nemesis().filter(({ f }) => f === 'start-slow-cpu');
+    const isEverSlow = slow.some(
+      (fault) => fault.time < until && [fieldsOf(fault, '{ targets }')['targets']].flat().includes(node),
+    );
+    return !isEverSlow && this.#isThroughout(node, 1, from, until);
+  }
+
+  /** Whether a node was running (1) or stopped (0) during an interval that the history covers. */
+  #isThroughout(node: string, live: 0 | 1, from: number, until: number): boolean {
+    if (this.#cluster === undefined || until > (this.#history.operations.at(-1)?.time ?? 0)) return false;
+    const number = this.#cluster.topology.servers.findIndex(({ name }) => name === node);
+    return this.#cluster.states.every(
+      (state) => state.untilNanos <= from || state.fromNanos > until || state.live[number] === live,
+    );
+  }
+
+  #keeps(node: string, member: string, status: MemberChange['status'], from: number, until: number): boolean {
+    return this.#entriesDuring(node, member, from, until).every((change) => change?.status === status);
+  }
+
+  /** The entry at the start of an interval, or undefined if the node had none, and those that replaced it. */
+  #entriesDuring(node: string, member: string, from: number, until: number): readonly (MemberChange | undefined)[] {
+    const changes = this.#changes.get(`${node} ${member}`) ?? [];
+    const start = this.#history.observations('start').findLast(({ process, time }) => process === node && time <= from);
+    const first = changes.findLast(({ report }) => report.time <= from && report.index > (start?.index ?? -1));
+    return [first, ...changes.filter(({ report: { time } }) => time > from && time <= until)];
+  }
+}
