@@ -1,4 +1,6 @@
 // The verdicts of the example nodes in Rust, Python and JavaScript. Interpreters start slowly, so clusters are small.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { parseTestFlags } from '../../src/cli/maelstrom-options.ts';
 import type { BinTest } from '../../src/program/bin-test.ts';
@@ -10,6 +12,7 @@ import { shrinkPlan } from '../../src/search/shrink/shrink-plan.ts';
 import { signaturesOf } from '../../src/search/shrink/signature.ts';
 import type { System } from '../../src/system/system.ts';
 import { exampleNode, requireSupervisor, requireTools } from '../helpers/programs.ts';
+import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const ONE_BUSY_NODE = '--node-count 1 --concurrency 8 --rate 500 --time-limit 0.4';
 
@@ -71,4 +74,15 @@ test.for(BUGGY)('%s violates %s, in 12 operations and 2 faults', async ([node, g
     return;
   }
   expect.unreachable(`no failure in ${MAX_SEEDS} seeds`);
+});
+
+test('the first node of the Python tutorial fails under partitions, and the second passes', (context) => {
+  const page = readFileSync('docs/tutorials/maelstrom-python.md', 'utf8');
+  const verdicts = [...page.matchAll(/^```python\n(.*?)^```$/gms)].map(([, code]) => {
+    const path = join(temporaryFolder(), 'node.py');
+    writeFileSync(path, code!);
+    const system = systemOf(context, path, '-w g-counter --node-count 3 --time-limit 20 --nemesis partition');
+    return runPlan(system, planOf(system, 1)).result.claimResult.verdict;
+  });
+  expect(verdicts).toEqual(['violated', 'holds']);
 });
