@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { copyFileSync, existsSync, mkdtempSync, renameSync, rmSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { cacheFolder } from '../build-cache.ts';
 import { ProgramFailure } from '../engine.ts';
 
@@ -19,33 +19,35 @@ const TARGETS = {
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [/go\.mod file not found|cannot find main module/, 'Run `go mod init node` in that folder.'],
   [/no Go files in|no main packages to build|requires exactly one main package/, 'Pass the folder of a main package.'],
+  [/main redeclared in this block/, 'If each file is a program, pass one file.'],
   [/unsupported GOOS\/GOARCH pair/, 'Install Go 1.21 or later.'],
   [/missing go\.sum entry|no required module provides|updates to go\.mod needed/, 'Run `go mod tidy` in that folder.'],
 ];
 
 /**
- * Builds the main package in a folder, and returns the path of the result in the cache. Equal sources and an equal Go
+ * Builds the main package in a folder or in a single `.go` file, and returns the path of the result in the cache. Equal sources and an equal Go
  * version give equal bytes, in any folder.
  *
  * @throws ProgramFailure with the compiler's output. A package that fails for `wasip1` may still build as `native`.
  */
-export function buildGoPackage(folder: string, target: keyof typeof TARGETS = 'wasip1'): string {
+export function buildGoPackage(path: string, target: keyof typeof TARGETS = 'wasip1'): string {
   const { extension, env, flags } = TARGETS[target];
-  const key = createHash('sha256').update(resolve(folder)).digest('hex').slice(0, 16);
+  const [cwd, source] = statSync(path).isDirectory() ? [path, '.'] : [dirname(path), resolve(path)];
+  const key = createHash('sha256').update(resolve(path)).digest('hex').slice(0, 16);
   const cached = join(cacheFolder(), `go-${key}${extension}`);
   // Other processes may build or read the same file. Go links again only if the copy is out of date.
   const scratch = mkdtempSync(`${cached}.`);
   const output = join(scratch, `program${extension}`);
   try {
     if (existsSync(cached)) copyFileSync(cached, output);
-    const args = ['build', '-buildmode=exe', '-trimpath', '-buildvcs=false', ...flags, '-o', output, '.'];
-    const result = spawnSync('go', args, { cwd: folder, env: { ...process.env, ...env }, encoding: 'utf8' });
+    const args = ['build', '-buildmode=exe', '-trimpath', '-buildvcs=false', ...flags, '-o', output, source];
+    const result = spawnSync('go', args, { cwd, env: { ...process.env, ...env }, encoding: 'utf8' });
     if (result.error !== undefined)
       throw new ProgramFailure(
-        `cannot run \`go\` to build ${folder}: ${result.error.message}. ` +
+        `cannot run \`go\` to build ${path}: ${result.error.message}. ` +
           'Install Go 1.21 or later (https://go.dev/dl), or pass a built program.',
       );
-    if (result.status !== 0) throw new ProgramFailure(describeFailure(folder, target, result.stderr));
+    if (result.status !== 0) throw new ProgramFailure(describeFailure(path, target, result.stderr));
     renameSync(output, cached);
     return cached;
   } finally {
@@ -53,9 +55,9 @@ export function buildGoPackage(folder: string, target: keyof typeof TARGETS = 'w
   }
 }
 
-function describeFailure(folder: string, target: keyof typeof TARGETS, stderr: string): string {
+function describeFailure(path: string, target: keyof typeof TARGETS, stderr: string): string {
   const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('go: downloading'));
   const advice = ADVICE.filter(([pattern]) => pattern.test(stderr)).map(([, text]) => text);
-  const heading = `cannot build the Go package ${folder}${target === 'wasip1' ? ' for wasip1' : ''}:`;
+  const heading = `cannot build the Go package ${path}${target === 'wasip1' ? ' for wasip1' : ''}:`;
   return [heading, ...lines.map((line) => `  ${line}`), ...advice].join('\n');
 }
