@@ -7,6 +7,7 @@ import { buildGoPackage } from '../../src/program/engines/wasi/build-go-package.
 import { patchGoModule } from '../../src/program/engines/wasi/patch-go-module.ts';
 import { openWasiEngine, type WasiLimits } from '../../src/program/engines/wasi/wasi-engine.ts';
 import { WasmBinary } from '../../src/program/engines/wasi/wasm-binary.ts';
+import { requireTools } from '../helpers/programs.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const PROBE = 'test/fixtures/programs/go-probe';
@@ -16,7 +17,8 @@ const SECOND = 1_000_000;
 let probe: Buffer;
 let go: Engine;
 
-beforeEach(() => {
+beforeEach((context) => {
+  requireTools(context, 'go');
   probe ??= readFileSync(buildGoPackage(PROBE));
   go ??= open(probe);
   // A worker cannot load TypeScript.
@@ -118,7 +120,7 @@ describe('a Go module', () => {
   it('loses updates between two critical sections, repeatably, and none inside of one', () => {
     const totals = (command: string): number[] => {
       const run = start(go);
-      return Array.from({ length: 20 }, () => Number(run(command).stdout));
+      return Array.from({ length: 3 }, () => run(`${command}\n${command}`).stdout.split('\n').map(Number)).flat();
     };
     const unlocked = totals('race');
     expect(Math.min(...unlocked)).toBeLessThan(200);

@@ -44,13 +44,13 @@ function hashOf(content: Buffer, args: readonly string[]): string {
 }
 
 /** Prefers WebAssembly, but some packages need system calls that only a native build has. */
-function buildFolder(folder: string, forced: EngineName | undefined): string {
-  if (forced !== undefined) return buildGoPackage(folder, forced === 'wasi' ? 'wasip1' : 'native');
+function buildGo(source: string, forced: EngineName | undefined): string {
+  if (forced !== undefined) return buildGoPackage(source, forced === 'wasi' ? 'wasip1' : 'native');
   try {
-    return buildGoPackage(folder);
+    return buildGoPackage(source);
   } catch (error) {
     if (!(error instanceof ProgramFailure)) throw error;
-    return buildGoPackage(folder, 'native');
+    return buildGoPackage(source, 'native');
   }
 }
 
@@ -61,7 +61,9 @@ function buildFolder(folder: string, forced: EngineName | undefined): string {
  * @throws ProgramFailure if the program is missing or cannot be run, or if the forced engine cannot run it
  */
 export function chooseEngine({ path: named, args }: ProgramSpec, forced?: EngineName): EngineChoice {
-  const path = statOf(named)?.isDirectory() ? buildFolder(named, forced) : named;
+  const stats = statOf(named);
+  const isGo = stats !== undefined && (stats.isDirectory() || extname(named) === '.go');
+  const path = isGo ? buildGo(named, forced) : named;
   const content = read(path);
   const hash = hashOf(content, args);
   if (extname(path) === '.wasm') {

@@ -37,15 +37,20 @@ export class SystemCallError extends Error {
 export class Memory {
   #memory: CommandExports['memory'] | undefined;
   #bytes: Buffer = Buffer.alloc(0);
+  #view = new DataView(new ArrayBuffer(0));
 
   attach(memory: CommandExports['memory']): void {
     this.#memory = memory;
   }
 
   get bytes(): Buffer {
-    // Growth detaches the old buffer.
-    if (this.#bytes.length === 0) this.#bytes = Buffer.from(this.#memory!.buffer);
+    this.#refresh();
     return this.#bytes;
+  }
+
+  get view(): DataView {
+    this.#refresh();
+    return this.#view;
   }
 
   slice(address: number, length: number): Buffer {
@@ -53,18 +58,18 @@ export class Memory {
   }
 
   u32(address: number): number {
-    return this.bytes.readUInt32LE(address >>> 0);
+    return this.view.getUint32(address >>> 0, true);
   }
 
   /** Returns 0, the result of a successful call. */
   setU32(address: number, value: number): 0 {
-    this.bytes.writeUInt32LE(value, address >>> 0);
+    this.view.setUint32(address >>> 0, value, true);
     return 0;
   }
 
   /** Returns 0, the result of a successful call. */
   setU64(address: number, value: number | bigint): 0 {
-    this.bytes.writeBigUInt64LE(BigInt(value), address >>> 0);
+    this.view.setBigUint64(address >>> 0, BigInt(value), true);
     return 0;
   }
 
@@ -74,5 +79,12 @@ export class Memory {
     for (let vector = vectors; vector < vectors + 8 * count; vector += 8)
       total += transfer(this.slice(this.u32(vector), this.u32(vector + 4)));
     return this.setU32(result, total);
+  }
+
+  /** Growth of the memory detaches its old buffer. */
+  #refresh(): void {
+    if (this.#bytes.length > 0) return;
+    this.#bytes = Buffer.from(this.#memory!.buffer);
+    this.#view = new DataView(this.#memory!.buffer);
   }
 }

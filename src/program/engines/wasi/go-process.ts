@@ -6,8 +6,11 @@ import type { CommandExports } from './webassembly.ts';
 
 /** The offsets of `stackguard0` and `stackguard1` in `runtime.g`. */
 const [STACK_GUARD, SYSTEM_STACK_GUARD] = [16, 24];
-/** Each step draws the maximum number of preemption points between two preemptions from these. */
-const MAX_GAPS = [8, 64, 2 ** 30];
+/** A step with preemption draws the maximum number of preemption points between two preemptions from these. */
+const MAX_GAPS = [8, 32];
+const NEVER = 2 ** 30;
+/** Preemption costs time, and most races need several messages at once. Of the other steps, one in this many has it. */
+const QUIET_STEP_ODDS = 8;
 const PREEMPTION = purposeOf('preemption');
 
 /** A process of a patched Go module. It runs on the caller's thread, and preempts goroutines at seeded points. */
@@ -34,12 +37,14 @@ export class GoProcess implements ProgramProcess {
     host.beginStep(clocks, input);
     this.#stepMicros = clocks.monotonicMicros;
     this.#draws = 0;
-    this.#maxGap = MAX_GAPS[this.#draw(MAX_GAPS.length)]!;
+    const hasSeveralLines = input.indexOf('\n') < input.length - 1;
+    const isPreempted = hasSeveralLines || this.#draw(QUIET_STEP_ODDS) === 0;
+    this.#maxGap = isPreempted ? MAX_GAPS[this.#draw(MAX_GAPS.length)]! : NEVER;
     go.countdown.value = 1 + this.#draw(this.#maxGap);
     go.fuel.value = this.#maxJumps;
     try {
       if (isStarted) {
-        go[`restart ${go.waiting.value}`]!(0);
+        go[go.waiting.value]!(0);
         go.resume();
       } else go._start();
       return host.endStep();
@@ -60,10 +65,10 @@ export class GoProcess implements ProgramProcess {
     if (go.countdown.value !== 0) return;
     go.countdown.value = 1 + this.#draw(this.#maxGap);
     const goroutine = Number(go.goroutine.value);
-    const { bytes } = host.memory;
+    const { view } = host.memory;
     // Timers send to channels from the scheduler's stack, which cannot be preempted. Only that has a second guard.
-    if (bytes.readInt32LE(goroutine + SYSTEM_STACK_GUARD) === -1)
-      bytes.writeBigInt64LE(BigInt(STACK_PREEMPT), goroutine + STACK_GUARD);
+    if (view.getInt32(goroutine + SYSTEM_STACK_GUARD, true) === -1)
+      view.setBigInt64(goroutine + STACK_GUARD, BigInt(STACK_PREEMPT), true);
   }
 
   #draw(bound: number): number {

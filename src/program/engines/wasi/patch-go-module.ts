@@ -8,9 +8,9 @@ import type { WasmGlobal } from './webassembly.ts';
 export interface PatchExports {
   /** Go's dispatch loop. It returns when an import has returned `WAIT`. */
   resume(): void;
-  /** The function that called that import. Call `restart <index>`, then `resume`, as a kernel restarts a system call. */
+  /** The name of the export that called that import. Call it again, then `resume`, as a kernel restarts a system call. */
   readonly waiting: WasmGlobal<number>;
-  readonly [restart: `restart ${number}`]: (block: 0) => void;
+  readonly [waiting: number]: (block: 0) => void;
   /** The number of jumps that are left. The module traps when it reaches 0. */
   readonly fuel: WasmGlobal<number>;
   /** The number of preemption points until the module calls `sched_yield`, right before a stack check. */
@@ -80,7 +80,7 @@ function makeWaitsRestartable(binary: WasmBinary): boolean {
         const unwind = [CONST, ++count, GLOBAL_SET, waiting, CONST, 1, GLOBAL_SET, PAUSE, CONST, 1, RETURN];
         const check = [LOCAL_TEE, 0, CONST, MINUS_ONE, EQ, IF, NO_RESULT, ...unwind, END, LOCAL_GET, 0];
         insert(wrapper, wrapper.body.indexOf(pattern) + call.length, check);
-        binary.addExport(`restart ${count}`, EXPORT_KIND.function, wrapper.index);
+        binary.addExport(String(count), EXPORT_KIND.function, wrapper.index);
       }
     }
   }

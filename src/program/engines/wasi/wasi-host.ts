@@ -136,7 +136,7 @@ export class WasiHost {
         continue;
       }
       const event = (events >>> 0) + readyCount++ * EVENT_BYTES;
-      bytes.fill(0, event, event + EVENT_BYTES).copyWithin(event, subscription, subscription + 8);
+      for (let offset = 0; offset < EVENT_BYTES; offset++) bytes[event + offset] = offset < 8 ? bytes[subscription + offset]! : 0;
       bytes[event + 10] = type;
     }
     if (readyCount === 0) {
@@ -149,8 +149,8 @@ export class WasiHost {
 
   /** The monotonic time at which a subscription to a clock is ready. */
   #dueMicros(subscription: number, startMicros: number): number {
-    const { bytes } = this.memory;
-    const micros = Math.ceil(Number(bytes.readBigUInt64LE(subscription + 24)) / NANOS_PER_MICRO);
+    const { bytes, view } = this.memory;
+    const micros = Math.ceil(Number(view.getBigUint64(subscription + 24, true)) / NANOS_PER_MICRO);
     if (bytes[subscription + 40]! & ABSOLUTE_TIME)
       return micros - (bytes.readUInt32LE(subscription + 16) === REALTIME_CLOCK ? this.#wallOffsetMicros : 0);
     return micros === 0 ? startMicros : startMicros + Math.max(micros, MIN_SLEEP_MICROS);
