@@ -3,8 +3,8 @@ import { HistoryError, show } from '../history-error.ts';
 import type { Operation } from '../operation.generated.ts';
 import { orderFields } from '../operation.ts';
 
-/** Detects texts with numbers that `JSON.parse` may round: many digits, or a three-digit exponent. */
-const LARGE_NUMBER = /\d{16}|[eE]\+?\d{3}/;
+/** Detects texts with numbers that `JSON.parse` may round: integers from 9e15, or a three-digit exponent. */
+const LARGE_NUMBER = /\d{17}|9\d{15}|[eE]\+?\d{3}/;
 const TOKEN = /"(?:[^"\\]|\\.)*"|[^\s[\]{},:"]+|[[\]{},:]/g;
 const INTEGER = /^-?\d+$/;
 

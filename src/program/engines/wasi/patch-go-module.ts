@@ -25,12 +25,15 @@ export const STACK_PREEMPT = -1314;
 const [UNREACHABLE, BLOCK, LOOP, IF, END, RETURN, CALL, DROP] = [0x00, 0x02, 0x03, 0x04, 0x0b, 0x0f, 0x10, 0x1a];
 const [LOCAL_GET, LOCAL_SET, LOCAL_TEE, GLOBAL_GET, GLOBAL_SET] = [0x20, 0x21, 0x22, 0x23, 0x24];
 const [LOAD, CONST, EQZ, EQ, LE_U, ADD, SUB, WRAP] = [0x28, 0x41, 0x45, 0x46, 0x4d, 0x6a, 0x6b, 0xa7];
+const [STORE, I64_STORE32, I64_CONST] = [0x36, 0x3e, 0x42];
 const [NO_RESULT, MINUS_ONE] = [0x40, 0x7f];
 
 /** Go's globals are SP, CTXT, g, RET0 to RET3, and PAUSE. */
 const [SP, G, PAUSE, GO_GLOBALS] = [0, 2, 7, 8];
 const RELOAD_SP = [GLOBAL_GET, SP, LOCAL_SET, 1];
 const LOAD_STACK_GUARD = Buffer.of(GLOBAL_GET, G, WRAP, LOAD, 2, 16);
+/** Has no locals, pops the return address, and returns without unwinding. */
+const EMPTY_FUNCTION = Buffer.of(0, GLOBAL_GET, SP, CONST, 8, ADD, GLOBAL_SET, SP, CONST, 0, END);
 
 const WAITING_IMPORTS = ['poll_oneoff', 'fd_read', 'fd_write', 'fd_pwrite', 'fd_sync'];
 /** Goroutines interact through these functions. The linker writes `sync.(*Mutex).Lock` as `sync.__Mutex_.Lock`. */
@@ -48,11 +51,8 @@ export function patchGoModule(bytes: Buffer): Buffer | undefined {
   binary.addExport('goroutine', EXPORT_KIND.global, G);
   if (!makeWaitsRestartable(binary) || !countJumps(binary)) return undefined;
   addPreemptionPoints(binary);
-  for (const each of binary.functions) {
-    // No locals; pop the return address; return without unwinding.
-    if (SIGNAL_LOOPS.test(each.name ?? ''))
-      each.body = Buffer.of(0, GLOBAL_GET, SP, CONST, 8, ADD, GLOBAL_SET, SP, CONST, 0, END);
-  }
+  enlargeStacks(binary);
+  for (const each of binary.functions) if (SIGNAL_LOOPS.test(each.name ?? '')) each.body = EMPTY_FUNCTION;
   return binary.encode();
 }
 
@@ -92,8 +92,7 @@ function countJumps(binary: WasmBinary): boolean {
   const burnFuel = countDown(binary.addGlobal('fuel'), [UNREACHABLE]);
   let count = 0;
   for (const each of binary.functions) {
-    const reader = new Reader(each.body);
-    reader.list(() => [reader.integer(), reader.integer()]);
+    const reader = instructionsOf(each);
     reader.skip(...RELOAD_SP);
     reader.skip(BLOCK, NO_RESULT);
     if (!reader.skip(LOOP, NO_RESULT)) continue;
@@ -119,6 +118,28 @@ function addPreemptionPoints(binary: WasmBinary): void {
     const isSafe = !reader.skip(CONST) || (reader.integer() < -STACK_PREEMPT && reader.skip(ADD));
     if (isSafe && reader.skip(LE_U, IF)) insert(each, position, point);
   }
+}
+
+/**
+ * Starts goroutines with stacks of 8 KiB instead of 2. A node that starts one for each message otherwise spends a seventh
+ * of its time on copying stacks. The address of `startingStackSize` is taken from the function that adapts it.
+ */
+function enlargeStacks(binary: WasmBinary): void {
+  const adapt = binary.functions.find(({ name }) => name === 'runtime.gcComputeStartingStackSize');
+  const end = adapt?.body.indexOf(Buffer.of(WRAP, I64_CONST, ...leb(2048), I64_STORE32, 2, 0)) ?? -1;
+  if (adapt === undefined || end < 0) return;
+  const start = adapt.body.subarray(0, end - 1).findLastIndex((byte) => byte < 0x80);
+  if (adapt.body[start] !== I64_CONST) return;
+  const [address, signed8192] = [adapt.body.subarray(start + 1, end), [0x80, 0xc0, 0]];
+  const entry = binary.exportedFunction('_start')!;
+  insert(entry, instructionsOf(entry).position, [CONST, ...address, CONST, ...signed8192, STORE, 2, 0]);
+  adapt.body = EMPTY_FUNCTION;
+}
+
+function instructionsOf({ body }: WasmFunction): Reader {
+  const reader = new Reader(body);
+  reader.list(() => [reader.integer(), reader.integer()]);
+  return reader;
 }
 
 /** `if (--global == 0) action` */

@@ -90,7 +90,7 @@ export class WasiHost {
 
   #processCalls(args: readonly string[], seed: number, onYield: HostHooks['onYield']): SystemCalls {
     const { memory } = this;
-    let draws = 0;
+    const fillRandom = randomBytes(seed);
     return {
       ...stringListCalls(memory, 'args', [PROGRAM_NAME, ...args]),
       ...stringListCalls(memory, 'environ', ENVIRONMENT),
@@ -101,10 +101,8 @@ export class WasiHost {
       },
       poll_oneoff: (subscriptions: number, events: number, count: number, result: number) =>
         this.#poll(subscriptions, events, count, result),
-      // Programs make identifiers from these bytes, so the streams of two seeds must never overlap.
-      random_get: (buffer: number, outputLength: number) => {
-        const bytes = createHash('shake256', { outputLength }).update(`${seed} ${draws++}`).digest();
-        bytes.copy(memory.slice(buffer, outputLength));
+      random_get: (buffer: number, length: number) => {
+        fillRandom(memory.slice(buffer, length));
         return 0;
       },
       sched_yield: () => {
@@ -136,7 +134,8 @@ export class WasiHost {
         continue;
       }
       const event = (events >>> 0) + readyCount++ * EVENT_BYTES;
-      for (let offset = 0; offset < EVENT_BYTES; offset++) bytes[event + offset] = offset < 8 ? bytes[subscription + offset]! : 0;
+      for (let offset = 0; offset < EVENT_BYTES; offset++)
+        bytes[event + offset] = offset < 8 ? bytes[subscription + offset]! : 0;
       bytes[event + 10] = type;
     }
     if (readyCount === 0) {
@@ -168,6 +167,20 @@ function asImport(call: SystemCalls[string] | undefined, block: HostHooks['block
     } catch (error) {
       if (error instanceof SystemCallError) return error.errno;
       throw error;
+    }
+  };
+}
+
+/** Programs make identifiers from these bytes, so the streams of two seeds must never overlap. */
+function randomBytes(seed: number): (target: Buffer) => void {
+  let [block, blockCount, position] = [Buffer.alloc(0), 0, 0];
+  return (target) => {
+    for (let i = 0; i < target.length; i++) {
+      if (position === block.length) {
+        block = createHash('shake256', { outputLength: 1024 }).update(`${seed} ${blockCount++}`).digest();
+        position = 0;
+      }
+      target[i] = block[position++]!;
     }
   };
 }
