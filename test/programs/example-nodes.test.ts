@@ -1,4 +1,4 @@
-// The verdicts of the example nodes in Rust, Python and JavaScript. Interpreters start slowly, so clusters are small.
+// The verdicts of the example nodes. Interpreters start slowly, so clusters are small.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
@@ -15,9 +15,13 @@ import { exampleNode, requireSupervisor, requireTools } from '../helpers/program
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const ONE_BUSY_NODE = '--node-count 1 --concurrency 8 --rate 500 --time-limit 0.4';
+const ALL_FAULTS = 'network,kill,pause,clock,power-loss,mid-write-power-loss,slow-disk,stalled-disk';
 
-/** The node, and the flags of its test. */
+/** The node with its arguments, and the flags of its test. */
 const CORRECT = [
+  ['go/broadcast', '-w broadcast --node-count 3 --time-limit 5 --recovery 2 --nemesis network,pause'],
+  ['go/kafka', '-w kafka --node-count 2 --time-limit 3 --rate 30 --recovery 2 --nemesis kill'],
+  ['go/raft-kv', `-w lin-kv --node-count 3 --time-limit 20 --recovery 3 --nemesis ${ALL_FAULTS}`],
   ['rust/pn_counter.rs', '-w pn-counter --node-count 3 --time-limit 5 --recovery 2 --nemesis network'],
   ['rust/lin_kv.rs', `-w lin-kv ${ONE_BUSY_NODE}`],
   ['python/g_set.py', '-w g-set --node-count 2 --time-limit 5 --recovery 2 --nemesis partition,pause'],
@@ -26,6 +30,13 @@ const CORRECT = [
 
 /** The node, the guarantee that it violates, and the flags of its test. */
 const BUGGY = [
+  ['go/broadcast-no-retry', 'set-full', '-w broadcast --node-count 3 --time-limit 10 --nemesis partition'],
+  ['go/counter-race', 'pn-counter', `-w g-counter ${ONE_BUSY_NODE}`],
+  [
+    'go/raft-kv -no-sync',
+    'linearizable-cas-register',
+    '-w lin-kv --node-count 1 --time-limit 8 --recovery 3 --key-count 1 --nemesis power-loss --nemesis-interval 2',
+  ],
   ['rust/lin_kv_race.rs', 'linearizable-cas-register', `-w lin-kv ${ONE_BUSY_NODE}`],
   ['python/unique_ids_in_memory.py', 'unique-ids', '-w unique-ids --node-count 1 --time-limit 5 --nemesis kill'],
   [
@@ -40,9 +51,11 @@ const BUGGY = [
 const MAX_SEEDS = 200;
 
 function systemOf(context: TestContext, node: string, flags: string): System {
-  requireSupervisor(context);
+  const [name, ...args] = node.split(' ');
+  if (node.startsWith('go/')) requireTools(context, 'go');
+  else requireSupervisor(context);
   requireTools(context, ...(node.endsWith('.rs') ? ['rustc'] : node.endsWith('.py') ? ['python3'] : []));
-  const program = { path: exampleNode(node), args: [] };
+  const program = { path: exampleNode(name!), args };
   const binTest: BinTest = { name: 'example', program, directory: '/', options: parseTestFlags(flags).options };
   return systemsFor(new URLSearchParams({ test: JSON.stringify(binTest) }))[0]!;
 }
