@@ -6,8 +6,8 @@ import { INVENTORY } from './listed-bugs/inventory.ts';
 import { KAFKA } from './listed-bugs/kafka.ts';
 import type { Edit, Bug } from './listed-bugs/bug.ts';
 import { NETFLIX } from './listed-bugs/netflix.ts';
-import { SCHEMALESS } from './listed-bugs/schemaless.ts';
 import { RINGPOP } from './listed-bugs/ringpop.ts';
+import { SCHEMALESS } from './listed-bugs/schemaless.ts';
 import { SPANNER } from './listed-bugs/spanner.ts';
 import { STRIPE } from './listed-bugs/stripe.ts';
 import { TWITTER } from './listed-bugs/twitter.ts';
@@ -23,8 +23,8 @@ const BY_SYSTEM = {
   inventory: INVENTORY,
   kafka: KAFKA,
   netflix: NETFLIX,
-  schemaless: SCHEMALESS,
   ringpop: RINGPOP,
+  schemaless: SCHEMALESS,
   spanner: SPANNER,
   stripe: STRIPE,
   twitter: TWITTER,

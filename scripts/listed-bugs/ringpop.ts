@@ -34,7 +34,7 @@ export const RINGPOP: readonly Bug[] = [
   {
     bug: 'a repeated end of a trip frees its driver again',
     file: 'ringpop/trip-store.ts',
-    right: " || known?.status === 'ended'",
+    right: " || known.status === 'ended'",
     wrong: '',
   },
 ];

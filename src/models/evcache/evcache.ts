@@ -30,7 +30,7 @@ export const EVCACHE: DefinedSystem<Mechanisms> = defineSystem({
   drawTopology,
   drawSettings: (random) => ({
     lifeMicros: random.pick([1_500_000, 1_500_000, 4_000_000, 600_000_000, 600_000_000, 600_000_000, 600_000_000]),
-    capacity: random.pick([5, 1_000, 1_000]),
+    capacity: random.pick([3, 1_000, 1_000]),
     missingAnswers: random.pick([0, 1]),
     waitsForQuorum: random.percent(33),
   }),

@@ -102,7 +102,7 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     bug: 'A server accepts any entry for a key that it has evicted, even an older one.',
     anomaly: 'stale set: a late replay brings back a replaced value',
     guarantee: 'coherent-zones',
-    preset: 'gameday',
+    preset: 'flapping',
     mechanisms: { areEvictionsRemembered: false },
   },
   {

@@ -79,8 +79,8 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     name: 'applied-as-they-come',
     bug: 'An index accepts every location that it receives, even if it already has a newer one.',
     anomaly: 'newer location replaced by an older one',
-    guarantee: 'steady-index',
-    preset: 'everything',
+    guarantee: 'location-agreement',
+    preset: 'chaos-monkey',
     mechanisms: { isNewer: () => true },
   },
   {

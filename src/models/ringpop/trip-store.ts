@@ -42,8 +42,13 @@ export function tripStore(
         () => known,
       );
     }
-    if (procedure === 'trip' || known?.status === 'ended') return known ?? null;
-    if (procedure === 'dispatch') return known ?? assign(rows, trip, drivers);
+    if (procedure === 'trip') return known ?? null;
+    if (known !== undefined && (procedure === 'dispatch' || known.status === 'ended')) {
+      // Like any conditional write, a repeated one needs a majority. Only lookups are served under the lease.
+      rows.put(TRIPS, trip, known);
+      return known;
+    }
+    if (procedure === 'dispatch') return assign(rows, trip, drivers);
     const ended: Trip = { trip, driver: known?.driver ?? null, status: 'ended' };
     rows.put(TRIPS, trip, ended);
     if (ended.driver !== null && isDriverFreed) rows.delete(BUSY, ended.driver);

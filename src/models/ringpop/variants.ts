@@ -70,7 +70,7 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     bug: "A request for a map cell is not answered while the cell's owner is unreachable.",
     anomaly: 'a request goes unanswered although a live node was reached',
     guarantee: 'total-availability',
-    preset: 'split-brain',
+    preset: 'partition-2016',
     mechanisms: { isServedByOthers: false },
   },
   {
