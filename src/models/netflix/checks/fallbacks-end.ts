@@ -82,9 +82,16 @@ function check(history: History, { fillMicros, maxAgeMicros, maxFallbackPages }:
         'lasting-fallback',
         () => sentence`${own.at(-1)!} got a fallback, like all final pages of its gateway.`,
       );
-  for (const [client, own] of groupBy(plays, ({ invoke }) => clientOf(topology, invoke.process)))
-    if (own.length > 1 && own.every((play) => resultOf(play)['node'] !== topology.homes[client]))
+  // A bad configuration outlasts the job that pushed it, so devices have to stay away.
+  const misconfigured = history
+    .nemesis()
+    .filter(({ f }) => f === 'start-bad-configuration')
+    .flatMap((start) => fieldsOf(start, '{ targets }')['targets']);
+  for (const [client, own] of groupBy(plays, ({ invoke }) => clientOf(topology, invoke.process))) {
+    const home = topology.homes[client];
+    if (own.length > 1 && !misconfigured.includes(home) && own.every((play) => resultOf(play)['node'] !== home))
       findings.add('lasting-evacuation', () => sentence`${own.at(-1)!} still went to a remote gateway.`);
+  }
   const reason = repeatedPlays === 0 ? 'no title was played twice at a gateway after the recovery' : undefined;
   return verdictOf(findings.all(), { repeatedPlays }, reason);
 }
