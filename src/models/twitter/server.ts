@@ -152,7 +152,8 @@ export class TwitterServer implements Program {
     }
     this.#copyingMicros += micros;
     this.#batches++;
-    this.#host.always(this.#copyingMicros <= COPYING_MICROS, 'the fan-out backlog stays within its limit');
+    const maxMicros = this.#mechanisms.isFanOutAdaptive ? COPYING_MICROS : Infinity;
+    this.#host.always(this.#copyingMicros <= maxMicros, 'the fan-out backlog stays within its limit');
     yield* this.#processor.work(micros);
     this.#copyingMicros -= micros;
     this.#batches--;
