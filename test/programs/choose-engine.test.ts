@@ -28,6 +28,7 @@ test.for([
 });
 
 test.each([
+  ['main.rs', '#![allow(unused)]', 'Build it with cargo'],
   ['node', 'echo hello', 'Add a first line such as "#!/bin/sh"'],
   ['node', '#!/usr/bin/env no-such-interpreter', 'needs no-such-interpreter, which is not installed'],
   ['node', '\x7fELF\0', 'is not executable. Run: chmod +x'],

@@ -41,7 +41,7 @@ function findExecutable(name: string): string | undefined {
 
 /** The command in a file's `#!` line. `env NAME` is reduced to `NAME`, so that a missing interpreter is noticed. */
 function shebangOf(content: Buffer): readonly string[] | undefined {
-  const words = /^#![ \t]*(\S.*)/
+  const words = /^#![ \t]*([/\w].*)/
     .exec(content.toString('utf8', 0, 256))?.[1]!
     .trim()
     .split(/\s+/);
@@ -50,12 +50,14 @@ function shebangOf(content: Buffer): readonly string[] | undefined {
     : words;
 }
 
+const isPython = (path: string): boolean => /^python[\d.]*$/.test(basename(path));
+
 /**
  * The real Python behind a launcher such as pyenv's. A launcher takes longer than Python itself, and selects the
  * version by the working directory, which for a node is a temporary folder.
  */
 function skipPythonLauncher(interpreter: string): string {
-  if (!/^python[\d.]*$/.test(basename(interpreter))) return interpreter;
+  if (!isPython(interpreter)) return interpreter;
   const { status, stdout } = spawnSync(interpreter, ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' });
   return status === 0 && isExecutable(stdout.trim()) ? stdout.trim() : interpreter;
 }
@@ -67,6 +69,7 @@ function skipPythonLauncher(interpreter: string): string {
  * @throws ProgramFailure if the file cannot be run, or its interpreter is not installed
  */
 export function resolveCommand({ path, args }: ProgramSpec, content: Buffer): ProgramSpec {
+  if (isPython(path) && isExecutable(path)) return { path: skipPythonLauncher(path), args };
   const byExtension = INTERPRETERS[extname(path)];
   const [name, ...options] = (IS_WINDOWS ? byExtension : undefined) ?? shebangOf(content) ?? byExtension ?? [];
   if (name !== undefined) {

@@ -41,7 +41,7 @@ function start({ program, folder, port, phase }: StartRequest): void {
   const [file, ...args] = [...GATE, program.path, ...program.args];
   let child;
   try {
-    child = spawn(file, args, { cwd: folder, detached: HAS_PROCESS_GROUPS, windowsHide: true });
+    child = spawn(file!, args, { cwd: folder, detached: HAS_PROCESS_GROUPS, windowsHide: true });
   } catch (error) {
     return fail(error);
   }
