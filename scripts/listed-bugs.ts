@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { CADENCE } from './listed-bugs/cadence.ts';
 import { DYNAMO } from './listed-bugs/dynamo.ts';
 import { EVCACHE } from './listed-bugs/evcache.ts';
 import { GEO } from './listed-bugs/geo.ts';
@@ -17,6 +18,7 @@ import type { Mutant } from './inject-mutants.ts';
 export type ListedBug = Bug & { readonly system: string };
 
 const BY_SYSTEM = {
+  cadence: CADENCE,
   dynamo: DYNAMO,
   evcache: EVCACHE,
   geo: GEO,

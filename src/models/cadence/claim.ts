@@ -5,10 +5,14 @@ import { EXACTLY_ONCE_PAYMENT } from './checks/exactly-once-payment.ts';
 import { punctualTimers } from './checks/punctual-timers.ts';
 import { SIGNAL_DELIVERY } from './checks/signal-delivery.ts';
 import { SINGLE_HISTORY } from './checks/single-history.ts';
+import { TRUTHFUL_REPLIES } from './checks/truthful-replies.ts';
 import { workflowProgress } from './checks/workflow-progress.ts';
+import { workflowResults } from './checks/workflow-results.ts';
 import { VOCABULARY } from './operations.ts';
 
 const SECOND_MICROS = 1_000_000;
+const MINUTE_MICROS = 60 * SECOND_MICROS;
+const HOUR_MICROS = 60 * MINUTE_MICROS;
 
 export const CLAIM: Claim = {
   cap: 'CP',
@@ -21,8 +25,17 @@ export const CLAIM: Claim = {
   guarantees: [
     SINGLE_HISTORY,
     SIGNAL_DELIVERY,
+    TRUTHFUL_REPLIES,
     punctualTimers({ graceMicros: 60 * SECOND_MICROS }),
     workflowProgress({ graceMicros: 60 * SECOND_MICROS }),
+    workflowResults({
+      graceMicros: 60 * SECOND_MICROS,
+      arrivalMicros: 30 * MINUTE_MICROS,
+      tripMicros: 8 * HOUR_MICROS,
+      ratingMicros: 15 * MINUTE_MICROS,
+      passMicros: 30 * 24 * HOUR_MICROS,
+      ridesPerRun: 2,
+    }),
     EXACTLY_ONCE_PAYMENT,
     DETERMINISTIC_REPLAY,
     LEASE_DISJOINTNESS,

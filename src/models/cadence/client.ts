@@ -7,7 +7,7 @@ import {
   type PlannedOperation,
   type Task,
 } from 'capcheck/simulation';
-import { HOST_TIMEOUT_MICROS, HOST_TRY_MICROS, IMPATIENT_TIMEOUT_MICROS } from './config.ts';
+import { HOST_TIMEOUT_MICROS, HOST_TRY_MICROS, SHORT_TIMEOUT_MICROS } from './config.ts';
 import type { CadenceMessage, ClientMessage, HostReply } from './messages.ts';
 
 /** A service that starts trips, sends them signals, and reads their histories. It retries requests with the same id. */
@@ -24,7 +24,7 @@ export class TripClient implements Client {
   *perform(operation: PlannedOperation): Task<Completion> {
     const { f, value } = operation;
     const message = { kind: f, ...(value as object) } as ClientMessage;
-    const timeoutMicros = timeoutOf(operation, HOST_TIMEOUT_MICROS, IMPATIENT_TIMEOUT_MICROS);
+    const timeoutMicros = timeoutOf(operation, HOST_TIMEOUT_MICROS, SHORT_TIMEOUT_MICROS);
     const reply = yield* this.#ask(message, timeoutMicros);
     if (reply?.status === 'refused') return { type: 'fail', value, error: reply.why };
     if (reply?.status !== 'done') return { type: f === 'read-history' ? 'fail' : 'info', value, error: 'timeout' };

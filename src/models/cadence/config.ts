@@ -11,7 +11,7 @@ export const STORE_TRY_MICROS = 450_000;
 export const STORE_TIMEOUT_MICROS = 1_200_000;
 export const HOST_TRY_MICROS = 600_000;
 export const HOST_TIMEOUT_MICROS = 3_000_000;
-export const IMPATIENT_TIMEOUT_MICROS = 700_000;
+export const SHORT_TIMEOUT_MICROS = 700_000;
 
 /** Hosts ping each other. An idle host does so rarely. */
 export const PING_MICROS = 400_000;
@@ -24,7 +24,7 @@ export const IDLE_PING_MICROS: number = HOUR_MICROS / 2;
 
 /** Duration of a worker's first poll. It doubles after each empty one, up to the maximum. */
 export const FIRST_POLL_MICROS = 500_000;
-export const LONGEST_POLL_MICROS: number = HOUR_MICROS / 2;
+export const MAX_POLL_MICROS: number = HOUR_MICROS / 2;
 
 /** Time without a heartbeat from its worker after which a task is given to another one. */
 export const TASK_TIMEOUT_MICROS = 900_000;
@@ -33,5 +33,5 @@ export const TASK_TIMEOUT_MICROS = 900_000;
  * until the code is fixed.
  */
 export const PROMPT_ATTEMPTS = 6;
-export const LONGEST_TASK_MICROS: number = HOUR_MICROS / 2;
+export const MAX_TASK_MICROS: number = HOUR_MICROS / 2;
 export const PROVIDER_TRY_MICROS = 300_000;

@@ -1,6 +1,7 @@
 import { Mutex } from 'capcheck/parts';
 import type { Host } from 'capcheck/simulation';
 import type { Command, WorkflowEvent } from './messages.ts';
+import type { Mechanisms } from './variants.ts';
 
 type Activity = Extract<Command, { type: 'schedule-activity' }>;
 
@@ -18,14 +19,21 @@ export class Execution {
   readonly timers: Map<number, number> = new Map();
   /** Signals of all runs, because a client may repeat one that an earlier run received. */
   readonly signals: Set<string> = new Set();
-  /** Id of the cancellation request. */
+  /** Ids of the requests that started and cancelled the workflow. */
+  startRequest: string | undefined;
   cancellation: string | undefined;
+  readonly #host: Host;
+  readonly #mechanisms: Mechanisms;
+  /** Number of activities and timers of this run. */
+  #commands = 0;
   #runFrom = 0;
   /** Number of events of this run that the last decision had seen, including its own. */
   #seen = 0;
   #isClosed = false;
 
-  constructor(host: Host, workflow: string) {
+  constructor(host: Host, workflow: string, mechanisms: Mechanisms) {
+    this.#host = host;
+    this.#mechanisms = mechanisms;
     this.turn = new Mutex(host, `a turn on ${workflow}`);
     this.workflow = workflow;
   }
@@ -46,9 +54,11 @@ export class Execution {
   }
 
   add(event: WorkflowEvent): void {
+    this.#assertFits(event);
     this.events.push(event);
     switch (event.type) {
       case 'workflow-started':
+        this.startRequest = event.request;
         return this.#begin();
       case 'decision-completed':
         this.#seen = event.seen;
@@ -72,10 +82,14 @@ export class Execution {
     this.run++;
     this.#runFrom = this.events.length - 1;
     this.#seen = 0;
+    this.#commands = 0;
     this.#isClosed = false;
+    if (!this.#mechanisms.areSignalIdsKept) this.signals.clear();
   }
 
   #start(command: Command, at: number): void {
+    const isNext = !('number' in command) || command.number === this.#commands++;
+    this.#always(isNext && !this.#isClosed, 'commands are numbered in order, and none follows the end of the run');
     if (command.type === 'schedule-activity') this.activities.set(command.number, command);
     else if (command.type === 'start-timer') this.timers.set(command.number, at + command.micros);
     else {
@@ -83,5 +97,38 @@ export class Execution {
       this.activities.clear();
       this.timers.clear();
     }
+  }
+
+  /** Holds for new events, and for those that a new owner loads from the store. */
+  #assertFits(event: WorkflowEvent): void {
+    const last = this.events.at(-1);
+    const isContinued = last?.type === 'decision-completed' && last.commands.at(-1)?.type === 'continue-as-new';
+    const isStart = event.type === 'workflow-started';
+    this.#always(isStart === (last === undefined || isContinued), 'a run starts first, or after continue-as-new');
+    this.#always(isStart || !this.#isClosed, 'no event follows the end of a run');
+    switch (event.type) {
+      case 'workflow-started':
+        return;
+      case 'decision-completed': {
+        const unseen = this.events.slice(this.#runFrom + event.seen);
+        const isCurrent = unseen.every(({ type }) => type !== 'decision-completed');
+        this.#always(isCurrent, 'a decision has seen all earlier decisions');
+        this.#always(this.#runFrom + event.seen <= this.events.length, 'a decision has seen only recorded events');
+        const isEnd = event.commands.some((command) => !('number' in command));
+        return this.#always(!isEnd || unseen.length === 0, 'the last decision of a run has seen all its events');
+      }
+      case 'activity-completed':
+        return this.#always(this.activities.has(event.number), 'only a pending activity completes');
+      case 'timer-fired':
+        return this.#always(event.at >= (this.timers.get(event.number) ?? Infinity), 'only a due timer fires');
+      case 'signaled':
+        return this.#always(!this.signals.has(event.request), 'a signal is recorded once');
+      case 'cancel-requested':
+        return this.#always(this.cancellation === undefined, 'a workflow is cancelled once');
+    }
+  }
+
+  #always(condition: boolean, invariant: string): void {
+    this.#host.always(condition, invariant, () => ({ workflow: this.workflow, position: this.events.length }));
   }
 }

@@ -87,7 +87,7 @@ export class HistoryServer implements Program {
     }
     if (kind === 'heartbeat') return this.#tasks.heartbeat(activityName(message, message.number), message.details);
     if (kind === 'poll-task') {
-      const poll = this.#tasks.poll(message.patienceMicros);
+      const poll = this.#tasks.poll(message.timeoutMicros);
       this.#host.spawn('poll', poll).onResolved((offer) => request.reply(offer ?? null));
       return;
     }
@@ -120,10 +120,11 @@ export class HistoryServer implements Program {
     const at = this.#host.now();
     switch (message.kind) {
       case 'start-workflow': {
-        const { workflowType, input } = message;
-        return shard.change(workflow, ({ run }) =>
-          run > 0 ? [] : [{ type: 'workflow-started', workflowType, input, at }],
-        );
+        const { workflowType, input, request } = message;
+        return shard.change(workflow, ({ run, startRequest }) => {
+          if (run === 0) return [{ type: 'workflow-started', workflowType, input, request, at }];
+          return startRequest === request ? [] : { refused: 'workflow already started' };
+        });
       }
       case 'signal-workflow': {
         const { signal, request } = message;
@@ -186,9 +187,12 @@ export class HistoryServer implements Program {
     this.#taking.delete(number);
     if (reply?.status !== 'acquired') return;
     this.#host.sometimes('cadence: a shard was taken from another host', reply.range > 1);
-    this.#shards.get(number)?.close();
+    const previous = this.#shards.get(number);
+    previous?.close();
     const parts = { store: this.#store, tasks: this.#tasks, mechanisms: this.#mechanisms, lost: this.#lost };
-    this.#shards.set(number, new Shard(this.#host, number, reply, parts));
+    const shard = new Shard(this.#host, number, reply, parts);
+    if (previous !== undefined) shard.assertSucceeds(previous);
+    this.#shards.set(number, shard);
   }
 
   /**

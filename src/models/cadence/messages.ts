@@ -13,7 +13,12 @@ export type Command =
 export type WorkflowEvent = { readonly at: number } &
   /** Starts a run. */
   (
-    | { readonly type: 'workflow-started'; readonly workflowType: string; readonly input: unknown }
+    | {
+        readonly type: 'workflow-started';
+        readonly workflowType: string;
+        readonly input: unknown;
+        readonly request: string;
+      }
     /** The code has seen the first `seen` events of the run, and issued these commands. */
     | { readonly type: 'decision-completed'; readonly seen: number; readonly commands: readonly Command[] }
     | { readonly type: 'activity-completed'; readonly number: number; readonly result: unknown }
@@ -23,12 +28,13 @@ export type WorkflowEvent = { readonly at: number } &
     | { readonly type: 'cancel-requested'; readonly request: string }
   );
 
-/** Client → host. All requests name a workflow; the owner of its shard must answer. */
+/** Client → host. All requests name a workflow; the owner of its shard must answer. `request` identifies retries. */
 export type ClientMessage =
   | (Message<'start-workflow', HostReply> & {
       readonly workflow: string;
       readonly workflowType: string;
       readonly input: unknown;
+      readonly request: string;
     })
   | (Message<'signal-workflow', HostReply> & {
       readonly workflow: string;
@@ -57,7 +63,7 @@ export interface Heartbeat extends Message<'heartbeat'>, Run {
 
 /** Worker → host: requests a task, and waits up to this time for one. */
 export interface PollTask extends Message<'poll-task', TaskOffer | null> {
-  readonly patienceMicros: number;
+  readonly timeoutMicros: number;
 }
 
 export type TaskOffer =
@@ -75,7 +81,7 @@ export type TaskOffer =
 /** Host → host: liveness check. */
 export type Ping = Message<'ping', true>;
 
-/** `refused`: no effect, now or later. `unavailable`: the outcome is unknown. */
+/** `refused`: this copy of the request had no effect. `unavailable`: the outcome is unknown. */
 export type HostReply =
   | { readonly status: 'done'; readonly value: unknown }
   | { readonly status: 'refused'; readonly why: string }

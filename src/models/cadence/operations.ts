@@ -5,24 +5,27 @@ export const VOCABULARY: Vocabulary = {
   operations: {
     'start-workflow': {
       access: 'write',
+      idempotencyKey: 'request',
+      rejections: ['workflow already started'],
       describe: ({ workflow }: Fields) => phrase`start of ${workflow}`,
       keyFields: ['workflow'],
     },
     'signal-workflow': {
       access: 'write',
+      idempotencyKey: 'request',
       rejections: ['no such workflow', 'workflow already completed'],
       describe: ({ workflow, signal }: Fields) => phrase`signal "${signal}" to ${workflow}`,
       keyFields: ['workflow'],
     },
     'cancel-workflow': {
       access: 'write',
+      idempotencyKey: 'request',
       rejections: ['no such workflow', 'workflow already completed', 'already cancelled'],
       describe: ({ workflow }: Fields) => phrase`cancellation of ${workflow}`,
       keyFields: ['workflow'],
     },
     'read-history': {
       access: 'read',
-      rejections: ['no such workflow'],
       describe: ({ workflow }: Fields) => phrase`read of the history of ${workflow}`,
       describeResult: ({ events }: { events: readonly unknown[] }) => countOf(events.length, 'event'),
       keyFields: ['workflow'],

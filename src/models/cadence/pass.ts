@@ -6,6 +6,8 @@ const RIDES_PER_RUN = 2;
 
 interface Input {
   readonly rider: string;
+  /** Replaces the month, so that passes also expire within a run. */
+  readonly validMicros?: number;
   /** Start time, and number of rides in earlier runs; undefined in the first run. */
   readonly since?: number;
   readonly rides?: number;
@@ -16,14 +18,14 @@ interface Input {
  * cancels.
  */
 export const pass: WorkflowCode = function* pass(context, input) {
-  const { rider, since = context.now, rides: before = 0 } = input as Input;
-  const end = context.timer(Math.max(0, since + VALID_MICROS - context.now));
+  const { rider, validMicros = VALID_MICROS, since = context.now, rides: before = 0 } = input as Input;
+  const end = context.timer(Math.max(0, since + validMicros - context.now));
   for (let rides = before; ; rides++) {
     const ride = context.signal('ride');
     const awaited = [ride, end, context.cancellation];
     // Signals that have already arrived would be lost with this run.
     const isQuiet = awaited.every(({ endedBy }) => endedBy === undefined);
-    if (isQuiet && rides - before >= RIDES_PER_RUN) return new ContinueAsNew({ rider, since, rides });
+    if (isQuiet && rides - before >= RIDES_PER_RUN) return new ContinueAsNew({ rider, validMicros, since, rides });
     if ((yield awaited) === ride) continue;
     yield [context.activity('charge', rider)];
     return `${rides} rides`;

@@ -15,6 +15,8 @@ export class PaymentProvider implements Program {
   readonly #charged = new Map<string, Future<void>>();
   /** Tokens of charges that were refused for lack of funds. */
   readonly #refused = new Set<string>();
+  /** The workflow of each token since the last restart. */
+  readonly #payers = new Map<string, string>();
 
   constructor(host: Host) {
     this.#host = host;
@@ -35,6 +37,8 @@ export class PaymentProvider implements Program {
       return known.onResolved(() => request.reply(true));
     }
     const { workflow } = message;
+    this.#host.always((this.#payers.get(token) ?? workflow) === workflow, 'a token belongs to one workflow');
+    this.#payers.set(token, workflow);
     if (isWalletEmpty(workflow)) {
       // Retrying a refused charge gets a different response, which the workers do not recognize.
       request.reply(this.#refused.has(token) ? 'charge was closed' : 'no funds');
@@ -44,7 +48,11 @@ export class PaymentProvider implements Program {
     this.#host.sometimes('cadence: the provider recognized a token', known !== undefined);
     const charged = known ?? this.#host.spawn('charge', this.#ledger.append([{ token, workflow }]));
     this.#charged.set(token, charged);
-    charged.onResolved(() => request.reply('paid'));
+    charged.onResolved(() => {
+      const entries = this.#ledger.entries.filter((payment) => payment.token === token).length;
+      this.#host.always(entries === 1, 'a confirmed charge is in the ledger once', () => ({ token, entries }));
+      request.reply('paid');
+    });
   }
 }
 

@@ -2,7 +2,16 @@ import type { LeaderSession } from 'capcheck/parts';
 import type { Condition, Host, Task } from 'capcheck/simulation';
 import { MINUTE_MICROS, STORE_TIMEOUT_MICROS, STORE_TRY_MICROS } from './config.ts';
 import { Execution } from './execution.ts';
-import type { AppendEvents, EventRow, HostReply, Run, StoreMessage, StoreReply, WorkflowEvent } from './messages.ts';
+import type {
+  AppendEvents,
+  EventRow,
+  HostReply,
+  Run,
+  StoreMessage,
+  StoreReply,
+  TaskOffer,
+  WorkflowEvent,
+} from './messages.ts';
 import type { TaskQueue } from './task-queue.ts';
 import { CORRECT, type Mechanisms } from './variants.ts';
 
@@ -49,8 +58,23 @@ export class Shard {
     this.#tasks = parts.tasks;
     this.#mechanisms = parts.mechanisms;
     this.#lost = parts.lost;
-    for (const { workflow, event } of acquired.rows.toSorted(byPosition)) this.#executionOf(workflow).add(event);
+    for (const { workflow, position, event } of acquired.rows.toSorted(byPosition)) {
+      const execution = this.#executionOf(workflow);
+      host.always(position === execution.events.length, 'a stored history has no gaps', () => ({ workflow, position }));
+      execution.add(event);
+    }
     for (const execution of this.#executions.values()) this.#resume(execution, this.#mechanisms);
+  }
+
+  /** Compares this shard, just acquired, with the state that this host had under an earlier range id. */
+  assertSucceeds(previous: Shard): void {
+    this.#host.always(this.#range > previous.#range, 'the range id of a shard grows with each acquisition');
+    for (const [workflow, { events }] of previous.#executions)
+      this.#host.always(
+        events.length <= (this.#executions.get(workflow)?.events.length ?? 0),
+        'the store has every event that it acknowledged',
+        () => ({ workflow, acknowledged: events.length }),
+      );
   }
 
   /** Changes a workflow, one request at a time. Replies once the store has confirmed that this host owns the shard. */
@@ -67,7 +91,9 @@ export class Shard {
     const { workflow } = execution;
     const change = decide(execution);
     const events = 'refused' in change ? [] : change;
-    const status = yield* this.#append(workflow, execution.events.length, events);
+    const from = execution.events.length;
+    const status = yield* this.#append(workflow, from, events);
+    this.#host.always(execution.events.length === from, 'a workflow has one change in progress at a time');
     if (status === 'fenced') return { status: 'not-leading', leader: null };
     if (status !== 'appended') return { status: 'unavailable' };
     for (const event of events) execution.add(event);
@@ -119,14 +145,14 @@ export class Shard {
     if (execution.needsDecision && (areSignalsResumed || execution.events.at(-1)?.type !== 'signaled'))
       this.#tasks.add(decisionName(workflow), () =>
         execution.needsDecision
-          ? { kind: 'decision', workflow, run: execution.run, events: execution.eventsOfRun }
+          ? this.#offer({ kind: 'decision', workflow, run: execution.run, events: execution.eventsOfRun })
           : undefined,
       );
     for (const [number, command] of areActivitiesResumed ? activities : []) {
       const { activity, input } = command;
       this.#tasks.add(activityName(execution, number), (attempt, details) =>
         activities.get(number) === command
-          ? { kind: 'activity', workflow, run, number, attempt, activity, input, details }
+          ? this.#offer({ kind: 'activity', workflow, run, number, attempt, activity, input, details })
           : undefined,
       );
     }
@@ -141,6 +167,11 @@ export class Shard {
     }
   }
 
+  #offer(task: TaskOffer): TaskOffer {
+    this.#host.always(this.isOpen, 'a released shard offers no tasks');
+    return task;
+  }
+
   *#fire({ workflow, run }: Run, number: number, due: number): Task<void> {
     while (this.isOpen && this.#host.now() < due) yield* this.#host.sleep(due - this.#host.now());
     yield* this.change(workflow, (execution) => {
@@ -152,7 +183,7 @@ export class Shard {
   #executionOf(workflow: string): Execution {
     const known = this.#executions.get(workflow);
     if (known !== undefined) return known;
-    const execution = new Execution(this.#host, workflow);
+    const execution = new Execution(this.#host, workflow, this.#mechanisms);
     this.#executions.set(workflow, execution);
     return execution;
   }

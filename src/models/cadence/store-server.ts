@@ -1,3 +1,4 @@
+import { sameValue } from 'capcheck/checkers';
 import { type PrimaryBackupMessage, ProcedureStore, type RowStore } from 'capcheck/parts';
 import type { Host } from 'capcheck/simulation';
 import { IDLE_LEASE_MICROS } from './config.ts';
@@ -35,15 +36,21 @@ export function storeServer(
       }
       host.sometimes('cadence: a host used a stale range id', message.range !== newest);
       if (message.range !== newest && isRangeChecked) return { status: 'fenced' };
-      appendEvents(rows, message);
+      appendEvents(host, rows, message);
       return { status: 'appended' };
     },
   });
 }
 
-function appendEvents(rows: RowStore, { shard, workflow, from, events }: AppendEvents): void {
+function appendEvents(host: Host, rows: RowStore, { shard, workflow, from, events }: AppendEvents): void {
   events.forEach((event, i) => {
     const row: EventRow = { workflow, position: from + i, event };
-    rows.put(tableOf(shard), `${workflow}/${row.position}`, row);
+    const id = `${workflow}/${row.position}`;
+    const stored = rows.get<EventRow>(tableOf(shard), id);
+    host.always(stored === undefined || sameValue(stored, row), 'a stored event never changes', () => ({
+      stored,
+      row,
+    }));
+    rows.put(tableOf(shard), id, row);
   });
 }

@@ -1,5 +1,5 @@
 import { Condition, type Host, type Task } from 'capcheck/simulation';
-import { LONGEST_TASK_MICROS, PROMPT_ATTEMPTS, TASK_TIMEOUT_MICROS } from './config.ts';
+import { MAX_TASK_MICROS, PROMPT_ATTEMPTS, TASK_TIMEOUT_MICROS } from './config.ts';
 import type { TaskOffer } from './messages.ts';
 
 interface Entry {
@@ -86,5 +86,5 @@ export class TaskQueue {
 }
 
 function timeoutOf(attempt: number): number {
-  return Math.min(LONGEST_TASK_MICROS, TASK_TIMEOUT_MICROS * 2 ** Math.max(0, attempt - PROMPT_ATTEMPTS));
+  return Math.min(MAX_TASK_MICROS, TASK_TIMEOUT_MICROS * 2 ** Math.max(0, attempt - PROMPT_ATTEMPTS));
 }

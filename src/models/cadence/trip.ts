@@ -8,7 +8,7 @@ const RATING_MICROS: number = 15 * MINUTE_MICROS;
 
 interface Input {
   /** Replaces all three maximum times, so that timers also become due during the fault phase. */
-  readonly patienceMicros?: number;
+  readonly timeoutMicros?: number;
 }
 
 /**
@@ -16,15 +16,15 @@ interface Input {
  * arrives.
  */
 export const trip: WorkflowCode = function* trip(context, input) {
-  const { patienceMicros } = input as Input;
+  const { timeoutMicros } = input as Input;
   const driver: Awaited = yield [context.activity('find-driver', input)];
   const arrival = context.signal('driver-arrived');
-  const met = yield [arrival, context.timer(patienceMicros ?? ARRIVAL_MICROS), context.cancellation];
+  const met = yield [arrival, context.timer(timeoutMicros ?? ARRIVAL_MICROS), context.cancellation];
   if (met !== arrival) return met === context.cancellation ? 'cancelled' : 'nobody came';
-  yield [context.signal('trip-completed'), context.timer(patienceMicros ?? TRIP_MICROS)];
+  yield [context.signal('trip-completed'), context.timer(timeoutMicros ?? TRIP_MICROS)];
   yield [context.activity('charge', driver.value)];
   const rating = context.signal('rated');
-  return (yield [rating, context.timer(patienceMicros ?? RATING_MICROS)]) === rating ? 'rated' : 'not rated';
+  return (yield [rating, context.timer(timeoutMicros ?? RATING_MICROS)]) === rating ? 'rated' : 'not rated';
 };
 
 /** A trip with code that reads the worker's clock, which differs in each replay. */

@@ -23,6 +23,8 @@ export interface Mechanisms {
   readonly areSignalsResumed: boolean;
   /** Whether a decision that ends a run without having seen all events is refused. */
   readonly isUnseenSignalRefused: boolean;
+  /** Whether the request ids of signals are remembered after continue-as-new. */
+  readonly areSignalIdsKept: boolean;
   /** Workflow code by workflow type. */
   readonly codes: Readonly<Record<string, WorkflowCode>>;
 }
@@ -37,6 +39,7 @@ export const CORRECT: Mechanisms = {
   areActivitiesResumed: true,
   areSignalsResumed: true,
   isUnseenSignalRefused: true,
+  areSignalIdsKept: true,
   codes: { trip, pass },
 };
 
@@ -112,6 +115,14 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     guarantee: 'signal-delivery',
     preset: 'everything',
     mechanisms: { isUnseenSignalRefused: false },
+  },
+  {
+    name: 'signal-ids-per-run',
+    bug: 'The request ids of signals are forgotten at continue-as-new, as in Temporal 1.31.',
+    anomaly: 'a retried signal arrives twice',
+    guarantee: 'signal-delivery',
+    preset: 'everything',
+    mechanisms: { areSignalIdsKept: false },
   },
   {
     name: 'code-reads-clock',

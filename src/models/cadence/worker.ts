@@ -4,7 +4,7 @@ import {
   FIRST_POLL_MICROS,
   HOST_TIMEOUT_MICROS,
   HOST_TRY_MICROS,
-  LONGEST_POLL_MICROS,
+  MAX_POLL_MICROS,
   PING_MICROS,
   PROVIDER_TRY_MICROS,
 } from './config.ts';
@@ -48,20 +48,25 @@ export class Worker implements Program {
   }
 
   *#poll(name: string): Task<void> {
-    let patienceMicros = FIRST_POLL_MICROS;
+    let timeoutMicros = FIRST_POLL_MICROS;
     for (;;) {
-      const message: PollTask = { kind: 'poll-task', patienceMicros };
-      const offer = yield* this.#host.call(name, message, patienceMicros + PING_MICROS);
+      const message: PollTask = { kind: 'poll-task', timeoutMicros };
+      const offer = yield* this.#host.call(name, message, timeoutMicros + PING_MICROS);
       if (offer === undefined) yield* this.#host.sleep(PING_MICROS);
       const isEmpty = offer === undefined || offer === null;
-      patienceMicros = isEmpty ? Math.min(2 * patienceMicros, LONGEST_POLL_MICROS) : FIRST_POLL_MICROS;
+      timeoutMicros = isEmpty ? Math.min(2 * timeoutMicros, MAX_POLL_MICROS) : FIRST_POLL_MICROS;
       if (!isEmpty) this.#host.spawn(offer.kind, this.#work(offer, name));
     }
   }
 
-  *#work(offer: TaskOffer, giver: string): Task<void> {
-    if (offer.kind === 'activity') return yield* this.#act(offer, giver);
+  *#work(offer: TaskOffer, assigner: string): Task<void> {
+    if (offer.kind === 'activity') return yield* this.#act(offer, assigner);
     const { workflow, run, events } = offer;
+    const lastStart = events.findLastIndex(({ type }) => type === 'workflow-started');
+    this.#host.always(lastStart === 0, 'a decision task has the events of exactly one run');
+    const seen = events.findLast((event) => event.type === 'decision-completed')?.seen ?? 0;
+    const hasNews = events.slice(seen).some(({ type }) => type !== 'decision-completed');
+    this.#host.always(hasNews, 'a decision task has an event that no decision has seen');
     const { decisions, commands } = replay(this.#codeOf(events), events, () => this.#host.now());
     if (decisions.length > 0) this.#host.observe('replayed', { workflow, run, decisions });
     // Without commands, the workflow is stuck and retried until its code is fixed.
@@ -76,23 +81,24 @@ export class Worker implements Program {
     return code;
   }
 
-  *#act(offer: Extract<TaskOffer, { kind: 'activity' }>, giver: string): Task<void> {
+  *#act(offer: Extract<TaskOffer, { kind: 'activity' }>, assigner: string): Task<void> {
     const { workflow, run, number, activity } = offer;
-    const result = activity === 'charge' ? yield* this.#charge(offer) : yield* this.#findDriver(offer, giver);
+    const result = activity === 'charge' ? yield* this.#charge(offer) : yield* this.#findDriver(offer, assigner);
     if (result !== undefined) yield* this.#sendResult({ kind: 'complete-activity', workflow, run, number, result });
   }
 
   /** Searches in steps, and sends a heartbeat after each one, so that another attempt can continue from there. */
   *#findDriver(
     { workflow, run, number, details }: Extract<TaskOffer, { kind: 'activity' }>,
-    giver: string,
+    assigner: string,
   ): Task<string | undefined> {
     const begun = typeof details === 'number' ? details : 0;
+    this.#host.always(begun <= SEARCH_STEPS, 'a heartbeat reports a step of the search');
     this.#host.sometimes("cadence: an activity resumed from another worker's progress", begun > 0);
     for (let step = begun; step < SEARCH_STEPS; step++) {
       yield* this.#host.sleep(1 + this.#host.randomBelow(SEARCH_STEP_MICROS));
       const heartbeat: Heartbeat = { kind: 'heartbeat', workflow, run, number, details: step + 1 };
-      this.#host.send(giver, heartbeat);
+      this.#host.send(assigner, heartbeat);
     }
     return DRIVERS[this.#host.randomBelow(DRIVERS.length)];
   }

@@ -43,7 +43,9 @@ export const PHASES: Phases = phasesOf({
 
 /** The signals of each workflow type. Most are sent in this order. Riders with a pass ride repeatedly. */
 const SIGNALS = { trip: ['driver-arrived', 'trip-completed', 'rated'], pass: ['ride'] } as const;
+/** Numbers of recent workflows that get requests, and of recent writes that are repeated. */
 const RECENT = 8;
+const REPEATABLE = 40;
 
 interface Begun {
   readonly workflow: string;
@@ -52,7 +54,17 @@ interface Begun {
   signals: number;
 }
 
-/** Draws the start of trips and passes, signals to them, and reads of their histories. */
+/** Time limits of a workflow. Short ones expire during the fault phase, and medium ones before the final reads. */
+function drawLimit(random: Random, type: Begun['type']): object {
+  const shortMicros = random.between(1, 5) * SECOND_MICROS;
+  if (type === 'trip') return random.percent(25) ? { timeoutMicros: shortMicros } : {};
+  return random.pick([{}, { validMicros: HOUR_MICROS }, { validMicros: shortMicros }]);
+}
+
+/**
+ * Draws the start of trips and passes, signals to them, and reads of their histories. Some requests repeat an earlier
+ * one, use its request id for another workflow, or start a workflow that exists.
+ */
 export function drawCadenceOperations(
   random: Random,
   { clients }: Topology,
@@ -60,34 +72,48 @@ export function drawCadenceOperations(
 ): readonly PlannedOperation[] {
   const paceMicros = Math.floor((PHASES.healMicros * clients.length) / Math.max(1, count));
   const begun: Begun[] = [];
+  const writes: DrawnOperation[] = [];
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const client = clients[id % clients.length]?.name ?? '';
+    const request = `s${id}`;
+    const startOf = ({ workflow, type }: Begun): DrawnOperation => {
+      const input = { rider: `rider-${id}`, ...drawLimit(random, type) };
+      return ['start-workflow', { workflow, workflowType: type, input, request }];
+    };
     const start = (): DrawnOperation => {
-      const type = random.percent(80) ? 'trip' : 'pass';
-      const workflow = `${type}-${id}`;
-      begun.push({ workflow, type, signals: 0 });
-      const isHurried = type === 'trip' && random.percent(25);
-      const hurry = isHurried ? { patienceMicros: random.between(1, 5) * SECOND_MICROS } : {};
-      return ['start-workflow', { workflow, workflowType: type, input: { rider: `rider-${id}`, ...hurry } }];
+      const type = random.percent(75) ? 'trip' : 'pass';
+      const fresh: Begun = { workflow: `${type}-${id}`, type, signals: 0 };
+      begun.push(fresh);
+      return startOf(fresh);
     };
     const recent = begun.slice(-RECENT);
-    const signal = (): DrawnOperation => {
-      const chosen = random.pick(recent);
+    const signal = (chosen: Begun): DrawnOperation => {
       const names = SIGNALS[chosen.type];
       const next = random.percent(90) ? chosen.signals++ : random.below(names.length);
       const name = names[Math.min(next, names.length - 1)];
-      return ['signal-workflow', { workflow: chosen.workflow, signal: name, request: `s${id}` }];
+      return ['signal-workflow', { workflow: chosen.workflow, signal: name, request }];
     };
-    const cancel = (): DrawnOperation => [
-      'cancel-workflow',
-      { workflow: random.pick(recent).workflow, request: `s${id}` },
-    ];
-    const [f, value] = mix<DrawnOperation>(random, [
-      [25, start],
-      [50, recent.length === 0 ? start : signal],
-      [5, recent.length === 0 ? start : cancel],
-      [20, recent.length === 0 ? start : () => ['read-history', { workflow: random.pick(recent).workflow }]],
-    ]);
+    const lastPass = begun.findLast(({ type }) => type === 'pass');
+    const [f, value] = mix<DrawnOperation>(
+      random,
+      begun.length === 0
+        ? [[1, start]]
+        : [
+            [20, start],
+            [3, () => startOf(random.pick(begun))],
+            [38, () => signal(random.pick(recent))],
+            [10, () => signal(lastPass ?? random.pick(recent))],
+            [
+              2,
+              () => ['signal-workflow', { workflow: random.pick(recent).workflow, signal: 'ride', request: 'shared' }],
+            ],
+            [1, () => ['signal-workflow', { workflow: 'unknown', signal: 'ride', request }]],
+            [6, () => ['cancel-workflow', { workflow: random.pick(recent).workflow, request }]],
+            [8, () => random.pick(writes.slice(-REPEATABLE))],
+            [16, () => ['read-history', { workflow: random.pick(recent).workflow }]],
+          ],
+    );
+    if (f !== 'read-history') writes.push([f, value]);
     return { id, client, phase: 'chaos', thinkMicros: random.below(2 * paceMicros), f, value };
   });
   const names = begun.map(({ workflow }) => workflow);
@@ -102,7 +128,7 @@ function drawFinal(clients: readonly PlannedClient[], count: number, begun: read
     operations.push({ id: count + operations.length, client, phase: 'final', thinkMicros, f, value });
   };
   const workflow = `trip-${count}`;
-  plan(0, 0, 'start-workflow', { workflow, workflowType: 'trip', input: { rider: 'the last rider' } });
+  plan(0, 0, 'start-workflow', { workflow, workflowType: 'trip', input: { rider: 'the last rider' }, request: 'last' });
   plan(0, SECOND_MICROS, 'signal-workflow', { workflow, signal: 'driver-arrived', request: `s${count}` });
   [workflow, ...begun].forEach((name, i) =>
     plan(i, i < clients.length ? ALL_OVER_MICROS : 1_000, 'read-history', { workflow: name }),

@@ -6,7 +6,6 @@ interface Event {
   readonly number?: number;
   readonly request?: string;
   readonly seen?: number;
-  readonly workflowType?: string;
   readonly commands?: readonly { readonly type: string; readonly number?: number; readonly micros?: number }[];
 }
 
@@ -99,18 +98,7 @@ export function isUnpunctual(history: History): boolean {
   );
 }
 
-/** Whether the last run is that of a trip or a pass, and has as many ends of activities and timers as it requested. */
-function hasNothingToWaitFor(events: readonly Event[]): boolean {
-  const run = events.slice(startOf(events, events.length - 1));
-  const ends = run.filter(({ type }) => type === 'activity-completed' || type === 'timer-fired');
-  const asked = run.flatMap(({ commands = [] }) => commands);
-  return ['trip', 'pass'].includes(run[0]?.workflowType ?? '') && ends.length === asked.length;
-}
-
-/**
- * Whether the last reading has an old activity or event that nothing after it answers, or an old last event that leaves
- * nothing to wait for: searches the rest for each.
- */
+/** Whether the last reading has a late activity, or an old activity or event that nothing answers: searches the rest for each. */
 export function isStuck(history: History): boolean {
   const last = history.of('read-history').at(-1) as Invocation;
   const events = eventsOf(last);
@@ -119,9 +107,14 @@ export function isStuck(history: History): boolean {
   const longAgo = timeOf(last.completion) - MINUTE_MICROS;
   return events.some((event, position) => {
     const rest = events.slice(position);
+    if (event.type === 'activity-completed') {
+      const scheduled = events.findLast(
+        ({ commands = [] }, at) => at < position && commands.some(({ number }) => number === event.number),
+      );
+      if (event.at > (scheduled?.at ?? 0) + MINUTE_MICROS && event.at + begun > recovered + MINUTE_MICROS) return true;
+    }
     const isOver = rest.some((later) => asksFor(later, 'complete-workflow', 'continue-as-new'));
     if (isOver || recovered >= longAgo || event.at + begun >= longAgo) return false;
-    if (rest.length === 1 && hasNothingToWaitFor(events)) return true;
     if (event.type !== 'decision-completed')
       return rest.every(({ seen = 0 }) => startOf(events, position) + seen <= position);
     return (event.commands ?? []).some(
@@ -132,13 +125,13 @@ export function isStuck(history: History): boolean {
   });
 }
 
-/** Whether the provider has several entries of one workflow, or none of one whose history says that it was paid. */
+/** Whether the provider has several entries of one workflow, or disagrees with its history on whether it was paid. */
 export function isPaidWrongly(history: History): boolean {
   const payments = history.observations('payment').map(({ value }) => value as { entry: number; workflow: string });
   return history.of('read-history').some((read) => {
     const { workflow } = read.invoke.value as { readonly workflow: string };
     const entries = new Set(payments.filter((payment) => payment.workflow === workflow).map(({ entry }) => entry));
     const isPaid = eventsOf(read).some((event) => (event as { readonly result?: string }).result === 'paid');
-    return entries.size > 1 || (isPaid && entries.size === 0);
+    return entries.size > 1 || isPaid === (entries.size === 0);
   });
 }

@@ -13,17 +13,18 @@ import { readFinalWorkflows } from './workflow-history.ts';
 
 export const EXACTLY_ONCE_PAYMENT: Guarantee = {
   name: 'exactly-once-payment',
-  promise:
-    'A trip is paid at most once, however often the payment is retried, and a trip marked as paid has a payment.',
+  promise: 'A trip is paid at most once, however often the payment is retried, and is marked as paid only if it was.',
   evidence: 'white-box',
   anomalies: {
     'double-payment': 'A trip was paid more than once.',
     'missing-payment': 'A trip is marked as paid, but the provider moved no money for it.',
+    'denied-payment': 'A trip is marked as unpaid, but the provider moved money for it.',
   },
   check: checkPayments,
 };
 
 const PAID = 'paid';
+const UNPAID = 'no funds';
 
 /** Compares the payment provider's ledger with the workflow histories. O(payments + events). */
 export function checkPayments(history: History): Verdict {
@@ -39,12 +40,20 @@ export function checkPayments(history: History): Verdict {
     if (first === undefined) payments.set(workflow, report);
     else findings.add('double-payment', () => sentence`${workflow} was paid twice${cite.entries(first, report)}.`);
   }
-  for (const { workflow, read, events } of readFinalWorkflows(history).values())
-    if (events.some(({ result }) => result === PAID) && !payments.has(workflow))
+  for (const { workflow, read, events } of readFinalWorkflows(history).values()) {
+    const payment = payments.get(workflow);
+    if (payment !== undefined && events.some(({ result }) => result === UNPAID))
+      findings.add(
+        'denied-payment',
+        () =>
+          sentence`${read} found ${workflow} marked as unpaid, but the provider charged for it${cite.entries(payment)}.`,
+      );
+    if (payment === undefined && events.some(({ result }) => result === PAID))
       findings.add(
         'missing-payment',
         () => sentence`${read} found ${workflow} marked as paid, but the provider has no payment for it.`,
       );
+  }
   const exercised = { payments: payments.size };
   return verdictOf(findings.all(), exercised, payments.size === 0 ? 'nothing was paid' : undefined);
 }

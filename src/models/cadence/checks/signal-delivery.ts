@@ -24,17 +24,20 @@ export const SIGNAL_DELIVERY: Guarantee = {
   check: checkSignalDelivery,
 };
 
-/** Looks up each signal in the final read of its workflow's history. O(signals + events). */
+/**
+ * Looks up each signal in the final read of its workflow's history. A decision's `seen` can only prove that a signal was
+ * not handled; `workflow-results` checks that it had its effect. O(signals + events).
+ */
 export function checkSignalDelivery(history: History): Verdict {
   const readings = [...readFinalWorkflows(history).values()];
   const attempts = history.of('signal-workflow', 'cancel-workflow').map((operation) => {
     const { workflow, request } = readFields(operation.invoke, { workflow: 'string', request: 'unknown' });
-    return { operation, id: request, scope: workflow };
+    return { operation, id: idOf(workflow, request), scope: workflow };
   });
   const reads = readings.map(({ read, workflow, events }) => ({
     by: read,
     scope: workflow,
-    ids: signalsIn(events),
+    ids: signalsIn(events).map((request) => idOf(workflow, request)),
     isComplete: true,
   }));
   const findings = new Findings();
@@ -42,7 +45,7 @@ export function checkSignalDelivery(history: History): Verdict {
   const { expected } = compareEffects({ attempts, reads, kinds, words: { noun: sentence`signal` } }, findings);
   for (const { read, workflow, events } of readings)
     for (const request of runsOf(events).flatMap((run) => signalsIn(run.slice(seenIn(run))))) {
-      const signal = attempts.find(({ id, scope }) => id === request && scope === workflow)?.operation;
+      const signal = attempts.find(({ id }) => id === idOf(workflow, request))?.operation;
       if (signal !== undefined && resultOf(signal).index < read.invoke.index)
         findings.add(
           'unseen-signal',
@@ -54,6 +57,11 @@ export function checkSignalDelivery(history: History): Verdict {
     { signals: expected, workflows: readings.length },
     expected === 0 ? 'no workflow with an accepted signal was read in the final phase' : undefined,
   );
+}
+
+/** Request ids are unique only within a workflow. */
+function idOf(workflow: string, request: unknown): string {
+  return `${workflow}/${String(request)}`;
 }
 
 function signalsIn(events: readonly WorkflowEvent[]): readonly unknown[] {

@@ -2,6 +2,7 @@ import {
   arrayOf,
   fieldsOf,
   finalPhaseStart,
+  groupBy,
   type History,
   type Invocation,
   readFields,
@@ -63,14 +64,15 @@ export interface TimedReading extends WorkflowReading {
 /** The final reads. The start of each workflow relates the clocks of its hosts to the time of the run. */
 export function readTimedWorkflows(history: History, { graceMicros }: Grace): readonly TimedReading[] {
   const recovered = (history.operations[finalPhaseStart(history) ?? Infinity]?.time ?? Infinity) / NANOS_PER_MICRO;
-  /** Completion time of the request that started each workflow. The workflow had begun by about then. */
-  const begun = new Map(
-    history
-      .of('start-workflow')
-      .map((start) => [fieldsOf(start.invoke, '{ workflow, … }')['workflow'], resultOf(start).time / NANOS_PER_MICRO]),
-  );
+  const starts = groupBy(history.of('start-workflow'), ({ invoke }) => fieldsOf(invoke, '{ workflow, … }')['workflow']);
   return [...readFinalWorkflows(history).values()].map((reading) => {
-    const shift = (begun.get(reading.workflow) ?? Infinity) - (reading.events[0]?.at ?? 0);
+    const [started] = reading.events;
+    const attempts = (starts.get(reading.workflow) ?? []).filter(
+      ({ invoke }) => fieldsOf(invoke, '{ workflow, … }')['request'] === started?.['request'],
+    );
+    // The workflow had begun by about the first success of its request, or else by the end of the last attempt.
+    const start = attempts.find(({ outcome }) => outcome === 'ok') ?? attempts.at(-1);
+    const shift = (start === undefined ? Infinity : resultOf(start).time / NANOS_PER_MICRO) - (started?.at ?? 0);
     return {
       ...reading,
       readAt: resultOf(reading.read).time / NANOS_PER_MICRO - shift,

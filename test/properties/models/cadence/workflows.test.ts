@@ -124,11 +124,10 @@ const labours: fc.Arbitrary<History> = fc
       maxLength: 8,
     }),
     isOver: fc.constantFrom(false, false, false, true),
-    workflowType: fc.constantFrom('trip', 'pass', 'inbox'),
     seconds: fc.tuple(fc.nat({ max: 90 }), fc.integer({ min: 30, max: 200 })),
   })
-  .map(({ steps, isOver, workflowType, seconds: [untilRecovery, untilRead] }) => {
-    const events: Event[] = [{ type: 'workflow-started', workflowType, at: 0 }];
+  .map(({ steps, isOver, seconds: [untilRecovery, untilRead] }) => {
+    const events: Event[] = [{ type: 'workflow-started', at: 0 }];
     let run = { from: 0, scheduled: 0, completed: 0 };
     for (const [i, step] of [...steps, ...(isOver ? ['end'] : [])].entries()) {
       const at = (i * MINUTE_MICROS) / 3;
@@ -139,7 +138,7 @@ const labours: fc.Arbitrary<History> = fc
       else if (step === 'end') decide({ type: 'complete-workflow' });
       else if (step === 'again') {
         run = { from: decide({ type: 'continue-as-new' }), scheduled: 0, completed: 0 };
-        events.push({ type: 'workflow-started', workflowType, at });
+        events.push({ type: 'workflow-started', at });
       } else if (step === 'complete' && run.completed < run.scheduled)
         events.push({ type: 'activity-completed', number: run.completed++, at });
       else decide();
@@ -161,10 +160,17 @@ test('progress: from the last run as by searching an answer to each event', () =
 
 /** Workflows with their histories and a number of provider entries, possibly two with the same number. */
 const payments: fc.Arbitrary<History> = fc
-  .array(fc.record({ entries: fc.constantFrom(1, 1, 1, 1, 0, 2), isRepeated: fc.boolean(), isPaid: fc.boolean() }), {
-    minLength: 1,
-    maxLength: 4,
-  })
+  .array(
+    fc.record({
+      entries: fc.constantFrom(1, 1, 1, 1, 0, 2),
+      isRepeated: fc.boolean(),
+      isPaid: fc.constantFrom(true, true, true, false),
+    }),
+    {
+      minLength: 1,
+      maxLength: 4,
+    },
+  )
   .map((workflows) => {
     const recording = new Recording();
     let next = 0;

@@ -3,7 +3,7 @@ import type { WorkflowEvent } from '../../../../src/models/cadence/messages.ts';
 import { ContinueAsNew, replay, type WorkflowCode } from '../../../../src/models/cadence/replay.ts';
 
 const at = 0;
-const STARTED: WorkflowEvent = { type: 'workflow-started', workflowType: 'work', input: 'x', at };
+const STARTED: WorkflowEvent = { type: 'workflow-started', workflowType: 'work', input: 'x', request: 'r', at };
 const CLOCK = (): number => 7;
 
 /** Does something, and then waits for a signal or a timer. */

@@ -90,16 +90,16 @@ test('a rider who cancels before the driver arrives does not pay; one who cancel
 test.each([1, 25, 31, 55])('idle hosts replace an owner that dies after %d minutes within 90 minutes', (minutes) => {
   const bound = (TIMEOUT_ROUNDS + 1) * IDLE_PING_MICROS;
   expect(CADENCE.claim.statement).toContain(`${bound / MINUTE_MICROS} minutes`);
-  const patienceMicros = (minutes + 1) * MINUTE_MICROS;
+  const timeoutMicros = (minutes + 1) * MINUTE_MICROS;
   const steps: readonly Step[] = [
-    [0, 'start-workflow', { workflowType: 'trip', input: { rider: 'ann', patienceMicros } }],
+    [0, 'start-workflow', { workflowType: 'trip', input: { rider: 'ann', timeoutMicros } }],
     [4 * HOUR_MICROS, 'read-history', {}],
   ];
   const delays = ['host-1', 'host-2', 'host-3'].map((host) => {
     const atMicros = minutes * MINUTE_MICROS;
     const crash: Fault = { kind: 'crash', id: 1, atMicros, durationMicros: 5 * HOUR_MICROS, targets: [host] };
     const events = eventsOf(run('trip', 1, steps, [crash]).history);
-    return (events.find(({ type }) => type === 'timer-fired')?.at ?? Infinity) - events[0]!.at - patienceMicros;
+    return (events.find(({ type }) => type === 'timer-fired')?.at ?? Infinity) - events[0]!.at - timeoutMicros;
   });
   // One of the three was the owner.
   expect(delays.filter((delay) => delay > MINUTE_MICROS)).toHaveLength(1);

@@ -115,23 +115,14 @@ test('an activity ends, and the code hears of it', () => {
   expect(summaryOf(checkWorkflowProgress(inCore.history()))).toBe('vacuous');
 });
 
-test('an open trip has an activity or a timer to wait for', () => {
-  const trip = { ...STARTED, workflowType: 'trip' };
-  const search = { type: 'schedule-activity', number: 0, activity: 'find-driver' };
-  const found = [decided(1, search), { type: 'activity-completed', number: 0, at: 20 }];
-  const waiting = [trip, ...found, decided(3, { ...TIMER, number: 1 })];
-  const progress = (...events: object[]): string => summaryOf(checkWorkflowProgress(endedLater(...events)));
-  const stalled = checkWorkflowProgress(endedLater(trip, ...found, decided(3)));
-  expect(summaryOf(stalled)).toBe('violated stalled-workflow');
-  expect(messageOf(stalled)).toContain('no activity or timer left to wait for');
-  expect(progress(...waiting, { ...fired(60), number: 1 }, decided(5))).toBe('violated stalled-workflow');
-  expect(progress(...waiting, signaled('a'), decided(5))).toBe('holds');
-  expect(progress(trip, ...found, decided(3, END))).toBe('holds');
-  expect(progress(trip, ...found)).toBe('violated stuck-decision');
-  // A timer from an earlier run has no effect.
-  expect(progress(...waiting, decided(4, AGAIN), trip, ...found, decided(3))).toBe('violated stalled-workflow');
-  // Other code may wait for a signal without a time limit.
-  expect(progress({ ...STARTED, workflowType: 'inbox' }, ...found, decided(3))).toBe('holds');
+test('an activity completes within the grace period, also in a run that has ended', () => {
+  const charging = [STARTED, decided(1, { type: 'schedule-activity', number: 0, activity: 'charge' })];
+  const after = (at: number): string =>
+    summaryOf(
+      checkWorkflowProgress(endedLater(...charging, { type: 'activity-completed', number: 0, at }, decided(3, END))),
+    );
+  expect(after(59_000_000)).toBe('holds');
+  expect(after(61_000_000)).toBe('violated late-activity');
 });
 
 test('a trip is paid once, and the provider knows of it', () => {
@@ -141,6 +132,8 @@ test('a trip is paid once, and the provider knows of it', () => {
   expect(summaryOf(checkPayments(ended(pay(pay(begun(), 0), 0), STARTED, paid)))).toBe('holds');
   expect(summaryOf(checkPayments(ended(pay(pay(begun(), 0), 1), STARTED, paid)))).toBe('violated double-payment');
   expect(summaryOf(checkPayments(ended(begun(), STARTED, paid)))).toBe('violated missing-payment');
+  const denied = ended(pay(begun(), 0), STARTED, { ...paid, result: 'no funds' });
+  expect(summaryOf(checkPayments(denied))).toBe('violated denied-payment');
   expect(summaryOf(checkPayments(ended(begun(), STARTED)))).toBe('vacuous');
 });
 
