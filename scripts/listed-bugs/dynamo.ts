@@ -56,6 +56,18 @@ export const DYNAMO: readonly Bug[] = [
     wrong: '',
   },
   {
+    bug: 'a server that missed one request is suspected forever',
+    file: 'parts/gossip.ts',
+    right: 'this.#silent.delete(name);',
+    wrong: '',
+  },
+  {
+    bug: 'a read waits for one replica only',
+    file: 'dynamo/coordinator.ts',
+    right: 'Math.min(readQuorum, contacted.length)',
+    wrong: 'Math.min(1, contacted.length)',
+  },
+  {
     bug: 'a server is a member before it has its data',
     file: 'dynamo/ring-change.ts',
     right: 'const transfer:',

@@ -60,6 +60,7 @@ export class AntiEntropy {
       const theirs = yield* this.#host.call(peer, question, this.#config.replicaTimeoutMicros);
       if (theirs === undefined) return this.#membership.detector.missed(peer);
       const mine = this.#treeWith(peer).hashes(level, nodes);
+      this.#host.always(theirs.length === mine.length, 'a peer returns a hash for each node');
       const differing = nodes.filter((_, i) => theirs[i] !== mine[i]);
       if (differing.length === 0) return;
       nodes = level === LEAF_LEVEL ? differing : differing.flatMap((node) => childrenOf(node));
@@ -72,7 +73,15 @@ export class AntiEntropy {
   }
 
   #entriesBelow(peer: string, leaves: readonly number[]): readonly Entry[] {
-    return this.#store.entries(this.#treeWith(peer).keysOf(leaves));
+    const entries = this.#store.entries(this.#treeWith(peer).keysOf(leaves));
+    this.#host.always(
+      entries.every(
+        ({ key, siblings }) =>
+          siblings.length > 0 && this.#membership.owns(key) && this.#membership.owners(key).includes(peer),
+      ),
+      'anti-entropy sends only stored keys that both servers own',
+    );
+    return entries;
   }
 
   #treeWith(peer: string): MerkleTree {

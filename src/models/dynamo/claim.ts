@@ -1,6 +1,6 @@
 import { type Claim, LIVENESS, TOTAL_AVAILABILITY } from 'capcheck/checkers';
 import { EVERYDAY_FAULTS, faultsOf } from 'capcheck/simulation';
-import { CONVERGENCE, NO_PHANTOM_VALUES, REPLICA_AGREEMENT } from './checks/agreement.ts';
+import { CONVERGENCE, DRAINED_QUEUES, NO_PHANTOM_VALUES, REPLICA_AGREEMENT } from './checks/agreement.ts';
 import { BOUNDED_SIBLINGS } from './checks/bounded-siblings.ts';
 import { CONFIGURED_REPLICATION } from './checks/configured-replication.ts';
 import { LOST_SINGLE_COPIES, NO_LOST_ADDITION } from './checks/no-lost-addition.ts';
@@ -27,6 +27,7 @@ export const CLAIM: Claim = {
     READ_YOUR_WRITES,
     NO_PHANTOM_VALUES,
     BOUNDED_SIBLINGS,
+    DRAINED_QUEUES,
     LIVENESS,
   ],
   tradeoffs: [RESURRECTED_ITEMS, STALE_OWN_READS, LOST_SINGLE_COPIES],

@@ -71,7 +71,7 @@ export class ShopClient implements Client {
     this.#host.sometimes('a client saw siblings', reply.values.length > 1);
     this.#host.recordMax('siblings in one read', reply.values.length);
     this.#seen.set(key, reply.context);
-    return { type: 'ok', value: show(reply.values) };
+    return { type: 'ok', value: show(reply.values), extra: { readFrom: reply.readFrom } };
   }
 
   /** Writes a register, replacing exactly the versions that this client last saw. */
@@ -147,7 +147,7 @@ export class Session {
     let refusal: Refusal = { refused: 'no coordinator answered' };
     for (let turn = 0; turn * tryTimeoutMicros < timeoutMicros; turn++) {
       const isLate = turn > 0 && (turn + LAST_TRIES) * tryTimeoutMicros >= timeoutMicros;
-      const i = isLate ? yield* this.#findLive() : this.#requestCount(first, turn);
+      const i = isLate ? yield* this.#findLive() : this.#coordinatorFor(first, turn);
       if (i === undefined) continue;
       const coordinator = this.#coordinators[i] ?? this.#host.name;
       this.#preferred = i;
@@ -181,7 +181,7 @@ export class Session {
    * Index of the coordinator for a try. Every second try goes to the first one again, because only messages may have
    * been lost.
    */
-  #requestCount(first: number, turn: number): number {
+  #coordinatorFor(first: number, turn: number): number {
     const count = this.#coordinators.length;
     if (turn % 2 === 0 || count === 1) return first;
     return (first + 1 + ((turn >> 1) % (count - 1))) % count;

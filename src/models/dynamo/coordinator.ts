@@ -15,7 +15,7 @@ import {
 } from './messages.ts';
 import type { Replica } from './replica.ts';
 import type { Mechanisms } from './variants.ts';
-import { contextOf, type Dot, identityOf, type Siblings } from './dotted-versions.ts';
+import { contextOf, type Dot, hasDot, identityOf, type Siblings } from './dotted-versions.ts';
 
 /**
  * Coordinates a put: sends a copy to each owner of the key, or with a hint to a stand-in. Acknowledges once W servers
@@ -60,6 +60,14 @@ export class WriteCoordinator {
     const siblings = [{ dot: dot ?? this.nextDot(key), context: seen, value, writtenMicros: host.now() }];
     const owners = this.#membership.owners(key);
     const standIns = this.#standInsFor(key);
+    host.always(
+      siblings.every((version) => !hasDot(seen, version.dot)),
+      'a new version is not in its own context',
+    );
+    host.always(
+      standIns.every((name) => !owners.includes(name)),
+      'no owner of a key is its stand-in',
+    );
     const holders = new Set<string>();
     const decided = host.future<true>();
     let open = owners.length;
@@ -76,6 +84,11 @@ export class WriteCoordinator {
       if (!this.#mechanisms.isSloppy) return { refused: 'fewer than W owners can be reached' };
       yield* this.#askSuspected(key, siblings, owners, holders);
     }
+    host.always(
+      holders.size >= this.#config.writeQuorum || open === 0,
+      'a write is acknowledged with fewer than W copies only after every copy was placed',
+    );
+    host.always(holders.size > 0, 'an acknowledged write is on at least one disk');
     host.sometimes('a write was acknowledged by fewer than W servers', holders.size < this.#config.writeQuorum);
     return { durableOn: [...holders].sort() };
   }
@@ -196,7 +209,16 @@ export class ReadCoordinator {
     const merged = this.#merge(answers, this.#replica.lookUp(key));
     const values = liveValues(merged);
     host.sometimes('a read found a tombstone', values.length < merged.length);
-    return { values, context: contextOf(merged) };
+    const context = contextOf(merged);
+    host.always(
+      merged.every(({ dot }) => hasDot(context, dot)),
+      'the context of a read covers every version that it returns',
+    );
+    host.always(
+      answers.every(({ siblings }) => this.#mechanisms.merge(merged, siblings) === merged),
+      'a read includes the versions of every answer',
+    );
+    return { values, context, readFrom: answers.map(({ from }) => from).sort() };
   }
 
   /** Read repair: waits for the remaining answers, and sends the merged versions to owners that lack them. */

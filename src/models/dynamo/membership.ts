@@ -12,6 +12,14 @@ export interface Seed extends RingMember {
 /** Name of the log on disk. */
 export const MEMBERS = 'members';
 
+/** The statuses that may follow each status. */
+const NEXT: Readonly<Record<Status, readonly Status[]>> = {
+  outside: ['joining'],
+  joining: ['member', 'leaving'],
+  member: ['leaving'],
+  leaving: ['outside', 'joining'],
+};
+
 /** One server's view of the cluster: members of the ring, owners of keys, suspected nodes. */
 export class Membership {
   /** Counts changes of the ring. */
@@ -102,6 +110,10 @@ export class Membership {
     if (known !== undefined) return known;
     this.#ring ??= this.#ringOf((name) => this.isMember(name));
     const list = this.#ring.preferenceList(key, this.#config.replicas);
+    this.#host.always(
+      new Set(list).size === list.length && list.length >= Math.min(this.#config.replicas, this.#seeds.length),
+      'a preference list has at least N servers, each once',
+    );
     this.#preferences.set(key, list);
     return list;
   }
@@ -137,6 +149,11 @@ export class Membership {
       this.#restate(own);
     }
     for (const { member, before } of this.#table.merge(members)) {
+      this.#host.always(member.name !== this.#host.name, 'only a server itself changes its entry');
+      this.#host.always(
+        before === undefined || !hasLaterStatus(before, member),
+        'gossip never restores an older status',
+      );
       this.detector.heardOf(member.name);
       if (before?.status !== member.status || hasLaterStatus(member, before)) this.#remember(member);
     }
@@ -147,6 +164,11 @@ export class Membership {
    * sync.
    */
   become(status: Status, order: number = this.order): void {
+    const from = this.status;
+    this.#host.always(status === from || NEXT[from].includes(status), 'a server joins and leaves in order', () => ({
+      from,
+      status,
+    }));
     this.#isAmnesic = false;
     this.#restate({ status, order, changes: this.#own.changes + 1 });
   }
@@ -157,6 +179,7 @@ export class Membership {
     const heartbeat = own.generation === generation ? own.heartbeat + 1 : 1;
     const restated = { name, order, changes, generation, heartbeat, status };
     this.#table.merge([restated]);
+    this.#host.always(this.#own === restated, 'a new entry of a server supersedes its previous one');
     this.#remember(restated);
   }
 
@@ -185,11 +208,18 @@ export class Gossiper {
   readonly #host: Host<DynamoMessage>;
   readonly #config: Config;
   readonly #membership: Membership;
+  /** For each suspected peer, the number of consecutive rounds in which it was suspected. */
+  #suspicions = new Map<string, number>();
 
   constructor(host: Host<DynamoMessage>, config: Config, membership: Membership) {
     this.#host = host;
     this.#config = config;
     this.#membership = membership;
+  }
+
+  /** Number of peers whose suspicion has lasted. One slow message is enough for a brief one. */
+  get lastingSuspicions(): number {
+    return [...this.#suspicions.values()].filter((rounds) => rounds > this.#config.timeoutRounds).length;
   }
 
   /** Never returns. Syncs first, so that a power loss is not mistaken for a disk loss. */
@@ -200,7 +230,9 @@ export class Gossiper {
       this.#membership.beat();
       const peers = this.#membership.peers();
       this.#gossipWithOneOf(peers.filter((name) => this.#membership.isReachable(name)));
-      this.#gossipWithOneOf(peers.filter((name) => !this.#membership.isReachable(name)));
+      const suspected = peers.filter((name) => !this.#membership.isReachable(name));
+      this.#gossipWithOneOf(suspected);
+      this.#suspicions = new Map(suspected.map((name) => [name, (this.#suspicions.get(name) ?? 0) + 1]));
     }
   }
 

@@ -21,6 +21,8 @@ export interface GetReply {
   readonly values: readonly unknown[];
   /** Causal context for a later put of the reader. */
   readonly context: DotSet;
+  /** Servers whose versions were merged. */
+  readonly readFrom: readonly string[];
 }
 
 /** Client → coordinator; answered by a new `Dot`, under which a put stays one version however often it is sent. */

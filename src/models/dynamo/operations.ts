@@ -1,5 +1,5 @@
 import { type Fields, found, phrase, type Vocabulary } from 'capcheck/checkers';
-import { REPLICA_STATE } from 'capcheck/parts';
+import { BACKLOG, REPLICA_STATE } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
   operations: {
@@ -27,10 +27,8 @@ export const VOCABULARY: Vocabulary = {
   },
   observations: {
     'replica-state': REPLICA_STATE,
-    replication: {
-      describe: ({ members, replicas }: Fields) =>
-        phrase`has ${members} in its ring, with ${replicas} replicas per key`,
-    },
+    replication: { describe: ({ members }: Fields) => phrase`has ${members} in its ring` },
+    backlog: BACKLOG,
     'copy-dropped': {
       describe: ({ key, owners }: Fields) => phrase`drops its copy of ${key}, which belongs to ${owners}`,
     },

@@ -1,8 +1,9 @@
+import { sameValue } from 'capcheck/checkers';
 import { HINTS, HintStore } from 'capcheck/parts';
 import type { Host, Task } from 'capcheck/simulation';
 import { type Entry, liveValues, type Store, TOMBSTONE } from './messages.ts';
 import type { Mechanisms } from './variants.ts';
-import { identityOf, type Siblings } from './dotted-versions.ts';
+import { compareVersions, identityOf, type Siblings } from './dotted-versions.ts';
 
 /** A server's storage: the keys it owns, and hints for others. */
 export class Replica {
@@ -27,6 +28,8 @@ export class Replica {
   *keep({ key, siblings, hintFor }: Store): Task<true> {
     if (hintFor === null) this.store.absorb([{ key, siblings }]);
     else this.hints.hold(hintFor, key, siblings);
+    const held = hintFor === null ? this.store.get(key) : (this.hints.heldFor(hintFor).get(key) ?? NONE);
+    this.#host.always(this.#mechanisms.merge(held, siblings) === held, 'a server has what it acknowledges');
     yield* this.#host.sync(hintFor === null ? STORE : HINTS);
     return true;
   }
@@ -102,7 +105,14 @@ export class ReplicaStore {
 
   /** Merges versions into the stored ones. */
   absorb(entries: readonly Entry[]): void {
-    for (const { key, siblings } of entries) this.#change(key, this.#mechanisms.merge(this.get(key), siblings));
+    for (const { key, siblings } of entries) {
+      const stored = this.get(key);
+      this.#host.always(
+        siblings.every((a) => stored.every((b) => compareVersions(a, b) !== 'equal' || sameValue(a.value, b.value))),
+        'a dot names one value',
+      );
+      this.#change(key, this.#mechanisms.merge(stored, siblings));
+    }
   }
 
   repair({ key, siblings }: Entry): void {
@@ -116,7 +126,20 @@ export class ReplicaStore {
   }
 
   #change(key: string, siblings: Siblings<unknown>): void {
-    if (siblings === this.get(key)) return;
+    const stored = this.get(key);
+    if (siblings === stored) return;
+    const details = (): object => ({ key, before: identityOf(stored), after: identityOf(siblings) });
+    const host = this.#host;
+    host.always(
+      this.#mechanisms.merge(siblings, stored) === siblings,
+      'stored versions give way only to newer ones',
+      details,
+    );
+    host.always(
+      siblings.every((a, i) => siblings.every((b, j) => j <= i || compareVersions(a, b) === 'concurrent')),
+      'siblings are concurrent',
+      details,
+    );
     this.#set(key, siblings);
     this.#host.annotate('state', () => ({ key, value: liveValues(siblings) }));
     this.#write({ key, siblings });

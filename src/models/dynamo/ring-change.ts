@@ -39,6 +39,7 @@ export class RingChange {
    */
   *order({ kind, number }: RingChangeOrder): Task<true | undefined> {
     if (number > this.#membership.order) this.#membership.become(this.#statusAfter(kind), number);
+    this.#host.always(this.#membership.order >= number, 'an acknowledged order is recorded');
     return yield* this.#announce();
   }
 

@@ -13,7 +13,6 @@ import { contextOf, formatDots } from './dotted-versions.ts';
 /** A Dynamo node. Every node coordinates requests for any key, and stores the keys that the ring assigns to it. */
 export class DynamoServer implements Program {
   readonly #host: Host<DynamoMessage>;
-  readonly #config: Config;
   readonly #membership: Membership;
   readonly #replica: Replica;
   readonly #reads: ReadCoordinator;
@@ -26,7 +25,6 @@ export class DynamoServer implements Program {
 
   constructor(host: Host<DynamoMessage>, config: Config, mechanisms: Mechanisms, seeds: readonly Seed[]) {
     this.#host = host;
-    this.#config = config;
     const membership = new Membership(host, config, mechanisms, seeds);
     const replica = new Replica(host, mechanisms);
     this.#membership = membership;
@@ -94,7 +92,7 @@ export class DynamoServer implements Program {
     return false;
   }
 
-  /** Records the siblings of every key that this server owns, and its view of the ring. */
+  /** Records the siblings of every key that this server owns, its view of the ring, and its unfinished work. */
   report(): void {
     const owned = this.#replica.store.keys().filter((key) => this.#membership.owns(key));
     const states = owned.sort().map((key) => {
@@ -103,7 +101,14 @@ export class DynamoServer implements Program {
       return [key, { owners: this.#membership.owners(key), siblings: values, clock: formatDots(contextOf(siblings)) }];
     });
     this.#host.observe('replica-state', { keys: Object.fromEntries(states) });
-    const { replicas, writeQuorum } = this.#config;
-    this.#host.observe('replication', { members: this.#membership.members(), replicas, writeQuorum });
+    this.#host.observe('replication', { members: this.#membership.members() });
+    const { hints, store } = this.#replica;
+    const backlog = {
+      hints: hints.targets().flatMap((target) => [...hints.heldFor(target)]).length,
+      'foreign keys': store.keys().length - owned.length,
+      'ring changes': Number(['joining', 'leaving'].includes(this.#membership.status)),
+      'suspected peers': this.#gossiper.lastingSuspicions,
+    };
+    for (const [queue, pending] of Object.entries(backlog)) this.#host.observe('backlog', { queue, pending });
   }
 }

@@ -111,7 +111,10 @@ function drawRingChanges(random: Random, topology: Topology, count: number): Pla
   return changes;
 }
 
-/** Every client reads all carts and registers through its own coordinator. Each cold register is read once. */
+/**
+ * Every client reads all carts and registers through its own coordinator. Each cold register is read once.
+ * Then two clients update new keys, and read each update back at once.
+ */
 function drawFinal(topology: Topology, count: number): PlannedOperation[] {
   const clients = topology.clients.map(({ name }) => name);
   const carts = CARTS.map((cart) => ({ f: 'cart', value: { cart, items: null } }));
@@ -120,7 +123,20 @@ function drawFinal(topology: Topology, count: number): PlannedOperation[] {
   const coldReads = COLD_REGISTERS.map((key, i) => {
     return { client: clients[i % clients.length] ?? '', f: 'get', value: [key, null] };
   });
-  return [...reads, ...coldReads].map((read, i): PlannedOperation => {
+  const [cart, key] = ['cart-new', 'register-new'];
+  const ownCart = [
+    ['add', 'i0'],
+    ['add', 'i1'],
+    ['remove', 'i0'],
+  ].flatMap(([f = '', item]) => [
+    { client: clients[0] ?? '', f, value: { cart, item } },
+    { client: clients[0] ?? '', f: 'cart', value: { cart, items: null } },
+  ]);
+  const ownRegister = [0, 1, null].flatMap((value) => [
+    { client: clients.at(-1) ?? '', f: value === null ? 'delete' : 'put', value: [key, value] },
+    { client: clients.at(-1) ?? '', f: 'get', value: [key, null] },
+  ]);
+  return [...reads, ...coldReads, ...ownCart, ...ownRegister].map((read, i): PlannedOperation => {
     return { id: count + 10 + i, phase: 'final', thinkMicros: 1_000, ...read };
   });
 }

@@ -1,4 +1,12 @@
-import { entry, type Guarantee, noPhantomValues, siblingsOf } from 'capcheck/checkers';
+import {
+  drainedQueues,
+  entry,
+  type Guarantee,
+  noPhantomValues,
+  readCore,
+  siblingsOf,
+  verdictOf,
+} from 'capcheck/checkers';
 import { replicaAgreement, replicaConvergence } from 'capcheck/parts';
 import { cartItemsOf } from './updates.ts';
 
@@ -12,6 +20,15 @@ export const CONVERGENCE: Guarantee = replicaConvergence('replica-state', {
 });
 
 export const REPLICA_AGREEMENT: Guarantee = replicaAgreement('replica-state');
+
+const drained = drainedQueues({ observation: 'backlog' });
+
+/** Hints, foreign keys and ring changes wait for servers that are down, so nothing is required if only a core healed. */
+export const DRAINED_QUEUES: Guarantee = {
+  ...drained,
+  check: (history) =>
+    readCore(history) === undefined ? drained.check(history) : verdictOf([], {}, 'not all servers recovered'),
+};
 
 export const NO_PHANTOM_VALUES: Guarantee = noPhantomValues({
   reads: {

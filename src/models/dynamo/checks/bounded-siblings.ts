@@ -6,7 +6,7 @@ import {
   type Guarantee,
   type History,
   type Invocation,
-  reachesCore,
+  mayPrecede,
   resultOf,
   type Sentence,
   sentence,
@@ -14,7 +14,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
-import { restedOnLostDisk } from './single-copies.ts';
+import { isDueAtEnd } from './single-copies.ts';
 import { type Put, readPuts, readSiblings, type SiblingsRead } from './updates.ts';
 
 export const BOUNDED_SIBLINGS: Guarantee = {
@@ -95,19 +95,19 @@ function checkFinalReads(
   history: History,
   puts: ReadonlyMap<string, ReadonlyMap<string, Put>>,
 ): { readonly values: number; readonly anomalies: readonly Anomaly[] } {
-  const [isInCore, isOnLostDisk] = [reachesCore(history), restedOnLostDisk(history)];
+  const isDue = isDueAtEnd(history);
   const anomalies: Anomaly[] = [];
   let values = 0;
   const reads = groupBy(readSiblings(finalInvocations(history, 'get')), ({ key }) => key);
   for (const [key, written] of puts) {
     const all = [...written.values()];
-    const replaced = new Set(all.flatMap(({ seen }) => seen));
-    const due = all.filter(
-      ({ operation }) => operation.outcome === 'ok' && isInCore(operation) && !isOnLostDisk(operation),
-    );
+    const due = all.filter(({ operation }) => operation.outcome === 'ok' && isDue(operation));
     for (const read of reads.get(key) ?? []) {
       const before = due.filter(
         ({ operation }) => (operation.completion?.index ?? Infinity) < read.operation.invoke.index,
+      );
+      const replaced = new Set(
+        all.flatMap(({ operation, seen }) => (mayPrecede(operation, read.operation) ? seen : [])),
       );
       const last = before.filter(({ value, isDeletion }) => !isDeletion && !replaced.has(value));
       values += last.length;

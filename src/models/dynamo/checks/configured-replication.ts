@@ -4,30 +4,33 @@ import {
   fieldsOf,
   finalObservations,
   Findings,
-  firstDisruption,
   groupBy,
   type Guarantee,
   type History,
   invalidValue,
   isFields,
   type Operation,
+  plannedSetting,
   readCore,
   readTopology,
+  resultOf,
   sentence,
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
 import { readReplicaStates, type ReplicaState } from 'capcheck/parts';
+import { faultFreePeriods } from './fault-free.ts';
 
 export const CONFIGURED_REPLICATION: Guarantee = {
   name: 'configured-replication',
   promise:
-    'Data is replicated as configured: each key has N owners in different zones, W servers acknowledge each ' +
-    "update, a copy is deleted only after its owners have received it, and the ring follows the operator's " +
+    'Data is replicated as configured: each key has N owners in different zones, R servers answer each read and W ' +
+    "acknowledge each update, a copy is deleted only after its owners have received it, and the ring follows the operator's " +
     'join and leave commands.',
   evidence: 'white-box',
   anomalies: {
-    'too-few-copies': 'An update was acknowledged by fewer than W servers, although nothing had failed yet.',
+    'too-few-copies': 'An update was acknowledged by fewer than W servers, although no fault was active.',
+    'too-few-answers': 'A read was answered by fewer than R servers, although no fault was active.',
     'dropped-copy': 'A server deleted a hint or a key before handing it off to every intended server.',
     'too-few-owners': 'A key has fewer owners than the replication factor.',
     'owners-in-one-zone': 'Copies of a key are in the same zone, although other zones are available.',
@@ -37,46 +40,47 @@ export const CONFIGURED_REPLICATION: Guarantee = {
 };
 
 /**
- * Compares the replication settings with their effect: how many servers acknowledged each update before the first
- * fault, how many owners in how many zones each key has after the recovery, and whether the last join or leave order
+ * Compares the plan's replication settings with their effect: how many servers served each request before the first
+ * fault and after the recovery, how many owners in how many zones each key has after the recovery, and whether the last join or leave order
  * for each server was obeyed; and that no handoff loses a copy. O(n).
  */
 export function checkConfiguredReplication(history: History): Verdict {
-  const rings = finalObservations(history, 'replication').map(ringOf);
+  const rings = finalObservations(history, 'replication').map((source) =>
+    ringOf(source, plannedSetting(history, 'replicas', 3)),
+  );
   const [ring] = rings;
   if (ring === undefined)
     return { verdict: 'vacuous', exercised: { rings: 0 }, reason: 'no server reported its ring at the end' };
-  const updates = findThinUpdates(history, ring);
+  const updates = findThinQuorums(history, 'writeQuorum');
+  const reads = findThinQuorums(history, 'readQuorum');
   const keys = [...groupBy(readReplicaStates(history, 'replica-state'), ({ key }) => key)];
   const zones = readZones(history);
   const owners = keys.flatMap(([key, states]) => findMisplaced(key, states, ring, zones) ?? []);
   const orders = findIgnoredOrders(history, rings);
   const drops = findDroppedCopies(history);
-  return verdictOf([...updates.anomalies, ...drops.anomalies, ...owners, ...orders.anomalies], {
+  return verdictOf([...updates.anomalies, ...reads.anomalies, ...drops.anomalies, ...owners, ...orders.anomalies], {
     rings: rings.length,
     faultFreeUpdates: updates.checked,
+    faultFreeReads: reads.checked,
     handOffs: drops.checked,
     keys: keys.length,
     orders: orders.checked,
   });
 }
 
-const SHAPE = '{ members, replicas, writeQuorum }';
+const SHAPE = '{ members }';
 
 /** The ring as a server reported it at the end. */
 interface Ring {
   readonly members: readonly string[];
-  /** N: number of owners of a key. */
+  /** N: the planned number of owners of a key. */
   readonly replicas: number;
-  /** W: number of servers that must store an update before it is acknowledged. */
-  readonly writeQuorum: number;
   readonly source: Operation;
 }
 
-function ringOf(source: Operation): Ring {
-  const { members, replicas, writeQuorum } = fieldsOf(source, SHAPE);
-  if (Array.isArray(members) && typeof replicas === 'number' && typeof writeQuorum === 'number')
-    return { members: members.map(String), replicas, writeQuorum, source };
+function ringOf(source: Operation, replicas: number): Ring {
+  const { members } = fieldsOf(source, SHAPE);
+  if (Array.isArray(members)) return { members: members.map(String), replicas, source };
   throw invalidValue(source, SHAPE);
 }
 
@@ -85,20 +89,31 @@ interface ReplicationAnomalies {
   readonly anomalies: readonly Anomaly[];
 }
 
-function findThinUpdates(history: History, { writeQuorum }: Ring): ReplicationAnomalies {
-  const disruptedAt = firstDisruption(history, 'join', 'leave');
+/** For each quorum setting, its operations, the field in which their replies list servers, and the anomaly. */
+const QUORUMS = {
+  writeQuorum: { fs: ['add', 'remove', 'put', 'delete'], field: 'durableOn', kind: 'too-few-copies' },
+  readQuorum: { fs: ['get', 'cart'], field: 'readFrom', kind: 'too-few-answers' },
+} as const;
+
+function findThinQuorums(history: History, setting: keyof typeof QUORUMS): ReplicationAnomalies {
+  const { fs, field, kind } = QUORUMS[setting];
+  const quorum = plannedSetting(history, setting, 2);
+  const periodOf = faultFreePeriods(history);
+  // Even a healthy network has slow messages. A write then turns to stand-ins, but a read returns what it has.
+  const timeoutNanos =
+    setting === 'readQuorum' ? 1_000 * plannedSetting(history, 'replicaTimeoutMicros', Infinity) : Infinity;
   const anomalies: Anomaly[] = [];
   let checked = 0;
-  for (const update of history.of('add', 'remove', 'put', 'delete')) {
-    const holders = update.completion?.['durableOn'];
-    if (update.outcome !== 'ok' || !Array.isArray(holders) || (update.completion?.index ?? Infinity) > disruptedAt)
-      continue;
+  for (const request of history.of(...fs)) {
+    const servers = request.completion?.[field];
+    if (request.outcome !== 'ok' || !Array.isArray(servers) || periodOf(request) === undefined) continue;
+    if (resultOf(request).time - request.invoke.time >= timeoutNanos) continue;
     checked++;
-    const count = new Set(holders).size;
-    if (count >= writeQuorum) continue;
+    const count = new Set(servers).size;
+    if (count >= quorum) continue;
     anomalies.push({
-      kind: 'too-few-copies',
-      ...sentence`${update} was acknowledged with ${cite.count(count, 'copy')} instead of ${writeQuorum}, although nothing had failed yet.`,
+      kind,
+      ...sentence`${request} succeeded on ${cite.count(count, 'server')} instead of ${quorum}, although no fault was active.`,
     });
   }
   return { checked, anomalies };

@@ -6,7 +6,6 @@ import {
   type Guarantee,
   type History,
   type Invocation,
-  reachesCore,
   type Sentence,
   sentence,
   type Tradeoff,
@@ -15,7 +14,7 @@ import {
   withEvidence,
 } from 'capcheck/checkers';
 import { readReplicaStates, type ReplicaState } from 'capcheck/parts';
-import { restedOnLostDisk, soleHolder } from './single-copies.ts';
+import { isDueAtEnd, restedOnLostDisk, soleHolder } from './single-copies.ts';
 import {
   type CartItem,
   type CartView,
@@ -58,8 +57,7 @@ interface Search {
  * times final reads of the same object.
  */
 export function checkNoLostAddition(history: History): Verdict {
-  const [isInCore, isOnLostDisk] = [reachesCore(history), restedOnLostDisk(history)];
-  const isPromised = (update: Invocation): boolean => isInCore(update) && !isOnLostDisk(update);
+  const isPromised = isDueAtEnd(history);
   const [items, puts] = [findLostItems(history, isPromised), findLostPuts(history, isPromised)];
   const exercised = {
     additions: items.additions,

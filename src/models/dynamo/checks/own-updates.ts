@@ -1,8 +1,8 @@
 import {
   checkStaleness,
-  type Entry,
   type EntryAccessor,
-  firstDisruption,
+  fieldsOf,
+  groupBy,
   type Guarantee,
   type History,
   type Invocation,
@@ -13,54 +13,75 @@ import {
   visibility,
 } from 'capcheck/checkers';
 import { latestWrites } from 'capcheck/parts';
+import { faultFreePeriods } from './fault-free.ts';
 import { type CartItem, readCartItems, readCartViews, readPuts, readSiblings, sessionsIn } from './updates.ts';
 
 /** The guarantee that R + W > N provides while every quorum consists of owners of the key. */
 export const READ_YOUR_WRITES: Guarantee = {
   name: 'read-your-writes',
-  promise: 'Until the first failure, a client reads its own acknowledged updates.',
+  promise: 'Until the first failure, and again after the recovery, a client reads its own acknowledged updates.',
   evidence: 'black-box',
-  anomalies: { 'missed-own-update': 'A read missed an update by the same client, although nothing had failed yet.' },
-  check: (history) =>
-    checkStaleness(history, {
-      ...ownUpdates(history, firstDisruption(history, 'join', 'leave')),
+  anomalies: { 'missed-own-update': 'A read missed an update by the same client, although no fault was active.' },
+  check(history) {
+    const periodOf = faultFreePeriods(history);
+    return checkStaleness(history, {
+      ...ownUpdates(history, (update, read) => periodOf(read) !== undefined && periodOf(update) === periodOf(read)),
       bound: { versions: 0 },
       kind: 'missed-own-update',
-    }),
+    });
+  },
 };
 
 /** Violations of read-your-writes, a session guarantee (Terry et al., 1994). */
 export const STALE_OWN_READS: Tradeoff = {
   name: 'stale-own-reads',
   meaning: 'reads that miss an acknowledged update by the same client, out of all reads after such an update',
-  measure: (history) => measureStaleness(history, ownUpdates(history, Infinity)),
+  measure: (history) =>
+    measureStaleness(
+      history,
+      ownUpdates(history, () => true),
+    ),
 };
 
-/** Whether each read that completes before the index `until` shows the updates of its own client. */
-function ownUpdates(history: History, until: number): VersionOptions {
+type OwnUpdate = readonly [update: Invocation, isVisible: boolean];
+
+/** Whether each read shows those updates of its own client that are due. */
+function ownUpdates(history: History, isDue: (update: Invocation, read: Invocation) => boolean): VersionOptions {
   const own = history.view(findOwnUpdates);
-  const read: EntryAccessor = ({ index }, operation) => (index < until ? (own.get(operation) ?? []) : []);
+  const read: EntryAccessor = (_, operation) =>
+    (own.get(operation) ?? []).flatMap(([update, isVisible]) =>
+      isDue(update, operation) ? visibility(update, isVisible) : [],
+    );
   const write: EntryAccessor = (_, operation) => visibility(operation);
   return {
     versioned: true,
     operations: {
       reads: { get: read, cart: read },
-      writes: { put: write, add: write },
-      ignore: ['delete', 'remove', 'join', 'leave'],
+      writes: { put: write, delete: write, add: write, remove: write },
+      ignore: ['join', 'leave'],
     },
   };
 }
 
-/** For each read, the updates of its client that nothing can have undone before it completed. */
-function findOwnUpdates(history: History): ReadonlyMap<Invocation, readonly Entry[]> {
+/**
+ * For each read, the updates of its client that nothing can have undone before it completed. Any concurrent update of a
+ * cart can undo a removal, so removals count only in carts that no other client changes.
+ */
+function findOwnUpdates(history: History): ReadonlyMap<Invocation, readonly OwnUpdate[]> {
   const sessionOf = sessionsIn(history);
-  const own = new Map<Invocation, readonly Entry[]>();
+  const own = new Map<Invocation, readonly OwnUpdate[]>();
   const latestPut = latestWrites(readPuts(history));
   for (const { key, siblings, operation: read } of readSiblings(history.of('get'))) {
     const put = latestPut(key, read);
-    if (put !== undefined && !put.isDeletion && sessionOf(put.operation) === sessionOf(read))
-      own.set(read, [visibility(put.operation, siblings.includes(put.value))]);
+    if (put === undefined || sessionOf(put.operation) !== sessionOf(read)) continue;
+    const hasReplaced = put.seen.every((value) => !siblings.includes(value));
+    own.set(read, [[put.operation, hasReplaced && (put.isDeletion || siblings.includes(put.value))]]);
   }
+  const changes = groupBy(history.of('add', 'remove'), ({ invoke }) => fieldsOf(invoke, '{ cart, item }')['cart']);
+  const removed = groupBy(
+    [...readCartItems(history).values()].filter(({ removes }) => removes[0]?.outcome === 'ok'),
+    ({ cart }) => cart,
+  );
   const pending = [...readCartItems(history).values()].sort((a, b) => b.add.invoke.index - a.add.invoke.index);
   /** By session and cart, the items added so far whose removal has not begun. */
   const added = new Map<string, Set<CartItem>>();
@@ -73,10 +94,14 @@ function findOwnUpdates(history: History): ReadonlyMap<Invocation, readonly Entr
     const kept = added.get(`${sessionOf(read)} ${cart}`) ?? new Set<CartItem>();
     for (const item of kept) if (item.removes[0] !== undefined && mayPrecede(item.removes[0], read)) kept.delete(item);
     const shown = new Set(items);
-    own.set(
-      read,
-      [...kept].map(({ add, item }) => visibility(add, shown.has(item))),
-    );
+    const isPrivate = changes.get(cart)?.every((change) => sessionOf(change) === sessionOf(read));
+    const gone = isPrivate === true ? (removed.get(cart) ?? []) : [];
+    own.set(read, [
+      ...[...kept].map(({ add, item }): OwnUpdate => [add, shown.has(item)]),
+      ...gone
+        .filter(({ removes }) => mayPrecede(removes[0]!, read))
+        .map(({ removes, item }): OwnUpdate => [removes[0]!, !shown.has(item)]),
+    ]);
   }
   return own;
 }

@@ -1,4 +1,11 @@
-import type { History, Invocation, Operation } from 'capcheck/checkers';
+import {
+  finalPhaseStart,
+  type History,
+  type Invocation,
+  type Operation,
+  reachesCore,
+  readCore,
+} from 'capcheck/checkers';
 
 /** Faults that can destroy durable data. */
 const DAMAGES = ['disk-loss', 'bit-rot', 'misdirected-write', 'read-error', 'snapshot-rollback', 'lying-fsync'];
@@ -20,6 +27,16 @@ export function restedOnLostDisk(history: History): (update: Invocation) => bool
     if (holder === undefined) return false;
     return damages.some((damage) => damage.index > update.invoke.index && targetsOf(damage).includes(holder));
   };
+}
+
+/**
+ * Whether the final reads must show an acknowledged update. If only a core healed, quorums stay sloppy, so an update of
+ * the final phase has had no time to reach them.
+ */
+export function isDueAtEnd(history: History): (update: Invocation) => boolean {
+  const [isInCore, isOnLostDisk] = [reachesCore(history), restedOnLostDisk(history)];
+  const until = (readCore(history) === undefined ? undefined : finalPhaseStart(history)) ?? Infinity;
+  return (update) => update.invoke.index < until && isInCore(update) && !isOnLostDisk(update);
 }
 
 function targetsOf({ value }: Operation): readonly unknown[] {

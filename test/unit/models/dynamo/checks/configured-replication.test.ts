@@ -1,14 +1,24 @@
 import { expect, test } from 'vitest';
-import { checkConfiguredReplication } from '../../../../../src/models/dynamo/checks/configured-replication.ts';
+import type { Verdict } from '../../../../../src/checkers/verdict.ts';
+import { History } from '../../../../../src/history/history.ts';
+import { CONFIGURED_REPLICATION } from '../../../../../src/models/dynamo/checks/configured-replication.ts';
 import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
 const SERVERS = ['s1', 's2', 's3', 's4'];
 
+/** Checks a history whose plan has N = R = W = 2. */
+function checkConfiguredReplication({ operations }: History): Verdict {
+  const settings = { replicas: 2, readQuorum: 2, writeQuorum: 2 };
+  return CONFIGURED_REPLICATION.check(
+    new History(operations.map((entry, i) => (i === 0 ? { ...entry, settings } : entry))),
+  );
+}
+
 function stated(recording: Recording, members = SERVERS, owners = ['s1', 's2']): Recording {
   return recording
     .final()
-    .observe('s1', 'replication', { members, replicas: 2, writeQuorum: 2 })
+    .observe('s1', 'replication', { members })
     .state('s1', { x: [owners, [1]] });
 }
 
@@ -24,7 +34,14 @@ test('an update by two servers, a key with two owners, and an order that was fol
     .observe('operator', 'leave', 's4');
   const verdict = checkConfiguredReplication(stated(recording, ['s1', 's2', 's3']).history());
   expect(summaryOf(verdict)).toBe('holds');
-  expect(verdict.exercised).toEqual({ rings: 1, faultFreeUpdates: 1, handOffs: 0, keys: 1, orders: 1 });
+  expect(verdict.exercised).toEqual({
+    rings: 1,
+    faultFreeUpdates: 1,
+    faultFreeReads: 0,
+    handOffs: 0,
+    keys: 1,
+    orders: 1,
+  });
 });
 
 test('an update on a single server is a violation without faults, but not during a fault', () => {
@@ -32,9 +49,20 @@ test('an update on a single server is a violation without faults, but not during
     recording.perform(0, 'put', ['x', 1], ['x', 1], { durableOn: ['s1'] });
   const verdict = checkConfiguredReplication(stated(put(new Recording())).history());
   expect(summaryOf(verdict)).toBe('violated too-few-copies');
-  expect(messageOf(verdict)).toMatch(/was acknowledged with 1 copy instead of 2, although nothing had failed yet/);
+  expect(messageOf(verdict)).toMatch(/succeeded on 1 server instead of 2, although no fault was active/);
   const during = put(new Recording().start('partition', 1, { deaf: {} }));
   expect(summaryOf(checkConfiguredReplication(stated(during).history()))).toBe('holds');
+});
+
+test('after the recovery, a read needs R answers again', () => {
+  const read = (...readFrom: string[]): string => {
+    const recovered = stated(new Recording().start('partition', 1, { deaf: {} }).stop('partition', 1).heal());
+    return summaryOf(
+      checkConfiguredReplication(recovered.perform(0, 'get', ['x', null], ['x', [1]], { readFrom }).history()),
+    );
+  };
+  expect(read('s1', 's2')).toBe('holds');
+  expect(read('s1')).toBe('violated too-few-answers');
 });
 
 test('a key with one owner, or with two in one zone', () => {

@@ -69,4 +69,22 @@ describe('read-your-writes', () => {
     expect(missing(new Recording().start('crash', 1, { targets: ['s3'] }).stop('crash', 1))).toBe('vacuous');
     expect(missing(new Recording().observe('operator', 'join', 's3'))).toBe('vacuous');
   });
+
+  test('applies again once all servers have recovered', () => {
+    const crashed = (): Recording => new Recording().start('crash', 1, { targets: ['s3'] });
+    expect(missing(crashed().stop('crash', 1).heal().final())).toBe('violated missed-own-update');
+    expect(missing(crashed().heal(['s1', 's2']).final())).toBe('vacuous');
+  });
+
+  test('covers deletions, and removals from a cart that nobody else changes', () => {
+    const summary = (recording: Recording): string => summaryOf(READ_YOUR_WRITES.check(recording.history()));
+    const deleted = (): Recording => new Recording().perform(0, 'put', ['x', 1]).perform(0, 'delete', ['x', null]);
+    expect(summary(deleted().perform(0, 'get', ['x', null], ['x', []]))).toBe('holds');
+    expect(summary(deleted().perform(0, 'get', ['x', null], ['x', [1]]))).toBe('violated missed-own-update');
+    const removed = (): Recording => new Recording().perform(0, 'add', APPLE).perform(0, 'remove', APPLE);
+    expect(summary(removed().perform(0, ...cart()))).toBe('holds');
+    expect(summary(removed().perform(0, ...cart('apple')))).toBe('violated missed-own-update');
+    const shared = removed().perform(1, 'add', { cart: 'c', item: 'pear' });
+    expect(summary(shared.perform(0, ...cart('apple')))).toBe('vacuous');
+  });
 });
