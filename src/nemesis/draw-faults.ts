@@ -13,14 +13,31 @@ export const STARTUP_MICROS = 200_000;
 const RARE_PERCENT = 8;
 
 /** Share of the swarm runs in which all faults are in one region, if each region is a separate quorum. */
-const ONE_REGION_PERCENT = 25;
+const ONE_REGION_PERCENT = 40;
 
 /** Draws the faults of a run from a preset, within the fault model. */
 export function drawFaults(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
   if (preset.steps !== undefined) return followScript(random, preset.steps, field);
   const areIndependent = field.topology.servers.every(({ quorum, region }) => quorum === region);
   const isConfined = preset.isSwarm && areIndependent && random.stream('region').percent(ONE_REGION_PERCENT);
-  return isConfined ? drawWithin(random, ...inOneRegion(random, preset, field)) : drawWithin(random, preset, field);
+  if (!isConfined) return drawWithin(random, preset, field);
+  const [confined, region] = inOneRegion(random, preset, field);
+  return drawWithin(random, confined, region, ['partition']).map((fault) => withoutUplinks(fault, region, field));
+}
+
+/**
+ * Extends a partition within a region to its links with other regions, through which its sides would still be connected.
+ * The shape `replicas` is meant to leave them so.
+ */
+function withoutUplinks(fault: Fault, region: FaultField, all: FaultField): Fault {
+  if (fault.kind !== 'partition' || fault.shape === 'replicas') return fault;
+  const inside = region.topology.servers.map(({ name }) => name);
+  const outside = all.topology.servers.map(({ name }) => name).filter((name) => !inside.includes(name));
+  const deaf = [
+    ...inside.map((name) => [name, [...(fault.deaf[name] ?? []), ...outside]] as const),
+    ...outside.map((name) => [name, inside] as const),
+  ];
+  return { ...fault, deaf: Object.fromEntries(deaf) };
 }
 
 /**
@@ -44,10 +61,17 @@ function inOneRegion(random: Random, preset: Preset, field: FaultField): readonl
   ];
 }
 
-function drawWithin(random: Random, preset: Preset, field: FaultField): readonly Fault[] {
+/** @param forced kinds that a swarm run enables in any case, if the preset has them */
+function drawWithin(
+  random: Random,
+  preset: Preset,
+  field: FaultField,
+  forced: readonly FaultKind[] = [],
+): readonly Fault[] {
   const isAllowed = (kind: FaultKind): boolean => field.contract.faults.includes(kind);
   const common = preset.kinds.filter(isAllowed);
-  const drawn = preset.isSwarm ? drawSwarm(random.stream('swarm'), common) : common;
+  const swarm = preset.isSwarm ? drawSwarm(random.stream('swarm'), common) : common;
+  const drawn = common.filter((kind) => swarm.includes(kind) || forced.includes(kind));
   const rare = preset.rareKinds.filter(
     (kind) => isAllowed(kind) && random.stream(`rare ${kind}`).percent(RARE_PERCENT),
   );

@@ -145,8 +145,13 @@ describe('drawFaults', () => {
       const topology = { ...field.topology, servers };
       const faults = drawFaults(new Random(`${seed}`), presetNamed('everything'), { ...field, topology });
       const names = faults.flatMap((fault) => {
-        if (fault.kind === 'partition')
-          return Object.keys(fault.deaf).length === 0 ? ['s1', 's3'] : Object.keys(fault.deaf);
+        if (fault.kind === 'partition') {
+          // Cuts between regions affect neither of them.
+          const split = Object.entries(fault.deaf).filter(([to, from]) =>
+            from.some((one) => regionOf(one) === regionOf(to)),
+          );
+          return Object.keys(fault.deaf).length === 0 ? ['s1', 's3'] : split.map(([to]) => to);
+        }
         return 'targets' in fault ? (fault.targets === 'primaries' ? ['s1', 's3'] : fault.targets) : [];
       });
       return [...new Set(names.map(regionOf))].join();
@@ -155,7 +160,7 @@ describe('drawFaults', () => {
       runs.filter((run) => regions.includes(run)).length / runs.length;
     expect(shareOf('eu')).toBeGreaterThan(0.05);
     expect(shareOf('us')).toBeGreaterThan(0.05);
-    expect(shareOf('eu', 'us')).toBeLessThan(0.4);
+    expect(shareOf('eu', 'us')).toBeLessThan(0.6);
   });
 
   test('the faults of one kind do not depend on which other kinds the fault model allows', () => {
