@@ -3,6 +3,7 @@ import { CADENCE } from './listed-bugs/cadence.ts';
 import { DYNAMO } from './listed-bugs/dynamo.ts';
 import { EVCACHE } from './listed-bugs/evcache.ts';
 import { GEO } from './listed-bugs/geo.ts';
+import { DYNAMODB } from './listed-bugs/dynamodb.ts';
 import { INVENTORY } from './listed-bugs/inventory.ts';
 import { KAFKA } from './listed-bugs/kafka.ts';
 import type { Edit, Bug } from './listed-bugs/bug.ts';
@@ -22,6 +23,7 @@ const BY_SYSTEM = {
   dynamo: DYNAMO,
   evcache: EVCACHE,
   geo: GEO,
+  dynamodb: DYNAMODB,
   inventory: INVENTORY,
   kafka: KAFKA,
   netflix: NETFLIX,

@@ -8,15 +8,22 @@ import {
   regionalAvailability,
   sessionAnomalies,
   staleReads,
-  strictSerializability,
 } from 'capcheck/checkers';
 import { lostUpdates, replicaAgreement, replicaConvergence, resurrectedEntries } from 'capcheck/parts';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
-import { INDEX_AGREEMENT, ITEM_OPERATIONS, LINEARIZABLE_REGIONS, NO_PHANTOM_VALUES } from './checks/items.ts';
+import {
+  IDEMPOTENT_TRANSACTIONS,
+  INDEX_AGREEMENT,
+  ITEM_OPERATIONS,
+  LINEARIZABLE_REGIONS,
+  NO_PHANTOM_VALUES,
+  STRICT_SERIALIZABILITY,
+} from './checks/items.ts';
 import { noNeedlessThrottling } from './checks/no-needless-throttling.ts';
 import { timelyExpiry } from './checks/timely-expiry.ts';
-import { CLOCK_ERROR_MICROS, DELETED_WITHIN_MICROS, OBJECTIVE } from './config.ts';
+import { OBJECTIVE } from './config.ts';
 import { VOCABULARY } from './operations.ts';
+import { FIRST_RANGES } from './partition-map.ts';
 
 /** DynamoDB's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
@@ -30,13 +37,17 @@ export const CLAIM: Claim = {
   guarantees: [
     AVAILABLE_READS,
     regionalAvailability({ settleMicros: 3_000_000 }),
-    noNeedlessThrottling({ clockErrorPercent: 1 }),
+    noNeedlessThrottling(
+      { clockErrorPercent: 1 },
+      FIRST_RANGES.map(({ low }) => low),
+    ),
     LINEARIZABLE_REGIONS,
-    strictSerializability({ txn: 'txn' }),
+    STRICT_SERIALIZABILITY,
+    IDEMPOTENT_TRANSACTIONS,
     replicaConvergence('replica-state', ITEM_OPERATIONS),
     replicaAgreement('replica-state'),
     INDEX_AGREEMENT,
-    timelyExpiry({ clockErrorMicros: CLOCK_ERROR_MICROS, deletedWithinMicros: DELETED_WITHIN_MICROS }),
+    timelyExpiry({ clockErrorMicros: 25_000, deletedWithinMicros: 5_000_000 }),
     NO_PHANTOM_VALUES,
     LEASE_DISJOINTNESS,
     minorityRefuses({ leaseMargin: 1.5 }),

@@ -24,11 +24,18 @@ type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unkn
 const MIN_TURNS = 5;
 const CANCELLED = 'transaction cancelled';
 const NO_ANSWER = 'timeout or internal server error';
+const ERRORS = {
+  unknown: NO_ANSWER,
+  throttled: 'throttled',
+  cancelled: CANCELLED,
+  conflict: 'transaction conflict',
+  'condition-failed': 'condition failed',
+} as const;
 
 /**
  * An application. `read` and `get` are GetItem with and without `ConsistentRead`, `query` is Query of the secondary index, `write` is PutItem,
  * `delete` is DeleteItem, which writes a tombstone,
- * `cas` is PutItem on the condition that the item has the old value, and `txn` is a transaction on lists. `put-session` and
+ * `cas` is PutItem on the condition that the item has the old value, `txn` is a transaction on lists, and `append` is UpdateItem on one of those lists. `put-session` and
  * `get-session` use an item with a time to live.
  */
 export class Application implements Client {
@@ -37,7 +44,6 @@ export class Application implements Client {
   readonly #region: Endpoint;
   readonly #elsewhere: readonly Endpoint[];
   readonly #mechanisms: Mechanisms;
-  #transactions = 0;
 
   constructor(host: Host, sdk: Sdk, region: Endpoint, elsewhere: readonly Endpoint[], mechanisms: Mechanisms) {
     this.#host = host;
@@ -61,11 +67,13 @@ export class Application implements Client {
       case 'write':
       case 'delete':
         return this.#write(key, argument);
+      case 'append':
+        return this.#append(key, argument);
       case 'cas':
         return this.#replace(key, argument as readonly [old: unknown, value: unknown]);
       default:
         throw new RangeError(
-          `unknown operation "${f}". Available: get, read, query, write, delete, cas, txn, put-session, get-session`,
+          `unknown operation "${f}". Available: get, read, query, write, delete, append, cas, txn, put-session, get-session`,
         );
     }
   }
@@ -74,10 +82,13 @@ export class Application implements Client {
     return onHotKey(operation);
   }
 
-  /** TransactGetItems if all steps are reads, TransactWriteItems if all are appends. */
+  /**
+   * TransactGetItems if all steps are reads, TransactWriteItems if all are appends. Their element determines the token, so an
+   * operation with the same steps repeats the transaction.
+   */
   *#transact(steps: readonly MicroOperation[]): Task<Completion> {
     if (steps.some(([step]) => step === 'append')) {
-      const token = `${this.#host.name}/${++this.#transactions}`;
+      const token = `${this.#host.name}/${String(steps[0]?.[2])}`;
       const appends = steps.map(([, key, element]) => [key, element] as const);
       const { reply } = yield* this.#sdk.send({ type: 'transact-write', token, appends }, this.#resolve);
       if (reply.status === 'done') return { type: 'ok', value: steps };
@@ -171,6 +182,13 @@ export class Application implements Client {
     return this.#outcome([key, value], yield* this.#sdk.send(action, this.#resolve, { isRepeatable }));
   }
 
+  *#append(key: string, element: unknown): Task<Completion> {
+    const action: PutItem = { type: 'put', key, value: element, condition: null, isAppend: true };
+    const answer = yield* this.#sdk.send(action, this.#resolve, { isRepeatable: this.#mechanisms.arePutsRepeated });
+    this.#host.sometimes('dynamodb: a plain write meets a prepared transaction', answer.reply.status === 'conflict');
+    return this.#outcome([key, element], answer);
+  }
+
   /** A put that expects no item must not be retried either: after a delete, it would succeed again. */
   *#replace(key: string, [old, value]: readonly [old: unknown, value: unknown]): Task<Completion> {
     const action: PutItem = {
@@ -191,11 +209,10 @@ export class Application implements Client {
     const extra = { attempts, ...(throttled > 0 && { throttled }) };
     if (status === 'done') return { type: 'ok', value, extra };
     this.#host.sometimes('dynamodb: a condition fails in a retry', isRepeated && status === 'condition-failed');
-    const error = status === 'unknown' ? NO_ANSWER : status === 'throttled' ? 'throttled' : 'condition failed';
     return {
       type: this.#mechanisms.isWithoutEffect(status, isRepeated) ? 'fail' : 'info',
       value,
-      error,
+      error: ERRORS[status],
       extra,
     };
   }

@@ -10,8 +10,9 @@ export type Regions = Readonly<Record<string, readonly string[]>>;
  */
 export const CAPACITIES = [
   { writesPerSecond: 10, partitionWritesPerSecond: 8 },
-  { writesPerSecond: 10, partitionWritesPerSecond: 8 },
-  { writesPerSecond: 1_000, partitionWritesPerSecond: 3 },
+  { writesPerSecond: 4, partitionWritesPerSecond: 3 },
+  { writesPerSecond: 3, partitionWritesPerSecond: 3 },
+  { writesPerSecond: 1_000, partitionWritesPerSecond: 2 },
   { writesPerSecond: 1_000, partitionWritesPerSecond: 500 },
 ] as const;
 
@@ -47,12 +48,11 @@ export const HEAT_MICROS = 2_000_000;
 /** Time that a new partition needs to write its copy. In reality, this takes minutes. */
 export const COPY_MICROS = 400_000;
 /**
- * Interval in which a leader looks for expired items, its delay before it deletes them, and the maximum time from the
- * expiry to the deletion. In reality, this takes up to a few days.
+ * Interval in which a leader looks for expired items, and its delay before it deletes them. In reality, this takes up to
+ * a few days.
  */
 export const EXPIRY_SCAN_MICROS = 1_000_000;
 export const DELETION_MICROS = 500_000;
-export const DELETED_WITHIN_MICROS = 5_000_000;
 /** Idle time after which the SDK tests a connection before it uses it. */
 export const CONNECTION_IDLE_MICROS = 500_000;
 /** Timeout, number and delays of the SDK's attempts for one request. */

@@ -42,7 +42,8 @@ export const DYNAMODB: DefinedSystem<Mechanisms> = defineSystem({
   drawSettings: (random) => ({
     clockGapMicros: random.pick([0, 30_000, 2_000_000]),
     ...random.pick(CAPACITIES),
-    splitAfter: random.pick([5, 15, 1_000_000]),
+    splitAfter: random.pick([10, 25, 1_000_000, 1_000_000]),
+    stampTickMicros: random.pick([1, 500_000]),
     leaseMicros: random.pick(LEADER_LEASES_MICROS),
     retryQuota: random.pick(RETRY_QUOTAS),
   }),
@@ -58,8 +59,8 @@ function buildDynamodb(simulation: Simulation, plan: SystemPlan, mechanisms: Mec
   const { topology, settings } = plan;
   const regions = regionsOf(topology);
   const { retryQuota, ...limits } = positiveSettings(
-    ['writesPerSecond', 'partitionWritesPerSecond', 'splitAfter', 'leaseMicros', 'retryQuota'],
-    settings,
+    ['writesPerSecond', 'partitionWritesPerSecond', 'splitAfter', 'leaseMicros', 'stampTickMicros', 'retryQuota'],
+    { stampTickMicros: 1, ...settings },
   );
   const names = Object.keys(regions);
   for (const { name, ...place } of topology.servers) {

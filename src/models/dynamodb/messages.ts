@@ -32,7 +32,7 @@ export interface Query {
 
 /**
  * PutItem, optionally on the condition that the item has the given value. Without a condition, it always replaces the
- * item.
+ * item. It is rejected while a transaction has the item prepared.
  */
 export interface PutItem {
   readonly type: 'put';
@@ -41,6 +41,8 @@ export interface PutItem {
   readonly condition: { readonly value: unknown } | null;
   /** Time to live: the time, by the writer's clock, from which the item may be deleted. */
   readonly expiresAt?: number;
+  /** UpdateItem with `list_append`: the value is appended to the item's list. */
+  readonly isAppend?: true;
 }
 
 /** TransactWriteItems: appends an element to each of several lists, or to none. The SDK chooses the token. */
@@ -103,11 +105,12 @@ export interface ItemRequest extends Message<'item', ItemReply | Reconnect> {
 }
 
 /**
- * The outcome of a request. A failed condition, a throttled write and a cancelled transaction have no effect; with `unknown`, there may be one.
+ * The outcome of a request. `conflict` means that the item is prepared, or newer than the transaction. Only `done` and
+ * `unknown` can have an effect.
  */
 export type ItemReply =
   | { readonly status: 'done'; readonly value: unknown; readonly expiresAt?: number }
-  | { readonly status: 'condition-failed' | 'throttled' | 'cancelled' | 'unknown' };
+  | { readonly status: 'condition-failed' | 'conflict' | 'throttled' | 'cancelled' | 'unknown' };
 
 /** Request router → leader of a partition. `id` stays the same if the network delivers the message repeatedly. */
 export interface StorageRequest extends Message<'storage', StorageReply> {
@@ -122,12 +125,7 @@ export interface Moved {
   readonly ranges: readonly KeyRange[];
 }
 
-/** The item is reserved, or newer than the transaction. */
-export interface Conflict {
-  readonly status: 'conflict';
-}
-
-export type StorageReply = ItemReply | Conflict | Moved | NotLeading;
+export type StorageReply = ItemReply | Moved | NotLeading;
 
 /** Leader of a partition → request router of another region; answered by true once all items are merged. */
 export interface Replicate extends Message<'replicate', boolean> {
@@ -137,7 +135,6 @@ export interface Replicate extends Message<'replicate', boolean> {
 /** Leader of a partition that is being split → leader of the new one, which starts to serve after the last message. */
 export interface Adopt extends Message<'adopt', AdoptReply> {
   readonly partition: string;
-  readonly origin: string;
   readonly range: KeyRange;
   readonly items: readonly MergeItem[];
   /** Outcomes of writes that were served before the split, because the network may deliver them again. */
@@ -145,7 +142,7 @@ export interface Adopt extends Message<'adopt', AdoptReply> {
   readonly isLast: boolean;
 }
 
-export type AdoptReply = { readonly status: 'adopted' | 'taken' | 'unknown' } | NotLeading;
+export type AdoptReply = { readonly status: 'adopted' | 'unknown' } | NotLeading;
 
 /** The outcome of a write in the log. */
 export type WriteResult = 'done' | 'condition-failed' | 'conflict' | 'moved';

@@ -15,8 +15,14 @@ export const VOCABULARY: Vocabulary = {
     read: { access: 'read', requires: 'quorum' },
     write: { access: 'write', requires: 'quorum', rejections: ['throttled'] },
     delete: { access: 'write', requires: 'quorum', rejections: ['throttled'] },
+    append: {
+      access: 'write',
+      requires: 'quorum',
+      rejections: ['transaction conflict', 'throttled'],
+      describe: ([key, element]: readonly unknown[]) => phrase`append of ${element} to ${key}`,
+    },
     cas: { access: 'write', requires: 'quorum', rejections: ['condition failed', 'throttled'] },
-    txn: { access: 'write', requires: 'quorum', rejections: ['transaction cancelled', 'throttled'], readSteps: ['r'] },
+    txn: { access: 'write', requires: 'quorum', rejections: ['transaction cancelled'], readSteps: ['r'] },
     'put-session': {
       access: 'write',
       requires: 'quorum',
@@ -36,6 +42,5 @@ export const VOCABULARY: Vocabulary = {
     lease: LEASE,
     'replica-state': REPLICA_STATE,
     'partition-split': { describe: ({ at }: Fields) => phrase`splits a partition at ${at}` },
-    capacity: {},
   },
 };

@@ -13,14 +13,20 @@ export interface KeyRange {
 const INDEX_PREFIX = '~';
 export const INDEX_PARTITION = 'index';
 
-/** The ranges of a new table and its index. The spare partition is empty until another one is split. */
+/** The ranges of a new table and its index. */
 export const FIRST_RANGES: readonly KeyRange[] = [
   { partition: 'p1', low: '', high: 'm', version: 1 },
   { partition: 'p2', low: 'm', high: INDEX_PREFIX, version: 1 },
   { partition: INDEX_PARTITION, low: INDEX_PREFIX, high: null, version: 1 },
 ];
-export const SPARE_PARTITION = 'p3';
-export const PARTITIONS: readonly string[] = [...FIRST_RANGES.map(({ partition }) => partition), SPARE_PARTITION];
+
+/**
+ * The range that a split at this key takes from a partition. Each version of a range is split at most once, so it gives
+ * the new partition a unique name.
+ */
+export function upperPart({ partition, high, version }: KeyRange, at: string): KeyRange {
+  return { partition: `${partition}.${version}`, low: at, high, version: version + 1 };
+}
 
 /** Ledger keys sort before all item keys. */
 const LEDGER_PREFIX = '#';

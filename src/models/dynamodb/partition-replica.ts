@@ -15,6 +15,7 @@ import type {
   WriteResult,
 } from './messages.ts';
 import { ExpiryScan } from './expiry.ts';
+import { applyChecked } from './invariants.ts';
 import { FIRST_RANGES, INDEX_PARTITION, isInLedger } from './partition-map.ts';
 import { Replicator } from './replicator.ts';
 import { Splitter } from './splitter.ts';
@@ -33,6 +34,8 @@ export interface StorageOptions {
   readonly splitAfter: number;
   /** Duration of a leader's lease. */
   readonly leaseMicros: number;
+  /** Resolution of the stamps of puts. A coarse one produces ties between regions. */
+  readonly stampTickMicros: number;
   idleMicros(): number;
 }
 
@@ -61,7 +64,7 @@ export class PartitionReplica implements LogOwner {
     this.#members = regions[host.region] ?? [];
     this.#copy = copy;
     const range = FIRST_RANGES.find((first) => first.partition === partition);
-    this.#table = new Table(host.region, range, mechanisms.stampWrite);
+    this.#table = new Table(host.region, range, mechanisms);
     const group = `${host.region}/${partition}`;
     const logged = logOptions(group, this.#members, options);
     this.log = new ReplicatedLog(host, boundedClock(host, CLOCK_ERROR_MICROS), logged, this);
@@ -97,7 +100,7 @@ export class PartitionReplica implements LogOwner {
   apply(_slot: number, line: unknown): void {
     const command = line as Command | null;
     if (command === null) return;
-    for (const key of this.#table.apply(command)) this.#copy.follow(key, this.#table.get(key));
+    for (const key of applyChecked(this.#host, this.#table, command)) this.#copy.follow(key, this.#table.get(key));
     if (command.type === 'write') this.#replicator.wake();
     if (this.#isServing && (command.type === 'split' || command.type === 'adopt')) this.#publish();
   }
@@ -155,6 +158,8 @@ export class PartitionReplica implements LogOwner {
     if (!isSure) return { status: 'unknown' };
     if (!this.#table.has(key)) return this.#moved();
     const state = this.#table.stateOf(key);
+    const copied = this.#copy.get(key)?.stamp.at ?? 0;
+    this.#host.always(copied >= state.at, 'the local copy is at least as new as the applied log', () => ({ key }));
     const { expiresAt } = this.#table.get(key) ?? {};
     if (type === 'inspect') return { status: 'done', value: state };
     return { status: 'done', value: state.value, ...(expiresAt === undefined ? {} : { expiresAt }) };
@@ -171,14 +176,18 @@ export class PartitionReplica implements LogOwner {
     if (outcome === 'moved') return this.#moved();
     const isComplete = write.type !== 'put' || !this.#options.mechanisms.waitsForRegions;
     if (!isComplete && !(yield* this.#replicator.settled(STORAGE_TRY_MICROS))) return { status: 'unknown' };
-    return { status: 'done', value: write.type === 'put' ? write.value : null };
+    return { status: 'done', value: null };
   }
 
   /** Undefined if the outcome is unknown. */
   *#apply(id: string, write: Write): Task<WriteResult | undefined> {
-    const at = this.#host.now();
+    const now = this.#host.now();
+    const at = now - (now % this.#options.stampTickMicros);
     const command: Command = { type: 'write', id, at, write, sent: this.#replicator.sent };
-    return (yield* this.log.propose(command)) ? this.#table.outcomeOf(id) : undefined;
+    if (!(yield* this.log.propose(command))) return undefined;
+    const outcome = this.#table.outcomeOf(id);
+    this.#host.always(outcome !== undefined, 'a write is answered only after it was applied');
+    return outcome;
   }
 
   *#adopt({ kind: _, partition: __, ...adopted }: Adopt): Task<AdoptReply> {
@@ -189,9 +198,12 @@ export class PartitionReplica implements LogOwner {
       } satisfies Command))
     )
       return { status: 'unknown' };
-    return {
-      status: this.#table.origin === adopted.origin ? 'adopted' : 'taken',
-    };
+    const { range } = this.#table;
+    this.#host.always(
+      !adopted.isLast || range?.low === adopted.range.low,
+      'a new partition has the keys that it acknowledges',
+    );
+    return { status: 'adopted' };
   }
 
   #moved(): StorageReply {

@@ -9,7 +9,6 @@ import {
 } from './config.ts';
 import type {
   Admit,
-  Conflict,
   DynamodbMessage,
   GetItem,
   ItemReply,
@@ -23,7 +22,7 @@ import type {
   TransactGetItems,
   TransactWriteItems,
 } from './messages.ts';
-import { indexedKeyOf, PartitionMap, PARTITIONS } from './partition-map.ts';
+import { indexedKeyOf, PartitionMap } from './partition-map.ts';
 import type { IndexEntry } from './replicator.ts';
 import type { LocalCopy } from './table.ts';
 import { TransactionCoordinator } from './transactions.ts';
@@ -31,6 +30,8 @@ import type { Mechanisms } from './variants.ts';
 
 /** The longest delay between two refusals, as a multiple of `ROUTER_PAUSE_MICROS`. */
 const MAX_PAUSES = 8;
+/** One response contains the whole map, but the 2015 variant requests it in this many parts. */
+const MAP_PARTS = 4;
 
 /**
  * Forwards requests to storage nodes: to the leader of a partition, or to a local replica. It learns the partition of a
@@ -47,8 +48,8 @@ export class RequestRouter {
   readonly #map = new PartitionMap();
   /** The leader of each partition, as far as this router knows. */
   readonly #leaders = new Map<string, string>();
-  /** Partitions for which the metadata service did not answer in time. */
-  readonly #outdated = new Set<string>();
+  /** Parts of the map for which the metadata service did not answer in time. */
+  readonly #outdated = new Set<number>();
   #requests = 0;
   /** Counts polls of the metadata service from a random start. Random choices could hit a dead node repeatedly. */
   #polls: number | undefined = undefined;
@@ -65,9 +66,8 @@ export class RequestRouter {
   }
 
   start(): void {
-    // One response contains the whole map, but the 2015 variant still sends a request per partition.
-    const partitions = this.#mechanisms.isServingWithoutMetadata ? ['all partitions'] : PARTITIONS;
-    for (const partition of partitions) this.#host.spawn(`renew ${partition}`, this.#renew(partition));
+    const parts = this.#mechanisms.isServingWithoutMetadata ? 1 : MAP_PARTS;
+    for (let part = 0; part < parts; part++) this.#host.spawn(`renew map part ${part}`, this.#renew(part));
   }
 
   receive(request: Request<ItemRequest | Replicate>): void {
@@ -102,7 +102,9 @@ export class RequestRouter {
     const id = this.#nextId();
     if (action.type === 'put' && !(yield* this.#isAdmitted(id))) return { status: 'throttled' };
     const reply = yield* this.#askLeader(id, action);
-    return reply.status === 'conflict' ? { status: 'unknown' } : reply;
+    // The transaction may have lost its coordinator, and would then block the item until another one meets it.
+    if (reply.status === 'conflict') this.#host.spawn('inspect', this.#coordinator.inspect([action.key]));
+    return reply;
   }
 
   /**
@@ -130,7 +132,7 @@ export class RequestRouter {
    * timed out may have served it. Reads and merges are idempotent, so they skip a silent node. The timeout restarts
    * once if the key has moved, because finding its new leader takes as long as the first search.
    */
-  *#askLeader(id: string, action: StorageRequest['action']): Task<ItemReply | Conflict> {
+  *#askLeader(id: string, action: StorageRequest['action']): Task<ItemReply> {
     let deadline = this.#host.now() + STORAGE_TRY_MICROS;
     let hasMoved = false;
     const isRepeatable = action.type === 'get' || action.type === 'inspect' || action.type === 'merge';
@@ -186,12 +188,12 @@ export class RequestRouter {
   }
 
   /** Refreshes the cached partition map. */
-  *#renew(partition: string): Task<void> {
+  *#renew(part: number): Task<void> {
     yield* this.#host.sleep(this.#host.randomBelow(MAP_REFRESH_MICROS));
     for (;;) {
       const isAnswered = yield* this.#refreshMap();
-      if (isAnswered) this.#outdated.delete(partition);
-      else this.#outdated.add(partition);
+      if (isAnswered) this.#outdated.delete(part);
+      else this.#outdated.add(part);
       yield* this.#host.sleep(isAnswered || this.#mechanisms.isServingWithoutMetadata ? MAP_REFRESH_MICROS : 0);
     }
   }

@@ -52,6 +52,7 @@ export class Sdk {
     let spent = REFUND;
     let throttled = 0;
     for (let attempts = 1; ; attempts++) {
+      this.#host.always(isRepeatable || !isRepeated, 'a write that may have taken effect is not repeated blindly');
       const addresses = yield* resolve();
       const reply = yield* this.sendOnce(action, addresses[(attempts - 1) % addresses.length], { isRepeatable });
       if (reply.status === 'throttled') throttled++;
@@ -66,6 +67,7 @@ export class Sdk {
       if (this.#tokens < spent) return answer;
       isRepeated ||= reply.status === 'unknown';
       this.#tokens -= spent;
+      this.#host.always(this.#tokens >= 0 && this.#tokens < this.#quota, 'every retry is paid from the quota');
       yield* this.#host.sleep(backOffMicros(this.#host, attempts - 1, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     }
   }

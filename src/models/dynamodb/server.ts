@@ -1,14 +1,16 @@
-import type { ReplicatedLog } from 'capcheck/parts';
-import type { Host, Program, Request } from 'capcheck/simulation';
+import type { Host, Program, Request, Task } from 'capcheck/simulation';
 import { Admission } from './admission.ts';
 import type { Regions } from './config.ts';
 import { HostAgent } from './host-agent.ts';
 import type { DynamodbMessage, ServerMessage } from './messages.ts';
 import { MetadataNode } from './metadata-service.ts';
-import { FIRST_RANGES, indexedKeyOf, isInLedger, PARTITIONS } from './partition-map.ts';
+import { FIRST_RANGES, indexedKeyOf, isInLedger } from './partition-map.ts';
 import { PartitionReplica, type StorageOptions } from './partition-replica.ts';
 import { RequestRouter } from './request-router.ts';
 import { LocalCopy } from './table.ts';
+
+/** Name of the log on disk that lists the partitions from splits. */
+const PARTITIONS = 'partitions';
 
 /**
  * A machine in one zone: a request router, a replica of every partition of its region, and a node of the metadata
@@ -17,38 +19,34 @@ import { LocalCopy } from './table.ts';
 export class DynamodbServer implements Program {
   readonly #host: Host<DynamodbMessage>;
   readonly #regions: Regions;
-  readonly #replicas: ReadonlyMap<string, PartitionReplica>;
-  /** The logs of the replicas, by group. */
-  readonly #logs: ReadonlyMap<string, ReplicatedLog>;
+  readonly #options: StorageOptions;
+  readonly #replicas = new Map<string, PartitionReplica>();
   readonly #copy: LocalCopy;
   readonly #router: RequestRouter;
   readonly #metadata: MetadataNode;
   readonly #agent: HostAgent;
-  readonly #capacity: object;
   readonly #admission: Admission;
   #lastRequestAt: number;
 
   constructor(host: Host<DynamodbMessage>, settings: Omit<StorageOptions, 'idleMicros'>) {
-    const { regions, mechanisms, writesPerSecond, partitionWritesPerSecond } = settings;
+    const { regions, mechanisms, writesPerSecond } = settings;
     this.#host = host;
     this.#regions = regions;
     this.#lastRequestAt = host.now();
     this.#copy = new LocalCopy(host);
     this.#metadata = new MetadataNode(host);
     this.#agent = new HostAgent(host);
-    this.#capacity = { writesPerSecond, partitionWritesPerSecond, partitionsFrom: FIRST_RANGES.map(({ low }) => low) };
     this.#admission = new Admission(host, writesPerSecond, 'dynamodb: a write is throttled');
-    const options = { ...settings, idleMicros: () => this.#host.now() - this.#lastRequestAt };
-    this.#replicas = new Map(PARTITIONS.map((name) => [name, new PartitionReplica(host, name, this.#copy, options)]));
-    this.#logs = new Map([...this.#replicas.values()].map(({ log }) => [log.options.group, log]));
+    this.#options = { ...settings, idleMicros: () => this.#host.now() - this.#lastRequestAt };
     this.#router = new RequestRouter(host, regions[host.region] ?? [], this.#copy, mechanisms);
   }
 
   start(): void {
-    if (this.#host.restarts === 0) this.#host.observe('capacity', this.#capacity);
     this.#agent.start();
     this.#router.start();
-    for (const { log } of this.#replicas.values()) log.start();
+    for (const { partition } of FIRST_RANGES) this.#open(partition);
+    for (const partition of this.#host.read<string>(PARTITIONS))
+      this.#host.spawn('open a partition', this.#openDurably(partition));
   }
 
   receive(request: Request<ServerMessage>): void {
@@ -71,11 +69,15 @@ export class DynamodbServer implements Program {
         this.#wake();
         return this.#router.receive(request);
       case 'storage':
-      case 'adopt':
+      case 'adopt': {
         this.#wake();
-        return this.#replicaOf(message.partition).receive(request);
+        const replica = this.#replicaOf(message.partition);
+        return replica === undefined
+          ? request.reply({ status: 'not-leading', leader: null })
+          : replica.receive(request);
+      }
       default:
-        return this.#logs.get(message.group)?.receive(request);
+        return this.#replicaOf(message.group.slice(this.#host.region.length + 1))?.log.receive(request);
     }
   }
 
@@ -93,10 +95,26 @@ export class DynamodbServer implements Program {
     this.#host.observe('replica-state', { keys: Object.fromEntries(keys) });
   }
 
-  #replicaOf(partition: string): PartitionReplica {
+  /** The first message for a new partition creates its replica. Undefined until that is done. */
+  #replicaOf(partition: string): PartitionReplica | undefined {
     const replica = this.#replicas.get(partition);
-    if (replica === undefined) throw new RangeError(`${this.#host.name} has no partition ${partition}`);
-    return replica;
+    if (replica !== undefined || this.#host.read<string>(PARTITIONS).includes(partition)) return replica;
+    this.#host.append(PARTITIONS, partition);
+    this.#host.spawn('open a partition', this.#openDurably(partition));
+    return undefined;
+  }
+
+  /** Only a partition's leader publishes its range, so one that all servers forgot in a power loss would be lost. */
+  *#openDurably(partition: string): Task<void> {
+    yield* this.#host.sync(PARTITIONS);
+    this.#open(partition);
+  }
+
+  #open(partition: string): void {
+    this.#host.always(!this.#replicas.has(partition), 'a server has one replica of a partition');
+    const replica = new PartitionReplica(this.#host, partition, this.#copy, this.#options);
+    this.#replicas.set(partition, replica);
+    replica.log.start();
   }
 
   /** Records a request. Leaders without work send heartbeats rarely. */

@@ -2,7 +2,7 @@ import { LeaderSession } from 'capcheck/parts';
 import type { Host, Task } from 'capcheck/simulation';
 import { COPY_MICROS, HEAT_MICROS, STORAGE_TRY_MICROS } from './config.ts';
 import type { Adopt, AdoptReply, DynamodbMessage, MergeItem } from './messages.ts';
-import { INDEX_PARTITION, isInLedger, type KeyRange, SPARE_PARTITION } from './partition-map.ts';
+import { INDEX_PARTITION, isInLedger, type KeyRange, upperPart } from './partition-map.ts';
 import type { Command, Table } from './table.ts';
 import type { Mechanisms } from './variants.ts';
 
@@ -18,7 +18,7 @@ interface Donor {
 /**
  * Runs on the leader and splits a hot partition: at the median of the requests instead of the middle of the key range,
  * and not at all if they access a single key (Elhemali et al., section 4.4). The new partition first gets a copy of the
- * items; then the old one stops serving them and sends the changes since.
+ * items; then the old one stops serving them and sends the changes since. Both halves can be split again.
  */
 export class Splitter {
   readonly #host: Host<DynamodbMessage>;
@@ -28,7 +28,6 @@ export class Splitter {
   readonly #splitAfter: number;
   readonly #receiver: LeaderSession<Adopt>;
   #requests = new Map<string, number>();
-  #isSpareTaken = false;
 
   constructor(
     host: Host<DynamodbMessage>,
@@ -47,38 +46,39 @@ export class Splitter {
 
   /** Counts a request for a key. Outcomes of transactions are requested once, so they do not count as load. */
   count(key: string): void {
-    if (isInLedger(key)) return;
+    if (isInLedger(key) || !this.#donor.table.has(key)) return;
     this.#requests.set(key, (this.#requests.get(key) ?? 0) + 1);
   }
 
   /** Monitors the load while this replica leads. */
   start(isCurrent: () => boolean): void {
-    if (this.#partition !== SPARE_PARTITION && this.#partition !== INDEX_PARTITION)
-      this.#host.spawn(`heat of ${this.#partition}`, this.#watch(isCurrent));
+    if (this.#partition !== INDEX_PARTITION) this.#host.spawn(`heat of ${this.#partition}`, this.#watch(isCurrent));
   }
 
   *#watch(isCurrent: () => boolean): Task<void> {
     const { table } = this.#donor;
     while (isCurrent()) {
-      if (table.leaving !== undefined) yield* this.#handOver(table.leaving, []);
+      if (table.leaving !== undefined) {
+        yield* this.#handOver(table.leaving, []);
+        continue;
+      }
       this.#requests = new Map();
       yield* this.#host.sleep(HEAT_MICROS);
       const at = splitPoint(this.#requests, this.#splitAfter);
-      if (at !== undefined && isCurrent() && table.has(at) && !this.#isSpareTaken) yield* this.#split(at);
+      if (at !== undefined && isCurrent() && table.has(at)) yield* this.#split(at);
     }
   }
 
   *#split(at: string): Task<void> {
     const { table, propose } = this.#donor;
-    // There is one spare partition, so each partition is split at most once.
-    if (table.range === undefined || table.range.version > 1) return;
-    const range = { ...table.range, partition: SPARE_PARTITION, low: at };
+    if (table.range === undefined) return;
+    const range = upperPart(table.range, at);
     const copied = table.itemsIn(range);
     const reply = yield* this.#send(range, copied, false);
-    this.#isSpareTaken = reply?.status === 'taken';
     yield* this.#host.sleep(COPY_MICROS);
-    if (reply?.status !== 'adopted' || !(yield* propose({ type: 'split', at }))) return;
-    if (table.leaving === undefined) return;
+    if (reply?.status !== 'adopted' || !(yield* propose({ type: 'split', at, to: range.partition }))) return;
+    if (table.leaving?.partition !== range.partition) return;
+    this.#host.sometimes('dynamodb: a partition that has been split is split again', range.version > 2);
     this.#host.reachable('dynamodb: a hot partition is split');
     this.#host.observe('partition-split', { at: table.leaving.low });
     yield* this.#handOver(table.leaving, copied);
@@ -89,16 +89,14 @@ export class Splitter {
     const { table, propose } = this.#donor;
     const rest = this.#mechanisms.restOfSplit(table.itemsIn(range), copied);
     const reply = yield* this.#send(range, rest, true);
-    if (reply?.status === 'adopted') yield* propose({ type: 'handed-over' });
+    if (reply?.status === 'adopted') yield* propose({ type: 'handed-over', to: range.partition });
   }
 
   #send(range: KeyRange, items: readonly MergeItem[], isLast: boolean): Task<AdoptReply | undefined> {
     const outcomes = isLast ? this.#donor.table.outcomes : [];
-    const origin = this.#partition;
     const message: Adopt = {
       kind: 'adopt',
-      partition: SPARE_PARTITION,
-      origin,
+      partition: range.partition,
       range,
       items,
       outcomes,

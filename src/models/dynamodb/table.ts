@@ -10,7 +10,7 @@ import type {
   Write,
   WriteResult,
 } from './messages.ts';
-import { contains, isInLedger, type KeyRange, SPARE_PARTITION } from './partition-map.ts';
+import { contains, isInLedger, type KeyRange, upperPart } from './partition-map.ts';
 
 /** An item as transactions see it. */
 export interface ItemState {
@@ -36,15 +36,21 @@ export type Command =
       readonly sent: Readonly<Record<string, number>>;
     }
   | { readonly type: 'look' }
-  | { readonly type: 'split'; readonly at: string }
-  | { readonly type: 'handed-over' }
+  /** Both name the new partition, so that a late command of a former leader does not apply to another split. */
+  | { readonly type: 'split'; readonly at: string; readonly to: string }
+  | { readonly type: 'handed-over'; readonly to: string }
   | ({ readonly type: 'adopt' } & Omit<Adopt, 'kind' | 'partition'>);
 
-/** Computes the time of a write's stamp from the leader's clock and the time of the replaced version. */
-export type StampWrite = (at: number, heldAt: number | undefined) => number;
+/** The mechanisms of a table. */
+export interface TableMechanisms {
+  /** Computes the time of a write's stamp from the leader's clock and the time of the replaced version. */
+  stampWrite(at: number, heldAt: number | undefined): number;
+  /** Whether a put is rejected while a transaction has its item prepared. */
+  readonly arePreparedItemsProtected: boolean;
+}
 
 /** The complete state of a table. It includes the stream, because other regions may still lack part of it. */
-export interface TableSnapshot extends Readonly<Pick<Table, 'sent' | 'range' | 'leaving' | 'origin' | 'outcomes'>> {
+export interface TableSnapshot extends Readonly<Pick<Table, 'sent' | 'range' | 'leaving' | 'outcomes'>> {
   readonly items: readonly (readonly [string, Item])[];
   readonly prepared: readonly (readonly [string, PrepareItem])[];
   readonly stream: readonly MergeItem[];
@@ -53,7 +59,7 @@ export interface TableSnapshot extends Readonly<Pick<Table, 'sent' | 'range' | '
 /** The items of one partition: the state machine of its log, equal on every replica. */
 export class Table {
   readonly #region: string;
-  readonly #stampWrite: StampWrite;
+  readonly #mechanisms: TableMechanisms;
   #items = new Map<string, Item>();
   /** Outcomes by request. The network may deliver a request twice, so it may be in the log twice. */
   #outcomes = new Map<string, WriteResult>();
@@ -67,13 +73,11 @@ export class Table {
   range: KeyRange | undefined;
   /** The keys that were split off, until the new partition has them. */
   leaving: KeyRange | undefined = undefined;
-  /** The partition from which this one was split. */
-  origin: string | undefined = undefined;
 
-  constructor(region: string, range: KeyRange | undefined, stampWrite: StampWrite) {
+  constructor(region: string, range: KeyRange | undefined, mechanisms: TableMechanisms) {
     this.#region = region;
     this.range = range;
-    this.#stampWrite = stampWrite;
+    this.#mechanisms = mechanisms;
   }
 
   has(key: string): boolean {
@@ -87,6 +91,10 @@ export class Table {
   stateOf(key: string): ItemState {
     const { value = null, stamp } = this.#items.get(key) ?? {};
     return { value, at: stamp?.at ?? 0, prepared: this.#prepared.get(key) ?? null };
+  }
+
+  get preparedKeys(): readonly string[] {
+    return [...this.#prepared.keys()];
   }
 
   outcomeOf(id: string): WriteResult | undefined {
@@ -108,14 +116,14 @@ export class Table {
   }
 
   get snapshot(): TableSnapshot {
-    const { sent, range, leaving, origin, outcomes } = this;
+    const { sent, range, leaving, outcomes } = this;
     const [items, prepared, stream] = [[...this.#items], [...this.#prepared], [...this.stream]];
-    return { sent, range, leaving, origin, outcomes, items, prepared, stream };
+    return { sent, range, leaving, outcomes, items, prepared, stream };
   }
 
   /** Replaces the state by a snapshot. Returns the keys that may have changed. */
   install(snapshot: TableSnapshot): readonly string[] {
-    ({ sent: this.sent, range: this.range, leaving: this.leaving, origin: this.origin } = snapshot);
+    ({ sent: this.sent, range: this.range, leaving: this.leaving } = snapshot);
     this.#items = new Map(snapshot.items);
     this.#outcomes = new Map(snapshot.outcomes);
     this.#prepared = new Map(snapshot.prepared);
@@ -142,10 +150,10 @@ export class Table {
         if (!this.isDecided(command.id)) this.#outcomes.set(command.id, this.#write(command.write, command.at));
         return [command.write.key];
       case 'split':
-        this.#split(command.at);
+        this.#split(command.at, command.to);
         return [];
       case 'handed-over':
-        this.leaving = undefined;
+        if (this.leaving?.partition === command.to) this.leaving = undefined;
         return [];
       case 'adopt':
         return this.#adopt(command);
@@ -163,12 +171,13 @@ export class Table {
     return 'done';
   }
 
-  #put({ key, value, condition, expiresAt }: PutItem, at: number): WriteResult {
+  #put({ key, value, condition, expiresAt, isAppend }: PutItem, at: number): WriteResult {
+    if (this.#prepared.has(key) && this.#mechanisms.arePreparedItemsProtected) return 'conflict';
     const held = this.#items.get(key);
     if (condition !== null && condition.value !== (held?.value ?? null)) return 'condition-failed';
     const item = {
-      value,
-      stamp: { at: this.#stampWrite(at, held?.stamp.at), region: this.#region },
+      value: isAppend ? this.#listWith(key, value) : value,
+      stamp: { at: this.#mechanisms.stampWrite(at, held?.stamp.at), region: this.#region },
       ...(expiresAt === undefined ? {} : { expiresAt }),
     };
     if (this.#keepLatest(key, item) && !isInLedger(key)) this.stream.push({ type: 'merge', key, item });
@@ -195,31 +204,25 @@ export class Table {
   }
 
   #append({ key, at, element }: PrepareItem): void {
-    const list = (this.#items.get(key)?.value ?? []) as readonly unknown[];
-    const item = { value: [...list, element], stamp: { at, region: this.#region } };
+    const item = { value: this.#listWith(key, element), stamp: { at, region: this.#region } };
     if (this.#keepLatest(key, item)) this.stream.push({ type: 'merge', key, item });
   }
 
-  /**
-   * Splits the partition, unless a transaction has reserved an item that would leave it. It does so at most once: the spare
-   * partition takes one range, and a former leader's splitter may propose another.
-   */
-  #split(at: string): void {
-    if (this.range === undefined || this.range.version > 1 || !contains(this.range, at)) return;
-    if ([...this.#prepared.keys()].some((key) => key >= at)) return;
-    const version = this.range.version + 1;
-    this.leaving = {
-      ...this.range,
-      partition: SPARE_PARTITION,
-      low: at,
-      version,
-    };
-    this.range = { ...this.range, high: at, version };
+  #listWith(key: string, element: unknown): readonly unknown[] {
+    return [...((this.#items.get(key)?.value ?? []) as readonly unknown[]), element];
   }
 
-  #adopt({ origin, range, items, outcomes, isLast }: Omit<Adopt, 'kind' | 'partition'>): readonly string[] {
-    this.origin ??= origin;
-    if (this.range !== undefined || this.origin !== origin) return [];
+  /** Splits the partition, unless the last split is unfinished, or a transaction has reserved an item that would leave. */
+  #split(at: string, to: string): void {
+    if (this.range === undefined || this.leaving !== undefined || !contains(this.range, at)) return;
+    const leaving = upperPart(this.range, at);
+    if (leaving.partition !== to || this.preparedKeys.some((key) => key >= at)) return;
+    this.leaving = leaving;
+    this.range = { ...this.range, high: at, version: leaving.version };
+  }
+
+  #adopt({ range, items, outcomes, isLast }: Omit<Adopt, 'kind' | 'partition'>): readonly string[] {
+    if (this.range !== undefined) return [];
     for (const { key, item } of items) this.#keepLatest(key, item);
     for (const [id, outcome] of outcomes) if (!this.isDecided(id)) this.#outcomes.set(id, outcome);
     if (isLast) this.range = range;

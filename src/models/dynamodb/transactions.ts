@@ -37,9 +37,11 @@ export class TransactionCoordinator {
       prepared.every(({ status }) => status === 'done'),
     );
     if (isCommitted === undefined) return { status: 'unknown' };
+    const isRefused = prepared.some(({ status }) => status === 'conflict');
+    this.#host.always(!isCommitted || !isRefused, 'no item has refused a committed transaction', () => ({ token }));
     yield* this.#askAll(appends.map(([key]) => ({ type: 'finish', key, transaction: token, isCommitted }) as const));
     if (isCommitted) return { status: 'done', value: null };
-    yield* this.#inspect(appends.map(([key]) => key));
+    yield* this.inspect(appends.map(([key]) => key));
     return { status: 'cancelled' };
   }
 
@@ -51,8 +53,8 @@ export class TransactionCoordinator {
     let isContended = false;
     let earliest: readonly ItemState[] | undefined = undefined;
     while (this.#host.now() < deadline) {
-      const first = yield* this.#inspect(keys);
-      const second = yield* this.#inspect(keys);
+      const first = yield* this.inspect(keys);
+      const second = yield* this.inspect(keys);
       if (first !== undefined && second !== undefined && this.#mechanisms.isSnapshot(first, second))
         return { status: 'done', value: first.map(({ value }) => value) };
       earliest ??= first;
@@ -69,7 +71,7 @@ export class TransactionCoordinator {
   }
 
   /** Reads the state of items, and finishes transactions that their coordinators have abandoned. */
-  *#inspect(keys: readonly string[]): Task<readonly ItemState[] | undefined> {
+  *inspect(keys: readonly string[]): Task<readonly ItemState[] | undefined> {
     const replies = yield* this.#askAll(keys.map((key) => ({ type: 'inspect', key }) as const));
     const states = replies.flatMap((reply) => (reply.status === 'done' ? [reply.value as ItemState] : []));
     for (const { prepared } of states) {
@@ -91,7 +93,11 @@ export class TransactionCoordinator {
     if (reply.status === 'done') return isCommitted;
     if (reply.status !== 'condition-failed') return undefined;
     const known = yield* this.#askLeader({ type: 'get', key, isConsistent: true });
-    return known.status === 'done' ? known.value === 'committed' : undefined;
+    if (known.status !== 'done') return undefined;
+    this.#host.always(known.value !== null, 'a ledger entry that failed a condition can be read', () => ({
+      transaction,
+    }));
+    return known.value === 'committed';
   }
 
   *#askAll(actions: readonly Action[]): Task<readonly StorageReply[]> {

@@ -1,18 +1,17 @@
 import { CORRECT_LOG, type LogMechanisms } from 'capcheck/parts';
 import type { VariantDefinition } from 'capcheck/simulation';
 import type { GetItem, ItemReply, MergeItem } from './messages.ts';
-import { INDEX_PARTITION, PARTITIONS } from './partition-map.ts';
-import type { ItemState, StampWrite } from './table.ts';
+import { FIRST_RANGES, INDEX_PARTITION } from './partition-map.ts';
+import type { ItemState, TableMechanisms } from './table.ts';
 
 /** The mechanisms that the claim depends on. Each variant breaks one. */
-export interface Mechanisms {
+export interface Mechanisms extends TableMechanisms {
   /** The mechanisms of the replicated log. */
   readonly log: LogMechanisms;
   /** Whether a read must go to the leader of its partition. */
   needsLeader(read: GetItem): boolean;
   /** Whether a leader serves consistent reads only while its lease is valid, and resigns without a majority. */
   readonly isLeaseRespected: boolean;
-  readonly stampWrite: StampWrite;
   /** Whether the SDK retries a put of unknown outcome that could take effect twice. */
   readonly arePutsRepeated: boolean;
   /** Whether an answer proves that the write had no effect. */
@@ -46,6 +45,7 @@ export const CORRECT: Mechanisms = {
   needsLeader: ({ isConsistent }) => isConsistent,
   isLeaseRespected: true,
   stampWrite: (at, heldAt = 0) => Math.max(at, heldAt + 1),
+  arePreparedItemsProtected: true,
   arePutsRepeated: false,
   isWithoutEffect: (status, isRepeated) => status !== 'unknown' && !isRepeated,
   restOfSplit: (items, copied) => items.filter(({ item }) => copied.every((copy) => copy.item !== item)),
@@ -117,7 +117,7 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     guarantee: 'no-needless-throttling',
     preset: 'everything',
     mechanisms: {
-      partitionLimit: (ceiling, writesPerSecond) => Math.min(ceiling, Math.ceil(writesPerSecond / PARTITIONS.length)),
+      partitionLimit: (ceiling, writesPerSecond) => Math.min(ceiling, Math.ceil(writesPerSecond / FIRST_RANGES.length)),
     },
   },
   {
@@ -163,6 +163,14 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     guarantee: 'strict-serializability',
     preset: 'everything',
     mechanisms: { hasLedger: false },
+  },
+  {
+    name: 'puts-ignore-transactions',
+    bug: 'A plain write changes an item that a transaction has prepared.',
+    anomaly: 'half of a transaction is lost',
+    guarantee: 'strict-serializability',
+    preset: 'everything',
+    mechanisms: { arePreparedItemsProtected: false },
   },
   {
     name: 'deletes-renewed-items',

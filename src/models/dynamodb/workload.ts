@@ -1,3 +1,4 @@
+import { groupBy } from 'capcheck/checkers';
 import {
   buildTopology,
   type DrawnOperation,
@@ -17,7 +18,10 @@ import { GROUPS } from './replicator.ts';
 const REGIONS = ['east', 'west'] as const;
 const ZONES = 3;
 
-/** Two regions with three zones of one server each, and a client local to every server. */
+/**
+ * Two regions with three zones of one server each, and two clients local to every server. The second one makes the
+ * writes that are never retried, so that they do not wait behind requests that retry for seconds.
+ */
 export function drawTopology(): Topology {
   const servers = REGIONS.flatMap((region) =>
     Array.from({ length: ZONES }, (_, i): PlannedServer => {
@@ -32,7 +36,7 @@ export function drawTopology(): Topology {
       };
     }),
   );
-  return buildTopology(servers);
+  return buildTopology(servers, { homes: [...servers, ...servers] });
 }
 
 export const PHASES: Phases = phasesOf({
@@ -44,12 +48,17 @@ export const PHASES: Phases = phasesOf({
 /** Two keys of each partition. */
 const KEYS = ['cart', 'door', 'order', 'visit'] as const;
 
+const UNRETRIED: readonly string[] = ['write', 'delete', 'append', 'put-session'];
+
+/** Keys that are written once, so that no later write repairs a lost one. */
+const COLD_KEYS = ['album', 'gift', 'note', 'ticket'] as const;
+
 /** Number of recent values from which conditional puts pick the expected one. */
 const RECENT = 4;
 
-/** The lists that only transactions of one region use. They are in different partitions. */
+/** The lists that the transactions and plain appends of one region share. They span both initial partitions. */
 function listsOf(region: string): readonly string[] {
-  return [`bill-${region}`, `seats-${region}`];
+  return [`bill-${region}`, `fare-${region}`, `seats-${region}`];
 }
 
 /** Redirects an operation to the hot key, if it has a key that others use, too. */
@@ -61,10 +70,11 @@ export function onHotKey(operation: PlannedOperation): PlannedOperation {
   };
 }
 
-/** A transaction that reads both lists or appends to both. */
+/** A transaction that reads two or three lists, or appends to them. */
 function drawTransaction(random: Random, region: string, id: number): DrawnOperation {
   const isReading = random.percent(50);
-  return ['txn', listsOf(region).map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
+  const keys = random.shuffle(listsOf(region)).slice(0, random.between(2, 3));
+  return ['txn', keys.map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
 }
 
 /** Each client has its own session, and renews it before or after it expires. */
@@ -75,33 +85,39 @@ function drawSession(random: Random, client: string, id: number): DrawnOperation
 }
 
 /**
- * Draws reads of all kinds, puts, deletes and conditional puts on few keys. At the end, every client reads every key and queries
- * every group. Values are unique.
+ * Draws reads of all kinds, puts, deletes and conditional puts on few keys, and transactions and appends on lists. Values are
+ * unique, except that clients repeat some of their old transactions.
  */
-export function drawOperations(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
-  const paceMicros = Math.floor((PHASES.quietMicros * clients.length) / Math.max(1, count));
+export function drawOperations(random: Random, topology: Topology, count: number): readonly PlannedOperation[] {
+  const clients = topology.clients.slice(0, topology.servers.length);
   const written = new Map<string, number[]>(KEYS.map((key) => [key, []]));
   const write = (key: string, id: number): number => {
     written.get(key)?.push(id);
     return id;
   };
-  const hasTransactions = random.percent(40);
-  const hasSessions = random.percent(25);
-  const hasDeletes = !hasTransactions && random.percent(50);
-  const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
+  const hasTransactions = random.percent(65);
+  const hasSessions = random.percent(55);
+  const hasDeletes = random.percent(35);
+  const unwritten = random.shuffle(COLD_KEYS).slice();
+  const transactions = new Map<string, DrawnOperation[]>(clients.map(({ name }) => [name, []]));
+  const drawn = Array.from({ length: count }, (_, id) => {
     const { name: client = '', region = '' } = clients[id % clients.length] ?? {};
-    const thinkMicros = stagger(random, {
-      burstPercent: 40,
-      burstMicros: 2_000,
-      spreadMicros: 4 * paceMicros,
-    });
     const key = random.pick(KEYS);
+    const sent = transactions.get(client) ?? [];
+    const transact = (): DrawnOperation => {
+      const drawn = drawTransaction(random, region, id);
+      if ((drawn[1] as readonly (readonly unknown[])[])[0]?.[0] === 'append') sent.push(drawn);
+      return drawn;
+    };
     const [f, value] = mix<DrawnOperation>(random, [
-      [hasTransactions ? 60 : 0, () => drawTransaction(random, region, id)],
-      [hasSessions ? 50 : 0, () => drawSession(random, client, id)],
+      [hasTransactions ? 45 : 0, transact],
+      [sent.length > 0 ? 8 : 0, () => random.pick(sent)],
+      [hasTransactions ? 20 : 0, () => ['append', [random.pick(listsOf(region)), id]]],
+      [unwritten.length > 0 ? 4 : 0, () => ['write', [unwritten.pop(), id]]],
+      [hasSessions ? 35 : 0, () => drawSession(random, client, id)],
       [hasDeletes ? 20 : 0, () => ['delete', [key, null]]],
       [25, () => ['read', [key, null]]],
-      [hasDeletes ? 60 : 20, () => ['get', [key, null]]],
+      [hasDeletes ? 40 : 20, () => ['get', [key, null]]],
       [5, () => ['query', { group: random.between(0, GROUPS - 1), groups: GROUPS, items: null }]],
       [25, () => ['write', [key, write(key, id)]]],
       [
@@ -112,20 +128,64 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
         },
       ],
     ]);
-    return { id, client, phase: 'chaos', thinkMicros, f, value };
+    const isOfSecond = UNRETRIED.includes(f) || (f === 'get' && random.percent(50));
+    const second = topology.clients[clients.length + (id % clients.length)]?.name;
+    return { id, client: isOfSecond ? (second ?? client) : client, f, value };
   });
-  const reads = [
-    ...KEYS.flatMap((key) => ['get', 'read'].map((f) => ({ f, value: [key, null] }))),
-    ...Array.from({ length: GROUPS }, (_, group) => ({ f: 'query', value: { group, groups: GROUPS, items: null } })),
+  const byClient = groupBy(drawn, ({ client }) => client);
+  const chaos = drawn.map((operation): PlannedOperation => {
+    const spreadMicros = Math.floor((4 * PHASES.quietMicros) / (byClient.get(operation.client)?.length ?? 1));
+    return {
+      ...operation,
+      phase: 'chaos',
+      thinkMicros: stagger(random, { burstPercent: 40, burstMicros: 2_000, spreadMicros }),
+    };
+  });
+  const final = clients.flatMap(({ name: client, region }) => {
+    const lists: DrawnOperation = ['txn', listsOf(region).map((key) => ['r', key, null])];
+    const session: DrawnOperation = ['get-session', { session: `session-${client}`, token: null }];
+    const isWriter = clients.find((other) => other.region === region)?.name === client;
+    const reads = [...finalReads(isWriter), ...(hasTransactions ? [lists] : []), ...(hasSessions ? [session] : [])];
+    const writes = isWriter ? finalWrites(region, count, hasTransactions ? lists : undefined) : [];
+    return [
+      ...reads.map(([f, value]) => ({ client, thinkMicros: 1_000, f, value })),
+      ...writes.map(([f, value]) => ({ client, thinkMicros: FINAL_WRITE_MICROS, f, value })),
+    ];
+  });
+  return [
+    ...chaos,
+    ...final.map((operation, i): PlannedOperation => ({ id: count + i, phase: 'final', ...operation })),
   ];
-  const finalReads = clients.flatMap(({ name: client, region }) => {
-    const lists = { f: 'txn', value: listsOf(region).map((key) => ['r', key, null]) };
-    const session = { f: 'get-session', value: { session: `session-${client}`, token: null } };
-    const all = [...reads, ...(hasTransactions ? [lists] : []), ...(hasSessions ? [session] : [])];
-    return all.map((read) => ({ client, ...read }));
-  });
-  const final = finalReads.map((read, i): PlannedOperation => {
-    return { id: count + i, phase: 'final', thinkMicros: 1_000, ...read };
-  });
-  return [...chaos, ...final];
+}
+
+/** Every client reads every key and queries every group. One client of each region also reads the cold keys. */
+function finalReads(withColdKeys: boolean): readonly DrawnOperation[] {
+  return [
+    ...KEYS.flatMap((key) => ['get', 'read'].map((f): DrawnOperation => [f, [key, null]])),
+    ...(withColdKeys ? COLD_KEYS.map((key): DrawnOperation => ['read', [key, null]]) : []),
+    ...Array.from({ length: GROUPS }, (_, group): DrawnOperation => ['query', { group, groups: GROUPS, items: null }]),
+  ];
+}
+
+/** Pause before each final write, which keeps them below every capacity. */
+const FINAL_WRITE_MICROS = 200_000;
+
+/**
+ * Writes that nothing competes with. A rejection counts as an answer everywhere else, so only these show that conditions
+ * and transactions can succeed after the recovery.
+ */
+function finalWrites(region: string, id: number, readLists: DrawnOperation | undefined): readonly DrawnOperation[] {
+  const [key, lists] = [`cart-${region}`, listsOf(region)];
+  const swaps: readonly DrawnOperation[] = [
+    ['cas', [key, [null, 'a']]],
+    ['cas', [key, ['a', 'b']]],
+  ];
+  if (readLists === undefined) return swaps;
+  return [
+    ...swaps,
+    ['txn', lists.map((list) => ['append', list, id])],
+    readLists,
+    ['append', [lists[0], id + 1]],
+    readLists,
+  ];
 }

@@ -5,30 +5,35 @@ import {
   fieldsOf,
   finalInvocations,
   type Guarantee,
+  groupBy,
+  History,
+  idempotentReplies,
   invalidValue,
   type KeyOperations,
   linearizableRegions,
   microsOf,
   noPhantomValues,
+  type Operation,
   pairOf,
   resultOf,
+  strictSerializability,
 } from 'capcheck/checkers';
 import { indexAgreement } from 'capcheck/parts';
 
 const WRITES = { write: entry.plain, put: entry.plain, delete: entry.deletion, cas: entry.cas };
 const OTHERS = ['query', 'put-session', 'get-session'];
 
-/** The operations on single items. Transactions use other keys. */
+/** The operations on single items. Transactions and appends use other keys. */
 export const ITEM_OPERATIONS: KeyOperations = {
   reads: { read: entry.plain, get: entry.optional },
   writes: WRITES,
-  ignore: [...OTHERS, 'txn'],
+  ignore: [...OTHERS, 'txn', 'append'],
 };
 
 export const LINEARIZABLE_REGIONS: Guarantee = linearizableRegions({
   reads: { read: entry.plain },
   writes: WRITES,
-  ignore: [...OTHERS, 'txn', 'get'],
+  ignore: [...OTHERS, 'txn', 'append', 'get'],
 });
 
 /** The steps of a transaction that read, or those that write. A read of a list yields each of its elements. */
@@ -40,12 +45,49 @@ function steps(areReads: boolean): EntryAccessor {
 }
 
 export const NO_PHANTOM_VALUES: Guarantee = noPhantomValues({
-  reads: { ...ITEM_OPERATIONS.reads, txn: steps(true) },
-  writes: { ...WRITES, txn: steps(false) },
-  ignore: OTHERS,
+  reads: {
+    ...ITEM_OPERATIONS.reads,
+    txn: steps(true),
+    query: (result) => itemsOf(result).map(([key, value]) => ({ key, value })),
+    'get-session': entry.fields('session', 'token'),
+  },
+  writes: { ...WRITES, txn: steps(false), append: entry.plain, 'put-session': entry.fields('session', 'token') },
 });
 
+/** Identifies a transaction: a client that sends the same appends again uses the same token. Reads have none. */
+function tokenOf(invoke: Operation): string | number {
+  return microsOf(invoke).some(([f]) => f === 'append') ? canonicalText(invoke.value) : invoke.index;
+}
+
+export const IDEMPOTENT_TRANSACTIONS: Guarantee = idempotentReplies({
+  f: 'txn',
+  key: (_, invoke) => tokenOf(invoke),
+  finalErrors: ['transaction cancelled'],
+});
+
+const serializable = strictSerializability({ txn: 'txn' });
+
+/** Transactions and plain appends share their lists. A repeated transaction must have no effect, so it is left out. */
+export const STRICT_SERIALIZABILITY: Guarantee = {
+  ...serializable,
+  check(history) {
+    const attempts = [...groupBy(history.of('txn'), ({ invoke }) => tokenOf(invoke)).values()];
+    const repeated = new Set(
+      attempts.flatMap((all) => all.slice(1).flatMap(({ invoke, completion }) => [invoke, completion])),
+    );
+    const asTransaction = (operation: Operation): Operation =>
+      operation.f === 'append' ? { ...operation, f: 'txn', value: [['append', ...pairOf(operation)]] } : operation;
+    return serializable.check(new History(history.operations.filter((one) => !repeated.has(one)).map(asTransaction)));
+  },
+};
+
 const FOUND_ITEMS = '{ group, groups, items: [[key, value], …] }';
+
+function itemsOf(result: Operation): readonly (readonly unknown[])[] {
+  const { items } = fieldsOf(result, FOUND_ITEMS);
+  if (!Array.isArray(items) || !items.every(Array.isArray)) throw invalidValue(result, FOUND_ITEMS);
+  return items;
+}
 
 /** A query returns the items whose value leaves the remainder `group` when divided by `groups`. */
 export const INDEX_AGREEMENT: Guarantee = indexAgreement((history) => {
@@ -53,9 +95,8 @@ export const INDEX_AGREEMENT: Guarantee = indexAgreement((history) => {
   const stored = new Map(succeeded('read').map((read) => [pairOf(resultOf(read))[0], read]));
   const nameOf = ([key, value]: readonly unknown[]): string => `${String(key)} = ${canonicalText(value)}`;
   return succeeded('query').map((query) => {
-    const { group, groups, items } = fieldsOf(resultOf(query), FOUND_ITEMS);
-    if (!Array.isArray(items) || !items.every(Array.isArray)) throw invalidValue(resultOf(query), FOUND_ITEMS);
-    const keys = new Map(items.map((item) => [nameOf(item), item[0] as unknown]));
+    const { group, groups } = fieldsOf(resultOf(query), FOUND_ITEMS);
+    const keys = new Map(itemsOf(resultOf(query)).map((item) => [nameOf(item), item[0]]));
     const matching = [...stored.values()].flatMap((read) => {
       const item = pairOf(resultOf(read));
       return item[1] !== null && Number(item[1]) % Number(groups) === group ? [[nameOf(item), read] as const] : [];

@@ -6,18 +6,23 @@ import {
   groupBy,
   type Guarantee,
   type History,
-  invalidValue,
   type Invocation,
-  type Operation,
   pairOf,
+  plannedSetting,
   readTopology,
   sentence,
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
 
-/** @param parameters the maximum rate error of the clocks that refill token buckets */
-export function noNeedlessThrottling(parameters: { readonly clockErrorPercent: number }): Guarantee {
+/**
+ * @param parameters the maximum rate error of the clocks that refill token buckets
+ * @param partitionsFrom the lowest key of each partition of a new table
+ */
+export function noNeedlessThrottling(
+  parameters: { readonly clockErrorPercent: number },
+  partitionsFrom: readonly string[],
+): Guarantee {
   return {
     name: 'no-needless-throttling',
     promise:
@@ -27,24 +32,11 @@ export function noNeedlessThrottling(parameters: { readonly clockErrorPercent: n
     anomalies: {
       'throttled-below-capacity': 'A write was throttled although its region and its partition had spare capacity.',
     },
-    check: (history) => check(history, parameters.clockErrorPercent / 100),
+    check: (history) => check(history, parameters.clockErrorPercent / 100, partitionsFrom),
   };
 }
 
 const SECOND_NANOS = 1_000_000_000;
-
-const SHAPE = '{ writesPerSecond, partitionWritesPerSecond?, partitionsFrom? }';
-
-/**
- * The limits that servers report in `capacity`. Without a partition limit, one partition can take all writes of its
- * region.
- */
-interface Capacity {
-  readonly writesPerSecond: number;
-  readonly partitionWritesPerSecond: number | undefined;
-  /** The lowest key of each partition of a new table. */
-  readonly partitionsFrom: readonly string[];
-}
 
 /** The lowest key of a partition, and the history index from which the partition exists. */
 interface Boundary {
@@ -54,18 +46,17 @@ interface Boundary {
 
 /**
  * Checks that no write was throttled while its region and its partition had capacity. Each is a token bucket that
- * holds one second of writes. Servers report their rates in `capacity`, and new partitions in `partition-split` { at }. A
+ * holds one second of writes. The rates are settings of the plan; servers report new partitions in `partition-split` { at }. A
  * throttled write is an anomaly if both buckets certainly had a token during the whole write.
  * O(operations × concurrency × partitions).
  */
-function check(history: History, clockError: number): Verdict {
-  const [reported] = history.observations('capacity');
-  const writes = history.of('write', 'put', 'delete', 'cas', 'put-session');
+function check(history: History, clockError: number, partitionsFrom: readonly string[]): Verdict {
+  const writes = history.of('write', 'put', 'delete', 'append', 'cas', 'put-session');
   const throttled = writes.filter(isThrottled).length;
   const exercised = { writes: writes.length, throttled };
-  if (reported === undefined) return { verdict: 'vacuous', exercised, reason: 'no server reported a capacity' };
-  const { writesPerSecond, partitionWritesPerSecond: ceiling, partitionsFrom } = capacityOf(reported);
   if (throttled === 0) return { verdict: 'vacuous', exercised, reason: 'no write was throttled' };
+  const writesPerSecond = plannedSetting(history, 'writesPerSecond');
+  const ceiling = plannedSetting(history, 'partitionWritesPerSecond', writesPerSecond);
   const topology = readTopology(history);
   const anomalies: Anomaly[] = [];
   for (const [region, own] of groupBy(writes, ({ invoke }) => topology?.quorums[clientOf(topology, invoke.process)])) {
@@ -74,20 +65,11 @@ function check(history: History, clockError: number): Verdict {
       .filter(({ process }) => topology?.servers.find(({ name }) => name === process)?.quorum === region)
       .map((split) => ({ key: String(fieldsOf(split, '{ at }')['at']), since: split.index }));
     const boundaries = [...['', ...partitionsFrom].map((key) => ({ key, since: -1 })), ...splits];
-    const belowCeiling =
-      ceiling === undefined ? undefined : throttledBelowCeiling(own, boundaries, ceiling, clockError);
+    const belowCeiling = throttledBelowCeiling(own, boundaries, ceiling, clockError);
     for (const write of throttledWithTokens(own, writesPerSecond, clockError, attemptsOf))
-      if (belowCeiling?.has(write) !== false) anomalies.push(describe(write, region, writesPerSecond));
+      if (belowCeiling.has(write)) anomalies.push(describe(write, region, writesPerSecond));
   }
   return verdictOf(anomalies, exercised);
-}
-
-function capacityOf(reported: Operation): Capacity {
-  const { writesPerSecond, partitionWritesPerSecond, partitionsFrom = [] } = fieldsOf(reported, SHAPE);
-  const isCeiling = partitionWritesPerSecond === undefined || typeof partitionWritesPerSecond === 'number';
-  if (typeof writesPerSecond === 'number' && isCeiling && Array.isArray(partitionsFrom))
-    return { writesPerSecond, partitionWritesPerSecond, partitionsFrom: partitionsFrom.map(String) };
-  throw invalidValue(reported, SHAPE);
 }
 
 /**

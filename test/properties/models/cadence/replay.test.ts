@@ -29,7 +29,9 @@ const happenings = fc.array(fc.constantFrom('end-step', 'end-step', 'signal', 'd
 
 /** The events of a workflow whose decisions were made by code with the steps `before`; its input has the steps `now`. */
 function eventsOf(before: readonly Step[], now: readonly Step[], drawn: readonly string[]): readonly WorkflowEvent[] {
-  const events: WorkflowEvent[] = [{ type: 'workflow-started', workflowType: 'follow', input: now, at: 0 }];
+  const events: WorkflowEvent[] = [
+    { type: 'workflow-started', workflowType: 'follow', input: now, request: 'r', at: 0 },
+  ];
   let seen = 0;
   for (const [i, what] of drawn.entries()) {
     const at = i + 1;

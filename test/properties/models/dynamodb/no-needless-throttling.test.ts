@@ -8,7 +8,7 @@ import { expectAgreement } from '../../../helpers/expect-agreement.ts';
 import { Recording } from '../../../helpers/recording.ts';
 import { scaled } from '../../../helpers/scale.ts';
 
-const checkNoNeedlessThrottling = noNeedlessThrottling({ clockErrorPercent: 1 }).check;
+const checkNoNeedlessThrottling = noNeedlessThrottling({ clockErrorPercent: 1 }, ['', 'm']).check;
 
 const PER_SECOND = 2;
 
@@ -23,7 +23,7 @@ const asked = fc
   .tuple(fc.nat({ max: 5000 }), fc.nat({ max: 400 }), fc.nat({ max: 400 }))
   .map(([begin, way, back]): Asked => ({ begin, decided: begin + way, end: begin + way + back }));
 
-/** The history of writes that a bucket of this size admitted or throttled; `limit` is the limit that it reports. */
+/** The history of writes that a bucket of this size admitted or throttled; `limit` is the limit in the plan. */
 function historyOf(writes: readonly Asked[], perSecond: number, limit: number): History {
   let tokens = perSecond;
   let at = 0;
@@ -48,8 +48,16 @@ function historyOf(writes: readonly Asked[], perSecond: number, limit: number): 
       { ...end, time: write.end * 1e6 + 1 },
     ];
   });
-  const capacity = { process: 's1', type: 'info', f: 'capacity', value: { writesPerSecond: limit }, time: 0 };
-  const lines = [capacity, ...events.toSorted((a, b) => a.time - b.time)];
+  const value = { servers: [], clients: [] };
+  const topology = {
+    process: 'nemesis',
+    type: 'info',
+    f: 'topology',
+    value,
+    settings: { writesPerSecond: limit },
+    time: 0,
+  };
+  const lines = [topology, ...events.toSorted((a, b) => a.time - b.time)];
   return new History(lines.map((line, index) => ({ ...line, index }) as Operation));
 }
 
@@ -66,7 +74,7 @@ test('a server that keeps to its bucket is never accused', () => {
   expect(throttled).toBeGreaterThan(scaled(1000));
 });
 
-test('one that has less than it says is found out, by writes that do not overlap', () => {
+test('one that has less than planned is found out, by writes that do not overlap', () => {
   const writes = Array.from({ length: 10 }, (_, i) => ({
     begin: 500 * i,
     decided: 500 * i,
@@ -76,7 +84,7 @@ test('one that has less than it says is found out, by writes that do not overlap
   expect(summaryOf(checkNoNeedlessThrottling(historyOf(writes, 4, 4)))).toBe('vacuous');
 });
 
-const CAPACITY = { writesPerSecond: 7, partitionWritesPerSecond: 3, partitionsFrom: ['', 'm'] };
+const CAPACITY = { writesPerSecond: 7, partitionWritesPerSecond: 3 };
 
 /** Each step begins a write of a client or ends it. Before one of them, a and c are split. */
 const partitioned = fc
@@ -93,7 +101,7 @@ const partitioned = fc
     fc.nat(30),
   )
   .map(([steps, splitAt]) => {
-    const recording = new Recording().observe('s1', 'capacity', CAPACITY);
+    const recording = new Recording();
     const open = new Map<number, number>();
     steps.forEach(([client, key, millis, type], i) => {
       if (i === splitAt) recording.observe('s1', 'partition-split', { at: 'c' });
@@ -107,7 +115,9 @@ const partitioned = fc
         recording.complete(process, type, undefined, type === 'fail' ? { error: 'throttled' } : {});
       }
     });
-    return recording.history();
+    return new History(
+      recording.history().operations.map((entry, i) => (i === 0 ? { ...entry, settings: CAPACITY } : entry)),
+    );
   });
 
 /** The fewest tokens that a bucket can have at a line: replays the writes that have ended, and subtracts all others that have begun. */

@@ -29,6 +29,20 @@ test.each([
   );
 });
 
+test('both halves of a split partition are split again, and outlast a loss of power', () => {
+  const keys = ['a', 'b', 'c', 'd'];
+  const steps = [
+    ...Array.from({ length: 120 }, (_, id): Step => ['c1', 90_000, 'write', [keys[id % keys.length], id]]),
+    ...keys.map((key): Step => ['c2', 'final', 'read', [key, null]]),
+  ];
+  const targets = ['east-1', 'east-2', 'east-3'];
+  const outage = { kind: 'power-loss', id: 1, atMicros: 9_500_000, durationMicros: 100_000, targets } as const;
+  const { run, result } = runPlan(planOf('dynamodb', { ...ROOMY, leaseMicros: 720_000 }, steps, [outage]));
+  const splits = run.history.observations('partition-split').filter(({ process }) => targets.includes(String(process)));
+  expect(splits.map(({ value }) => (value as { at: string }).at).sort()).toEqual(['b', 'c', 'd']);
+  expect(result.claimResult.verdict).not.toBe('violated');
+});
+
 test('a deleted item leaves the table and the index of both regions', () => {
   const group = { group: 0, groups: GROUPS, items: null };
   const steps: readonly Step[] = [

@@ -26,6 +26,7 @@ test('who no longer waits for admission takes no capacity', () => {
       writesPerSecond: 1,
       partitionWritesPerSecond: 1,
       splitAfter: 9,
+      stampTickMicros: 1,
       leaseMicros: 720_000,
     };
     server ??= new DynamodbServer(host, settings);

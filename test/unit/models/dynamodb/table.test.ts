@@ -2,12 +2,13 @@ import { describe, expect, test } from 'vitest';
 import type { FinishItem, MergeItem, PrepareItem, PutItem } from '../../../../src/models/dynamodb/messages.ts';
 import { type KeyRange, PartitionMap } from '../../../../src/models/dynamodb/partition-map.ts';
 import { type Command, prepareIdOf, Table } from '../../../../src/models/dynamodb/table.ts';
+import { CORRECT } from '../../../../src/models/dynamodb/variants.ts';
 
 const ALL: KeyRange = { partition: 'p1', low: '', high: null, version: 1 };
 
 /** Without a range: the table of a partition that has no keys yet. */
 function tableOf(range: KeyRange | null = ALL): Table {
-  return new Table('east', range ?? undefined, (at, heldAt = 0) => Math.max(at, heldAt + 1));
+  return new Table('east', range ?? undefined, CORRECT);
 }
 
 function write(id: string, at: number, action: PutItem | MergeItem | PrepareItem | FinishItem): Command {
@@ -68,14 +69,13 @@ describe('a partition’s table', () => {
   test('after a split, the old partition refuses the keys that moved', () => {
     const [donor, child] = [tableOf(), tableOf(null)];
     donor.apply(write('a', 1, put('x', 1)));
-    donor.apply({ type: 'split', at: 'm' });
+    donor.apply({ type: 'split', at: 'm', to: 'p1.1' });
     donor.apply(write('b', 2, put('x', 2)));
     expect(donor.outcomeOf('b')).toBe('moved');
     const range = donor.leaving;
     if (range === undefined) throw new Error('nothing was split off');
     const adopt = {
       type: 'adopt',
-      origin: 'p1',
       range,
       items: donor.itemsIn(range),
       outcomes: donor.outcomes,
@@ -88,24 +88,17 @@ describe('a partition’s table', () => {
     expect(child.get('x')?.value).toBe(2);
   });
 
-  test('a late second split changes nothing, since the spare partition would not take its keys', () => {
+  test('a partition splits again after the handover, and ignores late commands of the first split', () => {
     const table = tableOf();
-    table.apply({ type: 'split', at: 'm' });
-    table.apply({ type: 'handed-over' });
-    table.apply({ type: 'split', at: 'f' });
+    table.apply({ type: 'split', at: 'm', to: 'p1.1' });
+    table.apply({ type: 'split', at: 'f', to: 'p1.2' });
+    expect(table.leaving?.partition).toBe('p1.1');
+    table.apply({ type: 'handed-over', to: 'p1.1' });
+    table.apply({ type: 'split', at: 'f', to: 'p1.1' });
     expect([table.has('g'), table.leaving]).toEqual([true, undefined]);
-  });
-
-  test('a new partition takes the keys of one other only', () => {
-    const child = tableOf(null);
-    const from = (origin: string, low: string): Command => {
-      const range = { partition: 'p3', low, high: null, version: 2 };
-      return { type: 'adopt', origin, range, items: [], outcomes: [], isLast: origin === 'p2' };
-    };
-    child.apply(from('p1', 'd'));
-    child.apply(from('p2', 'm'));
-    expect(child.range).toBeUndefined();
-    expect(child.origin).toBe('p1');
+    table.apply({ type: 'split', at: 'f', to: 'p1.2' });
+    table.apply({ type: 'handed-over', to: 'p1.1' });
+    expect([table.has('g'), table.leaving]).toEqual([false, { partition: 'p1.2', low: 'f', high: 'm', version: 3 }]);
   });
 });
 
@@ -143,13 +136,32 @@ describe('an item in transactions', () => {
     expect(table.stateOf('x').prepared).toBeNull();
   });
 
+  test('rejects plain writes while it is reserved, and orders later transactions after them', () => {
+    const table = tableOf();
+    const append = (id: string, at: number, element: number): Command =>
+      write(id, at, { ...put('x', element), isAppend: true });
+    table.apply(prepare('a', 5, 1));
+    table.apply(write('put', 6, put('x', 2)));
+    table.apply(append('early', 6, 3));
+    table.apply(finish('a', true));
+    table.apply(append('late', 9, 4));
+    table.apply(prepare('b', 8, 5));
+    expect(['put', 'early', 'late', 'b/x'].map((id) => table.outcomeOf(id))).toEqual([
+      'conflict',
+      'conflict',
+      'done',
+      'conflict',
+    ]);
+    expect(table.get('x')?.value).toEqual([1, 4]);
+  });
+
   test('does not leave its partition while it is reserved', () => {
     const table = tableOf();
     table.apply(prepare('a', 5, 1));
-    table.apply({ type: 'split', at: 'm' });
+    table.apply({ type: 'split', at: 'm', to: 'p1.1' });
     expect(table.leaving).toBeUndefined();
     table.apply(finish('a', true));
-    table.apply({ type: 'split', at: 'm' });
+    table.apply({ type: 'split', at: 'm', to: 'p1.1' });
     expect(table.leaving).toMatchObject({ low: 'm' });
   });
 });
@@ -165,7 +177,7 @@ test('a partition map believes the latest version, and an older one never again'
 
 test('a request that was served before a split is not served again after it', () => {
   const table = tableOf(null);
-  const adopted = { type: 'adopt', origin: 'p0', range: ALL, isLast: true } as const;
+  const adopted = { type: 'adopt', range: ALL, isLast: true } as const;
   table.apply({ ...adopted, items: [merge('x', 2, 5)], outcomes: [['a', 'done']] });
   table.apply(write('a', 9, put('x', 1)));
   expect(table.get('x')?.value).toBe(2);
@@ -176,7 +188,7 @@ test('a table that installs a snapshot has the items, outcomes, reservations, st
   const prepare: PrepareItem = { type: 'prepare', key: 'list', transaction: 't', at: 5, element: 1 };
   table.apply(write('a', 1, put('b', 1)));
   table.apply(write('b', 2, prepare));
-  table.apply({ type: 'split', at: 'm' });
+  table.apply({ type: 'split', at: 'm', to: 'p1.1' });
   const { snapshot } = table;
   table.apply(write('c', 3, put('b', 2)));
   expect(other.install(snapshot)).toEqual(['b']);

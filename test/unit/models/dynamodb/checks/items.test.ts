@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { INDEX_AGREEMENT } from '../../../../../src/models/dynamodb/checks/items.ts';
+import {
+  IDEMPOTENT_TRANSACTIONS,
+  INDEX_AGREEMENT,
+  STRICT_SERIALIZABILITY,
+} from '../../../../../src/models/dynamodb/checks/items.ts';
 import { summaryOf } from '../../../../helpers/anomalies.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
@@ -18,4 +22,27 @@ test('a query lists the items of its group with their values', () => {
     ['door', 1],
   ]);
   expect(withOldEntry).toBe('violated phantom-entry');
+});
+
+const APPEND = [['append', 'x', 1]];
+
+test('plain appends are ordered with transactions, and a repeated transaction has no effect', () => {
+  const read = (...list: number[]): string => {
+    const recording = new Recording()
+      .perform(0, 'txn', APPEND)
+      .perform(1, 'append', ['x', 2])
+      .perform(0, 'txn', APPEND);
+    recording.perform(2, 'txn', [['r', 'x', null]], [['r', 'x', list]]);
+    return STRICT_SERIALIZABILITY.check(recording.history()).verdict;
+  };
+  expect(read(1, 2)).not.toBe('violated');
+  for (const list of [[1], [2], [2, 1], [1, 2, 1]]) expect(read(...list)).toBe('violated');
+});
+
+test('a repeated transaction has the outcome of the first', () => {
+  const repeated = (): Recording => new Recording().perform(0, 'txn', APPEND).invoke(0, 'txn', APPEND);
+  const summary = (recording: Recording): string => summaryOf(IDEMPOTENT_TRANSACTIONS.check(recording.history()));
+  expect(summary(repeated().complete(0, 'ok'))).toBe('holds');
+  const cancelled = repeated().complete(0, 'fail', APPEND, { error: 'transaction cancelled' });
+  expect(summary(cancelled)).toBe('violated refused-and-accepted');
 });

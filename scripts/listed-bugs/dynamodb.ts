@@ -1,0 +1,20 @@
+import type { Bug } from './bug.ts';
+
+export const DYNAMODB: readonly Bug[] = [
+  {
+    bug: 'a split does not hand over the outcomes of requests',
+    file: 'dynamodb/splitter.ts',
+    right: 'isLast ? this.#donor.table.outcomes : []',
+    wrong: '[]',
+  },
+  {
+    bug: 'a plain write changes a prepared item',
+    variant: 'puts-ignore-transactions',
+  },
+  {
+    bug: 'no region wins a tie of timestamps',
+    file: 'dynamodb/table.ts',
+    right: 'stamp.region > held.region',
+    wrong: 'false',
+  },
+];
