@@ -10,8 +10,7 @@ export type Regions = Readonly<Record<string, readonly string[]>>;
  */
 export const CAPACITIES = [
   { writesPerSecond: 10, partitionWritesPerSecond: 8 },
-  { writesPerSecond: 4, partitionWritesPerSecond: 3 },
-  { writesPerSecond: 3, partitionWritesPerSecond: 3 },
+  { writesPerSecond: 4, partitionWritesPerSecond: 4 },
   { writesPerSecond: 1_000, partitionWritesPerSecond: 2 },
   { writesPerSecond: 1_000, partitionWritesPerSecond: 500 },
 ] as const;

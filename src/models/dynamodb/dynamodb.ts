@@ -42,7 +42,7 @@ export const DYNAMODB: DefinedSystem<Mechanisms> = defineSystem({
   drawSettings: (random) => ({
     clockGapMicros: random.pick([0, 30_000, 2_000_000]),
     ...random.pick(CAPACITIES),
-    splitAfter: random.pick([10, 25, 1_000_000, 1_000_000]),
+    splitAfter: random.pick([8, 16, 1_000_000, 1_000_000]),
     stampTickMicros: random.pick([1, 500_000]),
     leaseMicros: random.pick(LEADER_LEASES_MICROS),
     retryQuota: random.pick(RETRY_QUOTAS),

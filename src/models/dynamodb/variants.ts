@@ -88,9 +88,9 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
   },
   {
     name: 'puts-repeated',
-    bug: 'The SDK retries an unconditional put after a timeout, as it does by default.',
-    anomaly: 'an overwritten value comes back',
-    guarantee: 'linearizable-regions',
+    bug: 'The SDK retries an unconditional write after a timeout, as it does by default.',
+    anomaly: 'an append is applied twice',
+    guarantee: 'strict-serializability',
     preset: 'foul-network',
     mechanisms: { arePutsRepeated: true },
   },
@@ -99,7 +99,7 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     bug: 'A put whose condition failed is reported as failed, although an earlier SDK attempt may have applied it.',
     anomaly: 'aborted read: a failed write is visible',
     guarantee: 'linearizable-regions',
-    preset: 'everything',
+    preset: 'retry-storm',
     mechanisms: { isWithoutEffect: (status) => status !== 'unknown' },
   },
   {
@@ -115,7 +115,7 @@ export const VARIANTS: readonly VariantDefinition<Mechanisms>[] = [
     bug: "Each partition gets an equal share of the table's capacity and cannot use what the others leave unused.",
     anomaly: 'a hot key is throttled while the table is idle',
     guarantee: 'no-needless-throttling',
-    preset: 'everything',
+    preset: 'none',
     mechanisms: {
       partitionLimit: (ceiling, writesPerSecond) => Math.min(ceiling, Math.ceil(writesPerSecond / FIRST_RANGES.length)),
     },

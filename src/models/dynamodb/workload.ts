@@ -51,10 +51,10 @@ const KEYS = ['cart', 'door', 'order', 'visit'] as const;
 const UNRETRIED: readonly string[] = ['write', 'delete', 'append', 'put-session'];
 
 /** Keys that are written once, so that no later write repairs a lost one. */
-const COLD_KEYS = ['album', 'gift', 'note', 'ticket'] as const;
+const COLD_KEYS = ['album', 'coupon', 'gift', 'list', 'note', 'photo', 'ticket', 'wish'] as const;
 
 /** Number of recent values from which conditional puts pick the expected one. */
-const RECENT = 4;
+const RECENT = 3;
 
 /** The lists that the transactions and plain appends of one region share. They span both initial partitions. */
 function listsOf(region: string): readonly string[] {
@@ -95,8 +95,11 @@ export function drawOperations(random: Random, topology: Topology, count: number
     written.get(key)?.push(id);
     return id;
   };
-  const hasTransactions = random.percent(65);
-  const hasSessions = random.percent(55);
+  // One feature dominates each run, because races need dense traffic. The others may be present, too.
+  const focus = random.pick(['items', 'items', 'transactions', 'sessions']);
+  const transactionWeight = focus === 'transactions' ? 150 : random.percent(45) ? 12 : 0;
+  const sessionWeight = focus === 'sessions' ? 200 : random.percent(40) ? 10 : 0;
+  const [hasTransactions, hasSessions] = [transactionWeight > 0, sessionWeight > 0];
   const hasDeletes = random.percent(35);
   const unwritten = random.shuffle(COLD_KEYS).slice();
   const transactions = new Map<string, DrawnOperation[]>(clients.map(({ name }) => [name, []]));
@@ -110,13 +113,13 @@ export function drawOperations(random: Random, topology: Topology, count: number
       return drawn;
     };
     const [f, value] = mix<DrawnOperation>(random, [
-      [hasTransactions ? 45 : 0, transact],
-      [sent.length > 0 ? 8 : 0, () => random.pick(sent)],
-      [hasTransactions ? 20 : 0, () => ['append', [random.pick(listsOf(region)), id]]],
-      [unwritten.length > 0 ? 4 : 0, () => ['write', [unwritten.pop(), id]]],
-      [hasSessions ? 35 : 0, () => drawSession(random, client, id)],
+      [transactionWeight, transact],
+      [sent.length > 0 ? Math.ceil(transactionWeight / 6) : 0, () => random.pick(sent)],
+      [Math.ceil(transactionWeight / 3), () => ['append', [random.pick(listsOf(region)), id]]],
+      [unwritten.length > 0 ? 8 : 0, () => ['write', [unwritten.pop(), id]]],
+      [sessionWeight, () => drawSession(random, client, id)],
       [hasDeletes ? 20 : 0, () => ['delete', [key, null]]],
-      [25, () => ['read', [key, null]]],
+      [35, () => ['read', [key, null]]],
       [hasDeletes ? 40 : 20, () => ['get', [key, null]]],
       [5, () => ['query', { group: random.between(0, GROUPS - 1), groups: GROUPS, items: null }]],
       [25, () => ['write', [key, write(key, id)]]],
