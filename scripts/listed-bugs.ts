@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { CADENCE } from './listed-bugs/cadence.ts';
 import { DYNAMO } from './listed-bugs/dynamo.ts';
+import { DYNAMODB } from './listed-bugs/dynamodb.ts';
 import { EVCACHE } from './listed-bugs/evcache.ts';
 import { GEO } from './listed-bugs/geo.ts';
-import { DYNAMODB } from './listed-bugs/dynamodb.ts';
 import { INVENTORY } from './listed-bugs/inventory.ts';
 import { KAFKA } from './listed-bugs/kafka.ts';
 import type { Edit, Bug } from './listed-bugs/bug.ts';
@@ -21,9 +21,9 @@ export type ListedBug = Bug & { readonly system: string };
 const BY_SYSTEM = {
   cadence: CADENCE,
   dynamo: DYNAMO,
+  dynamodb: DYNAMODB,
   evcache: EVCACHE,
   geo: GEO,
-  dynamodb: DYNAMODB,
   inventory: INVENTORY,
   kafka: KAFKA,
   netflix: NETFLIX,
