@@ -32,7 +32,6 @@ test.each([
   ['node', 'echo hello', 'Add a first line such as "#!/bin/sh"'],
   ['node', '#!/usr/bin/env no-such-interpreter', 'needs no-such-interpreter, which is not installed'],
   ['node', '\x7fELF\0', 'is not executable. Run: chmod +x'],
-  ['main.go', 'package main', 'Name the folder of its package'],
 ])('%s with the content %j is refused', (name, content, message) => {
   expect(() => chooseEngine({ path: file(name, content), args: [] })).toThrow(message);
 });

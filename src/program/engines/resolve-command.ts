@@ -18,7 +18,6 @@ const INTERPRETERS: Readonly<Record<string, readonly string[]>> = {
 
 /** For source files, which cannot run as they are. */
 const BUILD_ADVICE: Readonly<Record<string, string>> = {
-  '.go': 'Name the folder of its package instead',
   '.rs': 'Build it with cargo or rustc, and name the executable',
   '.java': 'Build it, and name the .jar file or a script that starts it',
   '.c': 'Compile it, and name the executable',
