@@ -33,9 +33,9 @@ export function verifyCommand(
   if (command.type === 'split' || command.type === 'freeze' || command.type === 'absorb') {
     const moved = command.type === 'absorb' ? command.handover.floor : command.floor;
     host.always(command.type === 'absorb' || moved > closed, 'keys move with a floor above the closed timestamp');
+    const { range } = tablet;
     return (handover) => {
-      const isAbsorbed = command.type === 'absorb' && tablet.hasAbsorbed(command.from);
-      const next = handover ?? (command.type === 'freeze' || isAbsorbed ? tablet : undefined);
+      const next = handover ?? (command.type === 'freeze' || tablet.range !== range ? tablet : undefined);
       host.always((next?.floor ?? Infinity) >= Math.max(floor, moved), 'moved keys keep their floor');
       verifyState(host, tablet);
     };
