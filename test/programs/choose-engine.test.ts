@@ -36,6 +36,12 @@ test.each([
   expect(() => chooseEngine({ path: file(name, content), args: [] })).toThrow(message);
 });
 
+test('a single Go file is built, without a module', (context) => {
+  requireTools(context, 'go');
+  const { engine } = chooseEngine({ path: file('a.go', 'package main\nfunc main() {}'), args: [] });
+  expect(engine.name).toBe('wasi');
+});
+
 test('a missing file and an unsuitable engine are refused', () => {
   expect(() => chooseEngine({ path: '/no/such/node', args: [] })).toThrow('/no/such/node does not exist');
   expect(() => chooseEngine({ path: file('a.js', ''), args: [] }, 'wasi')).toThrow('runs only Go packages');

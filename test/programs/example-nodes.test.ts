@@ -1,5 +1,5 @@
 // The verdicts of the example nodes. Interpreters start slowly, so clusters are small.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, type TestContext } from 'vitest';
 import { parseTestFlags } from '../../src/cli/maelstrom-options.ts';
@@ -52,7 +52,7 @@ const MAX_SEEDS = 200;
 
 function systemOf(context: TestContext, node: string, flags: string): System {
   const [name, ...args] = node.split(' ');
-  if (node.startsWith('go/')) requireTools(context, 'go');
+  if (/(^|\/)go(\/|$)/.test(node)) requireTools(context, 'go');
   else requireSupervisor(context);
   requireTools(context, ...(node.endsWith('.rs') ? ['rustc'] : node.endsWith('.py') ? ['python3'] : []));
   const program = { path: exampleNode(name!), args };
@@ -95,6 +95,19 @@ test('the first node of the Python tutorial fails under partitions, and the seco
     const path = join(temporaryFolder(), 'node.py');
     writeFileSync(path, code!);
     const system = systemOf(context, path, '-w g-counter --node-count 3 --time-limit 20 --nemesis partition');
+    return runPlan(system, planOf(system, 1)).result.claimResult.verdict;
+  });
+  expect(verdicts).toEqual(['violated', 'holds']);
+});
+
+test('the node of the Go tutorial fails under partitions, and passes with its second file', (context) => {
+  const page = readFileSync('docs/tutorials/maelstrom-go.md', 'utf8');
+  const folder = join(temporaryFolder(), 'go');
+  mkdirSync(folder);
+  writeFileSync(join(folder, 'go.mod'), 'module gossip\ngo 1.21');
+  const verdicts = [...page.matchAll(/^<!-- file: (\S+) -->\n\n```go\n(.*?)^```$/gms)].map(([, name, code]) => {
+    writeFileSync(join(folder, name!), code!);
+    const system = systemOf(context, folder, '-w broadcast --node-count 3 --time-limit 10 --nemesis partition');
     return runPlan(system, planOf(system, 1)).result.claimResult.verdict;
   });
   expect(verdicts).toEqual(['violated', 'holds']);

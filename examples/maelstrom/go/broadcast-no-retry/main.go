@@ -1,4 +1,6 @@
 // Workload broadcast, with a bug: a node forwards each message only once, so a partition loses it.
+//
+//	capcheck maelstrom -w broadcast --bin broadcast-no-retry --nemesis partition
 package main
 
 import (

@@ -1,5 +1,7 @@
 // Workload broadcast. Each node gossips a message to each peer until that peer acknowledges it, so messages survive
 // partitions and loss. Nothing is stored on disk.
+//
+//	capcheck maelstrom -w broadcast --bin broadcast --nemesis network
 package main
 
 import (

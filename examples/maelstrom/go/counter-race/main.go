@@ -1,5 +1,7 @@
 // Workload g-counter on one node, with a bug: add releases the lock between its read and its write, so two goroutines
 // can lose an update. Every access holds the lock, so this is not a data race that `go build -race` could report.
+//
+//	capcheck maelstrom -w g-counter --bin counter-race --node-count 1 --concurrency 4 --rate 100 --time-limit 2
 package main
 
 import (

@@ -1,4 +1,6 @@
 // Workload kafka. Nodes have no state: each log and each committed offset is a key of lin-kv, changed by compare-and-set.
+//
+//	capcheck maelstrom -w kafka --bin kafka --node-count 2 --rate 50 --time-limit 10 --nemesis kill
 package main
 
 import (

@@ -1,4 +1,7 @@
 // Workload lin-kv, on etcd's Raft library. Every operation, even a read, is an entry of the replicated log.
+//
+//	capcheck maelstrom -w lin-kv --bin raft-kv --node-count 3 --nemesis network,kill,pause,power-loss
+//	capcheck maelstrom -w lin-kv --bin raft-kv --node-count 3 --nemesis power-loss -- -no-sync
 package main
 
 import (
