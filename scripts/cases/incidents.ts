@@ -31,13 +31,13 @@ export const INCIDENTS: readonly Incident[] = [
   },
   { preset: 'christmas-eve-2012', system: 'netflix', variant: 'no-way-out', remedy: 'evacuation' },
   { preset: 'new-years-eve-2016', system: 'geo', variant: 'no-load-shedding', remedy: 'load-shedding' },
-  // With earlier seeds, no good map follows the malformed one, so the trigger never ends.
+  // With seed 1, too few apps crash to keep the servers overloaded.
   {
     preset: 'malformed-map-2019',
     system: 'geo',
     variant: 'unvalidated-map-data',
     remedy: 'checked-maps',
-    firstSeed: 5,
+    firstSeed: 2,
   },
   {
     preset: 'free-meals-2019',

@@ -62,7 +62,7 @@ interface Place {
 }
 
 /** Number of people in a crowd that sends the same request. */
-export const BLOCK = 50;
+export const BLOCK = 70;
 
 /** In a rush: the pause between operations, the driver's distance in millionths of a degree (750 m), and the crowd. */
 const RUSH_MICROS = 50_000;

@@ -137,7 +137,8 @@ test.each(Object.entries(CONFIGURED))(
       expect(withoutWording(result)).toEqual(withoutWording(original));
       return original.guarantees.filter(({ verdict }) => verdict.verdict !== 'vacuous');
     });
-    expect(new Set(seen.map(({ name }) => name)).size).toBe(claim(alias).length);
+    // A variant may also break an invariant, which adds a guarantee.
+    expect(seen.map(({ name }) => name)).toEqual(expect.arrayContaining(claim(alias).map(({ name }) => name)));
     expect(seen.map(({ verdict }) => verdict.verdict)).toContain('violated');
   },
 );

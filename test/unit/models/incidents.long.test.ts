@@ -28,13 +28,14 @@ test.each([
   ['double-dispatch-2010', 'ringpop', 'ring-decides', ['no-double-dispatch']],
   ['free-meals-2019', 'cadence', 'unknown-answer-is-success', ['exactly-once-payment']],
 ] as const)('%s: %s fails, which takes both the trigger and the bug %s', (preset, system, variant, broken) => {
-  // Free meals need a lost answer to a rider without funds, which four seeds in five have.
-  const seeds = preset === 'free-meals-2019' ? [1, 2, 3, 4, 5] : [];
+  // Free meals need a lost answer to a rider without funds, which four seeds in five have. As many crash enough apps
+  // with a malformed map to keep the servers overloaded.
+  const seeds = ['free-meals-2019', 'malformed-map-2019'].includes(preset) ? [1, 2, 3, 4, 5] : [];
   const plan = planOf(
     system,
     variant,
     preset,
-    seeds.find((seed) => violatedBy(planOf(system, variant, preset, seed)).length > 0),
+    seeds.find((seed) => violatedBy(planOf(system, variant, preset, seed)).length >= broken.length),
   );
   expect(violatedBy(plan)).toEqual(expect.arrayContaining([...broken]));
   expect(violatedBy({ ...plan, faults: [] })).toEqual([]);
