@@ -77,6 +77,15 @@ function drawTransaction(random: Random, region: string, id: number): DrawnOpera
   return ['txn', keys.map((key) => (isReading ? ['r', key, null] : ['append', key, id]))];
 }
 
+/** Number of conditional puts in a chain. It is short, because one that fails makes all later ones fail. */
+const CHAIN = 4;
+
+/** The client's conditional put with this number. Each expects the value of the one before, so most succeed. */
+function chainedPut(client: string, number: number): DrawnOperation {
+  const step = number % CHAIN;
+  return ['cas', [`job-${client}-${number - step}`, [step === 0 ? null : `step ${step - 1}`, `step ${step}`]]];
+}
+
 /** Each client has its own session, and renews it before or after it expires. */
 function drawSession(random: Random, client: string, id: number): DrawnOperation {
   const session = `session-${client}`;
@@ -100,9 +109,10 @@ export function drawOperations(random: Random, topology: Topology, count: number
   const transactionWeight = focus === 'transactions' ? 150 : random.percent(45) ? 12 : 0;
   const sessionWeight = focus === 'sessions' ? 200 : random.percent(40) ? 10 : 0;
   const [hasTransactions, hasSessions] = [transactionWeight > 0, sessionWeight > 0];
-  const hasDeletes = random.percent(35);
+  const hasDeletes = random.percent(focus === 'items' ? 50 : 20);
   const unwritten = random.shuffle(COLD_KEYS).slice();
   const transactions = new Map<string, DrawnOperation[]>(clients.map(({ name }) => [name, []]));
+  const chained = new Map<string, number>();
   const drawn = Array.from({ length: count }, (_, id) => {
     const { name: client = '', region = '' } = clients[id % clients.length] ?? {};
     const key = random.pick(KEYS);
@@ -118,11 +128,19 @@ export function drawOperations(random: Random, topology: Topology, count: number
       [Math.ceil(transactionWeight / 3), () => ['append', [random.pick(listsOf(region)), id]]],
       [unwritten.length > 0 ? 8 : 0, () => ['write', [unwritten.pop(), id]]],
       [sessionWeight, () => drawSession(random, client, id)],
-      [hasDeletes ? 20 : 0, () => ['delete', [key, null]]],
+      [hasDeletes ? 30 : 0, () => ['delete', [key, null]]],
       [35, () => ['read', [key, null]]],
-      [hasDeletes ? 40 : 20, () => ['get', [key, null]]],
+      [hasDeletes ? 80 : 20, () => ['get', [key, null]]],
       [5, () => ['query', { group: random.between(0, GROUPS - 1), groups: GROUPS, items: null }]],
       [25, () => ['write', [key, write(key, id)]]],
+      [
+        focus === 'items' && !hasDeletes ? 120 : 0,
+        () => {
+          const number = chained.get(client) ?? 0;
+          chained.set(client, number + 1);
+          return chainedPut(client, number);
+        },
+      ],
       [
         25,
         () => {

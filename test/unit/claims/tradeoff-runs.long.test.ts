@@ -35,10 +35,9 @@ test('evcache resurrects entries without any fault, but only if it has two regio
 const PARTITIONS = { variant: null, preset: 'split-brain', pastContract: null, operations: 200 } as const;
 
 test('dynamodb resurrects items in partitions, and has load to recover under afterwards', () => {
-  const results = Array.from(
-    { length: 10 },
-    (_, i) => runPlan(drawPlan({ ...PARTITIONS, system: 'dynamodb', seed: i + 1 })).result,
-  );
+  const plans = Array.from({ length: 60 }, (_, i) => drawPlan({ ...PARTITIONS, system: 'dynamodb', seed: i + 1 }));
+  const withDeletes = plans.filter(({ operations }) => operations.some(({ f }) => f === 'delete'));
+  const results = withDeletes.slice(0, 10).map((plan) => runPlan(plan).result);
   expect(scoreRuns(results).tradeoffs.find(({ name }) => name === 'resurrected-entries')?.observed).toBeGreaterThan(0);
   for (const { claimResult } of results)
     expect(claimResult.guarantees.find(({ name }) => name === 'goodput-recovery')?.verdict.verdict).toBe('holds');
