@@ -179,7 +179,7 @@ export class Lines implements Progress {
     this.#finished += runs;
     this.#failed += failed;
     this.#pace.advance(runs);
-    if (this.#now() - this.#reportedAt < MILLIS_BETWEEN_LINES) return;
+    if (this.#finished === this.#total || this.#now() - this.#reportedAt < MILLIS_BETWEEN_LINES) return;
     this.#reportedAt = this.#now();
     this.#terminal.err(`${this.#finished} of ${this.#total} runs, ${this.#failed} failed${this.#pace.text()}\n`);
   }

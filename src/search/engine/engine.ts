@@ -29,7 +29,7 @@ export class LostBatchError extends Error {
 
 /** Tunes V8 for a CLI process that runs simulations. See docs/explanation/speed.md for measurements. */
 export function tuneV8(): void {
-  // V8 mistakes objects that last a whole run for long-lived ones, and would pretenure their allocation sites.
+  // V8 treats objects that last a whole run as long-lived, and would pretenure their allocation sites.
   setFlagsFromString('--no-allocation-site-pretenuring');
   // Parallel GC threads mostly contend: few objects survive, and every core is already busy.
   setFlagsFromString('--no-parallel-scavenge');

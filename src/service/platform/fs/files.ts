@@ -8,7 +8,7 @@ import { volumeOf } from './overlay-volume.ts';
 import { type PathOperations, statsOf } from './paths.ts';
 
 const { O_APPEND, O_CREAT, O_EXCL, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY, COPYFILE_EXCL } = realFs.constants;
-/** Far from real descriptors, so that one which reaches the real `fs` by mistake touches no real file. */
+/** Far from real descriptors, so that one which leaks to the real `fs` touches no real file. */
 const FIRST_DESCRIPTOR = 1_000_000;
 
 type Position = number | bigint | null | undefined;
