@@ -13,6 +13,7 @@ import { SCHEMALESS } from './listed-bugs/schemaless.ts';
 import { SPANNER } from './listed-bugs/spanner.ts';
 import { STRIPE } from './listed-bugs/stripe.ts';
 import { TWITTER } from './listed-bugs/twitter.ts';
+import { UNPLANNED } from './listed-bugs/unplanned.ts';
 import { WHATSAPP } from './listed-bugs/whatsapp.ts';
 import type { Mutant } from './inject-mutants.ts';
 
@@ -35,10 +36,11 @@ const BY_SYSTEM = {
   whatsapp: WHATSAPP,
 };
 
-/** The bugs of real systems in docs/internals/mutants.md. */
-export const LISTED_BUGS: readonly ListedBug[] = Object.entries(BY_SYSTEM).flatMap(([system, bugs]) =>
-  bugs.map((bug) => ({ system, ...bug })),
-);
+/** The bugs in docs/internals/mutants.md. */
+export const LISTED_BUGS: readonly ListedBug[] = Object.entries(BY_SYSTEM).flatMap(([system, bugs]) => [
+  ...bugs.map((bug) => ({ system, ...bug })),
+  ...UNPLANNED.filter((bug) => bug.system === system),
+]);
 
 export function titleOf({ system, bug }: ListedBug): string {
   return `${system}: ${bug}`;

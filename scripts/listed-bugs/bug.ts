@@ -5,7 +5,7 @@ export interface Edit {
   readonly wrong: string;
 }
 
-/** A bug reported in a real system: an edit, or an existing variant that has it. */
+/** A bug of a reference system: an edit, or an existing variant that has it. */
 export type Bug = (Edit | { readonly variant: string }) & {
   readonly bug: string;
   /** Why no schedule can make it violate a guarantee. "None has so far" is not a reason. */

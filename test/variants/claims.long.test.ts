@@ -36,7 +36,8 @@ describe.each(SYSTEMS)('$name under everything', ({ name: system, claim }) => {
     const guarantees = claim.guarantees.filter(({ evidence }) => evidence === 'black-box');
     const verdictsOn = (history: History): readonly string[] =>
       guarantees.map(({ name, check }) => `${name} ${check(history).verdict}`);
-    for (const { run } of runs.slice(0, 10)) expect(verdictsOn(seenByClients(run.history))).toEqual(verdictsOn(run.history));
+    for (const { run } of runs.slice(0, 10))
+      expect(verdictsOn(seenByClients(run.history))).toEqual(verdictsOn(run.history));
   });
 });
 

@@ -44,6 +44,11 @@ export function verifyChanges(host: Host, table: StockTable, changes: readonly S
       host.always(total === stock, 'a change conserves the units of its item', () => ({ item, total, stock }));
     }
     for (const { free } of changes) for (const [, units] of free) host.always(units >= 0, 'no counter is negative');
+    for (const { stripe, token } of changes)
+      host.always(token === table.tokenOf(stripe), 'a change holds the lock of each of its stripes', () => ({
+        stripe,
+        token,
+      }));
     const stripes = new Set(changes.map(({ stripe }) => stripe));
     host.always(stripes.size === changes.length, 'a command changes each stripe once');
   };

@@ -53,6 +53,11 @@ export class StockTable {
     return this.#stripeAt(stripe).reservations.get(reservation);
   }
 
+  /** The newest fencing token of a stripe. */
+  tokenOf(stripe: number): number {
+    return this.#stripeAt(stripe).token;
+  }
+
   contentsOf(stripe: number): StripeContents {
     const { free, reservations } = this.#stripeAt(stripe);
     return { free: [...free], reservations: [...reservations.values()] };
