@@ -32,10 +32,19 @@ export class ProducerStates {
   readonly #aborted = new Set<number>();
   #ended: EndedTransaction[] = [];
   #end = 0;
+  #firstOverlap = Infinity;
 
   /** The offset of the next record. */
   get end(): number {
     return this.#end;
+  }
+
+  /**
+   * The offset of the first record whose producer's previous transaction has no marker; Infinity if there is none. A
+   * replaced leader that missed the marker can append such a record, but never commit it.
+   */
+  get firstOverlap(): number {
+    return this.#firstOverlap;
   }
 
   /** Updates the state with the next record of the log. */
@@ -43,8 +52,10 @@ export class ProducerStates {
     const offset = this.#end++;
     const { id, epoch, sequence } = record.producer;
     if (id === NO_PRODUCER.id) return;
+    const isNewEpoch = epoch > this.epochOf(id);
     const state = this.#stateOf(id, epoch);
     if (record.type === 'data') {
+      if (isNewEpoch && state.open.length > 0) this.#firstOverlap = Math.min(this.#firstOverlap, offset);
       state.nextSequence = sequence + 1;
       state.offsets.set(sequence, offset);
       if (record.isTransactional) state.open.push(offset);
@@ -63,6 +74,7 @@ export class ProducerStates {
     this.#aborted.clear();
     this.#ended = [];
     this.#end = offset;
+    this.#firstOverlap = Infinity;
     for (const { id, epoch, nextSequence, offsets } of producers)
       this.#producers.set(id, { epoch, nextSequence, offsets: new Map(offsets), open: [] });
     for (const record of records) this.apply(record);
@@ -99,11 +111,6 @@ export class ProducerStates {
     for (const { first } of this.#ended) stable = Math.min(stable, first);
     for (const { open } of this.#producers.values()) stable = Math.min(stable, open[0] ?? stable);
     return stable;
-  }
-
-  /** Whether a producer has records without a marker. */
-  isOpen(id: number): boolean {
-    return (this.#producers.get(id)?.open.length ?? 0) > 0;
   }
 
   isAborted(offset: number): boolean {

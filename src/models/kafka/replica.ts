@@ -102,9 +102,6 @@ export class Replica {
       const isNext =
         type === 'data' ? producers.evaluate(producer).is === 'next' : producer.epoch > producers.epochOf(producer.id);
       host.always(isNext, 'the records of a producer have no gaps or repetitions', details);
-      const isMixed =
-        type === 'data' && producer.epoch > producers.epochOf(producer.id) && producers.isOpen(producer.id);
-      host.always(!isMixed, 'a transaction has its marker before the next one writes', details);
     }
     const offset = log.append(record);
     host.always(producers.end === offset, 'the producer states cover exactly the log', details);
@@ -154,6 +151,8 @@ export class Replica {
     if (highWatermark === this.#highWatermark) return;
     const isInLog = highWatermark > this.#highWatermark && highWatermark <= this.log.end;
     this.#context.host.always(isInLog, "a leader's high watermark only rises, and stays within its log");
+    const isSeparate = highWatermark <= this.producers.firstOverlap;
+    this.#context.host.always(isSeparate, 'a committed transaction has its marker before the next one writes');
     this.#highWatermark = highWatermark;
     this.changed.notify();
   }
