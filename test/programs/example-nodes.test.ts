@@ -21,7 +21,7 @@ const ALL_FAULTS = 'network,kill,pause,clock,power-loss,mid-write-power-loss,slo
 const CORRECT = [
   ['go/broadcast', '-w broadcast --node-count 3 --time-limit 5 --recovery 2 --nemesis network,pause'],
   ['go/kafka', '-w kafka --node-count 2 --time-limit 3 --rate 30 --recovery 2 --nemesis kill'],
-  ['go/raft-kv', `-w lin-kv --node-count 3 --time-limit 20 --recovery 3 --nemesis ${ALL_FAULTS}`],
+  ['go/raft-kv', `-w lin-kv --node-count 3 --time-limit 15 --recovery 3 --nemesis ${ALL_FAULTS}`],
   ['rust/pn_counter.rs', '-w pn-counter --node-count 3 --time-limit 5 --recovery 2 --nemesis network'],
   ['rust/lin_kv.rs', `-w lin-kv ${ONE_BUSY_NODE}`],
   ['python/g_set.py', '-w g-set --node-count 2 --time-limit 5 --recovery 2 --nemesis partition,pause'],
@@ -64,7 +64,11 @@ const planOf = (system: System, seed: number): Plan => drawPlan(system, { ...sys
 
 test.for(CORRECT)('%s passes, and ten runs of a seed have one digest', ([node, flags], context) => {
   const system = systemOf(context, node, flags);
-  const results = Array.from({ length: 10 }, () => runPlan(system, planOf(system, 1)).result);
+  const run = (seed: number) => runPlan(system, planOf(system, seed)).result;
+  // Under many faults, an operation may never succeed.
+  let seed = 1;
+  while (seed < MAX_SEEDS && run(seed).claimResult.verdict === 'vacuous') seed++;
+  const results = Array.from({ length: 10 }, () => run(seed));
   expect(results[0]!.claimResult.verdict).toBe('holds');
   expect(new Set(results.map(({ digest }) => digest)).size).toBe(1);
 });

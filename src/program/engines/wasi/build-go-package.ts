@@ -5,6 +5,8 @@ import { dirname, join, resolve } from 'node:path';
 import { cacheFolder } from '../build-cache.ts';
 import { ProgramFailure } from '../engine.ts';
 
+type GoTarget = 'wasip1' | 'native';
+
 const TARGETS = {
   wasip1: {
     extension: '.wasm',
@@ -30,7 +32,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
  *
  * @throws ProgramFailure with the compiler's output. A package that fails for `wasip1` may still build as `native`.
  */
-export function buildGoPackage(path: string, target: keyof typeof TARGETS = 'wasip1'): string {
+export function buildGoPackage(path: string, target: GoTarget = 'wasip1'): string {
   const { extension, env, flags } = TARGETS[target];
   const [cwd, source] = statSync(path).isDirectory() ? [path, '.'] : [dirname(path), resolve(path)];
   const key = createHash('sha256').update(resolve(path)).digest('hex').slice(0, 16);
@@ -55,7 +57,7 @@ export function buildGoPackage(path: string, target: keyof typeof TARGETS = 'was
   }
 }
 
-function describeFailure(path: string, target: keyof typeof TARGETS, stderr: string): string {
+function describeFailure(path: string, target: GoTarget, stderr: string): string {
   const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('go: downloading'));
   const advice = ADVICE.filter(([pattern]) => pattern.test(stderr)).map(([, text]) => text);
   const heading = `cannot build the Go package ${path}${target === 'wasip1' ? ' for wasip1' : ''}:`;

@@ -85,6 +85,6 @@ function busyLoopFailure(trap: Error): ProgramFailure {
   const name = functions.find((each) => each.startsWith('main.'))?.replace(/\.__(\w+)_\./, '.(*$1).');
   return new ProgramFailure(
     `a goroutine never waits${name === undefined ? '' : ` (in ${name})`}, so virtual time cannot advance. ` +
-      'Make it block on a channel, a timer or time.Sleep; a select with a default case does not block.',
+      'Make it block on a channel, a timer or time.Sleep; a select with a default case does not block. Also look for endless recursion.',
   );
 }
