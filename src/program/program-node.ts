@@ -129,7 +129,6 @@ export class ProgramNode implements Program {
     const { disk } = this.#environment.node;
     return {
       append: (log, record) => disk.append(log, record),
-      replace: (log, records) => disk.replace(log, records),
       read: (log) => disk.read(log),
       sync: (...logs) => {
         const synced = disk.sync(...logs);

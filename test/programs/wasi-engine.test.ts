@@ -45,11 +45,7 @@ class TestDisk implements ProgramDisk {
   readonly #durable = new Map<string, readonly unknown[]>();
 
   append(log: string, record: unknown): void {
-    this.replace(log, [...this.read(log), record]);
-  }
-
-  replace(log: string, records: readonly unknown[]): void {
-    this.#logs.set(log, records);
+    this.#logs.set(log, [...this.read(log), record]);
   }
 
   read<T>(log: string): readonly T[] {

@@ -28,7 +28,6 @@ export interface StartOptions {
 /** The part of a simulated node that stores files; see `Host`. */
 export interface ProgramDisk {
   append(log: string, record: unknown): void;
-  replace(log: string, records: readonly unknown[]): void;
   read<T>(log: string): readonly T[];
   /** Starts to make the named logs durable. The caller steps the process again once `isDone` returns true. */
   sync(...logs: readonly string[]): { isDone(): boolean };

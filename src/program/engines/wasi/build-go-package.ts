@@ -60,6 +60,8 @@ export function buildGoPackage(path: string, target: GoTarget = 'wasip1'): strin
 function describeFailure(path: string, target: GoTarget, stderr: string): string {
   const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('go: downloading'));
   const advice = ADVICE.filter(([pattern]) => pattern.test(stderr)).map(([, text]) => text);
+  if (target === 'wasip1' && advice.length === 0)
+    advice.push('A package that needs cgo or a system call that wasip1 lacks runs only under another engine.');
   const heading = `cannot build the Go package ${path}${target === 'wasip1' ? ' for wasip1' : ''}:`;
   return [heading, ...lines.map((line) => `  ${line}`), ...advice].join('\n');
 }

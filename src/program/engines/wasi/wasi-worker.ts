@@ -17,7 +17,6 @@ function callDisk(method: keyof ProgramDisk | 'isDone', ...args: unknown[]): unk
 
 const disk: ProgramDisk = {
   append: (log, record) => void callDisk('append', log, record),
-  replace: (log, records) => void callDisk('replace', log, records),
   read: <T>(log: string) => callDisk('read', log) as T[],
   sync(...logs) {
     callDisk('sync', ...logs);
