@@ -64,10 +64,8 @@ function listsOf(region: string): readonly string[] {
 /** Redirects an operation to the hot key, if it has a key that others use, too. */
 export function onHotKey(operation: PlannedOperation): PlannedOperation {
   if (!['read', 'get', 'write', 'delete', 'cas'].includes(operation.f)) return operation;
-  return {
-    ...operation,
-    value: [KEYS[0], (operation.value as readonly unknown[])[1]],
-  };
+  const [key, argument] = operation.value as readonly unknown[];
+  return KEYS.some((shared) => shared === key) ? { ...operation, value: [KEYS[0], argument] } : operation;
 }
 
 /** A transaction that reads two or three lists, or appends to them. */

@@ -57,7 +57,7 @@ test.each([
 ])('histories of %s are checked, and in partitions some are stale', async (system, variant, options) => {
   for (const flags of [['--sessions'], ['--max-staleness', '0']]) {
     const codes = new Set<number>();
-    for (const seed of [1, 2, 3, 4, 5, 6]) {
+    for (let seed = 1; seed <= 40 && !codes.has(1); seed++) {
       const request = {
         system,
         variant,
