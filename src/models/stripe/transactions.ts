@@ -28,7 +28,7 @@ const PAGE_MISS_ONE_IN = 4;
 const PAGE_MICROS = 2_000;
 
 /** A row as a transaction leaves it; null for a deleted one. */
-export interface Change {
+interface Change {
   readonly table: string;
   readonly id: string;
   readonly row: unknown;
