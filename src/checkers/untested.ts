@@ -20,7 +20,7 @@ export function unlessUntested(primary: readonly Guarantee[], secondary: readonl
 }
 
 /** The same guarantee, but vacuous instead of passing if there is a reason. */
-function vacuousIf(guarantee: Guarantee, findReason: (history: History) => string | undefined): Guarantee {
+export function vacuousIf(guarantee: Guarantee, findReason: (history: History) => string | undefined): Guarantee {
   return {
     ...guarantee,
     check(history) {

@@ -27,7 +27,7 @@ export const COMMITTED_OFFSETS: Guarantee = {
   evidence: 'black-box',
   anomalies: {
     'uncommitted-offset': 'The committed offset of a partition lay beyond a record that no consumer had committed.',
-    'lost-commit': 'After recovery, the server listed no offset that any consumer had committed for a partition.',
+    'lost-commit': 'After recovery, the server had forgotten the latest commit of a partition.',
   },
   check(history) {
     const { commits, records } = readMentions(history);
@@ -54,10 +54,13 @@ export const COMMITTED_OFFSETS: Guarantee = {
             return sentence`${assign} was told that offset ${listed!} of ${cite.key(partition)} is committed, but no consumer had committed ${limit}, so it skips the record at offset ${skipped.offset} from ${skipped.operation}.`;
           });
         // Only the client's own commits count: another node, or a sequentially consistent store, may lag forever.
-        const own = earlier.find(
+        const acknowledged = earlier.filter(
           ({ operation }) => operation.outcome === 'ok' && ownerOf(operation) === ownerOf(assign),
         );
-        if (final.has(assign) && own !== undefined && earlier.every(({ offset }) => offset > (listed ?? -Infinity)))
+        const own = acknowledged.at(-1);
+        // Any other commit may have overwritten the client's latest one, but not those that it replaced itself.
+        const current = earlier.filter((commit) => commit === own || !acknowledged.includes(commit));
+        if (final.has(assign) && own !== undefined && current.every(({ offset }) => offset > (listed ?? -Infinity)))
           findings.add('lost-commit', () => {
             const found =
               listed === undefined ? sentence`no committed offset` : sentence`the committed offset ${listed}`;

@@ -1,5 +1,6 @@
 import { ATOMIC_TRANSACTIONS } from '../../checkers/log/atomic-transactions.ts';
 import { COMMITTED_OFFSETS } from '../../checkers/log/committed-offsets.ts';
+import { COMPLETE_POLLS } from '../../checkers/log/complete-polls.ts';
 import type { Task } from '../../simulation/task.ts';
 import { kafka as catalogueKafka } from '../../workloads/catalogue/messaging.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
@@ -22,7 +23,11 @@ export function kafka(options: MaelstromOptions): ProgramWorkloadDefinition {
     workload: {
       ...logs,
       operations: { ...logs.operations, assign: { access: 'read' } },
-      guarantees: [...logs.guarantees.filter(({ name }) => name !== ATOMIC_TRANSACTIONS.name), COMMITTED_OFFSETS],
+      guarantees: [
+        ...logs.guarantees.filter(({ name }) => name !== ATOMIC_TRANSACTIONS.name),
+        COMPLETE_POLLS,
+        COMMITTED_OFFSETS,
+      ],
       generator(random) {
         const generator = logs.generator(random);
         // One assign and one poll, since a final poll continues until it has caught up.

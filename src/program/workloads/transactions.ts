@@ -1,4 +1,6 @@
+import { vacuousIf } from '../../checkers/untested.ts';
 import { sameValue } from '../../history/canonical.ts';
+import type { History } from '../../history/history.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { TransactionOptions } from '../../workloads/catalogue/transactions.ts';
 import type { Workload } from '../../workloads/workload.ts';
@@ -25,7 +27,7 @@ export function transactions(
   const byName = new Map(workloads.flatMap(({ guarantees }) => guarantees.map((one) => [one.name, one] as const)));
   const readsLists = workload.name === 'list-append';
   return {
-    workload: { ...workload, guarantees: [...byName.values()] },
+    workload: { ...workload, guarantees: [...byName.values()].map((one) => vacuousIf(one, whyIsolated)) },
     sessions: singleRequests({
       txn: {
         request: (txn) => ({ type: 'txn', txn }),
@@ -33,6 +35,17 @@ export function transactions(
       },
     }),
   };
+}
+
+/** Weak levels allow every read to return the initial state, so a node that stores nothing would pass. */
+function whyIsolated({ invocations }: History): string | undefined {
+  const readsOthers = (steps: readonly Step[]): boolean => {
+    const own = steps.flatMap(([f, , value]) => (f === 'r' ? [] : [value]));
+    return steps.some(([f, , value]) => f === 'r' && [value ?? []].flat().some((item) => !own.includes(item)));
+  };
+  return invocations.some(({ outcome, completion }) => outcome === 'ok' && readsOthers(completion!.value as Step[]))
+    ? undefined
+    : 'no transaction read a write of another one';
 }
 
 /** The reply must repeat the request, with the results of its reads: checkers take the writes from the completion. */

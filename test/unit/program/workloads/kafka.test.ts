@@ -90,6 +90,30 @@ test.each<readonly [string, Behavior]>([
   expect(summary.split(' ')).toEqual(expect.arrayContaining(['violated', kind]));
 });
 
+test('finds a node whose polls return nothing, although the others return every record', () => {
+  const node: FakeNode = (context) => ({
+    ...logNode()(context),
+    ...(context.id === 'n2' && { poll: () => ({ msgs: {} }) }),
+  });
+  expect(runNodes('kafka', node).summary).toBe('violated incomplete-poll');
+});
+
+test('finds a node that keeps only the first commit of a key', () => {
+  const node: FakeNode = (context) => {
+    let committed = {};
+    return {
+      ...logNode()(context),
+      commit_offsets({ offsets }) {
+        committed = { ...(offsets as object), ...committed };
+        return {};
+      },
+      list_committed_offsets: () => ({ offsets: committed }),
+    };
+  };
+  const options = { nodeCount: 1, concurrency: 1, operations: 100 };
+  expect(runNodes('kafka', node, options).summary).toBe('violated lost-commit');
+});
+
 test('a node without commit_offsets does not pass', () => {
   const node: FakeNode = (context) => ({ ...logNode()(context), commit_offsets: () => ({ type: 'error', code: 10 }) });
   expect(runNodes('kafka', node, { nodeCount: 1 }).summary).toBe('violated no-recovery');

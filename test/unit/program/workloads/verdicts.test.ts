@@ -160,6 +160,11 @@ test('a run is vacuous if one kind of operation never succeeds', () => {
   expect(runNodes('lin-kv', noCas).summary).toBe('vacuous');
 });
 
+test('a node that forgets each transaction does not pass a weak isolation level', () => {
+  const node: FakeNode = (context) => ({ txn: (...request) => localTransactions(context)['txn']!(...request) });
+  expect(runNodes('txn-rw-register', node, level('read-committed')).summary).toBe('vacuous');
+});
+
 test('a run without updates is vacuous, although its reads are answered', () => {
   expect(runNodes('broadcast', setNode(), { operations: 0, availability: 1 }).summary).toBe('vacuous');
 });

@@ -1,0 +1,54 @@
+import { groupBy } from '../../group-by.ts';
+import { cite, sentence } from '../../text/sentence.ts';
+import { finalInvocations } from '../cluster/final-phase.ts';
+import { Findings } from '../findings.ts';
+import type { Guarantee } from '../guarantee.ts';
+import { verdictOf } from '../verdict.ts';
+import { stepsOf } from './steps.ts';
+
+/**
+ * For a Kafka workload in which each final `poll` reads its partitions from the start until it has caught up, and lists
+ * them even if they are empty. `no-lost-record` is satisfied by one consumer, so it misses a server that lacks records
+ * which the others have. O(final polls × records).
+ */
+export const COMPLETE_POLLS: Guarantee = {
+  name: 'complete-polls',
+  promise: 'After recovery, every consumer can read the acknowledged records that the others can.',
+  evidence: 'black-box',
+  anomalies: { 'incomplete-poll': 'After recovery, a consumer could not read a record that another poll returned.' },
+  check(history) {
+    const keyOf = (partition: string, offset: number | undefined): string => `${offset} ${partition}`;
+    const readers = new Map(
+      history
+        .of('poll')
+        .flatMap((poll) =>
+          stepsOf(poll).polls.flatMap(({ partition, records }) =>
+            records.map(([offset]) => [keyOf(partition, offset), poll] as const),
+          ),
+        ),
+    );
+    const acknowledged = history
+      .of('send')
+      .flatMap((send) => (send.outcome === 'ok' ? stepsOf(send).sends.map((step) => ({ ...step, send })) : []));
+    const byPartition = groupBy(acknowledged, ({ partition }) => partition);
+    const findings = new Findings();
+    let requiredRecords = 0;
+    for (const poll of finalInvocations(history, 'poll'))
+      for (const { partition, records } of stepsOf(poll).polls) {
+        const polled = new Set<number | undefined>(records.map(([offset]) => offset));
+        const required = (byPartition.get(partition) ?? []).filter(
+          ({ offset, send }) => send.completion!.index < poll.invoke.index && readers.has(keyOf(partition, offset)),
+        );
+        requiredRecords += required.length;
+        const offset = required.find((record) => !polled.has(record.offset))?.offset;
+        if (offset !== undefined)
+          findings.add(
+            'incomplete-poll',
+            () =>
+              sentence`${poll} is a final poll and is missing the acknowledged record at offset ${offset} of ${cite.key(partition)}, although ${readers.get(keyOf(partition, offset))!} returned it.`,
+          );
+      }
+    const whyVacuous = requiredRecords === 0 ? 'no final poll followed a record that was read' : undefined;
+    return verdictOf(findings.all(), { requiredRecords }, whyVacuous);
+  },
+};
