@@ -5,7 +5,7 @@ import type { CampaignSummary, CanaryReport, KeptGroup, SystemScore } from '../s
 import { partOf } from '../text/plain-text.ts';
 import { describeGroup } from './text/group-text.ts';
 import { nameSetting } from './text/reproduce.ts';
-import { formatScore, notesOf } from './text/scorecard.ts';
+import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
 import { count, paintVerdict, withCap } from './text/words.ts';
 
 /**
@@ -51,8 +51,8 @@ function headingOf(system: SystemScore): string {
 
 const MAX_PRESETS = 3;
 
-/** The number of failing runs, and the guarantees that are violated or undecided. */
-function summarize(system: SystemScore, { settings }: CampaignSummary): readonly string[] {
+/** The number of failing runs, the guarantees that are violated or undecided, and the statistics of a single system. */
+function summarize(system: SystemScore, { settings, systems }: CampaignSummary): readonly string[] {
   const { score } = system;
   const failed = settings.reduce((sum, one) => sum + (isOf(one.setting, system) ? one.failures.length : 0), 0);
   const result =
@@ -64,7 +64,8 @@ function summarize(system: SystemScore, { settings }: CampaignSummary): readonly
       .filter(({ verdict }) => verdict === kind)
       .map(({ name, runs }) => `  ${name} ${paintVerdict(kind)} in ${count(runs[kind], 'run')}`),
   );
-  return [`${nameOf(system)}: ${result} (${scopeOf(system, MAX_PRESETS)})`, ...problems, ...notesOf(score)];
+  const heading = `${nameOf(system)}: ${result} (${scopeOf(system, MAX_PRESETS)})`;
+  return [heading, ...problems, ...(systems.length === 1 ? statisticsOf(score) : []), ...notesOf(score)];
 }
 
 /** For each system, its most frequent kind of failure among those that have a page of their own. */

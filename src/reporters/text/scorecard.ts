@@ -12,11 +12,26 @@ export function formatScore(heading: string, score: Score): string {
     describeRuns(guarantee),
     describeExercised(guarantee.exercised),
   ]);
-  const tradeoffs = score.tradeoffs.map(
-    (measure) => `  ${measure.name}: ${rateText(measure) ?? `${measure.observed} of ${measure.of}`} (trade-off)`,
-  );
+  const tradeoffs = score.tradeoffs
+    .filter(({ rate }) => rate === undefined)
+    .map(({ name, observed, of }) => `  ${name}: ${observed} of ${of} (trade-off)`);
   const availability = `  availability: ${describeCost(score.availabilityCost)}`;
-  return [heading, ...formatTable(rows, '  '), ...tradeoffs, availability, ...notesOf(score), ''].join('\n');
+  return [
+    heading,
+    ...formatTable(rows, '  '),
+    ...tradeoffs,
+    ...statisticsOf(score),
+    availability,
+    ...notesOf(score),
+    '',
+  ].join('\n');
+}
+
+/** Lines for the measures that have a unit, such as messages per operation, unless nothing was measured. */
+export function statisticsOf({ tradeoffs }: Score): readonly string[] {
+  return tradeoffs
+    .filter(({ rate, of }) => rate !== undefined && of > 0)
+    .map((measure) => `  ${measure.name}: ${rateText(measure)!}`);
 }
 
 /** Lines about what the runs could not test, and about processes that exited. */
