@@ -1,5 +1,6 @@
 import type { Explanation, CausalEvent, NearestPassing } from '../../search/explain/explanation.ts';
 import { countOfFaults, faultText } from '../faults.ts';
+import type { OutputLine } from '../../text/output-lines.ts';
 import { clipped, durationText, instantText, listText, words } from '../../text/plain-text.ts';
 import { plainValue, shown } from '../../text/values.ts';
 import type { CaseView } from './case-view.ts';
@@ -63,6 +64,8 @@ const LONGEST_STATE = 120;
 /** A causal step, without its time. */
 export function linkSentence(view: CaseView, link: CausalEvent): string {
   if (link.kind === 'line') return entrySentence(view, link.line);
+  if (link.kind === 'state' && link.name === 'log')
+    return `${link.node} logs: ${clipped((JSON.parse(link.value) as OutputLine).text.trim().replaceAll('\n', ' | '), LONGEST_STATE)}`;
   if (link.kind === 'state')
     return `${link.node} records ${link.name}: ${clipped(plainValue(JSON.parse(link.value)), LONGEST_STATE)}`;
   const { from, to, message, atMicros, arrivedMicros } = link;

@@ -237,7 +237,7 @@ export function steepestRise(points: readonly LikelihoodPoint[]): number | null 
 function stepsOf({ operations }: History, lastLine: number): readonly RunStep[] {
   const steps: RunStep[] = [{ atMicros: 0, line: null }];
   for (const { index, time, process, f } of operations.slice(0, lastLine + 1)) {
-    if ((typeof process === 'string' && process !== 'nemesis') || f === 'topology') continue;
+    if ((typeof process === 'string' && process !== 'nemesis') || f === 'topology' || f === 'caveats') continue;
     const atMicros = time / NANOS_PER_MICRO;
     // Events at the same time form one step, which is named after the last one.
     if (steps.at(-1)?.atMicros === atMicros) steps.pop();
