@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path';
 import { ResultsFile } from '../search/campaign/results-file.ts';
 import type { ResultsHead } from '../search/campaign/results-line.ts';
-import { codeVersion } from '../search/code-version.ts';
+import { codeVersion, withoutPrograms } from '../search/code-version.ts';
 import { type Setting, settingKey } from '../search/setting.ts';
 import { causeOfFailure } from '../write-atomically.ts';
 import { UnknownNameError } from '../unknown-name-error.ts';
@@ -138,6 +138,10 @@ export function readResultsFile(path: string): ResultsFile {
 function ofThisCode(file: ResultsFile): ResultsFile {
   if (file.head.codeVersion === codeVersion()) return file;
   file.close();
+  if (withoutPrograms(file.head.codeVersion) === withoutPrograms(codeVersion()))
+    throw new UsageError(
+      `${file.path} has results of another program or test. Pass the --bin and --maelstrom of that campaign; if the program has changed, start again with a different --out.`,
+    );
   throw new UsageError(
     `${file.path} has results from code version ${file.head.codeVersion}, but this is ${codeVersion()}, so runs may differ. Start again with a different --out.`,
   );

@@ -1,6 +1,5 @@
-import { spawn, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { createJiti } from 'jiti';
@@ -93,16 +92,4 @@ export function whyNoNamespaces(): string | undefined {
   if (missing.length > 0) return `${missing.join(', ')} ${missing.length === 1 ? 'is' : 'are'} not installed`;
   const failure = failureInNamespaces('ip', 'link', 'set', 'lo', 'up');
   return failure === undefined ? undefined : `not permitted on this machine: ${failure}`;
-}
-
-/**
- * Makes a temporary folder. A shell removes it when this process ends for any reason, which closes the shell's input.
- */
-export function makeTemporaryFolder(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'capcheck-live-'));
-  const remove = 'read -r _; until rm -rf "$0"; do sleep 0.1; done';
-  const remover = spawn('sh', ['-c', remove, folder], { detached: true, stdio: ['pipe', 'ignore', 'ignore'] });
-  remover.unref();
-  (remover.stdin as unknown as { unref(): void }).unref();
-  return folder;
 }

@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Plan } from '../search/plan.ts';
 import { ModuleError } from '../search/user-code.ts';
@@ -8,6 +7,7 @@ import type { Host } from '../simulation/host.ts';
 import { purposeOf } from '../simulation/keyed-random.ts';
 import type { Simulation } from '../simulation/simulation.ts';
 import type { PlannedServer } from '../simulation/topology.ts';
+import { makeTemporaryFolder } from '../temporary-folder.ts';
 import { MICROS_PER_MILLI, MICROS_PER_SECOND } from '../units.ts';
 import { addClients, type Client, type Phases } from '../workloads/client-program.ts';
 import type { Engine } from './engines/engine.ts';
@@ -28,6 +28,10 @@ const MAX_CLOCK_OFFSET_MICROS = 200;
 const IDLE_CHECK_MICROS = MICROS_PER_SECOND;
 const START_TIME = purposeOf('start time');
 const IDLE_CHECK = purposeOf('idle check');
+
+/** Holds the folder of each run of this thread. Ctrl-C ends the process before a run can remove its own. */
+let rootFolder: string | undefined;
+let runFolders = 0;
 
 /** The parts of a program's test that are the same in every run. */
 export interface ClusterDefinition {
@@ -123,7 +127,9 @@ export class Cluster {
   }
 
   #folderOf(node: string): string {
-    const folder = join((this.#folder ??= mkdtempSync(join(tmpdir(), 'capcheck-program-'))), node);
+    rootFolder ??= makeTemporaryFolder('capcheck-program-');
+    this.#folder ??= join(rootFolder, String(++runFolders).padStart(9, '0'));
+    const folder = join(this.#folder, node);
     mkdirSync(folder, { recursive: true });
     return folder;
   }

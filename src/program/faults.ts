@@ -4,7 +4,8 @@ import { PRESETS } from '../nemesis/preset.ts';
 import type { PresetDefinition } from '../system/definition.ts';
 import type { EngineName } from './engines/engine.ts';
 
-const COMMON_KINDS: readonly FaultKind[] = [
+/** The faults of links between nodes. */
+export const LINK_KINDS: readonly FaultKind[] = [
   'partition',
   'loss',
   'duplication',
@@ -13,11 +14,8 @@ const COMMON_KINDS: readonly FaultKind[] = [
   'heavy-tail',
   'duplicate-storm',
   'clog',
-  'crash',
-  'restart-loop',
-  'pause',
-  'slow-cpu',
 ];
+const COMMON_KINDS: readonly FaultKind[] = [...LINK_KINDS, 'crash', 'restart-loop', 'pause', 'slow-cpu'];
 const CLOCK_KINDS: readonly FaultKind[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe'];
 const DISK_KINDS: readonly FaultKind[] = ['power-loss', 'mid-write-power-loss', 'slow-disk', 'stalled-disk'];
 

@@ -116,6 +116,8 @@ export function readOptions(
   const timeLimit = read.number('timeLimit', 2 * MIN_INTERVAL_SECONDS, MAX_SECONDS) ?? 60;
   const { concurrency = '2n' } = given;
   const [, perNode] = (typeof concurrency === 'string' && /^([1-9]\d{0,2})n$/.exec(concurrency)) || [];
+  if (perNode === undefined && !/^\d+$/.test(String(concurrency)))
+    throw read.invalid('concurrency', 'a number of clients, or a number for each node such as 2n');
   const options = {
     workload: read.text('workload') ?? 'lin-kv',
     nodes,

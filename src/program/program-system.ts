@@ -11,7 +11,7 @@ import { MICROS_PER_SECOND } from '../units.ts';
 import { phasesOf } from '../workloads/client-program.ts';
 import { Cluster } from './cluster.ts';
 import type { EngineChoice } from './engines/choose-engine.ts';
-import { KINDS_OF_ENGINE, nemesisPreset } from './faults.ts';
+import { KINDS_OF_ENGINE, LINK_KINDS, nemesisPreset } from './faults.ts';
 import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
 import type { ProgramOptions } from './options.ts';
 import { FINAL_OPERATIONS_MICROS, type ProgramWorkload } from './workloads/program-workload.ts';
@@ -31,7 +31,7 @@ export interface ProgramTest {
 /**
  * The system whose servers are processes of the programs.
  *
- * @throws ModuleError for a fault that would have no effect under an engine
+ * @throws ModuleError for a fault that would have no effect
  */
 export function programSystem(test: ProgramTest): HostedSystem {
   const { options, workload, programs } = test;
@@ -127,11 +127,16 @@ function describeSystem(test: ProgramTest): System {
 }
 
 /** The faults of `--nemesis`; without it, all that have an effect, so that any preset can be chosen. */
-function allowedFaults({ programs }: ProgramTest, named: readonly FaultKind[] | undefined): readonly FaultKind[] {
+function allowedFaults(
+  { programs, options }: ProgramTest,
+  named: readonly FaultKind[] | undefined,
+): readonly FaultKind[] {
   const engineWithout = (kind: FaultKind) =>
     programs.find(({ engine }) => !KINDS_OF_ENGINE[engine.name].includes(kind))?.engine;
   if (named === undefined) return KINDS_OF_ENGINE.wasi.filter((kind) => engineWithout(kind) === undefined);
   for (const kind of named) {
+    if (options.nodes.length === 1 && LINK_KINDS.includes(kind))
+      throw new ModuleError(`the fault ${kind} would have no effect on a single node; remove it, or add nodes.`);
     const engine = engineWithout(kind);
     if (engine === undefined) continue;
     const lack = KINDS_OF_ENGINE.supervisor.includes(kind) ? "uses the machine's clock" : 'simulates no disk';

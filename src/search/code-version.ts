@@ -21,6 +21,11 @@ export function codeVersion(): string {
   return `${known}.${createHash('sha256').update(programs).digest('hex').slice(0, HASH_LENGTH)}`;
 }
 
+/** A code version without the hash of the programs under test. */
+export function withoutPrograms(version: string): string {
+  return version.replace(/(\+\w+)\.\w+$/, '$1');
+}
+
 /** Hashes the names and contents of all code below `root`, and the contents of `module` and its sources. */
 export function hashCode(root: string, module?: string): string {
   const hash = createHash('sha256');

@@ -23,6 +23,12 @@ function suggested(label: string, output: string): string {
   return new RegExp(`^${label}: npx capcheck (.*)$`, 'm').exec(output)![1]!;
 }
 
+/** Waits until the nodes' working directories are gone. A shell removes them after the command has ended. */
+async function expectCleanUp(folder: string): Promise<void> {
+  const leftovers = () => readdirSync(folder).filter((name) => name.startsWith('capcheck-program'));
+  await expect.poll(leftovers, { timeout: 600_000 }).toEqual([]);
+}
+
 describe('under the supervisor', () => {
   test('a pass has statistics, a case, a page and logs', async (context) => {
     requireSupervisor(context);
@@ -38,7 +44,7 @@ describe('under the supervisor', () => {
     expect(read('case')).not.toContain('echo.sh');
     expect(read('page')).toContain('the last words');
     expect(read('logs', 'n0.log')).toMatch(/^ *\d+\.\d{6} the last words\n$/);
-    expect(readdirSync(folder).filter((name) => name.startsWith('capcheck-program'))).toEqual([]);
+    await expectCleanUp(folder);
   });
 
   test('the printed commands replay, shrink and explain a failure', async (context) => {
@@ -46,6 +52,7 @@ describe('under the supervisor', () => {
     const { capcheck } = workspace();
     const found = await capcheck(`${ECHO} -- 'echo oops' 4`);
     expect(found.code, found.err).toBe(1);
+    expect(found.out).toMatch(/^ {2}server-messages: 0\.00 per operation$/m);
     expect(found.out).toMatch(/n0 printed a line that is not JSON: oops\n[^]*n0 \| the last words\n/);
     const replayed = await capcheck(suggested('reproduce', found.out));
     expect(replayed.out).toContain('identical to the previous run');
@@ -55,6 +62,7 @@ describe('under the supervisor', () => {
       suggested('explain', shrunk.out).replace(' --bin', ' --futures 1 --workers 1 --bin'),
     );
     expect(explained.out).toContain('Causal chain');
+    expect(explained.out).not.toContain('caveats');
     expect(await capcheck(`replay ${CASE}.json`)).toMatchObject({
       code: 254,
       err: expect.stringContaining('--bin PATH'),
@@ -68,7 +76,7 @@ describe('under the supervisor', () => {
       "campaign --bin ./echo.sh --maelstrom '-w echo --node-count 1 --time-limit 2' --seeds 1..3 --resume";
     expect((await capcheck(campaign)).out).toContain('maelstrom-echo: 3 runs');
     writeFileSync(join(folder, 'echo.sh'), '\n', { flag: 'a' });
-    expect(await capcheck(campaign)).toMatchObject({ code: 254, err: expect.stringContaining('code version') });
+    expect(await capcheck(campaign)).toMatchObject({ code: 254, err: expect.stringContaining('another program') });
   });
 
   test('a test file can have its own messages, and a program for each role', async (context) => {
@@ -112,3 +120,11 @@ test.skipIf(process.platform === 'win32')(
     expect(shrunk).toMatchObject({ code: 254, err: expect.stringContaining('needs an exact engine') });
   },
 );
+
+test.skipIf(process.platform === 'win32')('Ctrl-C in the middle of a run leaves no folder', async () => {
+  const { folder, capcheck } = workspace();
+  const { out } = await capcheck(`${ECHO} --engine real-time -- 'pwd > ${folder}/cwd; kill -s INT $PPID' 1`);
+  expect(out).toBe('');
+  expect(readFileSync(join(folder, 'cwd'), 'utf8')).toContain('capcheck-program');
+  await expectCleanUp(folder);
+});

@@ -1,7 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync, rmSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
-import { makeTemporaryFolder, NOBODY, rights } from '../machine.ts';
+import { makeTemporaryFolder } from '../../temporary-folder.ts';
+import { NOBODY, rights } from '../machine.ts';
 import { execute } from '../processes.ts';
 
 /** Exists on every Linux, so that no folder must be created and removed. */
@@ -30,7 +31,7 @@ export class Disks {
   constructor(type: DiskType, testDirectory: string) {
     this.#type = type;
     this.#testDirectory = testDirectory;
-    this.root = type === 'folder' ? makeTemporaryFolder() : MEMORY;
+    this.root = type === 'folder' ? makeTemporaryFolder('capcheck-live-') : MEMORY;
     if (type !== 'folder') execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', MEMORY]);
     chmodSync(this.root, type === 'folder' ? 0o755 : 0o1777);
   }

@@ -33,6 +33,8 @@ export function dropServers(original: Topology): Pass {
     name: 'servers',
     begin: tryEach(({ plan }) =>
       plan.topology.servers
+        // Programs often compute ids from the number of nodes, or give the first one a role, so their ids have no gaps.
+        .slice(plan.program === undefined ? 0 : -1)
         .toReversed()
         .flatMap(({ name }) => planWithoutServer(plan, name, homes))
         .filter(({ topology }) => topology.servers.filter(({ votes }) => votes).length >= MIN_VOTERS),

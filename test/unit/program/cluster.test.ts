@@ -2,6 +2,8 @@ import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { NEMESIS_NAMES } from '../../../src/program/faults.ts';
 import { caseOf, validateCase } from '../../../src/search/case-file.ts';
+import { shrinkPlan } from '../../../src/search/shrink/shrink-plan.ts';
+import { signaturesOf } from '../../../src/search/shrink/signature.ts';
 import type { TracedMessage } from '../../../src/simulation/trace.ts';
 import { outputOf } from '../../../src/text/output-lines.ts';
 import { fakeProgram, type Handler, type Received } from './fake-program.ts';
@@ -224,4 +226,18 @@ test.each([
   ['clock', 'real-time', "uses the machine's clock"],
 ] as const)('%s is refused under the engine %s', (nemesis, engine, reason) => {
   expect(() => fakeProgram(chatty, { nemesis }, engine)).toThrow(reason);
+});
+
+test('a network fault is refused with one node', () => {
+  expect(() => fakeProgram(chatty, { nemesis: 'kill,partition', nodes: 'n0' })).toThrow('no effect on a single node');
+});
+
+test('shrinking removes only the last nodes, since a program may compute ids', async () => {
+  const { system, run } = fakeProgram(
+    (process, message) => process.reply(message, { echo: process.id === 'n3' ? 'wrong' : message.body['echo'] }),
+    { nodes: 'n0,n1,n2,n3,n4', timeLimit: 1 },
+  );
+  const { run: failed, result } = run();
+  const shrunk = await shrinkPlan(system, failed.plan, { signature: signaturesOf(result.claimResult)[0]! });
+  expect(shrunk!.plan.topology.servers.map(({ name }) => name)).toEqual(['n0', 'n1', 'n2', 'n3']);
 });

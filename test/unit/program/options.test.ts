@@ -33,6 +33,7 @@ test.each([
   ['maelstrom --bin x --nemesis-interval 3', 'requires --nemesis'],
   ['maelstrom --bin x --nemesis kill --nemesis-interval 61', 'a run may have no fault'],
   ['maelstrom --bin x --time-limit 20s', 'invalid --time-limit "20s"'],
+  ['maelstrom --bin x --concurrency 2x', 'such as 2n'],
   ['maelstrom --bin x --latency-dist normal', 'unknown --latency-dist "normal"'],
   ['maelstrom --bin x --nodes a,cat', 'only clients start with "c"'],
   ['maelstrom --bin x --nodes a --node-count 2', 'mutually exclusive'],

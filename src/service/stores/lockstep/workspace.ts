@@ -1,6 +1,7 @@
 import { chownSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { hasProgram, NOBODY, rights, makeTemporaryFolder } from '../../../live/machine.ts';
+import { hasProgram, NOBODY, rights } from '../../../live/machine.ts';
+import { makeTemporaryFolder } from '../../../temporary-folder.ts';
 import { compileLibrary } from '../../../live/preload.ts';
 import { ServiceError } from '../../service-error.ts';
 import { LIBRARY_SOURCE } from './library.ts';
@@ -25,7 +26,7 @@ export class Workspace {
   constructor(server: Program) {
     const obstacle = obstacleTo(server);
     if (obstacle !== undefined) throw new ServiceError(`${obstacle}. Alternatively, use engine: 'embedded'.`);
-    this.folder = makeTemporaryFolder();
+    this.folder = makeTemporaryFolder('capcheck-live-');
     if (rights() === 'root') chownSync(this.folder, NOBODY, NOBODY);
     this.library = this.path('lockstep.so');
     compileLibrary(LIBRARY_SOURCE, this.library);
