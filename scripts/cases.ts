@@ -1,4 +1,4 @@
-// Records the cases in histories/ and their digests: npm run cases -- [--again] [SYSTEM | SYSTEM/VARIANT …] A case that
+// Records the cases in histories/ and their digests: npm run cases -- [--fresh] [SYSTEM | SYSTEM/VARIANT …] A case that
 // still shows its anomaly, and is still minimal, keeps its file. For any other, a new plan is searched.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -56,6 +56,16 @@ function validCase(name: string): CaseFile | undefined {
   return mayHaveSpareParts && hasSpareParts(checked, expected) ? undefined : stored;
 }
 
+/** A plan no longer runs if its system has other settings or operations by now. */
+function unlessOutdated(name: string): CaseFile | undefined {
+  try {
+    return validCase(name);
+  } catch (error) {
+    console.log(`${name}: the old plan does not run: ${String(error).split('\n')[0]}`);
+    return undefined;
+  }
+}
+
 function record(name: string, content: CaseFile): void {
   mkdirSync(dirname(pathOf(name)), { recursive: true });
   writeCase(pathOf(name), content);
@@ -70,7 +80,7 @@ function fail(message: string): void {
 }
 
 async function update({ name, fixed, find }: Subject, isRestarted: boolean): Promise<void> {
-  const kept = isRestarted ? undefined : validCase(name);
+  const kept = isRestarted ? undefined : unlessOutdated(name);
   const content = kept ?? (await find());
   if (content === undefined) return fail(`${name}: no seed shows the bug`);
   if (kept === undefined) console.log(`${name}: new plan from seed ${content.plan.seed}`);

@@ -67,7 +67,6 @@ export const SPANNER: readonly Bug[] = [
     file: 'spanner/tablet-replica.ts',
     right: 'yield* mechanisms.commitWait(host, clock, floor);',
     wrong: '',
-    invisible: 'Later commits get higher timestamps and wait them out; snapshots wait for the safe time.',
   },
   {
     bug: 'a commit is applied although its transaction has ended',
