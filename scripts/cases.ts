@@ -52,6 +52,7 @@ function validCase(name: string): CaseFile | undefined {
   const { plan, expected, shrunk } = stored;
   const checked = runPlan(plan);
   if (expected === undefined || findAnomaly(checked.result.claimResult, expected) === undefined) return undefined;
+  if (runPlan({ ...plan, variant: null }).result.claimResult.verdict === 'violated') return undefined;
   const mayHaveSpareParts = shrunk?.end === 'minimal' && checked.run.digest !== digests.get(name);
   return mayHaveSpareParts && hasSpareParts(checked, expected) ? undefined : stored;
 }

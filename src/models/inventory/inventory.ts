@@ -15,7 +15,14 @@ import { CLIENT_TIMEOUT_MICROS } from './config.ts';
 import type { InventoryMessage } from './messages.ts';
 import { ShopServer } from './shop-server.ts';
 import { StockServer } from './stock-server.ts';
-import { drawInventoryOperations, drawTopology, itemsOf, PHASES, smallWorkloads } from './workload.ts';
+import {
+  drawInventoryOperations,
+  drawTopology,
+  itemsOf,
+  PHASES,
+  smallWorkloads,
+  requirePromisedLimits,
+} from './workload.ts';
 import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
 /** Clock faults affect only the servers whose clocks matter for decisions. */
@@ -51,6 +58,7 @@ export const INVENTORY: DefinedSystem<Mechanisms> = defineSystem({
 
 function buildInventory(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
   const { topology, settings, operations } = plan;
+  requirePromisedLimits(plan);
   const catalog = Catalog.of(itemsOf(operations), settings);
   const stores = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const shops = topology.servers.filter(({ votes }) => !votes).map(({ name }) => name);

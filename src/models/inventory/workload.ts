@@ -10,6 +10,7 @@ import {
   type Settings,
   type SmallWorkload,
   type TimeWindow,
+  type SystemPlan,
   type Topology,
 } from 'capcheck/simulation';
 import { CLAIM } from './claim.ts';
@@ -38,6 +39,23 @@ const SECOND_MICROS = 1_000_000;
 /** The promised stock of each kind of item, and lifetime of a reservation. The checks take them from the requests. */
 const STOCK: Readonly<Record<string, number>> = { hot: 20, shelf: 12, flash: 9, last: 8 };
 const LIFE_MICROS = 15 * 60 * SECOND_MICROS;
+
+/**
+ * Checks take their limits from the requests, so an edited or shrunk plan must not change them.
+ *
+ * @throws RangeError for a request with another stock or lifetime than is promised for its item
+ */
+export function requirePromisedLimits({ operations, settings }: SystemPlan): void {
+  for (const { id, value } of operations) {
+    const { item, stock, lifeMicros } = value as Partial<ReserveValue>;
+    if (item === undefined) continue;
+    const life = item.startsWith('flash') ? settings['flashLifeMicros'] : LIFE_MICROS;
+    if ((stock ?? stocked(item).stock) !== stocked(item).stock || (lifeMicros ?? life) !== life)
+      throw new RangeError(
+        `operation ${id}: ${item} has a stock of ${stocked(item).stock} and a lifetime of ${life} µs`,
+      );
+  }
+}
 
 function stocked(item: string): Pick<ReserveValue, 'item' | 'stock'> {
   return { item, stock: STOCK[item.slice(0, item.indexOf('-'))] ?? 0 };
