@@ -71,6 +71,8 @@ function buildNetflix(simulation: Simulation, plan: SystemPlan, mechanisms: Mech
   const gateways = servers.filter(({ votes }) => votes);
   const userReplicas = servers.filter(({ votes }) => !votes);
   const profileServers = userReplicas.filter((server) => !hasOnlyUsers(server));
+  const alone = gateways.find(({ region }) => !profileServers.some((server) => server.region === region));
+  if (alone !== undefined) throw new RangeError(`${alone.name} has no profile server in its region`);
   const namesOf = (chosen: typeof servers): readonly string[] => chosen.map(({ name }) => name);
   for (const { name, votes, ...place } of servers)
     simulation.addNode(name, place, 'server', (host) => {

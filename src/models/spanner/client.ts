@@ -40,7 +40,7 @@ export class SpannerClient implements Client {
     host: Host<SpannerMessage>,
     servers: readonly string[],
     home: string,
-    shortTimeoutMicros = OPERATION_TIMEOUT_MICROS,
+    shortTimeoutMicros: number = OPERATION_TIMEOUT_MICROS,
   ) {
     this.#host = host;
     this.#shortTimeoutMicros = shortTimeoutMicros;

@@ -34,7 +34,7 @@ export function freshLocations(bounds: FreshnessBounds): Guarantee {
 }
 
 /** Faults that only add requests. The bounds hold under them. */
-export const LOAD = ['hot-key', 'retry-storm'];
+export const LOAD: readonly string[] = ['hot-key', 'retry-storm'];
 
 /**
  * Checks bounded staleness of the lookups that follow a fault-free interval as long as the bound: they return no older
