@@ -16,14 +16,14 @@ import { withInvariants } from '../checkers/invariants.ts';
  *
  * @throws HistoryError for an operation that neither the history nor the claim declares
  */
-export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 'tradeoffs'>): ClaimResult {
+export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 'tradeoffs' | 'caveats'>): ClaimResult {
   const history = declared(recorded, claim);
   const labels = labelSource(history, claim);
   const availabilityCost = computeAvailabilityCost(history);
   const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
     resultOf(guarantee, labelVerdict(guarantee.check(history), labels)),
   );
-  const caveats = caveatsOf(history);
+  const caveats = [...(claim.caveats ?? []), ...caveatsOf(history)];
   return {
     verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)),
     guarantees,

@@ -33,6 +33,8 @@ export interface Claim extends Vocabulary {
   /** Omitted for a system that makes no such choice, such as an application in front of a database. */
   readonly cap?: CapChoice;
   readonly statement: string;
+  /** Notes that appear with every result, such as a way in which a model is stronger than the real system. */
+  readonly caveats?: readonly string[];
   /** The system's guarantees. Each run is checked against all of them. */
   readonly guarantees: readonly Guarantee[];
   /** Properties that the system gives up on purpose. Trade-offs are measured, and never fail a run. */

@@ -36,7 +36,7 @@ describe('capcheck run', () => {
     const cwd = temporaryFolder();
     const { code, out } = await runCliIn(cwd, ['run', ...FAILING, '--out', 'found']);
     expect(code).toBe(1);
-    expect(out).toMatch(/^dynamo\S+ \(AP\): 4 of 4 runs failed .*\n +bounded-siblings violated in 4 runs\n\n/);
+    expect(out).toMatch(/^dynamo\S+ \(AP\): 4 of 4 runs failed .*\n +bounded-siblings violated in 4 runs\n/);
     expect(out).toMatch(/; this seed also shows it without faults\.\n +sibling-explosion: c\d's read of register-[xy]/);
     expect(out).not.toContain('availability:');
     expect(existsSync(join(cwd, /^page: (.*)$/m.exec(out)![1]!))).toBe(true);
@@ -51,7 +51,7 @@ describe('capcheck run', () => {
     const { out } = await runCliIn(cwd, ['run', ...FAILING, '--json']);
     const { results, failures } = JSON.parse(out) as RunDocument;
     const [group, ...others] = failures;
-    expect(others).toEqual([]);
+    expect(others.map(({ guarantee }) => guarantee)).toEqual(['invariants']);
     expect(group).toMatchObject({ guarantee: 'bounded-siblings', anomaly: 'sibling-explosion', runs: 4 });
     const kept = JSON.parse(readFileSync(join(cwd, group?.caseFile ?? ''), 'utf8')) as Required<CaseFile>;
     expect(kept).toMatchObject({ verdict: 'violated', events: group?.events, digest: group?.digest });

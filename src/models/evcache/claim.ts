@@ -17,6 +17,7 @@ export const CLAIM: Claim = {
     'most the lifetime of an entry, and soon after the faults end no two zones have different values. Entries ' +
     'may be missing, but not because a single zone failed. This model is stronger than the real EVCache: it ' +
     'adds versions, tombstones and a journal, which the variant as-shipped removes.',
+  caveats: ['this model is stronger than the real EVCache; the variant as-shipped behaves like the real one'],
   ...VOCABULARY,
   guarantees: [
     AVAILABLE_READS,

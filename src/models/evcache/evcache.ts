@@ -7,9 +7,6 @@ import { CacheServer, ShadowServer } from './server.ts';
 import { drawOperations, drawTopology, faultyServers, PHASES } from './workload.ts';
 import { CORRECT, type Mechanisms, VARIANTS } from './variants.ts';
 
-/** Appears in every scorecard, so that a pass is not taken for a statement about EVCache. */
-const CAVEAT = 'this model is stronger than the real EVCache; the variant as-shipped behaves like the real one';
-
 /** A cache with a copy in every zone, based on Netflix's EVCache. Stronger than the original: see the variant `as-shipped`. */
 export const EVCACHE: DefinedSystem<Mechanisms> = defineSystem({
   name: 'evcache',
@@ -36,7 +33,6 @@ export const EVCACHE: DefinedSystem<Mechanisms> = defineSystem({
   }),
   drawOperations: (random, topology, settings, count) => drawOperations(random, topology, readConfig(settings), count),
   build(simulation, plan, mechanisms) {
-    simulation.recorder.observe('nemesis', 'caveats', [CAVEAT]);
     const { servers } = plan.topology;
     const config = readConfig(plan.settings);
     const placement = placementOf(servers);

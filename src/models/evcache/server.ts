@@ -154,7 +154,12 @@ export class CacheServer implements Program {
    */
   #isOnlyHere(entry: Entry): boolean {
     const peers = this.#peersFor(entry);
-    return peers.length > 0 && peers.every((peer) => this.#journal.heldFor(peer).has(entry.key));
+    // A hint for an older entry, which arrived late from another region, says nothing about this one.
+    const lacks = (peer: string): boolean => {
+      const held = this.#journal.heldFor(peer).get(entry.key);
+      return held !== undefined && !isLater(entry.version, held.version);
+    };
+    return peers.length > 0 && peers.every(lacks);
   }
 
   #peersFor({ key }: Entry): readonly string[] {

@@ -37,6 +37,8 @@ export class Replication {
 
   /** @param onLaterTerm called when a follower has moved on to a later term */
   start(onLaterTerm: (term: number) => void): void {
+    // Otherwise the feeds sync the record that opens the term.
+    if (this.#followers.size === 0) this.spawn('open the term', this.log.settle());
     for (const [name, follower] of this.#followers) this.spawn(`feed ${name}`, this.#feed(name, follower, onLaterTerm));
   }
 

@@ -51,9 +51,6 @@ function clustersOf({ servers }: Topology): readonly (readonly string[])[] {
 function buildSchemaless(simulation: Simulation, plan: SystemPlan, mechanisms: Mechanisms): void {
   const { topology, settings } = plan;
   const clusters = clustersOf(topology);
-  const single = clusters.find(({ length }) => length < 2);
-  if (single !== undefined)
-    throw new RangeError(`${single[0]} is alone in its cluster, but a commit needs two servers`);
   const layout = new Layout(clusters, positiveSettings(['shards'], settings).shards);
   for (const { name, votes, ...place } of topology.servers)
     simulation.addNode(name, place, 'server', (host) => {

@@ -6,6 +6,8 @@ import { minorityText } from '../../../src/claims/claim-result.ts';
 import { checkClaim, checkGuarantees } from '../../../src/claims/check-claim.ts';
 import { narrowResult } from '../../../src/claims/claim-result.ts';
 import { errorOf } from '../../helpers/error-of.ts';
+import { Random } from '../../../src/workloads/random.ts';
+import { SYSTEMS } from '../../helpers/bundled.ts';
 import { Recording } from '../../helpers/recording.ts';
 import { GUARANTEES, guaranteesNamed, tradeoffsNamed } from '../../helpers/bundled-guarantees.ts';
 
@@ -16,8 +18,9 @@ const ALONE = { deaf: { s1: ['s2', 's3'], s2: ['s1'], s3: ['s1'] } };
 describe('checkClaim', () => {
   test('a run in which nothing happened exercises nothing', () => {
     const claim = { guarantees: GUARANTEES, tradeoffs: tradeoffsNamed(...EVERY_TRADEOFF) };
+    const settings = SYSTEMS.flatMap((system) => Object.entries(system.drawSettings(new Random('limits'))));
     const { verdict, guarantees, tradeoffs, availabilityCost } = checkClaim(
-      new Recording().heal().final().history(),
+      new Recording().planned(Object.fromEntries(settings)).heal().final().history(),
       claim,
     );
     expect(verdict).toBe('vacuous');

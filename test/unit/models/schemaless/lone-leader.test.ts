@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { simulate } from '../../../helpers/bundled.ts';
+import { drawPlan, runPlan, simulate } from '../../../helpers/bundled.ts';
 
 test('a buffer keeps a cell until a leader without followers has it on disk', () => {
   const place = { rack: 'rack', zone: 'zone', region: 'region' };
@@ -23,4 +23,11 @@ test('a buffer keeps a cell until a leader without followers has it on disk', ()
     });
     expect(history.of('read-row')[0]?.completion?.value).toEqual({ row, cells: [cell] });
   }
+});
+
+test('a leader without followers commits the opening of its term, although no write follows', () => {
+  const plan = drawPlan({ system: 'schemaless', seed: 1, preset: 'none', operations: 1 });
+  const servers = plan.topology.servers.filter(({ name }) => !/^cells-2[bc]$/.test(name));
+  const { result } = runPlan({ ...plan, topology: { ...plan.topology, servers }, operations: [] });
+  expect(result.claimResult.verdict).not.toBe('violated');
 });
