@@ -9,7 +9,9 @@
  * Each folder lists what it may import; everything else inside src is refused.
  */
 /** Small helpers that know nothing of the domain; they import nothing of ours. */
-const helpers = ['^src/(binary-search|unknown-name-error|group-by|write-atomically|package-files|units)\\.ts$'];
+const helpers = [
+  '^src/(binary-search|unknown-name-error|group-by|write-atomically|package-files|temporary-folder|units)\\.ts$',
+];
 /** The public entries that systems use. They gather exports of several folders. */
 const entries = '^src/(checkers|simulation|models/parts)/index\\.ts$';
 const layers = {

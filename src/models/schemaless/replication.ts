@@ -54,7 +54,7 @@ export class Replication {
     while (!this.#isOver) {
       const step = task.next(resumed);
       if (step.done === true) return step.value;
-      resumed = yield step.value;
+      resumed = yield* step.value;
     }
     return undefined;
   }
@@ -64,7 +64,7 @@ export class Replication {
     if (this.#isOver) return undefined;
     const first = task.next();
     const { length } = this.log.entries;
-    const reply = first.done === true ? first.value : yield* this.whileLeading(task, yield first.value);
+    const reply = first.done === true ? first.value : yield* this.whileLeading(task, yield* first.value);
     const isFinal = reply === undefined || isRefusal(reply) || this.committed >= length;
     this.#host.always(isFinal, 'a leader answers only from committed records', () => ({ length, reply }));
     return reply;

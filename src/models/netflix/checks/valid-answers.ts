@@ -18,7 +18,16 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
-import { ENCODINGS, FALLBACK_ENCODING } from '../catalog.ts';
+
+/** The promised encoding of each title. Not taken from the servers' catalog, which may be wrong. */
+const ENCODINGS: Readonly<Record<string, string>> = {
+  crown: '4k-hdr',
+  dark: '4k',
+  ozark: '1080p-hdr',
+  roma: '1080p',
+  witcher: '720p',
+};
+const FALLBACK_ENCODING = 'sd';
 
 export function validAnswers({ pageLength }: { readonly pageLength: number }): Guarantee {
   return {

@@ -25,9 +25,13 @@ test('a buffer keeps a cell until a leader without followers has it on disk', ()
   }
 });
 
-test('a leader without followers commits the opening of its term, although no write follows', () => {
+test('a leader without followers commits its term after a restart, although no write follows', () => {
   const plan = drawPlan({ system: 'schemaless', seed: 1, preset: 'none', operations: 1 });
-  const servers = plan.topology.servers.filter(({ name }) => !/^cells-2[bc]$/.test(name));
-  const { result } = runPlan({ ...plan, topology: { ...plan.topology, servers }, operations: [] });
+  // Any request would sync the log, so there are no triggers that poll.
+  const servers = plan.topology.servers.filter(({ name, votes }) => (votes ? name.endsWith('a') : name === 'worker-1'));
+  const faults = [
+    { kind: 'power-loss', id: 1, atMicros: 20_000, durationMicros: 10_000, targets: ['cells-2a'] },
+  ] as const;
+  const { result } = runPlan({ ...plan, topology: { servers, clients: [] }, operations: [], faults });
   expect(result.claimResult.verdict).not.toBe('violated');
 });
