@@ -1,5 +1,5 @@
 // Injects each bug of listed-bugs.ts in turn, and prints the first seed of `everything` that detects it, and a tally.
-// With --black-box or --write, the search continues until a black-box guarantee detects the bug.
+// With --black-box or --write, the first 100 seeds are also searched with the black-box guarantees alone.
 // Run: npx tsx scripts/try-listed-bugs.ts [--seeds 300] [--black-box] [--write] [part of a system or a bug …]
 import { readFileSync, writeFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
@@ -28,14 +28,15 @@ const { values, positionals } = parseArgs({
 const seeds = Number(values.seeds);
 if (values.write && positionals.length > 0) throw new Error(`--write applies to all bugs; remove ${positionals[0]}`);
 
-const until = values.write || values['black-box'] ? 'black-box' : 'any';
+const isBlackBoxWanted = values.write || values['black-box'];
 
 async function tryBug(listed: ListedBug): Promise<Trial> {
   const { system } = listed;
   const [variant, mutant] = 'variant' in listed ? [listed.variant, undefined] : [null, mutantOf(listed)];
   let first: Hit | undefined;
   let blackBox: Hit | undefined;
-  for (let seed = 0; seed < seeds && (until === 'any' ? first : blackBox) === undefined;) {
+  for (let seed = 0; seed < seeds && first === undefined;) {
+    const until = isBlackBoxWanted && seed === 0 ? 'black-box' : 'any';
     const requests = Array.from({ length: Math.min(BATCH, seeds - seed) }, (_, at): PlanRequest => {
       return { system, variant, seed: seed + at + 1, preset: 'everything', pastContract: null, operations: 200 };
     });
@@ -45,7 +46,7 @@ async function tryBug(listed: ListedBug): Promise<Trial> {
       if (outcome.broken?.startsWith('error: ') === true)
         console.error(`${titleOf(listed)}: seed ${seed}: ${outcome.broken}`);
       else if (outcome.broken !== null) first ??= { seed, guarantee: outcome.broken };
-      if (outcome.blackBox !== undefined) blackBox = { seed, guarantee: outcome.blackBox };
+      if (outcome.blackBox !== undefined && seed <= BATCH) blackBox = { seed, guarantee: outcome.blackBox };
     }
   }
   return { listed, first, blackBox };

@@ -33,6 +33,6 @@ export function tallyOf(trials: readonly Trial[], seeds: number): { readonly tex
   const isMet = 100 * within(seeds) >= 95 * visible.length && 2 * within(FEW_SEEDS) >= visible.length;
   const text =
     `Clients can see ${visible.length} of these ${trials.length} bugs. Detected: ${share(seeds)}, ` +
-    `${share(FEW_SEEDS)}.\nBlack-box guarantees alone detect ${trials.filter(({ blackBox }) => blackBox).length}. The goal of 95 % and 50 % is ${isMet ? 'met' : 'not met'}.`;
+    `${share(FEW_SEEDS)}.\nBlack-box guarantees alone detect ${trials.filter(({ blackBox }) => blackBox).length} within 100 seeds. The goal of 95 % and 50 % is ${isMet ? 'met' : 'not met'}.`;
   return { text, isMet };
 }

@@ -28,7 +28,7 @@ describe('capcheck shrink', () => {
     expect(document).toMatchObject({
       verdict: 'violated',
       format: 'capcheck-shrunk/1',
-      signature: { guarantee: 'strict-serializability', kind: 'G-single' },
+      signature: { guarantee: 'strict-serializability', kind: 'incompatible-order' },
       end: 'minimal',
       caseFile: SHRUNK,
       reproduce: `npx capcheck replay ${SHRUNK}`,
@@ -50,7 +50,9 @@ describe('capcheck shrink', () => {
     expect(broken?.verdict).toBe('violated');
     const { guarantees, shrunk } = JSON.parse(shrunkText) as Required<CaseFile>;
     expect(shrunk.after).toEqual(document.after);
-    expect(guarantees.find(({ name }) => name === 'strict-serializability')?.anomalies[0]?.kind).toBe('G-single');
+    expect(guarantees.find(({ name }) => name === 'strict-serializability')?.anomalies[0]?.kind).toBe(
+      'incompatible-order',
+    );
   });
 
   test('keeps the best case when interrupted, and resumes to the same result', async () => {

@@ -47,7 +47,9 @@ test('broken-lock: two undecided transactions share a key that one writes, and t
 });
 
 test('commit-below-prepare: the first decision is a commit below an earlier prepare', () => {
-  const ofOne = commitSteps.map((steps) => steps.map((step) => ({ ...step, id: 't1' })));
+  const ofOne = commitSteps.map((steps) =>
+    steps.map((step) => ({ ...step, id: 't1', timestamp: step.timestamp ?? (step.step === 'prepare' ? 2 : null) })),
+  );
   expectSameAnomaly('commit-below-prepare', ofOne, checkSteps, (reported) => {
     const steps = withoutRepetitions(reported);
     const at = steps.findIndex(({ step }) => step === 'decide');

@@ -104,7 +104,7 @@ describe('the tally of listed bugs', () => {
     ];
     expect(tallyOf(all, 300)).toEqual({
       text: expect.stringMatching(
-        /20 of these 23 .* 19 \(95 %\) within 300 seeds, 10 \(50 %\) within 20 .* alone detect 9\./s,
+        /20 of these 23 .* 19 \(95 %\) within 300 seeds, 10 \(50 %\) within 20 .* alone detect 9 /s,
       ),
       isMet: true,
     });

@@ -62,14 +62,19 @@ describe('runEverySchedule', () => {
     expect(tally.guarantees.get('linearizable-registers')?.exercised['concurrentPairs']).toBeGreaterThan(1000);
   });
 
-  test('finds acceptors that forget what they accepted, with two faults and no fewer', () => {
-    const tally = tallyUntilViolation('forgets-accepted', { servers: 3, operations: 2, deviations: 2 });
-    const { plan, claimResult } = tally.violation!;
-    expect(tally.byDeviations.slice(0, 2).reduce((sum, count) => sum + count)).toBeLessThan(tally.schedules);
+  test('finds that clients notice forgetful acceptors, with two faults and no fewer', () => {
+    // An invariant fails after one power loss. Schedules come in the order of their number of faults.
+    let found: Schedule | undefined;
+    for (found of runEverySchedule(SYNOD, 'forgets-accepted', { servers: 3, operations: 2, deviations: 2 })) {
+      const { verdict } = found.claimResult.guarantees.find(({ name }) => name === 'linearizable-registers')!;
+      if (verdict.verdict === 'violated') break;
+    }
+    const { plan, claimResult } = found!;
+    expect(claimResult.guarantees[0]).toMatchObject({
+      name: 'linearizable-registers',
+      verdict: { verdict: 'violated' },
+    });
     expect(plan.deviations?.map(({ kind }) => kind)).toEqual([expect.any(String), expect.stringMatching('power-loss')]);
-    expect(claimResult.guarantees.find(({ verdict }) => verdict.verdict === 'violated')?.name).toBe(
-      'linearizable-registers',
-    );
     expect(simulate(plan).digest).toBe(simulate(plan).digest);
     expect(checkClaim(simulate({ ...plan, variant: null }).history, SYNOD.claim).verdict).toBe('holds');
   });
