@@ -13,7 +13,8 @@ export function plannedSetting(history: History, name: string, absent?: number):
   const recorded = history.nemesis().find(({ f }) => f === 'topology');
   const value: unknown = Reflect.get(Object(recorded?.['settings']), name) ?? absent;
   if (typeof value === 'number') return value;
-  throw new HistoryError(`expected a number for the setting ${name} in the event topology, but found ${show(value)}`, {
+  const found = value === undefined ? 'it is missing' : `found ${show(value)}`;
+  throw new HistoryError(`expected a number for the setting ${name} in the event topology, but ${found}`, {
     ...(recorded && { operation: recorded.index }),
     field: 'settings',
   });

@@ -200,11 +200,6 @@ function finalWrites(region: string, id: number, readLists: DrawnOperation | und
     ['cas', [key, ['a', 'b']]],
   ];
   if (readLists === undefined) return swaps;
-  return [
-    ...swaps,
-    ['txn', lists.map((list) => ['append', list, id])],
-    readLists,
-    ['append', [lists[0], id + 1]],
-    readLists,
-  ];
+  const transaction: DrawnOperation = ['txn', lists.map((list) => ['append', list, id])];
+  return [...swaps, transaction, readLists, ['append', [lists[0], id + 1]], transaction, readLists];
 }
