@@ -51,7 +51,7 @@ export const COMMITTED_OFFSETS: Guarantee = {
         if (skipped !== undefined)
           findings.add('uncommitted-offset', () => {
             const limit = earlier.length === 0 ? sentence`anything` : sentence`beyond offset ${highest}`;
-            return sentence`${assign} was told that offset ${listed!} of ${cite.key(partition)} is committed, but no consumer had committed ${limit}, so it skips the record at offset ${skipped.offset} from ${skipped.operation}.`;
+            return sentence`${assign} found that offset ${listed!} of ${cite.key(partition)} is committed, but no consumer had committed ${limit}, so it skips the record at offset ${skipped.offset} from ${skipped.operation}.`;
           });
         // Only the client's own commits count: another node, or a sequentially consistent store, may lag forever.
         const acknowledged = earlier.filter(

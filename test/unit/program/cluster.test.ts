@@ -170,7 +170,7 @@ test('a process is stepped at its timer and when its sync is done', () => {
   expect(timesOf('n1')).toEqual([1_234]);
 });
 
-test('a paused process is told so, and gets its input afterwards', () => {
+test('a paused process is notified, and gets its input afterwards', () => {
   const { processes, run } = fakeProgram(chatty, { nemesis: 'pause', nemesisInterval: 0.5 });
   const { history, plan } = run().run;
   expect(plan.faults.length).toBeGreaterThan(0);
