@@ -12,8 +12,11 @@ export interface Mutant {
   readonly text: string;
 }
 
-/** Calls that only report to observers. A change there is no bug of the system, even if an assertion then fails. */
-const OBSERVATIONS = new Set(['observe', 'annotate', 'always', 'sometimes', 'reachable', 'recordMax']);
+/**
+ * Names of functions that only assert or report to observers. A change there is not a bug of the system, even if an
+ * assertion then fails.
+ */
+const OBSERVATION = /^#?(?:observe|annotate|always|sometimes|reachable|recordMax|verify|assert)(?:[A-Z]|$)/;
 
 /** For each comparison operator, its off-by-one counterpart. */
 const BOUNDS: ReadonlyMap<ts.SyntaxKind, string> = new Map([
@@ -106,11 +109,14 @@ export function applyMutant(source: string, { start, end, text }: Mutant): strin
 /**
  * A random sample of mutants, limited per directory. Directories are interleaved, so that a short run also covers small
  * ones.
+ *
+ * @param draw seeds the sample. After fixing what one draw revealed, only another one estimates the detection rate.
  */
-export function sampleOf(all: readonly Mutant[], max: number): readonly Mutant[] {
+export function sampleOf(all: readonly Mutant[], max: number, draw: number = 1): readonly Mutant[] {
   return [...new Set(all.map(folderOf))]
     .flatMap((folder) => {
-      const shuffled = new Random(`mutants of ${folder}`).shuffle(all.filter((mutant) => folderOf(mutant) === folder));
+      const own = all.filter((mutant) => folderOf(mutant) === folder);
+      const shuffled = new Random(`draw ${draw} of ${folder}`).shuffle(own);
       return shuffled.slice(0, max).map((mutant, turn) => ({ mutant, turn }));
     })
     .sort((a, b) => a.turn - b.turn)
@@ -138,8 +144,11 @@ function isAct(statement: ts.Statement): statement is ts.ExpressionStatement {
 }
 
 function isObservation(node: ts.Node): boolean {
-  if (!ts.isCallExpression(node) || !ts.isPropertyAccessExpression(node.expression)) return false;
-  return OBSERVATIONS.has(node.expression.name.text);
+  if (ts.isMethodDeclaration(node) || ts.isFunctionDeclaration(node))
+    return OBSERVATION.test(node.name?.getText() ?? '');
+  if (!ts.isCallExpression(node)) return false;
+  const callee = ts.isPropertyAccessExpression(node.expression) ? node.expression.name : node.expression;
+  return OBSERVATION.test(callee.getText());
 }
 
 /** The expression for the node's host at a statement, used to spawn tasks; undefined if none is in scope. */

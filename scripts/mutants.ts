@@ -1,24 +1,22 @@
 // Mutation testing of the reference systems: injects mechanical bugs into src/models, one at a time in random order,
 // runs the systems that use the file, and lists the mutants that no guarantee detects. Resumes from the previous
 // invocation if the code is unchanged. See docs/internals/mutants.md for how to interpret the list.
-// Run: npx tsx scripts/mutants.ts [--minutes 1] [--sample N] [--seeds 20] [--workers N] [--unchanged] [part of a path …]
+// Run: npx tsx scripts/mutants.ts [--minutes 1] [--sample N] [--draw 1] [--seeds 20] [--workers N] [--unchanged]
+//   [part of a path …]
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import ts from 'typescript';
 import { EVCACHE } from '../src/models/evcache/evcache.ts';
 import type { System } from '../src/system/system.ts';
 import { codeVersion } from '../src/search/code-version.ts';
 import type { PlanRequest } from '../src/search/plan.ts';
 import { type Mutant, injectMutants, sampleOf } from './inject-mutants.ts';
+import { filesOf } from './system-files.ts';
 import { CACHE, MAX_SECONDS, tryMutant } from './try-mutant.ts';
 import { SYSTEMS } from '../test/helpers/bundled.ts';
 
 const RESULTS = `${CACHE}/results.jsonl`;
 const OPERATIONS = 200;
-/** Claims, settings, variants and workloads: mutants there are not bugs in the system itself. */
-const BESIDE_THE_SYSTEM = /(?:claim|config|system|variants|workload|small-scope)\.ts$/;
 
 /** The result for one mutant, as a line of the results file. */
 interface Trial extends Mutant {
@@ -38,6 +36,7 @@ const { values, positionals } = parseArgs({
   options: {
     minutes: { type: 'string' },
     sample: { type: 'string' },
+    draw: { type: 'string' },
     seeds: { type: 'string' },
     workers: { type: 'string' },
     unchanged: { type: 'boolean', default: false },
@@ -50,13 +49,15 @@ const maxSeconds = Math.max(MAX_SECONDS, seeds);
 const workers = countOf('workers') ?? availableParallelism();
 const until = performance.now() + minutes * 60_000;
 const version = `${codeVersion()} ${seeds}`;
-const users = findUsers();
+const users = new Map<string, readonly System[]>();
+for (const system of SYSTEMS)
+  for (const file of await filesOf(system.name)) users.set(file, [...(users.get(file) ?? []), system]);
 const isWanted = ({ file }: Mutant): boolean =>
   positionals.length === 0 || positionals.some((part) => file.includes(part));
 const mutants = [...users.keys()].flatMap((file) => injectMutants(file, readFileSync(file, 'utf8'))).filter(isWanted);
 if (mutants.length === 0)
   throw new Error(`no system file has ${positionals.join(' or ')} in its path; try kafka or parts`);
-const sample = sampleOf(mutants, sampleSize);
+const sample = sampleOf(mutants, sampleSize, countOf('draw'));
 
 mkdirSync(CACHE, { recursive: true });
 const earlier = new Map(readTrials().map((trial) => [keyOf(trial), trial]));
@@ -68,7 +69,7 @@ await digestsOf(EVCACHE, 'unchanged');
 await Promise.all(Array.from({ length: workers }, (_, worker) => work(String(worker))));
 printSummary();
 
-function countOf(option: 'minutes' | 'sample' | 'seeds' | 'workers'): number | undefined {
+function countOf(option: 'minutes' | 'sample' | 'draw' | 'seeds' | 'workers'): number | undefined {
   const given = values[option];
   if (given === undefined) return undefined;
   if (!/^[1-9]\d*$/.test(given)) throw new Error(`invalid --${option} "${given}": expected a positive integer`);
@@ -126,28 +127,6 @@ function requestsOf({ name: system, variants }: System): readonly PlanRequest[] 
     const preset = at % 2 === 0 ? 'everything' : (presets[(at >> 1) % presets.length] ?? 'everything');
     return { system, variant: null, seed: at + 1, preset, pastContract: null, operations: OPERATIONS };
   });
-}
-
-/** The files of src/models that implement systems, each with the systems that use it. */
-function findUsers(): ReadonlyMap<string, readonly System[]> {
-  const users = new Map<string, System[]>();
-  for (const system of SYSTEMS) {
-    const files = new Set([resolve(`src/models/${system.name}/${system.name}.ts`)]);
-    // Iterating over a Set also visits the members that are added meanwhile.
-    for (const file of files) {
-      const { importedFiles } = ts.preProcessFile(readFileSync(file, 'utf8'));
-      for (const { fileName } of importedFiles) {
-        const path = resolve(file, '..', fileName);
-        if (fileName.startsWith('.') && path.startsWith(resolve('src/models')) && !BESIDE_THE_SYSTEM.test(path))
-          files.add(path);
-      }
-    }
-    for (const file of files) {
-      const path = relative('.', file);
-      users.set(path, [...(users.get(path) ?? []), system]);
-    }
-  }
-  return users;
 }
 
 function readTrials(): readonly Trial[] {

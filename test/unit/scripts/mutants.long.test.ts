@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { LISTED_BUGS, mutantOf, titleOf } from '../../../scripts/listed-bugs.ts';
 import { tallyOf, type Trial } from '../../../scripts/listed-bugs/table.ts';
 import { applyMutant, type Mutant, injectMutants, sampleOf } from '../../../scripts/inject-mutants.ts';
+import { filesOf } from '../../../scripts/system-files.ts';
 import { tryMutant } from '../../../scripts/try-mutant.ts';
 import type { PlanRequest } from '../../../src/search/plan.ts';
 import { systemNamed } from '../../helpers/bundled.ts';
@@ -53,6 +54,18 @@ describe('injectMutants', () => {
     expect(bugsIn("this.#host.observe('read', a > b);")).toEqual([]);
     expect(bugsIn("this.#host.always(a > b, 'a is larger');")).toEqual([]);
   });
+
+  test("ignores a model's own assertion functions, and calls of them", () => {
+    expect(bugsIn('this.#verifyOrder(a > b); verifyOrder(a > b);')).toEqual([]);
+    expect(injectMutants('server.ts', 'function verifyOrder(a, b) { if (a > b) fail(); }')).toEqual([]);
+  });
+});
+
+test('filesOf lists the parts that a system uses, and neither other parts nor its checks', async () => {
+  const files = await filesOf('kafka');
+  expect(files).toContain('src/models/kafka/controller.ts');
+  expect(files).toContain('src/models/parts/replicated-log/acceptor.ts');
+  expect(files.filter((file) => /hash-ring|claim|checks|workload/.test(file))).toEqual([]);
 });
 
 describe('sampleOf', () => {
@@ -68,6 +81,11 @@ describe('sampleOf', () => {
     const own = mutantsOf(small, 20);
     const among = sampleOf([...mutantsOf(large, 50), ...own], 10).filter(({ file }) => file === small);
     expect(among.slice(0, 5)).toEqual(sampleOf(own, 5));
+  });
+
+  test('another draw gives another sample', () => {
+    const own = mutantsOf(small, 20);
+    expect(sampleOf(own, 5, 2)).not.toEqual(sampleOf(own, 5, 1));
   });
 });
 
