@@ -17,10 +17,11 @@ const UNREAD: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     ...fieldsOf(['add', 'delete', 'put', 'remove'], 'durableOn[]', 'checks count these servers'),
     ...fieldsOf(['cart', 'get'], 'readFrom[]', 'checks count these servers'),
   },
-  dynamodb: {
-    ...fieldsOf(['append', 'delete'], 'attempts', 'only excuses throttling, which rarely follows these operations'),
-    ...fieldsOf(['delete'], 'throttled', 'only excuses throttling, which rarely follows this operation'),
-  },
+  dynamodb: fieldsOf(
+    ['append', 'delete'],
+    'attempts',
+    'only excuses throttling, which rarely follows these operations',
+  ),
 };
 
 function fieldsOf(operations: readonly string[], field: string, reason: string): Readonly<Record<string, string>> {

@@ -95,10 +95,8 @@ export class Controller implements LogOwner {
     const { host, metadata, config } = this;
     const states = new Map(metadata.partitions);
     metadata.apply(number, command);
-    for (const [partition, before] of states) {
-      const after = metadata.partition(partition);
-      if (after !== before) assertChange(host, metadata, config.minInsyncReplicas, before, after);
-    }
+    for (const [partition, before] of states)
+      assertChange(host, metadata, config.minInsyncReplicas, before, metadata.partition(partition));
     this.#changed();
     if (this.#isActive && this.config.isFailbackImmediate) this.#preferLeaders();
   }

@@ -1,7 +1,7 @@
 import type { Host } from 'capcheck/simulation';
 import type { Metadata, PartitionState } from './metadata.ts';
 
-/** Asserts what elections and fetches rely on, after a command has changed the state of a partition. */
+/** Asserts what elections and fetches rely on after a command, which may have left the partition unchanged. */
 export function assertChange(
   host: Host,
   metadata: Metadata,
@@ -15,7 +15,7 @@ export function assertChange(
   const candidates = [...isr, ...eligible, ...uncertain];
   const wereCandidates = [...before.isr, ...before.eligible, ...before.uncertain];
   const isNewLeader = leader !== before.leader;
-  always(after.version > before.version, 'each change of a partition has a higher version');
+  always(after === before || after.version > before.version, 'each change of a partition has a higher version');
   always(after.leaderEpoch > before.leaderEpoch === isNewLeader, 'the leader epoch rises exactly with a new leader');
   always(leader === null || (isr.includes(leader) && metadata.isUsable(leader)), 'a leader is in sync and not fenced');
   always(leader === null || wereCandidates.includes(leader), 'a leader had every committed record');

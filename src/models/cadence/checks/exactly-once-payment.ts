@@ -9,7 +9,7 @@ import {
   type Verdict,
   verdictOf,
 } from 'capcheck/checkers';
-import { readFinalWorkflows } from './workflow-history.ts';
+import { commandsOf, readFinalWorkflows, runsOf, type WorkflowEvent } from './workflow-history.ts';
 
 export const EXACTLY_ONCE_PAYMENT: Guarantee = {
   name: 'exactly-once-payment',
@@ -19,6 +19,7 @@ export const EXACTLY_ONCE_PAYMENT: Guarantee = {
     'double-payment': 'A trip was paid more than once.',
     'missing-payment': 'A trip is marked as paid, but the provider moved no money for it.',
     'denied-payment': 'A trip is marked as unpaid, but the provider moved money for it.',
+    'undecided-payment': 'A charge ended with a result that is neither paid nor unpaid.',
   },
   check: checkPayments,
 };
@@ -42,13 +43,19 @@ export function checkPayments(history: History): Verdict {
   }
   for (const { workflow, read, events } of readFinalWorkflows(history).values()) {
     const payment = payments.get(workflow);
-    if (payment !== undefined && events.some(({ result }) => result === UNPAID))
+    const results = resultsOfCharges(events);
+    for (const result of results.filter((one) => one !== PAID && one !== UNPAID))
+      findings.add(
+        'undecided-payment',
+        () => sentence`${read} found that the charge for ${workflow} ended with ${cite.value(result)}.`,
+      );
+    if (payment !== undefined && results.includes(UNPAID))
       findings.add(
         'denied-payment',
         () =>
           sentence`${read} found ${workflow} marked as unpaid, but the provider charged for it${cite.entries(payment)}.`,
       );
-    if (payment === undefined && events.some(({ result }) => result === PAID))
+    if (payment === undefined && results.includes(PAID))
       findings.add(
         'missing-payment',
         () => sentence`${read} found ${workflow} marked as paid, but the provider has no payment for it.`,
@@ -56,4 +63,15 @@ export function checkPayments(history: History): Verdict {
   }
   const exercised = { payments: payments.size };
   return verdictOf(findings.all(), exercised, payments.size === 0 ? 'nothing was paid' : undefined);
+}
+
+function resultsOfCharges(events: readonly WorkflowEvent[]): readonly unknown[] {
+  return runsOf(events).flatMap((run) => {
+    const charges = run.flatMap(commandsOf).filter(({ activity }) => activity === 'charge');
+    return run
+      .filter(
+        (event) => event.type === 'activity-completed' && charges.some(({ number }) => number === event['number']),
+      )
+      .map(({ result }) => result);
+  });
 }

@@ -126,14 +126,17 @@ test('an activity completes within the grace period, also in a run that has ende
 });
 
 test('a trip is paid once, and the provider knows of it', () => {
+  const charging = [STARTED, decided(1, { type: 'schedule-activity', number: 0, activity: 'charge' })];
   const paid = { type: 'activity-completed', number: 0, result: 'paid', at: 5 };
   const pay = (recording: Recording, entry: number): Recording =>
     recording.observe('payments', 'payment', { entry, token: `t${entry}`, ...TRIP });
-  expect(summaryOf(checkPayments(ended(pay(pay(begun(), 0), 0), STARTED, paid)))).toBe('holds');
-  expect(summaryOf(checkPayments(ended(pay(pay(begun(), 0), 1), STARTED, paid)))).toBe('violated double-payment');
-  expect(summaryOf(checkPayments(ended(begun(), STARTED, paid)))).toBe('violated missing-payment');
-  const denied = ended(pay(begun(), 0), STARTED, { ...paid, result: 'no funds' });
+  expect(summaryOf(checkPayments(ended(pay(pay(begun(), 0), 0), ...charging, paid)))).toBe('holds');
+  expect(summaryOf(checkPayments(ended(pay(pay(begun(), 0), 1), ...charging, paid)))).toBe('violated double-payment');
+  expect(summaryOf(checkPayments(ended(begun(), ...charging, paid)))).toBe('violated missing-payment');
+  const denied = ended(pay(begun(), 0), ...charging, { ...paid, result: 'no funds' });
   expect(summaryOf(checkPayments(denied))).toBe('violated denied-payment');
+  const undecided = ended(begun(), ...charging, { ...paid, result: 'charge was closed' });
+  expect(summaryOf(checkPayments(undecided))).toBe('violated undecided-payment');
   expect(summaryOf(checkPayments(ended(begun(), STARTED)))).toBe('vacuous');
 });
 
