@@ -20,4 +20,10 @@ export const NETFLIX: readonly Bug[] = [
     right: 'RETRY_PERCENT = 20;',
     wrong: 'RETRY_PERCENT = 2_000;',
   },
+  {
+    bug: 'a profile server never renews its lease',
+    file: 'netflix/profile-server.ts',
+    right: "this.#host.spawn('renew', this.#renew());",
+    wrong: '',
+  },
 ];

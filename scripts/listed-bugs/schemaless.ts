@@ -8,4 +8,16 @@ export const SCHEMALESS: readonly Bug[] = [
     right: 'yield* this.replication.confirm();',
     wrong: '',
   },
+  {
+    bug: 'triggers never advance their offset',
+    file: 'schemaless/triggers.ts',
+    right: 'this.#next[shard] = next;\n      this.#offsets',
+    wrong: 'this.#offsets',
+  },
+  {
+    bug: 'triggers start from the first cell after a restart',
+    file: 'schemaless/triggers.ts',
+    right: 'this.#offsets.append({ shard, next });',
+    wrong: '',
+  },
 ];

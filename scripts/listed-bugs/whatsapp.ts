@@ -65,4 +65,22 @@ export const WHATSAPP: readonly Bug[] = [
     wrong: 'of []',
     invisible: 'The next delivery finds it gone.',
   },
+  {
+    bug: 'a device drops a message that repeats the text of the last unread one',
+    file: 'whatsapp/screen.ts',
+    right: 'if (isKnown && this.#isDeduplicating) return;',
+    wrong: 'if (isKnown || this.#unread.get(conversation)?.at(-1)?.text === text) return;',
+  },
+  {
+    bug: 'the connection rate is not limited',
+    file: 'whatsapp/chat-server.ts',
+    right: 'return waitMicros;',
+    wrong: 'return 0;',
+  },
+  {
+    bug: 'a supervisor does not see the crash of its child',
+    file: 'whatsapp/supervisor.ts',
+    right: "this.end('crashed');",
+    wrong: 'this.#isAlive = false;',
+  },
 ];

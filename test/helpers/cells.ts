@@ -33,7 +33,7 @@ export class CellRecording extends Recording {
     return this.perform(process, 'read-latest', asked, { ...asked, cells: found }, { ...extra });
   }
 
-  trigger(position: number, ref: number, body: unknown): this {
-    return this.observe('triggers', 'triggered', { shard: 0, position, ...written(ref, body) });
+  trigger(position: number, ref: number, body: unknown, restarts = 0): this {
+    return this.observe('triggers', 'triggered', { shard: 0, position, restarts, ...written(ref, body) });
   }
 }

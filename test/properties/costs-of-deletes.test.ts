@@ -102,7 +102,7 @@ test('resurrected-tweets agrees with a comparison of all pairs of operations', (
     ({ does, item, value }) =>
       does === 'read'
         ? ['timeline', { user: 'al', device: 1, tweets: value < 0 ? [] : [[item, '1']] }]
-        : [does === 'write' ? 'tweet' : 'delete-tweet', { user: 'bo', text: item, id: '1' }],
+        : [does === 'write' ? 'tweet' : 'delete-tweet', { user: 'bo', tag: item, id: '1' }],
     (story) =>
       [...new Set(story.filter(isDeletion).map(({ item }) => item))].map((item) =>
         story.some(

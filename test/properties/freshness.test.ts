@@ -103,8 +103,8 @@ test.each([
 
 test.each(['late-tweet', 'late-deletion'])('fresh-timelines agrees with the definition of %s', (kind) => {
   const act = (it: Recording, { does, pick }: Step, i: number): Recording => {
-    if (does === 'write') return it.perform(0, 'tweet', { user: 'bo', text: `t${i}`, id: `${i}` });
-    if (does === 'remove') return it.perform(0, 'delete-tweet', { user: 'bo', text: `t${pick}` });
+    if (does === 'write') return it.perform(0, 'tweet', { user: 'bo', tag: `t${i}`, id: `${i}` });
+    if (does === 'remove') return it.perform(0, 'delete-tweet', { user: 'bo', tag: `t${pick}` });
     return it.perform(1, 'timeline', { user: 'al', device: 1, tweets: [[`t${pick}`, `${pick}`]] });
   };
   const following = (): Recording =>

@@ -82,7 +82,7 @@ const MUTATIONS: readonly Mutation[] = [
     ...ANOMALY,
     at: ticks('delivered'),
     apply: moveTo((lines, at) =>
-      lines.findIndex(({ f, value }) => f === 'displayed' && (value as Fields)['body'] === fieldsAt(lines, at)['body']),
+      lines.findIndex(({ f, value }) => f === 'displayed' && (value as Fields)['tag'] === fieldsAt(lines, at)['tag']),
     ),
   },
   { name: 'a tick appears once more', guarantee: 'truthful-ticks', ...ANOMALY, at: ticks('sent'), apply: repeat() },

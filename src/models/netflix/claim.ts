@@ -12,6 +12,7 @@ import { breakerContract } from './checks/breaker-contract.ts';
 import { EXACTLY_ONCE_VIEWS } from './checks/exactly-once-views.ts';
 import { fallbacksEnd } from './checks/fallbacks-end.ts';
 import { LOCAL_QUORUM } from './checks/local-quorum.ts';
+import { REGISTRY_RECOVERY } from './checks/registry-recovery.ts';
 import { STALE_HOME_PAGES } from './checks/stale-home-pages.ts';
 import { validAnswers } from './checks/valid-answers.ts';
 import { VOCABULARY } from './operations.ts';
@@ -38,6 +39,7 @@ export const CLAIM: Claim = {
     timelyEvacuation({ withinMicros: 4_000_000 }),
     goodputRecovery(OBJECTIVE),
     fallbacksEnd({ fillMicros: 1_000_000, maxAgeMicros: 7_000_000, maxFallbackPages: 3 }),
+    REGISTRY_RECOVERY,
     breakerContract({ windowMicros: 3_000_000, failurePercent: 50 }),
     boundedRetries({ retryPercent: 20, retryReserve: 3 }),
     LIVENESS,

@@ -63,6 +63,10 @@ export class Gateway implements Configurable {
 
   start(): void {}
 
+  report(): void {
+    this.#host.observe('registry', { expired: this.#registry.expired() });
+  }
+
   receive(request: Request<GatewayRequest | Renew>): void {
     const { kind, message } = request;
     if (kind === 'renew') return this.#registry.renew(request.from);

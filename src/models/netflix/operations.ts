@@ -37,6 +37,10 @@ export const VOCABULARY: Vocabulary = {
   },
   observations: {
     'dependency-call': { describe: describeCall },
+    registry: {
+      describe: ({ expired }: { expired: readonly string[] }) =>
+        `has expired leases of ${listText(expired) || 'no instance'}`,
+    },
   },
 };
 

@@ -21,9 +21,15 @@ export class Registry {
     this.#renewedAt.set(instance, this.#host.now());
   }
 
+  /** The instances whose leases have expired. */
+  expired(): readonly string[] {
+    return [...this.#renewedAt].filter(([, at]) => this.#host.now() - at >= LEASE_MICROS).map(([name]) => name);
+  }
+
   instances(): readonly string[] {
     const all = [...this.#renewedAt.keys()];
-    const live = all.filter((name) => this.#host.now() - (this.#renewedAt.get(name) ?? 0) < LEASE_MICROS);
+    const expired = this.expired();
+    const live = all.filter((name) => !expired.includes(name));
     const isPreserved = live.length * 2 < all.length;
     this.#host.sometimes('netflix: an instance is left out of the registry', !isPreserved && live.length < all.length);
     this.#host.sometimes('netflix: a registry keeps silent instances', isPreserved);

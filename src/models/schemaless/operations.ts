@@ -42,6 +42,7 @@ export const VOCABULARY: Vocabulary = {
     backlog: BACKLOG,
     'replica-state': REPLICA_STATE,
     triggered: { describe: ({ row, column, ref }: Fields) => phrase`runs the trigger for ${row}/${column}/${ref}` },
+    'offset-saved': { describe: ({ shard, next }: Fields) => phrase`saves offset ${next} of shard ${shard}` },
     'trigger-offsets': {},
   },
 };

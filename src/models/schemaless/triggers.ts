@@ -110,7 +110,7 @@ export class TriggerRunner implements Program {
     for (const { shard, position, cell } of cells) {
       yield* this.#host.sleep(1 + this.#host.randomBelow(WORK_MICROS));
       const { row, column, ref, body } = cell;
-      this.#host.observe('triggered', { shard, position, row, column, ref, body });
+      this.#host.observe('triggered', { shard, position, row, column, ref, body, restarts: this.#host.restarts });
     }
     if (this.#mechanisms.isOffsetSavedAfterwards) yield* this.#save(cells);
   }
@@ -122,5 +122,6 @@ export class TriggerRunner implements Program {
       this.#offsets.append({ shard, next });
     }
     yield* this.#offsets.settle();
+    for (const [shard, next] of ends) this.#host.observe('offset-saved', { shard, next });
   }
 }

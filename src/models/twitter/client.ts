@@ -16,7 +16,9 @@ const NO_ANSWER = 'no server answered';
 
 interface Value {
   readonly user: string;
-  readonly text: string;
+  readonly tag: string;
+  /** Defaults to the tag. */
+  readonly text?: string;
   readonly author: string;
   readonly device: number;
 }
@@ -29,7 +31,7 @@ export class UserClient implements Client {
   readonly #timelineLength: number;
   readonly #mechanisms: Mechanisms;
   readonly #devices = new Map<number, Device>();
-  /** Ids of the user's tweets. A plan can't know them, so it names a tweet by its text. */
+  /** Ids of the user's tweets. A plan can't know them, so it names a tweet by its tag. */
   readonly #ids = new Map<string, string>();
   #lastId: NewId['previous'] = null;
 
@@ -72,21 +74,21 @@ export class UserClient implements Client {
   }
 
   *#tweet(app: Device, value: Value): Task<Completion> {
-    const { user: author, text } = value;
+    const { user: author, tag, text = tag } = value;
     const request: NewId = { kind: 'new-id', previous: this.#lastId };
     const id = yield* this.#ask(request, (reply) => reply !== null);
     if (typeof id !== 'string')
       return { type: 'fail', value, error: id === null ? 'no tweet id available' : NO_ANSWER };
     this.#lastId = { id, server: this.#servers.preferred };
-    this.#ids.set(text, id);
-    const message: Post = { kind: 'post', author, text, id };
+    this.#ids.set(tag, id);
+    const message: Post = { kind: 'post', author, text, tag, id };
     if ((yield* this.#ask(message)) === undefined) return { type: 'info', value, error: NO_ANSWER };
-    app.wrote({ author, text, id });
+    app.wrote({ author, text, tag, id });
     return { type: 'ok', value: { ...value, id }, extra: { node: this.#servers.preferred } };
   }
 
   *#delete(app: Device, value: Value): Task<Completion> {
-    const id = this.#ids.get(value.text);
+    const id = this.#ids.get(value.tag);
     if (id === undefined) return { type: 'fail', value, error: UNKNOWN_TWEET };
     return yield* this.#edit({ type: 'delete', id }, value, () => app.deleted(id));
   }
@@ -99,7 +101,7 @@ export class UserClient implements Client {
     if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };
     const isAsked = (id: string): boolean => message.cached.includes(id);
     this.#host.always(reply.gone.every(isAsked), 'a timeline reports only removals of tweets that the app has');
-    const tweets = app.refresh(reply).map(({ text, id, author }) => [text, id, author]);
+    const tweets = app.refresh(reply).map(({ tag, id, author, text }) => [tag, id, author, text]);
     return { type: 'ok', value: { ...value, tweets }, extra: { node: this.#servers.preferred } };
   }
 

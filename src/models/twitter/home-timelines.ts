@@ -83,7 +83,10 @@ export class HomeTimelines {
     const blocked = this.#graph.blockedFor(user);
     const isGone = (id: string): boolean =>
       this.#tweets.isDeleted(id) || blocked.includes(this.#tweets.get(id)?.author ?? '');
-    return { tweets: tweets.map(({ author, text, id }) => ({ author, text, id })), gone: cached.filter(isGone) };
+    return {
+      tweets: tweets.map(({ author, text, tag, id }) => ({ author, text, tag, id })),
+      gone: cached.filter(isGone),
+    };
   }
 
   /** Apps sort, filter and cut what they get, so they would hide these bugs. */

@@ -3,6 +3,8 @@ import type { Message } from 'capcheck/simulation';
 export interface Tweet {
   readonly author: string;
   readonly text: string;
+  /** The workload's name for the tweet, by which checks recognize it. Servers and apps only pass it on. */
+  readonly tag: string;
   /** Identifies the tweet. A decimal string, since ids exceed the range of exact numbers in JavaScript. */
   readonly id: string;
   /** Whether the tweet is copied into the timelines of followers. Otherwise it is merged on read. */
@@ -38,7 +40,7 @@ export interface NewId extends Message<'new-id', string | null> {
 }
 
 /** App → any server. The id is the same in all retries, so they create no second tweet. */
-export interface Post extends Message<'post', true>, Pick<Tweet, 'author' | 'text' | 'id'> {}
+export interface Post extends Message<'post', true>, Pick<Tweet, 'author' | 'text' | 'tag' | 'id'> {}
 
 /** App → any server: any change except a tweet. */
 export interface Edit extends Message<'edit', true> {
@@ -54,7 +56,7 @@ export interface Read extends Message<'read', Timeline> {
 
 export interface Timeline {
   /** Newest first. */
-  readonly tweets: readonly Pick<Tweet, 'author' | 'text' | 'id'>[];
+  readonly tweets: readonly Pick<Tweet, 'author' | 'text' | 'tag' | 'id'>[];
   /** The ids among `cached` that are hidden from the user: deleted tweets and those of blocked users. */
   readonly gone: readonly string[];
 }

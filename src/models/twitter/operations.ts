@@ -5,12 +5,12 @@ export const UNKNOWN_TWEET = 'unknown tweet';
 
 export const VOCABULARY: Vocabulary = {
   operations: {
-    tweet: { access: 'write', describe: ({ text }: Fields) => phrase`tweet ${text}`, keyFields: ['user', 'text'] },
+    tweet: { access: 'write', describe: describeTweet, keyFields: ['user', 'tag'] },
     'delete-tweet': {
       access: 'write',
       rejections: [UNKNOWN_TWEET],
-      describe: ({ text }: Fields) => phrase`deletion of tweet ${text}`,
-      keyFields: ['user', 'text'],
+      describe: ({ tag }: Fields) => phrase`deletion of tweet ${tag}`,
+      keyFields: ['user', 'tag'],
     },
     follow: {
       access: 'write',
@@ -30,8 +30,12 @@ export const VOCABULARY: Vocabulary = {
     timeline: {
       access: 'read',
       describe: ({ device }: Fields) => phrase`timeline read on device ${device}`,
-      describeResult: ({ tweets }: { tweets: readonly (readonly unknown[])[] }) => found(tweets.map(([text]) => text)),
+      describeResult: ({ tweets }: { tweets: readonly (readonly unknown[])[] }) => found(tweets.map(([tag]) => tag)),
       keyFields: ['user'],
     },
   },
 };
+
+function describeTweet({ tag, text }: Fields): string {
+  return text === undefined ? phrase`tweet ${tag}` : phrase`tweet ${tag} with the text ${text}`;
+}

@@ -93,10 +93,10 @@ export class TwitterServer implements Program {
   }
 
   /** Fan-out on write or on read is decided here once, since the author's number of followers can change later. */
-  #post({ author, text, id }: Post): Task<true> {
+  #post({ author, text, tag, id }: Post): Task<true> {
     const isFannedOut = !this.#graph.isCelebrity(author, this.#config.celebrityFollowers);
     this.#host.sometimes('twitter: a tweet is merged into timelines on read', !isFannedOut);
-    return this.#accept({ type: 'tweet', author, text, id, isFannedOut });
+    return this.#accept({ type: 'tweet', author, text, tag, id, isFannedOut });
   }
 
   /** Replies as soon as the change is durable. Timelines are updated later. */

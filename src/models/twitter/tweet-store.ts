@@ -19,7 +19,7 @@ export class TweetStore {
   add(tweet: Tweet): void {
     const held = this.#tweets.get(tweet.id);
     if (held !== undefined) {
-      const isSame = held.author === tweet.author && held.text === tweet.text;
+      const isSame = held.author === tweet.author && held.text === tweet.text && held.tag === tweet.tag;
       return this.#host.always(isSame, 'an id belongs to one tweet', () => ({ held, tweet }));
     }
     this.#tweets.set(tweet.id, tweet);

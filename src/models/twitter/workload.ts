@@ -43,6 +43,10 @@ const HABITS = [
   { tweet: 28, read: 48, follow: 4, unfollow: 0, delete: 20, block: 0 },
 ] as const;
 
+/** Texts that many tweets have, and the percentage of such tweets. All others have their tag as their text. */
+const COMMON_TEXTS = ['hello', 'goal'];
+const COMMON_PERCENT = 40;
+
 type Drawn = readonly [f: string, value: object];
 
 /** Redirects a follow to the star. */
@@ -63,13 +67,14 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
   const written = new Map<string, string[]>();
   const followed = new Map<string, string[]>();
   const habit = random.pick(HABITS);
+  const texts = random.stream('texts');
   const chaos = Array.from({ length: count }, (_, id): PlannedOperation => {
     const user = users[id % users.length] ?? '';
-    const texts = written.get(user) ?? [];
+    const tags = written.get(user) ?? [];
     const author = random.pick(users.filter((other) => other !== user));
     const tweet = (): Drawn => {
-      written.set(user, [...texts, `t${id}`]);
-      return ['tweet', { text: `t${id}` }];
+      written.set(user, [...tags, `t${id}`]);
+      return ['tweet', { tag: `t${id}`, ...(texts.percent(COMMON_PERCENT) && { text: texts.pick(COMMON_TEXTS) }) }];
     };
     const earlier = followed.get(user) ?? [];
     // Most decisions revise an earlier follow, so that servers get contradicting ones in different orders.
@@ -89,7 +94,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
           ],
           [habit.follow, () => follow(random.pick([author, known]))],
           [habit.unfollow, () => ['unfollow', { author: known }]],
-          [habit.delete, () => (texts.length === 0 ? tweet() : ['delete-tweet', { text: random.pick(texts) }])],
+          [habit.delete, () => (tags.length === 0 ? tweet() : ['delete-tweet', { tag: random.pick(tags) }])],
           [habit.block, () => ['block', { author: known }]],
         ]);
     const thinkMicros = random.between(0, 2 * paceMicros);
@@ -103,7 +108,7 @@ export function drawOperations(random: Random, { clients }: Topology, count: num
     };
   });
   const final = users.flatMap((user, i) => [
-    { client: user, f: 'tweet', value: { user, device: 1, text: `final-${i + 1}` } },
+    { client: user, f: 'tweet', value: { user, device: 1, tag: `final-${i + 1}` } },
     { client: user, f: 'timeline', value: { user, device: 1 } },
     { client: user, f: 'timeline', value: { user, device: 2 } },
   ]);

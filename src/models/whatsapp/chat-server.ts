@@ -35,7 +35,11 @@ export class ChatServer implements Program {
       case 'connect':
         return request.reply(this.#connect(message, request.from));
       case 'garbled':
-        return this.#tree.garbled(message.session);
+        this.#tree.garbled(message.session);
+        return this.#host.always(
+          message.session === null || this.#tree.sessionOf(message.session) === undefined,
+          'a session does not outlive a malformed frame',
+        );
       case 'ping':
         this.#tree.inSession(message.session, (session) => session.pinged(message.nextMicros));
         return request.reply(this.#tree.sessionOf(message.session) !== undefined);
@@ -115,6 +119,7 @@ class ActorTree {
 
   /** Admits a connection (0), or returns the microseconds after which the device may retry. */
   admit(): number {
+    this.#host.always(this.#listener?.self.isAlive !== false, 'a listener that has crashed is restarted');
     return this.#listener?.actor.admit(this.#open.size) ?? NO_LISTENER_RETRY_MICROS;
   }
 
@@ -150,6 +155,7 @@ class ActorTree {
 
   #makeListener(self: Child): Actor {
     this.#listener = { self, actor: new Listener(this.#host, this.#limits) };
+    this.#host.observe('listening', {});
     return {};
   }
 

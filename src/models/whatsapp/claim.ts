@@ -1,5 +1,6 @@
 import { type Claim, LEASE_DISJOINTNESS, LIVENESS, minorityRefuses } from 'capcheck/checkers';
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
+import { connectionLimits } from './checks/connection-limits.ts';
 import { NO_LOST_MESSAGE, UNIQUE_MESSAGE_IDS } from './checks/message-delivery.ts';
 import {
   MESSAGE_ORDER,
@@ -31,6 +32,7 @@ export const CLAIM: Claim = {
     UNIQUE_MESSAGE_IDS,
     NO_STUCK_MESSAGE,
     SESSION_ISOLATION,
+    connectionLimits({ burst: 3 }),
     minorityRefuses({ leaseMargin: 1.5 }),
     LEASE_DISJOINTNESS,
     LIVENESS,

@@ -24,7 +24,10 @@ import type { Mechanisms, MessageIds } from './variants.ts';
 export interface SendValue {
   readonly from: string;
   readonly to: string;
-  readonly bodies: readonly string[];
+  /** A unique name for each message. */
+  readonly tags: readonly string[];
+  /** The text of all these messages. By default, each has its tag as its text. */
+  readonly text?: string;
 }
 
 interface OpenValue {
@@ -125,12 +128,12 @@ export class Device implements Client {
 
   /** Sends messages. Completes with the tick of the last one; fails if no message left the device. */
   *#send(value: SendValue, timeoutMicros: number): Task<Completion> {
-    const { from, to, bodies } = value;
+    const { from, to, tags } = value;
     const conversation = conversationOf(from, to);
-    const outgoing = bodies.map((body) => {
+    const outgoing = tags.map((tag) => {
       const id = this.#ids.next();
-      this.#ticks.expect(id, body);
-      const item: Submission = { type: 'message', id, from, to, conversation, body };
+      this.#ticks.expect(id, tag);
+      const item: Submission = { type: 'message', id, from, to, conversation, text: value.text ?? tag, tag };
       const entry = this.#outbox.add(item);
       entry.accepted.onResolved(() => this.#ticks.set(id, 'sent'));
       return { id, entry };
@@ -159,12 +162,12 @@ export class Device implements Client {
     if (value.awaitMicros !== undefined) yield* this.#screen.changed.wait(value.awaitMicros);
     const other = this.#screen.latestSender ?? value.with;
     const until = this.#host.now() + (value.micros ?? 0);
-    const bodies = this.#read(other);
+    const tags = this.#read(other);
     while (this.#host.now() < until) {
       yield* this.#screen.changed.wait(until - this.#host.now());
-      bodies.push(...this.#read(other));
+      tags.push(...this.#read(other));
     }
-    return { type: 'ok', value: { ...value, with: other, bodies } };
+    return { type: 'ok', value: { ...value, with: other, tags } };
   }
 
   /** Reads the unread messages from a user, and sends read receipts. */
@@ -175,6 +178,6 @@ export class Device implements Client {
     const unread = this.#screen.read(conversationOf(user, other));
     const ids = unread.map(({ id }) => id);
     if (ids.length > 0) this.#outbox.add({ type: 'receipt', state: 'read', from: user, to: other, ids });
-    return unread.map(({ body }) => body);
+    return unread.map(({ tag }) => tag);
   }
 }

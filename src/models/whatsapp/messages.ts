@@ -8,7 +8,9 @@ export interface ChatMessage {
   readonly from: string;
   readonly to: string;
   readonly conversation: string;
-  readonly body: string;
+  readonly text: string;
+  /** The workload's name for the message, by which checks recognize it. Servers and devices only pass it on. */
+  readonly tag: string;
   /** Sequence number among the sender's messages in the conversation, assigned by the sender's shard. */
   readonly sequence: number;
 }
@@ -153,5 +155,5 @@ export function reportWaiting(host: Host, queues: readonly Waiting[]): void {
 }
 
 function nameOf(item: Item | Submission): string {
-  return item.type === 'message' ? item.body : `receipt (${item.state})`;
+  return item.type === 'message' ? item.tag : `receipt (${item.state})`;
 }

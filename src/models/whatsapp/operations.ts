@@ -3,11 +3,15 @@ import { LEASE } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
   operations: {
-    send: { access: 'write', describe: describeSend, keyFields: ['from', 'to'] },
+    send: {
+      access: 'write',
+      describe: (send: Send) => describeMessages(send) + describeText(send),
+      keyFields: ['from', 'to'],
+    },
     open: {
       access: 'local',
       describe: (chat: Fields) => phrase`opening of the chat with ${chat['with']}`,
-      describeResult: ({ bodies }: Fields) => found(bodies),
+      describeResult: ({ tags }: Fields) => found(tags),
     },
     look: {
       access: 'local',
@@ -23,12 +27,13 @@ export const VOCABULARY: Vocabulary = {
   },
   observations: {
     lease: LEASE,
-    tick: { describe: ({ body, tick }: Fields) => phrase`sees ${body} marked as ${tick}` },
-    displayed: { describe: ({ body, from }: Fields) => phrase`displays ${body} from ${from}` },
+    tick: { describe: ({ tag, tick }: Fields) => phrase`sees ${tag} marked as ${tick}` },
+    displayed: { describe: ({ tag, from }: Fields) => phrase`displays ${tag} from ${from}` },
     radio: { describe: ({ isOn }: Fields) => (isOn === true ? 'is back online' : 'goes offline') },
     session: {
       describe: ({ session, user, event }: Fields) => phrase`records session ${session} of ${user} as ${event}`,
     },
+    listening: { describe: () => 'starts to accept connections' },
     'open-sessions': { describe: ({ sessions }: Fields) => phrase`has the open sessions ${sessions}` },
     'hung-up': { describe: ({ session }: Fields) => phrase`stops using session ${session}` },
     'signed-off': { describe: ({ session }: Fields) => phrase`stops delivering to session ${session}` },
@@ -37,11 +42,17 @@ export const VOCABULARY: Vocabulary = {
 };
 
 /** Longer lists show only the first and the last message. */
-const MAX_BODIES = 4;
+const MAX_TAGS = 4;
 
-function describeSend({ to, bodies }: { to: string; bodies: readonly string[] }): string {
-  if (bodies.length > MAX_BODIES) return phrase`burst of messages ${bodies[0]} … ${bodies.at(-1)} to ${to}`;
-  return bodies.length === 1 ? phrase`message ${bodies} to ${to}` : phrase`batch of messages ${bodies} to ${to}`;
+type Send = { to: string; tags: readonly string[]; text?: string };
+
+function describeText({ text }: Send): string {
+  return text === undefined ? '' : phrase` with the text ${text}`;
+}
+
+function describeMessages({ to, tags }: Send): string {
+  if (tags.length > MAX_TAGS) return phrase`burst of messages ${tags[0]} … ${tags.at(-1)} to ${to}`;
+  return tags.length === 1 ? phrase`message ${tags} to ${to}` : phrase`batch of messages ${tags} to ${to}`;
 }
 
 function describeWaiting({ items }: { items: readonly Record<'what' | 'from' | 'to' | 'queue', string>[] }): string {

@@ -85,7 +85,7 @@ export class Screen {
   }
 
   #show(message: ChatMessage): void {
-    const { id, from, conversation, body } = message;
+    const { id, from, conversation, text, tag } = message;
     const isKnown = this.#ids.has(id);
     this.#host.sometimes('whatsapp: a message that was already shown was stored twice', isKnown);
     if (isKnown && this.#isDeduplicating) return;
@@ -93,7 +93,7 @@ export class Screen {
     this.#shown++;
     this.#unread.set(conversation, [...(this.#unread.get(conversation) ?? []), message]);
     this.#latestUnread = message;
-    this.#host.observe('displayed', { user: this.#host.name, from, conversation, body, id });
+    this.#host.observe('displayed', { user: this.#host.name, from, conversation, text, tag, id });
     this.changed.notify();
   }
 
@@ -111,7 +111,7 @@ type Tick = keyof typeof RANK;
 /** The ticks of the messages that a user has sent: one, two, or two blue ones. They never go back. */
 export class Ticks {
   readonly #host: Host;
-  readonly #bodies = new Map<string, string>();
+  readonly #tags = new Map<string, string>();
   readonly #ranks = new Map<string, number>();
 
   constructor(host: Host) {
@@ -119,15 +119,15 @@ export class Ticks {
   }
 
   /** Registers a message before it is sent. */
-  expect(id: string, body: string): void {
-    this.#bodies.set(id, body);
+  expect(id: string, tag: string): void {
+    this.#tags.set(id, tag);
   }
 
   set(id: string, tick: Tick): void {
-    const body = this.#bodies.get(id);
-    this.#host.always(body !== undefined, 'a device gets receipts only for its own messages', () => ({ id }));
-    if (body === undefined || RANK[tick] <= (this.#ranks.get(id) ?? 0)) return;
+    const tag = this.#tags.get(id);
+    this.#host.always(tag !== undefined, 'a device gets receipts only for its own messages', () => ({ id }));
+    if (tag === undefined || RANK[tick] <= (this.#ranks.get(id) ?? 0)) return;
     this.#ranks.set(id, RANK[tick]);
-    this.#host.observe('tick', { user: this.#host.name, body, id, tick });
+    this.#host.observe('tick', { user: this.#host.name, tag, id, tick });
   }
 }

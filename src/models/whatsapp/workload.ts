@@ -97,10 +97,19 @@ const READING_MICROS = 500_000;
 const LATE_ALBUMS = 6;
 const LATE_ALBUM = 5;
 
+/** Texts that many messages have, and the percentage of sends with one of them. */
+const COMMON_TEXTS = ['ok', 'yes'];
+const COMMON_PERCENT = 40;
+
 /** Draws messages and albums, opened chats, and devices that are temporarily offline. */
 export function drawWhatsappOperations(random: Random, topology: Topology, count: number): readonly PlannedOperation[] {
   const chaos = drawChaos(random.stream('chaos'), topology, count);
-  return [...chaos, ...drawFinal(random.stream('final'), topology, count)];
+  const texts = random.stream('texts');
+  return [...chaos, ...drawFinal(random.stream('final'), topology, count)].map((operation) =>
+    operation.f === 'send' && texts.percent(COMMON_PERCENT)
+      ? { ...operation, value: { ...(operation.value as SendValue), text: texts.pick(COMMON_TEXTS) } }
+      : operation,
+  );
 }
 
 function drawChaos(random: Random, { clients }: Topology, count: number): readonly PlannedOperation[] {
@@ -137,7 +146,7 @@ function drawOperation(random: Random, id: number, user: string, users: readonly
 }
 
 function makeMessages(from: string, to: string, id: number, count: number): SendValue {
-  return { from, to, bodies: Array.from({ length: count }, (_, i) => (count === 1 ? `m${id}` : `m${id}.${i}`)) };
+  return { from, to, tags: Array.from({ length: count }, (_, i) => (count === 1 ? `m${id}` : `m${id}.${i}`)) };
 }
 
 /**

@@ -4,19 +4,19 @@ import type { Operation } from '../../../src/history/operation.generated.ts';
 interface Written {
   readonly from: string;
   readonly to: string;
-  readonly bodies: readonly string[];
+  readonly tags: readonly string[];
   readonly ids?: readonly string[];
 }
 
 interface Shown {
   readonly user: string;
   readonly from: string;
-  readonly body: string;
+  readonly tag: string;
 }
 
 interface Ticked {
   readonly user: string;
-  readonly body: string;
+  readonly tag: string;
   readonly tick: 'sent' | 'delivered' | 'read';
 }
 
@@ -28,7 +28,7 @@ interface SessionLine {
 
 /** A message with what the history says of it. */
 interface Message {
-  readonly body: string;
+  readonly tag: string;
   readonly from: string;
   readonly to: string;
   readonly id: string | undefined;
@@ -43,25 +43,25 @@ const ticks = (history: History): readonly Operation[] => history.observations('
 
 function messages(history: History): readonly Message[] {
   return history.of('send').flatMap((send) => {
-    const { from, to, bodies } = valueOf<Written>(send.invoke);
+    const { from, to, tags } = valueOf<Written>(send.invoke);
     const ids = send.completion === undefined ? [] : (valueOf<Written>(send.completion).ids ?? []);
-    return bodies.map((body, i): Message => {
-      return { body, from, to, id: ids[i], send, place: [send.invoke.index, i] };
+    return tags.map((tag, i): Message => {
+      return { tag, from, to, id: ids[i], send, place: [send.invoke.index, i] };
     });
   });
 }
 
 /** Lines with which the sender learned that a server has the message. */
-function acknowledgements(history: History, { body, from, send }: Message): readonly Operation[] {
+function acknowledgements(history: History, { tag, from, send }: Message): readonly Operation[] {
   const ticked = ticks(history).filter((line) => {
-    const { user, body: of } = valueOf<Ticked>(line);
-    return user === from && of === body;
+    const { user, tag: of } = valueOf<Ticked>(line);
+    return user === from && of === tag;
   });
   return send.outcome === 'ok' && send.completion !== undefined ? [...ticked, send.completion] : ticked;
 }
 
-const isShownTo = (line: Operation, { body, to }: Message): boolean =>
-  valueOf<Shown>(line).user === to && valueOf<Shown>(line).body === body;
+const isShownTo = (line: Operation, { tag, to }: Message): boolean =>
+  valueOf<Shown>(line).user === to && valueOf<Shown>(line).tag === tag;
 
 /** A user's last read that is required to show something, and its deadline. */
 function lastLook(
@@ -124,24 +124,22 @@ export function showsTwice(history: History): boolean {
   return all.some((a) =>
     all.some(
       (b) =>
-        a !== b &&
-        valueOf<Shown>(a).user === valueOf<Shown>(b).user &&
-        valueOf<Shown>(a).body === valueOf<Shown>(b).body,
+        a !== b && valueOf<Shown>(a).user === valueOf<Shown>(b).user && valueOf<Shown>(a).tag === valueOf<Shown>(b).tag,
     ),
   );
 }
 
 export function misdelivers(history: History): boolean {
   return displays(history).some((line) => {
-    const { user, body } = valueOf<Shown>(line);
-    return messages(history).some((message) => message.body === body && message.to !== user);
+    const { user, tag } = valueOf<Shown>(line);
+    return messages(history).some((message) => message.tag === tag && message.to !== user);
   });
 }
 
 export function showsPhantoms(history: History): boolean {
   return displays(history).some((line) => {
-    const { from, body } = valueOf<Shown>(line);
-    const origin = messages(history).find((message) => message.body === body);
+    const { from, tag } = valueOf<Shown>(line);
+    const origin = messages(history).find((message) => message.tag === tag);
     if (origin === undefined || origin.send.invoke.index > line.index) return true;
     return origin.from !== from || origin.send.outcome === 'fail';
   });
@@ -173,20 +171,20 @@ export function ticksLie(history: History): boolean {
 
 function someTickIsMissing(history: History): boolean {
   return messages(history).some((message) => {
-    const { from, to, body } = message;
+    const { from, to, tag } = message;
     const [sender, recipient] = [lastLook(history, from), lastLook(history, to)];
     if (sender === undefined || recipient === undefined) return false;
     const isInTime = ({ time }: Operation): boolean => time <= sender.sinceNanos && time <= recipient.sinceNanos;
     const isTicked = (...kinds: readonly Ticked['tick'][]): boolean =>
       ticks(history).some((line) => {
-        const { user, body: of, tick } = valueOf<Ticked>(line);
-        return user === from && of === body && kinds.includes(tick) && line.index < sender.end;
+        const { user, tag: of, tick } = valueOf<Ticked>(line);
+        return user === from && of === tag && kinds.includes(tick) && line.index < sender.end;
       });
     const isShown = displays(history).some((line) => isShownTo(line, message) && isInTime(line));
     const isRead = history.of('open').some(({ completion, outcome }) => {
       if (outcome !== 'ok' || completion === undefined) return false;
-      const { user: reader, bodies } = valueOf<{ user: string; bodies: string[] }>(completion);
-      return reader === to && bodies.includes(body) && isInTime(completion);
+      const { user: reader, tags } = valueOf<{ user: string; tags: string[] }>(completion);
+      return reader === to && tags.includes(tag) && isInTime(completion);
     });
     return (isShown && !isTicked('delivered', 'read')) || (isRead && !isTicked('read'));
   });
@@ -195,18 +193,18 @@ function someTickIsMissing(history: History): boolean {
 function someTickIsFalse(history: History): boolean {
   const rank = { sent: 1, delivered: 2, read: 3 };
   return ticks(history).some((line) => {
-    const { user, body, tick } = valueOf<Ticked>(line);
-    const origin = messages(history).find((message) => message.body === body);
+    const { user, tag, tick } = valueOf<Ticked>(line);
+    const origin = messages(history).find((message) => message.tag === tag);
     if (origin === undefined || origin.from !== user || origin.send.invoke.index > line.index) return true;
     const isShown = displays(history).some((shown) => isShownTo(shown, origin) && shown.index < line.index);
     const isRead = history.of('open').some(({ invoke, completion, outcome }) => {
       if (outcome !== 'ok' || completion === undefined || invoke.index > line.index) return false;
-      const { user: reader, bodies } = valueOf<{ user: string; bodies: string[] }>(completion);
-      return reader === origin.to && bodies.includes(body);
+      const { user: reader, tags } = valueOf<{ user: string; tags: string[] }>(completion);
+      return reader === origin.to && tags.includes(tag);
     });
     const isBack = ticks(history).some((other) => {
       const earlier = valueOf<Ticked>(other);
-      const isSame = earlier.body === body && earlier.user === user;
+      const isSame = earlier.tag === tag && earlier.user === user;
       return isSame && other.index < line.index && rank[earlier.tick] >= rank[tick];
     });
     return (tick !== 'sent' && !isShown) || (tick === 'read' && !isRead) || isBack;

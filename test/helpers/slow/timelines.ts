@@ -3,9 +3,9 @@ import type { History, Invocation } from '../../../src/history/history.ts';
 interface Value {
   readonly user: string;
   readonly author: string;
-  readonly text: string;
+  readonly tag: string;
   readonly id: string;
-  readonly tweets: readonly (readonly [text: string, id: string])[];
+  readonly tweets: readonly (readonly [tag: string, id: string])[];
 }
 
 const valueOf = ({ invoke, completion }: Invocation): Value => (completion?.value ?? invoke.value) as Value;
@@ -29,14 +29,14 @@ export function hasWrongTimeline(history: History, length: number): boolean {
   const tweets = history.of('tweet');
   const deletions = history.of('delete-tweet').filter(({ outcome }) => outcome !== 'fail');
   const isDeleted = (tweet: Invocation, isSurely: boolean): boolean =>
-    deletions.some((it) => valueOf(it).text === valueOf(tweet).text && (!isSurely || it.outcome === 'ok'));
+    deletions.some((it) => valueOf(it).tag === valueOf(tweet).tag && (!isSurely || it.outcome === 'ok'));
   return history.of('timeline').some((timeline) => {
     const { user, tweets: shown } = valueOf(timeline);
     const visible = tweets.filter((tweet) => followings(history, user, valueOf(tweet).user).has(true));
     return tweets.some((tweet) => {
-      const { user: author, text } = valueOf(tweet);
+      const { user: author, tag } = valueOf(tweet);
       const followed = followings(history, user, author);
-      if (shown.some(([name]) => name === text)) return !followed.has(true) || isDeleted(tweet, true);
+      if (shown.some(([name]) => name === tag)) return !followed.has(true) || isDeleted(tweet, true);
       const pushers = visible.filter(
         (other) => other.outcome !== 'ok' || Number(valueOf(other).id) >= Number(valueOf(tweet).id),
       );
@@ -63,35 +63,35 @@ function followings(history: History, user: string, author: string): ReadonlySet
   return possible;
 }
 
-const textsOf = (timeline: Invocation): readonly string[] => valueOf(timeline).tweets.map(([text]) => text);
+const tagsOf = (timeline: Invocation): readonly string[] => valueOf(timeline).tweets.map(([tag]) => tag);
 const lineOf = ({ completion }: Invocation): number => completion?.index ?? Infinity;
 
 /** Whether some timeline is too long, has two tweets in the wrong order, one twice, or one that nobody had written. */
 export function isDisorderly(history: History, length: number): boolean {
-  const isWritten = (text: string, until: number): boolean =>
-    history.of('tweet').some((tweet) => valueOf(tweet).text === text && tweet.invoke.index < until);
+  const isWritten = (tag: string, until: number): boolean =>
+    history.of('tweet').some((tweet) => valueOf(tweet).tag === tag && tweet.invoke.index < until);
   return history.of('timeline').some((timeline) => {
     const { tweets } = valueOf(timeline);
-    const isWrong = ([text, id]: readonly [string, string], i: number): boolean =>
-      !isWritten(text, lineOf(timeline)) ||
-      tweets.slice(i + 1).some(([later, laterId]) => later === text || BigInt(laterId) > BigInt(id));
+    const isWrong = ([tag, id]: readonly [string, string], i: number): boolean =>
+      !isWritten(tag, lineOf(timeline)) ||
+      tweets.slice(i + 1).some(([later, laterId]) => later === tag || BigInt(laterId) > BigInt(id));
     return tweets.length > length || tweets.some(isWrong);
   });
 }
 
-const isDeletedBefore = (history: History, text: string, timeline: Invocation): boolean =>
-  history.of('delete-tweet').some((it) => valueOf(it).text === text && it.invoke.index < lineOf(timeline));
+const isDeletedBefore = (history: History, tag: string, timeline: Invocation): boolean =>
+  history.of('delete-tweet').some((it) => valueOf(it).tag === tag && it.invoke.index < lineOf(timeline));
 
 /** Whether the only user misses one of his tweets in a timeline that has room. */
 export function missesOwnTweet(history: History, length: number, boundNanos: number): boolean {
   return history.of('timeline').some((timeline) =>
     history.of('tweet').some((tweet) => {
-      const { text } = valueOf(tweet);
-      const isExpected = lineOf(tweet) < timeline.invoke.index && !isDeletedBefore(history, text, timeline);
-      const last = history.of('tweet').find((it) => valueOf(it).text === textsOf(timeline).at(-1));
+      const { tag } = valueOf(tweet);
+      const isExpected = lineOf(tweet) < timeline.invoke.index && !isDeletedBefore(history, tag, timeline);
+      const last = history.of('tweet').find((it) => valueOf(it).tag === tagsOf(timeline).at(-1));
       const hasRoom =
-        textsOf(timeline).length < length || (last !== undefined && endOf(last) + boundNanos < startOf(tweet));
-      return isExpected && hasRoom && !textsOf(timeline).includes(text);
+        tagsOf(timeline).length < length || (last !== undefined && endOf(last) + boundNanos < startOf(tweet));
+      return isExpected && hasRoom && !tagsOf(timeline).includes(tag);
     }),
   );
 }
@@ -101,12 +101,12 @@ export function showsDeletedAgain(history: History, length: number): boolean {
   const timelines = history.of('timeline');
   return timelines.some((before, i) => {
     const [without, ...later] = timelines.slice(i + 1);
-    if (without === undefined || textsOf(without).length >= length) return false;
-    return textsOf(before).some(
-      (text) =>
-        !textsOf(without).includes(text) &&
-        isDeletedBefore(history, text, without) &&
-        later.some((timeline) => textsOf(timeline).includes(text)),
+    if (without === undefined || tagsOf(without).length >= length) return false;
+    return tagsOf(before).some(
+      (tag) =>
+        !tagsOf(without).includes(tag) &&
+        isDeletedBefore(history, tag, without) &&
+        later.some((timeline) => tagsOf(timeline).includes(tag)),
     );
   });
 }

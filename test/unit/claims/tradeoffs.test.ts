@@ -65,7 +65,7 @@ describe('a home page', () => {
 });
 
 describe('a timeline', () => {
-  const TWEET = { user: 'ben', text: 't5' };
+  const TWEET = { user: 'ben', tag: 't5' };
   const PAIR = { user: 'ada', author: 'ben' };
   const tweeted = (): Recording =>
     new Recording().perform(0, 'follow', PAIR).perform(1, 'tweet', TWEET, { ...TWEET, id: '5' });

@@ -4,6 +4,8 @@ import {
   Findings,
   type Guarantee,
   type History,
+  type Operation,
+  readFields,
   sentence,
   type Verdict,
   verdictOf,
@@ -12,19 +14,21 @@ import { readCellReadings, readTriggers, type Trigger } from './cell-history.ts'
 
 export const TRIGGER_DELIVERY: Guarantee = {
   name: 'trigger-delivery',
-  promise: 'A trigger runs at least once for every cell, in order within each shard.',
+  promise:
+    'A trigger runs at least once for every cell, in order within each shard, and again only if a crash interrupted its batch.',
   evidence: 'white-box',
   anomalies: {
     'skipped-trigger': 'The triggers of a shard skipped a cell.',
     'reordered-trigger': 'Two different cells had the same position in a shard.',
+    'repeated-trigger': 'A trigger ran again without a crash, or after its offset was saved.',
     'missed-trigger': 'A cell exists, but no trigger ever ran for it.',
   },
   check: checkTriggerDelivery,
 };
 
 /**
- * Checks that triggers run at least once and in order. They may restart at an earlier cell, but must not skip one, and
- * every cell that is read at the end must have had its trigger. O(triggers + cells read).
+ * Checks that triggers run at least once and in order. After a crash they may restart at the saved offset, but must not
+ * skip a cell, and every cell that is read at the end must have had its trigger. O(triggers + cells read).
  */
 export function checkTriggerDelivery(history: History): Verdict {
   const findings = new Findings();
@@ -55,6 +59,7 @@ export function checkTriggerDelivery(history: History): Verdict {
       );
     past[position] = trigger;
   }
+  findRepeated(history, findings);
   // Without a server that runs triggers, none are due.
   const isRunning = history.observations('trigger-offsets').length > 0;
   const start = isRunning ? (finalPhaseStart(history) ?? Infinity) : Infinity;
@@ -66,4 +71,30 @@ export function checkTriggerDelivery(history: History): Verdict {
   }
   const exercised = { cells: triggered.size, repeated: again };
   return verdictOf(findings.all(), exercised, triggered.size === 0 ? 'no trigger ran' : undefined);
+}
+
+function findRepeated(history: History, findings: Findings): void {
+  /** By shard, the latest saved offset; by restart and shard, the position after the latest trigger. */
+  const done = new Map<string, { readonly next: number; readonly entry: Operation }>();
+  const entries = [...history.observations('triggered'), ...history.observations('offset-saved')];
+  for (const entry of entries.sort((a, b) => a.index - b.index)) {
+    if (entry.f === 'offset-saved') {
+      const { shard, next } = readFields(entry, { shard: 'number', next: 'number' });
+      done.set(`${shard}`, { next, entry });
+      continue;
+    }
+    const { shard, position, restarts } = readFields(entry, {
+      shard: 'number',
+      position: 'number',
+      restarts: 'number',
+    });
+    for (const earlier of [done.get(`${shard}`), done.get(`${restarts} ${shard}`)])
+      if (earlier !== undefined && position < earlier.next)
+        findings.add(
+          'repeated-trigger',
+          () =>
+            sentence`The trigger for position ${position} of shard ${shard} ran again${cite.entries(entry)}, although the runner had passed it${cite.entries(earlier.entry)}.`,
+        );
+    done.set(`${restarts} ${shard}`, { next: position + 1, entry });
+  }
 }

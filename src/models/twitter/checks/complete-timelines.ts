@@ -72,20 +72,20 @@ class FinalTimelines {
     this.#isSure = (operation) =>
       operation.outcome === 'ok' && (operation.completion?.index ?? Infinity) < start && hasReached(operation);
     for (const deletion of history.of('delete-tweet')) {
-      const text = String(fieldsOf(deletion.invoke, '{ user, text }')['text']);
-      const earlier = this.#deletions.get(text);
+      const tag = String(fieldsOf(deletion.invoke, '{ user, tag }')['tag']);
+      const earlier = this.#deletions.get(tag);
       if (deletion.outcome !== 'fail' && (earlier === undefined || !this.#isSure(earlier)))
-        this.#deletions.set(text, deletion);
+        this.#deletions.set(tag, deletion);
     }
   }
 
   compare(timeline: ShownTimeline): void {
     const { user, tweets, operation } = timeline;
-    const shown = new Set(tweets.map(([text]) => text));
-    for (const text of shown) this.#checkShown(timeline, text);
+    const shown = new Set(tweets.map(([tag]) => tag));
+    for (const tag of shown) this.#checkShown(timeline, tag);
     for (const tweet of this.#expectedIn(timeline)) {
       this.expected++;
-      if (shown.has(tweet.text)) continue;
+      if (shown.has(tweet.tag)) continue;
       this.findings.add(
         'missing-tweet',
         () =>
@@ -94,21 +94,21 @@ class FinalTimelines {
     }
   }
 
-  #checkShown({ user, operation }: ShownTimeline, text: string): void {
-    const tweet = this.#tweets.get(text);
+  #checkShown({ user, operation }: ShownTimeline, tag: string): void {
+    const tweet = this.#tweets.get(tag);
     // A server that never got the tweet can't take it away from an app that still shows it.
     const author = tweet !== undefined && this.#hasReached(tweet.operation) ? tweet.author : undefined;
     if (author !== undefined && this.#relations.between(user, author) === 'stranger')
       this.findings.add(
         'stranger-in-timeline',
         () =>
-          sentence`${operation} shows ${text} by ${author}, although ${user} does not follow that author, or one of them has blocked the other.`,
+          sentence`${operation} shows ${tag} by ${author}, although ${user} does not follow that author, or one of them has blocked the other.`,
       );
-    const deletion = this.#deletions.get(text);
+    const deletion = this.#deletions.get(tag);
     if (deletion !== undefined && this.#isSure(deletion))
       this.findings.add(
         'deleted-tweet',
-        () => sentence`${operation} still shows ${text} after the recovery, although ${deletion} was acknowledged.`,
+        () => sentence`${operation} still shows ${tag} after the recovery, although ${deletion} was acknowledged.`,
       );
   }
 
@@ -116,14 +116,14 @@ class FinalTimelines {
     const followed = this.#relations
       .authorsOf(user)
       .flatMap((author) => this.#written.get(author)?.slice(0, this.#length) ?? []);
-    const shown = tweets.flatMap(([text]) => this.#tweets.get(text) ?? []);
+    const shown = tweets.flatMap(([tag]) => this.#tweets.get(tag) ?? []);
     return [...new Set([...followed, ...shown])]
       .sort(highestFirst)
       .slice(0, this.#length)
       .reverse()
       .filter(
-        ({ text, author, operation }) =>
-          this.#isSure(operation) && !this.#deletions.has(text) && this.#relations.between(user, author) === 'follows',
+        ({ tag, author, operation }) =>
+          this.#isSure(operation) && !this.#deletions.has(tag) && this.#relations.between(user, author) === 'follows',
       );
   }
 }

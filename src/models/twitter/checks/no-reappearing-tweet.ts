@@ -49,22 +49,22 @@ export function checkNoReappearingTweet(history: History): Verdict {
     const name = JSON.stringify([user, device]);
     const session: Session = sessions.get(name) ?? { last: undefined, gone: new Map() };
     sessions.set(name, session);
-    const shown = new Set(tweets.map(([text]) => text));
-    for (const text of shown) {
-      const without = session.gone.get(text);
+    const shown = new Set(tweets.map(([tag]) => tag));
+    for (const tag of shown) {
+      const without = session.gone.get(tag);
       if (without !== undefined)
         findings.add(
           'reappeared-tweet',
           () =>
-            sentence`${operation} shows the deleted tweet ${text} again, although it had disappeared from ${without}.`,
+            sentence`${operation} shows the deleted tweet ${tag} again, although it had disappeared from ${without}.`,
         );
     }
-    for (const [text] of session.last?.tweets ?? []) {
-      const isDeleted = (deletions.get(text)?.invoke.index ?? Infinity) < (operation.completion?.index ?? Infinity);
-      if (!isDeleted || shown.has(text) || tweets.length >= length) continue;
-      if (unfollowed.has(JSON.stringify([user, written.get(text)?.author]))) continue;
+    for (const [tag] of session.last?.tweets ?? []) {
+      const isDeleted = (deletions.get(tag)?.invoke.index ?? Infinity) < (operation.completion?.index ?? Infinity);
+      if (!isDeleted || shown.has(tag) || tweets.length >= length) continue;
+      if (unfollowed.has(JSON.stringify([user, written.get(tag)?.author]))) continue;
       gone++;
-      session.gone.set(text, operation);
+      session.gone.set(tag, operation);
     }
     session.last = timeline;
   }

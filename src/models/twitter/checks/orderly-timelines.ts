@@ -10,14 +10,14 @@ export const ORDERLY_TIMELINES: Guarantee = {
     'unsorted-timeline': 'A timeline shows an older tweet above a newer one.',
     'doubled-tweet': 'A timeline shows a tweet twice.',
     'phantom-tweet': 'A timeline shows a tweet that was never posted.',
-    'altered-tweet': 'A timeline shows a tweet with another id or author than it was posted with.',
+    'altered-tweet': 'A timeline shows a tweet with another id, author or text than it was posted with.',
     'unrequested-tweet': 'A timeline shows a tweet by an author whom its user never asked to follow.',
     'overlong-timeline': 'A timeline has more tweets than its limit.',
   },
   check: checkOrderlyTimelines,
 };
 
-/** Ids fall from tweet to tweet in every timeline, whenever it was shown; texts are distinct, and were written before. O(tweets shown). */
+/** Ids fall from tweet to tweet in every timeline, whenever it was shown; tags are distinct, and were written before. O(tweets shown). */
 export function checkOrderlyTimelines(history: History): Verdict {
   const written = readTweets(history);
   const timelines = readTimelines(history);
@@ -34,7 +34,7 @@ export function checkOrderlyTimelines(history: History): Verdict {
     checkTimeline(timeline, written, findings);
     if (tweets.length > length)
       findings.add('overlong-timeline', () => sentence`${operation} shows more than ${length} tweets.`);
-    for (const author of new Set(tweets.map(([text]) => written.get(text)?.author ?? user))) {
+    for (const author of new Set(tweets.map(([tag]) => written.get(tag)?.author ?? user))) {
       const since = author === user ? 0 : (follows.get(JSON.stringify([user, author])) ?? Infinity);
       if (since > (operation.completion?.index ?? 0))
         findings.add('unrequested-tweet', () => sentence`${operation} shows ${author}, whom ${user} never followed.`);
@@ -54,21 +54,28 @@ function checkTimeline(
   written: ReadonlyMap<string, Tweeted>,
   findings: Findings,
 ): void {
-  const texts = new Set<string>();
-  tweets.forEach(([text, id, author], i) => {
+  const tags = new Set<string>();
+  tweets.forEach(([tag, id, author, text], i) => {
     const above = tweets[i - 1];
-    if (texts.has(text)) findings.add('doubled-tweet', () => sentence`${operation} shows ${text} twice.`);
+    if (tags.has(tag)) findings.add('doubled-tweet', () => sentence`${operation} shows ${tag} twice.`);
     else if (above !== undefined && above[1] < id)
       findings.add(
         'unsorted-timeline',
-        () => sentence`${operation} shows ${text} below ${above[0]}, which has a lower id.`,
+        () => sentence`${operation} shows ${tag} below ${above[0]}, which has a lower id.`,
       );
-    texts.add(text);
-    const tweet = written.get(text);
+    tags.add(tag);
+    const tweet = written.get(tag);
     const isBegun = tweet !== undefined && tweet.operation.invoke.index < (operation.completion?.index ?? Infinity);
     if (!isBegun || tweet.operation.outcome === 'fail')
-      findings.add('phantom-tweet', () => sentence`${operation} shows ${text}, which had not been posted.`);
-    else if (id !== (tweet.id ?? id) || (author ?? tweet.author) !== tweet.author)
-      findings.add('altered-tweet', () => sentence`${operation} shows ${tweet.operation} with another id or author.`);
+      findings.add('phantom-tweet', () => sentence`${operation} shows ${tag}, which had not been posted.`);
+    else if (
+      id !== (tweet.id ?? id) ||
+      (author ?? tweet.author) !== tweet.author ||
+      (text ?? tweet.text) !== tweet.text
+    )
+      findings.add(
+        'altered-tweet',
+        () => sentence`${operation} shows ${tweet.operation} with another id, author or text.`,
+      );
   });
 }

@@ -31,10 +31,10 @@ function check(history: History): Verdict {
     const { f } = operation.invoke;
     const removals = sessions.get(sessionOf(operation)) ?? new Map<string, Invocation>();
     sessions.set(sessionOf(operation), removals);
-    const { text, author } = fieldsOf(operation.invoke, '{ user, device }');
+    const { tag, author } = fieldsOf(operation.invoke, '{ user, device }');
     if (f === 'follow') removals.delete(`unfollow ${String(author)}`);
     if (f === 'follow' || operation.outcome !== 'ok') continue;
-    if (f !== 'timeline') removals.set(`${f} ${String(f === 'delete-tweet' ? text : author)}`, operation);
+    if (f !== 'timeline') removals.set(`${f} ${String(f === 'delete-tweet' ? tag : author)}`, operation);
     if (f !== 'timeline' || removals.size === 0) continue;
     timelines++;
     for (const [shown] of timelineOf(operation).tweets) {

@@ -41,7 +41,7 @@ function check(history: History, idBoundNanos: number): Verdict {
   const length = readMaxLength(history);
   const written = readTweets(history);
   const deletions = readDeletions(history);
-  const isKept = ({ text }: Tweeted, until: number): boolean => (deletions.get(text)?.invoke.index ?? Infinity) > until;
+  const isKept = ({ tag }: Tweeted, until: number): boolean => (deletions.get(tag)?.invoke.index ?? Infinity) > until;
   const own = new Map<string, Tweeted[]>();
   const findings = new Findings();
   let expected = 0;
@@ -51,7 +51,7 @@ function check(history: History, idBoundNanos: number): Verdict {
     const before = own.get(session) ?? [];
     own.set(session, before);
     if (operation.invoke.f === 'tweet') {
-      const tweet = written.get(String(fieldsOf(operation.invoke, '{ user, device, text }')['text']));
+      const tweet = written.get(String(fieldsOf(operation.invoke, '{ user, device, tag }')['tag']));
       if (tweet !== undefined) before.push(tweet);
       continue;
     }
@@ -60,13 +60,13 @@ function check(history: History, idBoundNanos: number): Verdict {
     const lastMadeBy = last?.id === undefined ? Infinity : endOf(last);
     const since = tweets.length < length ? -Infinity : lastMadeBy + idBoundNanos;
     const recent = before.splice(before.findLastIndex((tweet) => tweet.operation.invoke.time <= since) + 1);
-    const shown = new Set(tweets.map(([text]) => text));
+    const shown = new Set(tweets.map(([tag]) => tag));
     let missing: Tweeted | undefined;
     // Deleted and missing tweets are not put back, so that no later timeline looks at them.
     for (const tweet of recent.filter((it) => isKept(it, operation.completion?.index ?? Infinity))) {
       const isExpected = isAcknowledgedBefore(tweet.operation, operation);
       if (isExpected) expected++;
-      if (isExpected && !shown.has(tweet.text)) missing ??= tweet;
+      if (isExpected && !shown.has(tweet.tag)) missing ??= tweet;
       else before.push(tweet);
     }
     if (missing !== undefined)

@@ -123,8 +123,8 @@ function isFollowed({ decisions, block }: Source, read: Invocation, isDue: (upda
   return false;
 }
 
-function isKept(history: History, { text }: Tweeted, read: Invocation): boolean {
-  const deletion = history.view(readDeletions).get(text);
+function isKept(history: History, { tag }: Tweeted, read: Invocation): boolean {
+  const deletion = history.view(readDeletions).get(tag);
   return deletion === undefined || !mayPrecede(deletion, read);
 }
 
@@ -155,13 +155,13 @@ function checkFreshTimelines(history: History, { staleMicros, idBoundMicros }: F
     if (!isFaultFree(timeline.operation)) return [];
     const deadline = timeline.operation.invoke.time - staleMicros * 1000;
     const isDue = (follow: Invocation): boolean => follow.outcome === 'ok' && resultOf(follow).time < deadline;
-    const shown = new Set(timeline.tweets.map(([text]) => text));
+    const shown = new Set(timeline.tweets.map(([tag]) => tag));
     return [
       ...[...shown]
-        .flatMap((text) => history.view(readDeletions).get(text) ?? [])
+        .flatMap((tag) => history.view(readDeletions).get(tag) ?? [])
         .map((deletion) => visibility(deletion, false)),
-      ...undisplaced(history, timeline, isDue, idBoundMicros * 1000).map(({ text, operation }) =>
-        visibility(operation, shown.has(text)),
+      ...undisplaced(history, timeline, isDue, idBoundMicros * 1000).map(({ tag, operation }) =>
+        visibility(operation, shown.has(tag)),
       ),
     ];
   };
@@ -202,14 +202,14 @@ function undisplaced(
 function newerThanLast(history: History, timeline: ShownTimeline): readonly Entry[] {
   const read = timeline.operation;
   const oldest = timeline.tweets[history.view(readMaxLength) - 1]?.[1] ?? 0n;
-  const shown = new Set(timeline.tweets.map(([text]) => text));
+  const shown = new Set(timeline.tweets.map(([tag]) => tag));
   const isDue = (update: Invocation): boolean => isAcknowledgedBefore(update, read);
   let seen: Tweeted | undefined;
   for (const { tweets, highest } of sourcesOf(history, timeline).filter((source) => isFollowed(source, read, isDue)))
     for (let i = countPreceding(tweets, read) - 1; i >= 0 && highest[i]! >= oldest; i--) {
       const tweet = tweets[i]!;
       if (!isDue(tweet.operation) || (tweet.id ?? 0n) < oldest || !isKept(history, tweet, read)) continue;
-      if (!shown.has(tweet.text)) return [visibility(tweet.operation, false)];
+      if (!shown.has(tweet.tag)) return [visibility(tweet.operation, false)];
       seen = tweet;
     }
   return seen === undefined ? [] : [visibility(seen.operation)];
@@ -217,19 +217,18 @@ function newerThanLast(history: History, timeline: ShownTimeline): readonly Entr
 
 function measureResurrectedTweets(history: History): Measure {
   const lastShown = new Map<string, Invocation>();
-  for (const { tweets, operation } of readTimelines(history))
-    for (const [text] of tweets) lastShown.set(text, operation);
+  for (const { tweets, operation } of readTimelines(history)) for (const [tag] of tweets) lastShown.set(tag, operation);
   const deleted = groupBy(
     history.of('delete-tweet').filter(({ outcome }) => outcome === 'ok'),
-    ({ invoke }) => String(fieldsOf(invoke, '{ user, text }')['text']),
+    ({ invoke }) => String(fieldsOf(invoke, '{ user, tag }')['tag']),
   );
   let observed = 0;
   let example: Sentence | undefined;
-  for (const [text, deletions] of deleted) {
-    const read = lastShown.get(text);
+  for (const [tag, deletions] of deleted) {
+    const read = lastShown.get(tag);
     if (read === undefined || !deletions.some((deletion) => isAcknowledgedBefore(deletion, read))) continue;
     observed++;
-    example ??= sentence`${read} shows ${text}, whose deletion was acknowledged before the read began`;
+    example ??= sentence`${read} shows ${tag}, whose deletion was acknowledged before the read began`;
   }
   return { observed, of: deleted.size, example };
 }

@@ -1,8 +1,9 @@
 import { fieldsOf, type History, invalidValue, type Invocation, plannedSetting, resultOf } from 'capcheck/checkers';
 
-/** An attempt to write a tweet. Workloads write each text once, since an unacknowledged tweet has no known id. */
+/** An attempt to write a tweet. Its tag is unique, unlike its text, and known even if its id is not. */
 export interface Tweeted {
-  readonly text: string;
+  readonly tag: string;
+  readonly text: unknown;
   readonly author: string;
   readonly operation: Invocation;
   /** Undefined if the write was not acknowledged. */
@@ -13,7 +14,7 @@ export interface Tweeted {
 export interface ShownTimeline {
   readonly user: string;
   readonly device: unknown;
-  readonly tweets: readonly (readonly [text: string, id: bigint, author?: unknown])[];
+  readonly tweets: readonly (readonly [tag: string, id: bigint, author?: unknown, text?: unknown])[];
   readonly operation: Invocation;
 }
 
@@ -23,7 +24,7 @@ export type IdBound = {
   readonly idBoundMicros: number;
 };
 
-const TIMELINE = '{ user, device, tweets: [[text, id, author], …] }';
+const TIMELINE = '{ user, device, tweets: [[tag, id, author, text], …] }';
 
 /** The maximum length of a timeline, which differs from plan to plan. Unbounded if the plan has none. */
 export function readMaxLength(history: History): number {
@@ -37,7 +38,7 @@ export function sessionOf({ invoke }: Invocation): string {
 }
 
 /**
- * All tweets by text, in the order of their invocations.
+ * All tweets by tag, in the order of their invocations.
  *
  * @throws HistoryError if an id is not a string of digits
  */
@@ -48,11 +49,11 @@ export function readTweets(history: History): ReadonlyMap<string, Tweeted> {
 function parseTweets(history: History): ReadonlyMap<string, Tweeted> {
   return new Map(
     history.of('tweet').map((operation) => {
-      const { user, text } = fieldsOf(operation.invoke, '{ user, text }');
-      const name = String(text);
+      const { user, tag, text = tag } = fieldsOf(operation.invoke, '{ user, tag }');
+      const name = String(tag);
       const isKnown = operation.outcome === 'ok';
-      const id = isKnown ? idOf(fieldsOf(resultOf(operation), '{ user, text, id }')['id'], operation) : undefined;
-      return [name, { text: name, author: String(user), operation, id }];
+      const id = isKnown ? idOf(fieldsOf(resultOf(operation), '{ user, tag, id }')['id'], operation) : undefined;
+      return [name, { tag: name, text, author: String(user), operation, id }];
     }),
   );
 }
@@ -62,12 +63,12 @@ export function endOf({ operation }: Tweeted): number {
   return operation.completion?.time ?? Number.MAX_VALUE;
 }
 
-/** The first attempt to delete each tweet, by its text. */
+/** The first attempt to delete each tweet, by its tag. */
 export function readDeletions(history: History): ReadonlyMap<string, Invocation> {
   const deletions = new Map<string, Invocation>();
   for (const deletion of history.of('delete-tweet')) {
-    const text = String(fieldsOf(deletion.invoke, '{ user, text }')['text']);
-    if (deletion.outcome !== 'fail' && !deletions.has(text)) deletions.set(text, deletion);
+    const tag = String(fieldsOf(deletion.invoke, '{ user, tag }')['tag']);
+    if (deletion.outcome !== 'fail' && !deletions.has(tag)) deletions.set(tag, deletion);
   }
   return deletions;
 }
@@ -86,8 +87,8 @@ export function timelineOf(operation: Invocation): ShownTimeline {
   const { user, device, tweets } = fieldsOf(result, TIMELINE);
   const isShown = (tweet: unknown): boolean => Array.isArray(tweet) && typeof tweet[0] === 'string';
   if (!Array.isArray(tweets) || !tweets.every(isShown)) throw invalidValue(result, TIMELINE);
-  const shown = (tweets as readonly (readonly [string, unknown, unknown])[]).map(
-    ([text, id, author]) => [text, idOf(id, operation), author] as const,
+  const shown = (tweets as readonly (readonly [string, unknown, unknown, unknown])[]).map(
+    ([tag, id, author, text]) => [tag, idOf(id, operation), author, text] as const,
   );
   return { user: String(user), device, tweets: shown, operation };
 }

@@ -1,5 +1,6 @@
 import {
   type Anomaly,
+  cite,
   compareEffects,
   type EffectCounts,
   type Exercised,
@@ -32,10 +33,11 @@ export const NO_MISDELIVERY: Guarantee = aboutDisplays(
 
 export const NO_PHANTOM_MESSAGE: Guarantee = aboutDisplays(
   'no-phantom-message',
-  'Every message that is shown was written by its displayed sender, and its send did not fail.',
+  'Every message that is shown was written with that text by its displayed sender, and its send did not fail.',
   {
     'phantom-message': 'A user was shown a message that nobody had written.',
     'forged-message': 'A message was shown under the name of someone who had not written it.',
+    'altered-message': 'A message was shown with another text than it was written with.',
     'failed-message': 'A message was shown although its send had been reported as failed.',
   },
   ({ effects, failed }) => [{ shown: effects, failed }, effects === 0 ? NONE_SHOWN : undefined],
@@ -80,11 +82,11 @@ function compareDisplays(history: History): Comparison {
   const findings = new Findings();
   const counts = compareEffects(
     {
-      attempts: messages.map(({ operation, body, from, to, acknowledged = null }) => {
-        return { operation, id: body, scope: to, content: from, sender: from, acknowledged };
+      attempts: messages.map(({ operation, tag, from, to, acknowledged = null }) => {
+        return { operation, id: tag, scope: to, content: from, sender: from, acknowledged };
       }),
-      deliveries: history.view(readDisplays).map(({ report, user, body, from }) => {
-        return { by: report, scope: user, ids: [body], contents: [from] };
+      deliveries: history.view(readDisplays).map(({ report, user, tag, from }) => {
+        return { by: report, scope: user, ids: [tag], contents: [from] };
       }),
       due: 'drained',
       order: 'per-sender',
@@ -101,6 +103,14 @@ function compareDisplays(history: History): Comparison {
     },
     findings,
   );
+  for (const { user, tag, text, report } of history.view(readDisplays)) {
+    const sent = history.view(readMessages).get(tag);
+    if (sent !== undefined && sent.text !== text)
+      findings.add(
+        'altered-message',
+        () => sentence`${user} was shown ${tag} of ${sent.operation} as ${cite.value(text)}${cite.entries(report)}.`,
+      );
+  }
   const failed = messages.filter(({ operation }) => operation.outcome === 'fail').length;
   return { ...counts, anomalies: findings.all(), recipients: new Set(messages.map(({ to }) => to)).size, failed };
 }

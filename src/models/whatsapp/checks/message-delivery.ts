@@ -34,16 +34,16 @@ export function checkNoLostMessage(history: History): Verdict {
   const shown = readFirstDisplays(history);
   const findings = new Findings();
   let due = 0;
-  for (const { body, from, to, operation, acknowledged } of messages.values()) {
+  for (const { tag, from, to, operation, acknowledged } of messages.values()) {
     const look = looks.get(to)?.look;
     if (acknowledged === undefined || look === undefined) continue;
     const deadline = deadlineOf(to, acknowledged);
     if (deadline > look.invoke.time) continue;
     due++;
-    const display = shown.get(keyOf(to, body));
+    const display = shown.get(keyOf(to, tag));
     const sending = (): Sentence =>
       withEvidence(
-        sentence`Message ${body} from ${from} to ${to} was acknowledged${cite.entries(acknowledged)}`,
+        sentence`Message ${tag} from ${from} to ${to} was acknowledged${cite.entries(acknowledged)}`,
         operation,
       );
     if (display === undefined || display.index > (look.completion?.index ?? Infinity))
@@ -80,7 +80,7 @@ export function checkUniqueMessageIds(history: History): Verdict {
     else
       findings.add('duplicate-id', () =>
         withEvidence(
-          sentence`Messages ${other.body} from ${other.from} and ${message.body} from ${message.from} both have the id ${cite.value(message.id)}.`,
+          sentence`Messages ${other.tag} from ${other.from} and ${message.tag} from ${message.from} both have the id ${cite.value(message.id)}.`,
           other.operation,
           message.operation,
         ),

@@ -1,11 +1,21 @@
-import { arrayOf, type History, type Invocation, oneOf, type Operation, readFields, resultOf } from 'capcheck/checkers';
+import {
+  arrayOf,
+  fieldsOf,
+  type History,
+  type Invocation,
+  oneOf,
+  type Operation,
+  readFields,
+  resultOf,
+} from 'capcheck/checkers';
 
-const TEXTS = arrayOf('string');
-const TICK = { user: 'string', body: 'string', tick: oneOf('sent', 'delivered', 'read') } as const;
+const TAGS = arrayOf('string');
+const TICK = { user: 'string', tag: 'string', tick: oneOf('sent', 'delivered', 'read') } as const;
 
-/** A message that a user wrote. Its body is unique in the history. */
+/** A message that a user wrote. Its tag is unique in the history, unlike its text. */
 export interface SentMessage {
-  readonly body: string;
+  readonly tag: string;
+  readonly text: unknown;
   readonly from: string;
   readonly to: string;
   /** The id that the sending device gave it; undefined until the `send` operation completes. */
@@ -19,7 +29,8 @@ export interface SentMessage {
 export interface Display {
   readonly user: string;
   readonly from: string;
-  readonly body: string;
+  readonly tag: string;
+  readonly text: unknown;
   readonly id: string;
   readonly report: Operation;
 }
@@ -27,27 +38,27 @@ export interface Display {
 /** A tick that a sender saw: the delivery state of one message. */
 export interface ObservedTick {
   readonly user: string;
-  readonly body: string;
+  readonly tag: string;
   readonly tick: 'sent' | 'delivered' | 'read';
   readonly report: Operation;
 }
 
-/** All messages by body, in the order in which they were written. O(messages + ticks). */
+/** All messages by tag, in the order in which they were written. O(messages + ticks). */
 export function readMessages(history: History): ReadonlyMap<string, SentMessage> {
   const firstTicks = new Map<string, Operation>();
-  for (const { user, body, report } of history.view(readTicks)) {
-    const key = `${user} ${body}`;
+  for (const { user, tag, report } of history.view(readTicks)) {
+    const key = `${user} ${tag}`;
     if (!firstTicks.has(key)) firstTicks.set(key, report);
   }
   const messages = new Map<string, SentMessage>();
   for (const operation of history.of('send')) {
-    const { from, to, bodies } = readFields(operation.invoke, { from: 'string', to: 'string', bodies: TEXTS });
-    const { ids } = readFields(resultOf(operation), { ids: isOptionalTexts });
-    bodies.forEach((body, i) => {
-      const ticked = firstTicks.get(`${from} ${body}`);
+    const { from, to, tags } = readFields(operation.invoke, { from: 'string', to: 'string', tags: TAGS });
+    const { ids } = readFields(resultOf(operation), { ids: isOptionalTags });
+    tags.forEach((tag, i) => {
+      const ticked = firstTicks.get(`${from} ${tag}`);
       const ended = operation.outcome === 'ok' ? operation.completion : undefined;
       const acknowledged = earlier(ticked, ended);
-      messages.set(body, { body, from, to, id: ids?.[i], operation, acknowledged });
+      messages.set(tag, { tag, text: textOf(operation.invoke, tag), from, to, id: ids?.[i], operation, acknowledged });
     });
   }
   return messages;
@@ -56,26 +67,30 @@ export function readMessages(history: History): ReadonlyMap<string, SentMessage>
 /** Displays of messages, in history order. */
 export function readDisplays(history: History): readonly Display[] {
   return history.observations('displayed').map((report) => {
-    const { user, from, body, id } = readFields(report, {
+    const { user, from, tag, id } = readFields(report, {
       user: 'string',
       from: 'string',
-      body: 'string',
+      tag: 'string',
       id: 'string',
     });
-    return { user, from, body, id, report };
+    return { user, from, tag, text: textOf(report, tag), id, report };
   });
 }
 
 /** Ticks, in history order. */
 export function readTicks(history: History): readonly ObservedTick[] {
   return history.observations('tick').map((report) => {
-    const { user, body, tick } = readFields(report, TICK);
-    return { user, body, tick, report };
+    const { user, tag, tick } = readFields(report, TICK);
+    return { user, tag, tick, report };
   });
 }
 
-function isOptionalTexts(value: unknown): value is readonly string[] | undefined {
-  return value === undefined || TEXTS(value);
+function textOf(entry: Operation, tag: string): unknown {
+  return fieldsOf(entry, '{ text }')['text'] ?? tag;
+}
+
+function isOptionalTags(value: unknown): value is readonly string[] | undefined {
+  return value === undefined || TAGS(value);
 }
 
 function earlier(a: Operation | undefined, b: Operation | undefined): Operation | undefined {
@@ -84,27 +99,27 @@ function earlier(a: Operation | undefined, b: Operation | undefined): Operation 
 }
 
 /** Map key for a message of a user. */
-export function keyOf(user: string, body: string): string {
-  return `${user} ${body}`;
+export function keyOf(user: string, tag: string): string {
+  return `${user} ${tag}`;
 }
 
-/** The first display of each message, by recipient and body (see `keyOf`). */
+/** The first display of each message, by recipient and tag (see `keyOf`). */
 export function readFirstDisplays(history: History): ReadonlyMap<string, Operation> {
   const first = new Map<string, Operation>();
-  for (const { user, body, report } of history.view(readDisplays)) {
-    const key = keyOf(user, body);
+  for (const { user, tag, report } of history.view(readDisplays)) {
+    const key = keyOf(user, tag);
     if (!first.has(key)) first.set(key, report);
   }
   return first;
 }
 
-/** The first successful `open` of a chat that returned each message, by recipient and body (see `keyOf`). */
+/** The first successful `open` of a chat that returned each message, by recipient and tag (see `keyOf`). */
 export function readFirstReadings(history: History): ReadonlyMap<string, Invocation> {
   const first = new Map<string, Invocation>();
   for (const open of history.of('open')) {
     if (open.outcome !== 'ok') continue;
-    const { user, bodies } = readFields(resultOf(open), { user: 'string', bodies: TEXTS });
-    for (const body of bodies) if (!first.has(keyOf(user, body))) first.set(keyOf(user, body), open);
+    const { user, tags } = readFields(resultOf(open), { user: 'string', tags: TAGS });
+    for (const tag of tags) if (!first.has(keyOf(user, tag))) first.set(keyOf(user, tag), open);
   }
   return first;
 }

@@ -35,7 +35,7 @@ export const SESSION_ISOLATION: Guarantee = {
 const SHAPE = { session: 'string', user: 'string', incarnation: 'number', event: 'string' } as const;
 
 /** An event of a session, as its server reports it. */
-interface SessionEvent {
+export interface SessionEvent {
   readonly server: string;
   readonly session: string;
   readonly user: string;
@@ -56,7 +56,7 @@ export function checkSessionIsolation(history: History): Verdict {
   const live = new Map<string, Map<string, SessionEvent>>();
   const exercised = { sessions: 0, crashes: 0, othersLive: 0 };
   let crash: SessionEvent | undefined;
-  const events = readEvents(history);
+  const events = history.view(readSessionEvents);
   for (const event of events) {
     const others = liveOf(live, event);
     others.delete(event.session);
@@ -136,14 +136,15 @@ function readGarbled(history: History): ReadonlyMap<unknown, number> {
   return first;
 }
 
-function readEvents(history: History): readonly SessionEvent[] {
+export function readSessionEvents(history: History): readonly SessionEvent[] {
   return history.observations('session').map((report) => {
     const { session, user, incarnation, event } = readFields(report, SHAPE);
     return { server: String(report.process), session, user, incarnation, event, report };
   });
 }
 
-function liveOf(
+/** The open sessions of the server of an event, by id. */
+export function liveOf(
   live: Map<string, Map<string, SessionEvent>>,
   { server, incarnation }: SessionEvent,
 ): Map<string, SessionEvent> {

@@ -53,35 +53,35 @@ export function checkTruthfulTicks(history: History): Verdict {
   const read = readFirstReadings(history);
   const findings = new Findings();
   const ranks = new Map<string, number>();
-  /** Index of the first tick of each rank, by rank and body. */
+  /** Index of the first tick of each rank, by rank and tag. */
   const reached = new Map<string, number>();
   const seen = { sent: 0, delivered: 0, read: 0 };
   for (const tick of history.view(readTicks)) {
     seen[tick.tick]++;
-    const { user, body, report } = tick;
-    const sent = messages.get(body);
+    const { user, tag, report } = tick;
+    const sent = messages.get(tag);
     if (sent === undefined || sent.from !== user || sent.operation.invoke.index > report.index) {
       add(findings, 'foreign-tick', tick, sentence`but had not written that message`);
       continue;
     }
-    const key = keyOf(sent.to, body);
+    const key = keyOf(sent.to, tag);
     if (tick.tick !== 'sent' && (shown.get(key)?.index ?? Infinity) > report.index)
       add(findings, 'early-delivered-tick', tick, sentence`before it was shown to ${sent.to}`, shown.get(key));
     if (tick.tick === 'read' && (read.get(key)?.invoke.index ?? Infinity) > report.index)
       add(findings, 'early-read-tick', tick, sentence`before ${sent.to} had read it`, read.get(key)?.invoke);
-    const before = ranks.get(body) ?? 0;
+    const before = ranks.get(tag) ?? 0;
     if (RANK[tick.tick] <= before)
       add(findings, 'tick-went-back', tick, sentence`although it had already reached that state`);
-    ranks.set(body, Math.max(before, RANK[tick.tick]));
-    for (let rank = before + 1; rank <= RANK[tick.tick]; rank++) reached.set(`${rank} ${body}`, report.index);
+    ranks.set(tag, Math.max(before, RANK[tick.tick]));
+    for (let rank = before + 1; rank <= RANK[tick.tick]; rank++) reached.set(`${rank} ${tag}`, report.index);
   }
   let due = 0;
   for (const { sent, tick, since, look } of dueTicks(history, messages, shown, read)) {
     due++;
-    if ((reached.get(`${RANK[tick]} ${sent.body}`) ?? Infinity) < (look.completion?.index ?? Infinity)) continue;
+    if ((reached.get(`${RANK[tick]} ${sent.tag}`) ?? Infinity) < (look.completion?.index ?? Infinity)) continue;
     findings.add(`missing-${tick}-tick`, () =>
       withEvidence(
-        sentence`${sent.to} had ${tick === 'read' ? sentence`read` : sentence`been shown`} ${sent.body}${cite.entries(since)}, but ${sent.from} had not seen it marked as ${tick} when ${look} completed.`,
+        sentence`${sent.to} had ${tick === 'read' ? sentence`read` : sentence`been shown`} ${sent.tag}${cite.entries(since)}, but ${sent.from} had not seen it marked as ${tick} when ${look} completed.`,
         sent.operation,
       ),
     );
@@ -97,14 +97,14 @@ export function checkTruthfulTicks(history: History): Verdict {
 function add(
   findings: Findings,
   kind: string,
-  { user, body, tick, report }: ObservedTick,
+  { user, tag, tick, report }: ObservedTick,
   problem: Sentence,
   late?: Operation,
 ): void {
   findings.add(
     kind,
     () =>
-      sentence`${user} saw ${body} marked as ${tick}${cite.entries(report)}, ${problem}${late === undefined ? sentence`` : cite.entries(late)}.`,
+      sentence`${user} saw ${tag} marked as ${tick}${cite.entries(report)}, ${problem}${late === undefined ? sentence`` : cite.entries(late)}.`,
   );
 }
 
@@ -121,8 +121,8 @@ interface DueTick {
  * Ticks that must have arrived: the display or opening was followed by a full delivery window, without faults and with
  * both devices reachable, before the last looks of both users.
  *
- * @param shown first display of each message, by recipient and body
- * @param read first opening of a chat that returned the message, by recipient and body
+ * @param shown first display of each message, by recipient and tag
+ * @param read first opening of a chat that returned the message, by recipient and tag
  */
 function* dueTicks(
   history: History,
@@ -138,7 +138,7 @@ function* dueTicks(
     const dueUntilNanos = Math.min(sender.dueUntilNanos, recipient.dueUntilNanos);
     const isDue = (since: Operation | undefined): since is Operation =>
       since !== undefined && since.time <= dueUntilNanos;
-    const key = keyOf(sent.to, sent.body);
+    const key = keyOf(sent.to, sent.tag);
     const display = shown.get(key);
     const opening = read.get(key)?.completion;
     if (isDue(display)) yield { sent, tick: 'delivered', since: display, look: sender.look };

@@ -44,12 +44,12 @@ export function checkUnreadMessages(history: History): Verdict {
         );
       continue;
     }
-    const { with: other, bodies } = readFields(result, { with: 'string', bodies: arrayOf('string') });
+    const { with: other, tags } = readFields(result, { with: 'string', tags: arrayOf('string') });
     const since = lastOpened.get(`${user} ${other}`) ?? -1;
     lastOpened.set(`${user} ${other}`, result.index);
-    const unread = before.filter(({ from, report }) => from === other && report.index > since).map(({ body }) => body);
+    const unread = before.filter(({ from, report }) => from === other && report.index > since).map(({ tag }) => tag);
     read += unread.length;
-    if (!sameValue(bodies, unread))
+    if (!sameValue(tags, unread))
       findings.add(
         'wrong-unread-messages',
         () => sentence`${operation} is wrong: the unread messages from ${other} were ${cite.value(unread)}.`,

@@ -36,9 +36,9 @@ const tweeting: fc.Arbitrary<History> = fc
     steps.forEach(({ client, offset }, i) => {
       const isOpen = open.delete(client);
       if (isOpen)
-        recording.complete(client, 'ok', { user: `u${client}`, text: `t${i}`, id: String(10 * i + 10 * offset) });
+        recording.complete(client, 'ok', { user: `u${client}`, tag: `t${i}`, id: String(10 * i + 10 * offset) });
       else {
-        recording.invoke(client, 'tweet', { user: `u${client}`, text: `t${i}` });
+        recording.invoke(client, 'tweet', { user: `u${client}`, tag: `t${i}` });
         open.add(client);
       }
     });
@@ -69,14 +69,14 @@ const reading: fc.Arbitrary<History> = fc
   })
   .map(({ steps, hidden }) => {
     const recording = start();
-    const texts: string[] = [];
+    const tags: string[] = [];
     steps.forEach(({ user, f, isKnown }, i) => {
-      const text = f === 'tweet' ? `t${i}` : (texts[0] ?? 't');
-      const value = { user, author: user === 'u1' ? 'u2' : 'u1', text };
-      if (f === 'tweet') texts.push(text);
+      const tag = f === 'tweet' ? `t${i}` : (tags[0] ?? 't');
+      const value = { user, author: user === 'u1' ? 'u2' : 'u1', tag };
+      if (f === 'tweet') tags.push(tag);
       recording.invoke(i, f, value).complete(i, isKnown ? 'ok' : 'info', { ...value, id: String(i) });
     });
-    const tweets = texts.filter((_, i) => !hidden.includes(i)).map((text) => [text, text.slice(1)]);
+    const tweets = tags.filter((_, i) => !hidden.includes(i)).map((tag) => [tag, tag.slice(1)]);
     return recording.final().perform(99, 'timeline', { user: 'u1' }, { user: 'u1', tweets }).history();
   });
 
@@ -98,14 +98,14 @@ const alone: fc.Arbitrary<History> = fc
   .map((steps) => {
     const recording = start();
     const user = { user: 'u1', device: 1 };
-    const texts: string[] = [];
+    const tags: string[] = [];
     steps.forEach(({ f, hidden, isSwapped }, i) => {
       if (f === 'tweet') {
-        texts.unshift(`t${i}`);
-        recording.perform(0, f, { ...user, text: `t${i}` }, { ...user, text: `t${i}`, id: String(i) });
-      } else if (f === 'delete-tweet') recording.perform(0, f, { ...user, text: texts.at(-1) ?? 't' });
+        tags.unshift(`t${i}`);
+        recording.perform(0, f, { ...user, tag: `t${i}` }, { ...user, tag: `t${i}`, id: String(i) });
+      } else if (f === 'delete-tweet') recording.perform(0, f, { ...user, tag: tags.at(-1) ?? 't' });
       else {
-        const tweets = texts.filter((_, place) => !hidden.includes(place)).map((text) => [text, text.slice(1)]);
+        const tweets = tags.filter((_, place) => !hidden.includes(place)).map((tag) => [tag, tag.slice(1)]);
         recording.perform(0, f, user, { ...user, tweets: isSwapped ? tweets.reverse() : tweets });
       }
     });
@@ -131,7 +131,7 @@ test.each([
 ])('a full timeline without an own tweet that is %s: %s', (_, shown, verdict) => {
   const user = { user: 'u1', device: 1 };
   const recording = start();
-  for (const i of [1, 2, 3, 4]) recording.wait(10).perform(0, 'tweet', { ...user, text: `t${i}`, id: `${i}` });
+  for (const i of [1, 2, 3, 4]) recording.wait(10).perform(0, 'tweet', { ...user, tag: `t${i}`, id: `${i}` });
   recording.perform(0, 'timeline', user, { ...user, tweets: shown.map((i) => [`t${i}`, `${i}`]) });
   expect(checkReadYourTweets(recording.history()).verdict).toBe(verdict);
 });

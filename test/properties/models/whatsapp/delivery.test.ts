@@ -26,7 +26,7 @@ import {
 const RUNS = 3_000;
 
 const USERS = ['c1', 'c2', 'c3'] as const;
-const BODIES = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
+const TAGS = ['a', 'b', 'c', 'd', 'e', 'f'] as const;
 
 /** One random step; the meaning of its numbers depends on its kind. */
 interface Turn {
@@ -59,7 +59,7 @@ function histories(maxLength: number, ...kinds: readonly Turn['kind'][]): fc.Arb
 /** Converts turns to a history. Bodies are assigned in order, and most displays and ticks refer to written messages. */
 class Scribe {
   readonly recording: Recording = new Recording();
-  readonly #written: { readonly from: string; readonly to: string; readonly body: string }[] = [];
+  readonly #written: { readonly from: string; readonly to: string; readonly tag: string }[] = [];
   readonly #open = new Map<number, object>();
   readonly #processes = [0, 1, 2];
   #used = 0;
@@ -73,11 +73,11 @@ class Scribe {
     const isBusy = this.#open.has(turn.user);
     switch (turn.kind) {
       case 'send': {
-        if (isBusy || this.#used >= BODIES.length) return;
-        const bodies = BODIES.slice(this.#used, (this.#used += turn.isRight ? 1 : 2));
-        for (const body of bodies) this.#written.push({ from: user, to: other, body });
-        const value = { from: user, to: other, bodies };
-        this.#open.set(turn.user, { ...value, ids: bodies.map((body) => (turn.i === 0 ? 'same' : body)) });
+        if (isBusy || this.#used >= TAGS.length) return;
+        const tags = TAGS.slice(this.#used, (this.#used += turn.isRight ? 1 : 2));
+        for (const tag of tags) this.#written.push({ from: user, to: other, tag });
+        const value = { from: user, to: other, tags };
+        this.#open.set(turn.user, { ...value, ids: tags.map((tag) => (turn.i === 0 ? 'same' : tag)) });
         return void recording.invoke(process, 'send', value);
       }
       case 'end': {
@@ -89,21 +89,21 @@ class Scribe {
         return;
       }
       case 'display': {
-        const { from, to, body } = this.#written[turn.i] ?? { from: user, to: other, body: BODIES[turn.i] ?? 'a' };
+        const { from, to, tag } = this.#written[turn.i] ?? { from: user, to: other, tag: TAGS[turn.i] ?? 'a' };
         const wrong = { user: other, from: turn.tick === 'read' ? other : from };
         const shown = turn.isRight ? { user: to, from } : wrong;
-        return void recording.observe(shown.user, 'displayed', { ...shown, body, id: body });
+        return void recording.observe(shown.user, 'displayed', { ...shown, tag, id: tag });
       }
       case 'tick': {
-        const { from, body } = this.#written[turn.i] ?? { from: user, body: BODIES[turn.i] ?? 'a' };
+        const { from, tag } = this.#written[turn.i] ?? { from: user, tag: TAGS[turn.i] ?? 'a' };
         const at = turn.isRight ? from : other;
-        return void recording.observe(at, 'tick', { user: at, body, id: body, tick: turn.tick });
+        return void recording.observe(at, 'tick', { user: at, tag, id: tag, tick: turn.tick });
       }
       case 'open': {
         if (isBusy) return;
-        const bodies = this.#written.filter(({ to }) => to === user).map(({ body }) => body);
+        const tags = this.#written.filter(({ to }) => to === user).map(({ tag }) => tag);
         const value = { user, with: other };
-        return void recording.perform(process, 'open', value, { ...value, bodies: bodies.slice(0, turn.i) });
+        return void recording.perform(process, 'open', value, { ...value, tags: tags.slice(0, turn.i) });
       }
       case 'look':
         if (isBusy) return;

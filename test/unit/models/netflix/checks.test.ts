@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { fallbacksEnd } from '../../../../src/models/netflix/checks/fallbacks-end.ts';
+import { REGISTRY_RECOVERY } from '../../../../src/models/netflix/checks/registry-recovery.ts';
 import { validAnswers } from '../../../../src/models/netflix/checks/valid-answers.ts';
 import { summaryOf } from '../../../helpers/anomalies.ts';
 import { Recording } from '../../../helpers/recording.ts';
@@ -67,4 +68,12 @@ test('fallbacks-end: a gateway personalizes some of its final pages', () => {
     summaryOf(FALLBACKS_END.check(browse(browse(start().heal().final(), [], POPULAR), [], second).history()));
   expect(summary(PERSONAL)).toBe('vacuous');
   expect(summary(POPULAR)).toBe('violated lasting-fallback');
+});
+
+test.each([
+  [[], 'holds'],
+  [['east-profiles'], 'violated expired-instance'],
+])('a registry with the expired leases %j after the recovery: %s', (expired, summary) => {
+  const history = start().heal().observe('east', 'registry', { expired }).history();
+  expect(summaryOf(REGISTRY_RECOVERY.check(history))).toBe(summary);
 });

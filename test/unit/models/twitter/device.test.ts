@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { Device } from '../../../../src/models/twitter/device.ts';
 import { CORRECT } from '../../../../src/models/twitter/variants.ts';
 
-const tweet = (id: number, author = 'c2') => ({ author, text: `t${id}`, id: String(id) });
+const tweet = (id: number, author = 'c2') => ({ author, text: `t${id}`, tag: `t${id}`, id: String(id) });
 const textsOf = (tweets: readonly { readonly text: string }[]): readonly string[] => tweets.map(({ text }) => text);
 
 function phone(length = 800): Device {

@@ -17,7 +17,7 @@ const REQUEST = {
 test('a timeline is complete after a restart, even if its user followed an author before the author tweeted', () => {
   const steps: readonly (readonly [phase: PlannedOperation['phase'], f: string, value: object])[] = [
     ['chaos', 'follow', { device: 1, author: 'c3' }],
-    ['chaos', 'tweet', { device: 1, text: 'hello' }],
+    ['chaos', 'tweet', { device: 1, tag: 'hello' }],
     ['final', 'timeline', { device: 2 }],
   ];
   const operations = steps.map(([phase, f, value], id): PlannedOperation => {
@@ -26,7 +26,7 @@ test('a timeline is complete after a restart, even if its user followed an autho
   const crash = { kind: 'crash', id: 1, atMicros: 1_000_000, durationMicros: 50_000, targets: ['s2'] } as const;
   const { history } = simulate({ ...drawPlan(REQUEST), operations, faults: [crash] });
   const [timeline] = history.of('timeline');
-  expect(timeline?.completion?.value).toMatchObject({ tweets: [['hello', expect.any(String), 'c2']] });
+  expect(timeline?.completion?.value).toMatchObject({ tweets: [['hello', expect.any(String), 'c2', 'hello']] });
   const { guarantees } = checkClaim(history, TWITTER.claim);
   expect(guarantees.find(({ name }) => name === 'complete-timelines')?.verdict.verdict).toBe('holds');
 });
@@ -53,7 +53,7 @@ test('the read that rebuilds a timeline takes the time of a copy for each follow
 test('a server that is cut off from the start accepts tweets, and equal texts are different tweets', () => {
   const plan = drawPlan(REQUEST);
   const operations = ['tweet', 'tweet', 'timeline'].map((f, id): PlannedOperation => {
-    const value = { user: 'c1', device: id, text: 'hello' };
+    const value = { user: 'c1', device: id, tag: `t${id}`, text: 'hello' };
     return { id, client: 'c1', phase: 'chaos', thinkMicros: 100_000, f, value };
   });
   const others = plan.topology.servers.slice(1).map(({ name }) => name);

@@ -16,8 +16,8 @@ type Step = readonly [client: string, thinkMicros: number, f: string, value: unk
 /** When operations of the final phase begin to think. */
 const FINAL = 24 * SECOND;
 
-const write = (client: string, thinkMicros: number, to: string, ...bodies: readonly string[]): Step => {
-  return [client, thinkMicros, 'send', { from: client, to, bodies }];
+const write = (client: string, thinkMicros: number, to: string, ...tags: readonly string[]): Step => {
+  return [client, thinkMicros, 'send', { from: client, to, tags }];
 };
 
 function start(variant: string | null, ...steps: readonly Step[]): Simulation {
@@ -37,14 +37,14 @@ function linesOf(simulation: Simulation, f: string): readonly Operation[] {
   return simulation.recorder.operations.filter((operation) => operation.f === f);
 }
 
-function bodiesShownTo(simulation: Simulation, user: string): readonly string[] {
+function tagsShownTo(simulation: Simulation, user: string): readonly string[] {
   const lines = linesOf(simulation, 'displayed').filter(({ process }) => process === user);
-  return lines.map(({ value }) => (value as { body: string }).body);
+  return lines.map(({ value }) => (value as { tag: string }).tag);
 }
 
-function ticksOf(simulation: Simulation, body: string): readonly string[] {
-  const values = linesOf(simulation, 'tick').map(({ value }) => value as { body: string; tick: string });
-  return values.filter((value) => value.body === body).map(({ tick }) => tick);
+function ticksOf(simulation: Simulation, tag: string): readonly string[] {
+  const values = linesOf(simulation, 'tick').map(({ value }) => value as { tag: string; tick: string });
+  return values.filter((value) => value.tag === tag).map(({ tick }) => tick);
 }
 
 function broken(simulation: Simulation): readonly string[] {
@@ -61,7 +61,7 @@ test('a message to another region: one tick, shown, two ticks, read, blue ticks'
     { user: 'c2', with: 'c1' },
   ]);
   simulation.kernel.runUntil(5 * SECOND);
-  expect(bodiesShownTo(simulation, 'c2')).toEqual(['hello']);
+  expect(tagsShownTo(simulation, 'c2')).toEqual(['hello']);
   expect(ticksOf(simulation, 'hello')).toEqual(['sent', 'delivered', 'read']);
 });
 
@@ -78,13 +78,13 @@ describe('regions that are cut off from each other', () => {
     }
     simulation.kernel.runUntil(6 * SECOND);
     expect(linesOf(simulation, 'send').map(({ type }) => type)).toEqual(['invoke', 'ok', 'invoke', 'ok']);
-    expect(bodiesShownTo(simulation, 'c2')).toEqual([]);
+    expect(tagsShownTo(simulation, 'c2')).toEqual([]);
     for (const [a, b] of pairs) {
       network.endCut(a, b);
       network.endCut(b, a);
     }
     simulation.kernel.runUntil(9 * SECOND);
-    expect(bodiesShownTo(simulation, 'c2')).toEqual(['a', 'b', 'c']);
+    expect(tagsShownTo(simulation, 'c2')).toEqual(['a', 'b', 'c']);
     expect(broken(simulation)).toEqual([]);
   });
 });
@@ -98,10 +98,10 @@ describe('a device that is away', () => {
   test('gets everything, in order, when it is back', () => {
     const simulation = start(null, ...steps);
     simulation.kernel.runUntil(3 * SECOND);
-    expect(bodiesShownTo(simulation, 'c3')).toEqual([]);
+    expect(tagsShownTo(simulation, 'c3')).toEqual([]);
     expect(ticksOf(simulation, 'a')).toEqual(['sent']);
     simulation.kernel.runUntil(6 * SECOND);
-    expect(bodiesShownTo(simulation, 'c3')).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
+    expect(tagsShownTo(simulation, 'c3')).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
     expect(ticksOf(simulation, 'f')).toEqual(['sent', 'delivered']);
   });
 
@@ -109,7 +109,7 @@ describe('a device that is away', () => {
     const simulation = start('delivered-when-written', ...steps);
     simulation.kernel.runUntil(6 * SECOND);
     expect(ticksOf(simulation, 'a')).toEqual(['sent', 'delivered']);
-    expect(bodiesShownTo(simulation, 'c3')).not.toContain('a');
+    expect(tagsShownTo(simulation, 'c3')).not.toContain('a');
     expect(broken(simulation)).toContain('truthful-ticks');
   });
 });
@@ -117,7 +117,7 @@ describe('a device that is away', () => {
 test('a sleeping app is woken by a notification', () => {
   const simulation = start(null, ['c3', 2 * SECOND, 'sleep', { user: 'c3' }], write('c1', 3 * SECOND, 'c3', 'a'));
   simulation.kernel.runUntil(5 * SECOND);
-  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
+  expect(tagsShownTo(simulation, 'c3')).toEqual(['a']);
 });
 
 test('a lost notification is repeated after the primary’s lease has lapsed and was renewed', () => {
@@ -134,7 +134,7 @@ test('a lost notification is repeated after the primary’s lease has lapsed and
   for (const { name } of stores) simulation.endPause(simulation.nodeNamed(name));
   simulation.kernel.runUntil(11 * SECOND);
   expect(terms()).toEqual(before);
-  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
+  expect(tagsShownTo(simulation, 'c3')).toEqual(['a']);
 });
 
 test('a user who was offline for a long time is notified of a later message immediately', () => {
@@ -143,14 +143,14 @@ test('a user who was offline for a long time is notified of a later message imme
     ['c3', SECOND, 'offline', { user: 'c3', micros: 30 * SECOND }],
     ['c3', 20 * SECOND, 'sleep', { user: 'c3' }, 'final'],
     write('c1', 2 * SECOND, 'c3', 'a'),
-    ['c1', 30 * SECOND, 'send', { from: 'c1', to: 'c3', bodies: ['b'] }, 'final'],
+    ['c1', 30 * SECOND, 'send', { from: 'c1', to: 'c3', tags: ['b'] }, 'final'],
   );
   simulation.kernel.runUntil(FINAL + 35 * SECOND);
-  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a', 'b']);
+  expect(tagsShownTo(simulation, 'c3')).toEqual(['a', 'b']);
 });
 
 test('an idle session that its shard has given up registers again when a notification wakes its device', () => {
-  const simulation = start(null, ['c1', 40 * SECOND, 'send', { from: 'c1', to: 'c3', bodies: ['a'] }, 'final']);
+  const simulation = start(null, ['c1', 40 * SECOND, 'send', { from: 'c1', to: 'c3', tags: ['a'] }, 'final']);
   const { network } = simulation.kernel;
   const links = simulation.nodes.map(({ name }) => [name, 'c3'] as const);
   simulation.kernel.runUntil(FINAL + 39 * SECOND);
@@ -158,7 +158,7 @@ test('an idle session that its shard has given up registers again when a notific
   simulation.kernel.runUntil(FINAL + 42 * SECOND);
   for (const link of links) network.endCut(...link);
   simulation.kernel.runUntil(FINAL + 50 * SECOND);
-  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
+  expect(tagsShownTo(simulation, 'c3')).toEqual(['a']);
 });
 
 test('a message that comes at any moment of an app’s going to sleep wakes it', () => {
@@ -166,7 +166,7 @@ test('a message that comes at any moment of an app’s going to sleep wakes it',
     const sleep: Step = ['c3', 3 * SECOND + laterMicros, 'sleep', { user: 'c3' }];
     const simulation = start(null, sleep, write('c1', 3 * SECOND, 'c3', 'a'));
     simulation.kernel.runUntil(5 * SECOND);
-    return !bodiesShownTo(simulation, 'c3').includes('a');
+    return !tagsShownTo(simulation, 'c3').includes('a');
   });
   expect(notShown).toEqual([]);
 });
@@ -180,7 +180,7 @@ test('an app does not go to sleep with a message that is still to be handed in',
   expect(linesOf(simulation, 'sleep').at(-1)?.type).toBe('ok');
   for (const { name } of stores) simulation.restart(simulation.nodeNamed(name));
   simulation.kernel.runUntil(9 * SECOND);
-  expect(bodiesShownTo(simulation, 'c3')).toEqual(['a']);
+  expect(tagsShownTo(simulation, 'c3')).toEqual(['a']);
 });
 
 test('a message from an offline device is withdrawn: it fails and is never shown', () => {
@@ -195,7 +195,7 @@ test('a message from an offline device is withdrawn: it fails and is never shown
     error: 'never left the device',
     unasked: true,
   });
-  expect(bodiesShownTo(simulation, 'c3')).toEqual([]);
+  expect(tagsShownTo(simulation, 'c3')).toEqual([]);
 });
 
 describe('the server that leads a shard dies', () => {
@@ -214,7 +214,7 @@ describe('the server that leads a shard dies', () => {
     expect(leader).toBeDefined();
     if (leader !== undefined) simulation.loseDisk(leader);
     simulation.kernel.runUntil(9 * SECOND);
-    expect(bodiesShownTo(simulation, 'c3')).toEqual(['a', 'b']);
+    expect(tagsShownTo(simulation, 'c3')).toEqual(['a', 'b']);
   });
 });
 

@@ -108,11 +108,14 @@ test('an acknowledged cell is there at the end; another writer may have overrule
   expect(OVERRULED_WRITES.measure(overruled)).toMatchObject({ observed: 1, of: 1 });
 });
 
-test('triggers run for every cell, in order, and may begin again', () => {
+test('triggers run for every cell, in order, and begin again only after a crash, at the saved offset', () => {
   const begun = (): CellRecording => new CellRecording().trigger(0, 1, 'a');
-  expect(summaryOf(checkTriggerDelivery(begun().trigger(0, 1, 'a').trigger(1, 2, 'b').history()))).toBe('holds');
+  expect(summaryOf(checkTriggerDelivery(begun().trigger(0, 1, 'a', 1).trigger(1, 2, 'b', 1).history()))).toBe('holds');
+  const saved = begun().observe('triggers', 'offset-saved', { shard: 0, next: 1 });
+  for (const repeated of [begun().trigger(0, 1, 'a'), saved.trigger(0, 1, 'a', 1)])
+    expect(summaryOf(checkTriggerDelivery(repeated.history()))).toBe('violated repeated-trigger');
   expect(summaryOf(checkTriggerDelivery(begun().trigger(2, 3, 'c').history()))).toBe('violated skipped-trigger');
-  expect(summaryOf(checkTriggerDelivery(begun().trigger(0, 2, 'b').history()))).toBe('violated reordered-trigger');
+  expect(summaryOf(checkTriggerDelivery(begun().trigger(0, 2, 'b', 1).history()))).toBe('violated reordered-trigger');
   const ended = (): CellRecording => begun().heal().final();
   const isRunning = ended().observe('triggers', 'trigger-offsets', { next: [1] });
   expect(summaryOf(checkTriggerDelivery(isRunning.read(0, [cell(2, 'b')]).history()))).toBe('violated missed-trigger');

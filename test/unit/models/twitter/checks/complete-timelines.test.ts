@@ -8,13 +8,13 @@ const checkCompleteTimelines = COMPLETE_TIMELINES.check;
 type Step = readonly [client: 1 | 2, f: string, value?: object];
 
 const FOLLOW: Step = [1, 'follow', { author: 'u2' }];
-const TWEET: Step = [2, 'tweet', { text: 'hello', id: '5' }];
+const TWEET: Step = [2, 'tweet', { tag: 'hello', id: '5' }];
 
 /** The actions of u1 and u2, then u1's final timeline. */
 function check(steps: readonly Step[], shown: readonly string[], length = 800) {
   const recording = new Recording().planned({ timelineLength: length });
   for (const [client, f, value] of steps) recording.wait(10).perform(client, f, { user: `u${client}`, ...value });
-  const tweets = shown.map((text) => [text, '5']);
+  const tweets = shown.map((tag) => [tag, '5']);
   return checkCompleteTimelines(
     recording.final().perform(0, 'timeline', { user: 'u1' }, { user: 'u1', tweets }).history(),
   );
@@ -40,12 +40,12 @@ test.each<[string, readonly Step[]]>([
 });
 
 test('a deleted tweet', () => {
-  const steps: readonly Step[] = [FOLLOW, TWEET, [2, 'delete-tweet', { text: 'hello' }]];
+  const steps: readonly Step[] = [FOLLOW, TWEET, [2, 'delete-tweet', { tag: 'hello' }]];
   expect(summaryOf(check(steps, ['hello']))).toBe('violated deleted-tweet');
 });
 
 test('later tweets push out earlier ones', () => {
-  const steps: readonly Step[] = [FOLLOW, TWEET, [2, 'tweet', { text: 'again', id: '6' }]];
+  const steps: readonly Step[] = [FOLLOW, TWEET, [2, 'tweet', { tag: 'again', id: '6' }]];
   expect(summaryOf(check(steps, ['again'], 1))).toBe('holds');
   expect(summaryOf(check(steps, ['hello'], 1))).toBe('violated missing-tweet');
 });

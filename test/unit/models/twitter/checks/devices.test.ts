@@ -13,11 +13,11 @@ const PHONE = { user: 'u1', device: 1 };
 /** u1 writes a and b on one phone; `a` is deleted if wanted; then the phone shows these timelines. */
 function phone(isDeleted: boolean, ...timelines: readonly (readonly string[])[]): Recording {
   const recording = new Recording();
-  for (const [text, id] of Object.entries({ a: '1', b: '2' }))
-    recording.perform(0, 'tweet', { ...PHONE, text }, { ...PHONE, text, id });
-  timelines.forEach((texts, i) => {
-    if (i === 1 && isDeleted) recording.perform(0, 'delete-tweet', { ...PHONE, text: 'a' });
-    const tweets = texts.map((text) => [text, text === 'a' ? '1' : '2']);
+  for (const [tag, id] of Object.entries({ a: '1', b: '2' }))
+    recording.perform(0, 'tweet', { ...PHONE, tag }, { ...PHONE, tag, id });
+  timelines.forEach((tags, i) => {
+    if (i === 1 && isDeleted) recording.perform(0, 'delete-tweet', { ...PHONE, tag: 'a' });
+    const tweets = tags.map((tag) => [tag, tag === 'a' ? '1' : '2']);
     recording.perform(0, 'timeline', PHONE, { ...PHONE, tweets });
   });
   return recording;
@@ -28,8 +28,8 @@ test.each([
   [['a', 'b'], 'violated unsorted-timeline', /shows b below a, which has a lower id\.$/],
   [['b', 'b'], 'violated doubled-tweet', /shows b twice\.$/],
   [['b', 'c'], 'violated phantom-tweet', /shows c, which had not been posted\.$/],
-] as const)('a timeline with %j: %s', (texts, summary, message) => {
-  const verdict = checkOrderlyTimelines(phone(false, texts).history());
+] as const)('a timeline with %j: %s', (tags, summary, message) => {
+  const verdict = checkOrderlyTimelines(phone(false, tags).history());
   expect(summaryOf(verdict)).toBe(summary);
   if (message !== undefined) expect(messageOf(verdict)).toMatch(message);
 });
@@ -60,7 +60,7 @@ test('a deleted tweet that has gone does not come back', () => {
 
 /** u2 writes a, u1 makes these decisions about u2, and then the phone of u1 shows a tweet. */
 function showing(tweet: readonly string[], ...decisions: readonly string[]): Recording {
-  const recording = new Recording().perform(1, 'tweet', { user: 'u2', device: 1, text: 'a', id: '1' });
+  const recording = new Recording().perform(1, 'tweet', { user: 'u2', device: 1, tag: 'a', id: '1' });
   for (const f of decisions) recording.perform(0, f, { ...PHONE, author: 'u2' });
   return recording.perform(0, 'timeline', PHONE, { ...PHONE, tweets: [tweet] });
 }
@@ -69,6 +69,8 @@ test.each([
   [['a', '1', 'u2'], ['follow'], 'vacuous'],
   [['a', '2', 'u2'], ['follow'], 'violated altered-tweet'],
   [['a', '1', 'u3'], ['follow'], 'violated altered-tweet'],
+  [['a', '1', 'u2', 'a'], ['follow'], 'vacuous'],
+  [['a', '1', 'u2', 'b'], ['follow'], 'violated altered-tweet'],
   [['a', '1', 'u2'], [], 'violated unrequested-tweet'],
 ])('a timeline with only %j after %j: %s', (tweet, decisions, summary) => {
   expect(summaryOf(checkOrderlyTimelines(showing(tweet, ...decisions).history()))).toBe(summary);
@@ -83,7 +85,7 @@ test.each([
 });
 
 test('a device does not show a tweet that it has deleted', () => {
-  const summary = (...texts: string[]): string => summaryOf(READ_YOUR_REMOVALS.check(phone(true, [], texts).history()));
+  const summary = (...tags: string[]): string => summaryOf(READ_YOUR_REMOVALS.check(phone(true, [], tags).history()));
   expect(summary('b')).toBe('holds');
   expect(summary('b', 'a')).toBe('violated ignored-removal');
 });

@@ -9,7 +9,7 @@ const checkTimeOrderedIds = timeOrderedIds({ idBoundMicros: 1_000_000 }).check;
 function tweets(ids: readonly unknown[], pauseMillis: number): Recording {
   const recording = new Recording();
   ids.forEach((id, i) => {
-    const value = { user: 'u1', text: `t${i}` };
+    const value = { user: 'u1', tag: `t${i}` };
     recording.wait(pauseMillis).perform(0, 'tweet', value, { ...value, id });
   });
   return recording;
@@ -25,7 +25,7 @@ test('two tweets with the same id', () => {
   const verdict = checkTimeOrderedIds(tweets(['7', '7'], 0).history());
   expect(summaryOf(verdict)).toBe('violated duplicate-tweet-id');
   expect(messageOf(verdict)).toBe(
-    "client 0's tweet with user u1, text t0 (operation 1) and client 0's tweet with user u1, text t1 (operation 3) got the same id, 7.",
+    "client 0's tweet with user u1, tag t0 (operation 1) and client 0's tweet with user u1, tag t1 (operation 3) got the same id, 7.",
   );
 });
 
@@ -34,7 +34,7 @@ test('ids may be out of order inside the bound, and not beyond it', () => {
   const verdict = checkTimeOrderedIds(tweets(['8', '7'], 1_100).history());
   expect(summaryOf(verdict)).toBe('violated unordered-ids');
   expect(messageOf(verdict)).toBe(
-    "client 0's tweet with user u1, text t1 (operation 3) got a lower id than client 0's tweet with user u1, text t0 (operation 1), which was acknowledged 1.10 s earlier.",
+    "client 0's tweet with user u1, tag t1 (operation 3) got a lower id than client 0's tweet with user u1, tag t0 (operation 1), which was acknowledged 1.10 s earlier.",
   );
 });
 

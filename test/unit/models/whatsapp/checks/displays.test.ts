@@ -9,12 +9,12 @@ import { messageOf, summaryOf } from '../../../../helpers/anomalies.ts';
 import { displayed, sent } from '../../../../helpers/delivery.ts';
 import { Recording } from '../../../../helpers/recording.ts';
 
-/** c1 writes a, b and c to c2, and x to c3; then devices show the messages listed as `user body`. */
+/** c1 writes a, b and c to c2, and x to c3; then devices show the messages listed as `user tag`. */
 function show(...shown: readonly string[]): Recording {
   const recording = sent(sent(new Recording(), 0, 'c2', 'a', 'b', 'c'), 0, 'c3', 'x');
   for (const entry of shown) {
-    const [user = '', body = ''] = entry.split(' ');
-    displayed(recording, user, 'c1', body);
+    const [user = '', tag = ''] = entry.split(' ');
+    displayed(recording, user, 'c1', tag);
   }
   return recording;
 }
@@ -23,7 +23,7 @@ describe('duplicates', () => {
   const check = (...shown: readonly string[]): string =>
     summaryOf(NO_DUPLICATE_MESSAGE.check(show(...shown).history()));
 
-  test('the same body is a duplicate on the same device, but not on another', () => {
+  test('the same tag is a duplicate on the same device, but not on another', () => {
     expect(check('c2 a', 'c3 a')).toBe('holds');
     expect(check('c2 a', 'c2 b', 'c2 a')).toBe('violated duplicate-message');
     expect(check()).toBe('vacuous');
@@ -59,7 +59,7 @@ describe('phantoms', () => {
   });
 
   test('a withdrawn message; one with an unknown outcome may or may not be shown', () => {
-    const value = { from: 'c1', to: 'c2', bodies: ['a'] };
+    const value = { from: 'c1', to: 'c2', tags: ['a'] };
     const failed = new Recording().invoke(0, 'send', value).complete(0, 'fail');
     expect(check(displayed(failed, 'c2', 'c1', 'a'))).toBe('violated failed-message');
     const unknown = new Recording().invoke(0, 'send', value).complete(0, 'info');
@@ -88,9 +88,19 @@ describe('order', () => {
   });
 
   test('an unacknowledged message may be missing', () => {
-    const recording = new Recording().invoke(0, 'send', { from: 'c1', to: 'c2', bodies: ['a'] }).complete(0, 'info');
+    const recording = new Recording().invoke(0, 'send', { from: 'c1', to: 'c2', tags: ['a'] }).complete(0, 'info');
     sent(recording, 3, 'c2', 'b', 'c');
-    for (const body of ['b', 'c']) displayed(recording, 'c2', 'c4', body);
+    for (const tag of ['b', 'c']) displayed(recording, 'c2', 'c4', tag);
     expect(summaryOf(MESSAGE_ORDER.check(recording.history()))).toBe('holds');
   });
+});
+
+test.each([
+  ['ok', 'holds'],
+  ['no', 'violated altered-message'],
+])('of two messages with the text ok, the second is shown as %s: %s', (second, summary) => {
+  const recording = new Recording().perform(0, 'send', { from: 'c1', to: 'c2', tags: ['a', 'b'], text: 'ok' });
+  for (const [tag, text] of Object.entries({ a: 'ok', b: second }))
+    recording.observe('c2', 'displayed', { user: 'c2', from: 'c1', tag, text, id: tag });
+  expect(summaryOf(NO_PHANTOM_MESSAGE.check(recording.history()))).toBe(summary);
 });

@@ -37,7 +37,7 @@ test('a message that comes long after it was due', () => {
 });
 
 test('one tick is an acknowledgement although the operation never ended', () => {
-  const unknown = new Recording().invoke(0, 'send', { from: 'c1', to: 'c2', bodies: ['a', 'b'] });
+  const unknown = new Recording().invoke(0, 'send', { from: 'c1', to: 'c2', tags: ['a', 'b'] });
   const recording = ticked(unknown, 'c1', 'a', 'sent').complete(0, 'info').wait(20);
   const verdict = checkNoLostMessage(looked(recording, 1).history());
   expect(summaryOf(verdict)).toBe('violated lost-message');
@@ -46,7 +46,7 @@ test('one tick is an acknowledgement although the operation never ended', () => 
 
 describe('no delivery is required', () => {
   test('of a message without a tick', () => {
-    const recording = new Recording().invoke(0, 'send', { from: 'c1', to: 'c2', bodies: ['a'] }).complete(0, 'info');
+    const recording = new Recording().invoke(0, 'send', { from: 'c1', to: 'c2', tags: ['a'] }).complete(0, 'info');
     expect(verdictOf(looked(recording.wait(20), 1))).toBe('vacuous');
   });
 

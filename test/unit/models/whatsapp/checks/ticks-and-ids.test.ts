@@ -27,7 +27,7 @@ test('blue ticks before the chat was opened; while it is being opened they may c
   const shown = displayed(begin(), 'c2', 'c1', 'a');
   expect(ticksOf(ticked(shown, 'c1', 'a', 'read'))).toBe('violated early-read-tick');
   const opening = displayed(begin(), 'c2', 'c1', 'a').invoke(1, 'open', { user: 'c2', with: 'c1' });
-  ticked(opening, 'c1', 'a', 'read').complete(1, 'ok', { user: 'c2', with: 'c1', bodies: ['a'] });
+  ticked(opening, 'c1', 'a', 'read').complete(1, 'ok', { user: 'c2', with: 'c1', tags: ['a'] });
   expect(ticksOf(opening)).toBe('holds');
 });
 
@@ -82,7 +82,7 @@ test('without a second tick nothing is shown', () => {
 test('ids: of different messages they differ', () => {
   const unique = sent(sent(new Recording(), 0, 'c2', 'a'), 1, 'c1', 'b');
   expect(summaryOf(checkUniqueMessageIds(unique.history()))).toBe('holds');
-  const value = { from: 'c3', to: 'c1', bodies: ['c'] };
+  const value = { from: 'c3', to: 'c1', tags: ['c'] };
   const verdict = checkUniqueMessageIds(unique.perform(2, 'send', value, { ...value, ids: ['id-a'] }).history());
   expect(summaryOf(verdict)).toBe('violated duplicate-id');
   expect(messageOf(verdict)).toBe('Messages a from c1 and c from c3 both have the id id-a.');

@@ -1,0 +1,35 @@
+import {
+  arrayOf,
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  readCore,
+  readFields,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+
+/** Clients can't see a violation: a registry in which all leases have expired lists every instance, dead or alive. */
+export const REGISTRY_RECOVERY: Guarantee = {
+  name: 'registry-recovery',
+  promise: 'After the recovery, every instance has a lease in the registries of its region again.',
+  evidence: 'white-box',
+  anomalies: { 'expired-instance': 'A registry had no lease of a running instance after the recovery time.' },
+  check,
+};
+
+function check(history: History): Verdict {
+  const reports = readCore(history) === undefined ? history.observations('registry') : [];
+  const findings = new Findings();
+  for (const report of reports)
+    for (const instance of readFields(report, { expired: arrayOf('string') }).expired)
+      findings.add(
+        'expired-instance',
+        () =>
+          sentence`${cite.node(report.process)} had no lease of ${cite.node(instance)}${cite.entries(report)}, although all faults had ended and the recovery time had passed.`,
+      );
+  const reason = reports.length === 0 ? 'no gateway reported its registry, or some faults never ended' : undefined;
+  return verdictOf(findings.all(), { registries: reports.length }, reason);
+}

@@ -1,0 +1,71 @@
+import {
+  cite,
+  Findings,
+  type Guarantee,
+  type History,
+  plannedSetting,
+  sentence,
+  type Verdict,
+  verdictOf,
+} from 'capcheck/checkers';
+import { liveOf, readSessionEvents, type SessionEvent } from './session-isolation.ts';
+
+const SECOND_NANOS = 1e9;
+/** Allowance for the clock of a server, which is not that of the history. */
+const CLOCK_ERROR_NANOS = 10e6;
+
+/** @param parameters `burst` is the number of connections that a server may accept at once */
+export function connectionLimits(parameters: { readonly burst: number }): Guarantee {
+  return {
+    name: 'connection-limits',
+    promise: 'A chat server keeps its limits on open sessions and on the rate of new connections.',
+    evidence: 'white-box',
+    parameters,
+    anomalies: {
+      'too-many-sessions': 'A server had more open sessions than its limit.',
+      'connection-flood': 'A server accepted connections faster than its rate limit allows.',
+    },
+    check: (history) => check(history, parameters.burst),
+  };
+}
+
+/**
+ * In every period, a listener accepts at most `burst` connections, plus the plan's `connectionsPerSecond`. A restarted
+ * listener counts anew. O(session events × listener restarts).
+ */
+function check(history: History, burst: number): Verdict {
+  const findings = new Findings();
+  const exercised = { connections: 0, atLimit: 0 };
+  const live = new Map<string, Map<string, SessionEvent>>();
+  const listeners = history.observations('listening');
+  /** By listener, the time by which its connections so far would have arrived at the permitted rate. */
+  const paidAt = new Map<unknown, number>();
+  for (const event of history.view(readSessionEvents)) {
+    const { server, session, report } = event;
+    const open = liveOf(live, event);
+    open.delete(session);
+    if (event.event !== 'started') continue;
+    open.set(session, event);
+    const maxSessions = plannedSetting(history, 'sessionsAtOnce');
+    if (open.size > maxSessions)
+      findings.add(
+        'too-many-sessions',
+        () =>
+          sentence`${cite.node(server)} had ${cite.count(open.size, 'open session')}${cite.entries(report)}, but its limit is ${maxSessions}.`,
+      );
+    const rate = plannedSetting(history, 'connectionsPerSecond');
+    const listener = listeners.findLast(({ process, index }) => process === server && index < report.index) ?? server;
+    const paid = Math.max(paidAt.get(listener) ?? 0, report.time) + SECOND_NANOS / rate;
+    paidAt.set(listener, paid);
+    const spareNanos = (burst * SECOND_NANOS) / rate - (paid - report.time);
+    if (spareNanos < -CLOCK_ERROR_NANOS)
+      findings.add(
+        'connection-flood',
+        () =>
+          sentence`${cite.node(server)} accepted session ${session}${cite.entries(report)} beyond its limit of ${burst} connections at once and ${rate} per second.`,
+      );
+    exercised.connections++;
+    if (open.size >= maxSessions || spareNanos < SECOND_NANOS / rate) exercised.atLimit++;
+  }
+  return verdictOf(findings.all(), exercised, exercised.atLimit === 0 ? 'no server reached a limit' : undefined);
+}
