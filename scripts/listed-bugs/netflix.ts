@@ -26,4 +26,10 @@ export const NETFLIX: readonly Bug[] = [
     right: "this.#host.spawn('renew', this.#renew());",
     wrong: '',
   },
+  {
+    bug: 'the bus redelivers its events forever',
+    file: 'netflix/bus.ts',
+    right: 'offset += events.length;',
+    wrong: '',
+  },
 ];

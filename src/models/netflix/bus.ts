@@ -22,10 +22,12 @@ export class Bus<Event> {
   readonly #host: Host;
   readonly #log: DurableLog<Event>;
   readonly #topic: string;
+  readonly #consumers: readonly string[];
   readonly #deliver: Deliver<Event>;
 
   constructor(host: Host, topic: string, consumers: readonly string[], deliver: Deliver<Event>) {
     this.#topic = topic;
+    this.#consumers = consumers;
     this.#deliver = deliver;
     this.#host = host;
     this.#log = new DurableLog(host, topic);
@@ -47,9 +49,22 @@ export class Bus<Event> {
     yield* this.publish(event);
   }
 
+  /** Reports, for each consumer, the number of events that a restart would deliver. */
+  report(): void {
+    for (const queue of this.#consumers)
+      this.#host.observe('backlog', { queue, pending: this.#log.entries.length - this.#storedOffsetOf(queue) });
+  }
+
+  #fileOf(consumer: string): string {
+    return `offset of ${consumer} in ${this.#topic}`;
+  }
+
+  #storedOffsetOf(consumer: string): number {
+    return this.#host.read<number>(this.#fileOf(consumer)).at(-1) ?? 0;
+  }
+
   *#deliverTo(consumer: string): Task<void> {
-    const offsets = `offset of ${consumer} in ${this.#topic}`;
-    let offset = this.#host.read<number>(offsets).at(-1) ?? 0;
+    let offset = this.#storedOffsetOf(consumer);
     this.#host.always(offset <= this.#log.entries.length, 'a delivered event survives a restart', () => ({ offset }));
     for (;;) {
       while (offset >= this.#log.durable) yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
@@ -58,7 +73,7 @@ export class Bus<Event> {
       if ((yield* this.#deliver(consumer, events, TRY_MICROS, this.#log.entries[offset - 1] ?? null)) !== true)
         continue;
       offset += events.length;
-      this.#host.append(offsets, offset);
+      this.#host.append(this.#fileOf(consumer), offset);
     }
   }
 }

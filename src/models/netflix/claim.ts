@@ -9,6 +9,7 @@ import {
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
 import { boundedRetries } from './checks/bounded-retries.ts';
 import { breakerContract } from './checks/breaker-contract.ts';
+import { DRAINED_BUS } from './checks/drained-bus.ts';
 import { EXACTLY_ONCE_VIEWS } from './checks/exactly-once-views.ts';
 import { fallbacksEnd } from './checks/fallbacks-end.ts';
 import { LOCAL_QUORUM } from './checks/local-quorum.ts';
@@ -40,6 +41,7 @@ export const CLAIM: Claim = {
     goodputRecovery(OBJECTIVE),
     fallbacksEnd({ fillMicros: 1_000_000, maxAgeMicros: 7_000_000, maxFallbackPages: 3 }),
     REGISTRY_RECOVERY,
+    DRAINED_BUS,
     breakerContract({ windowMicros: 3_000_000, failurePercent: 50 }),
     boundedRetries({ retryPercent: 20, retryReserve: 3 }),
     LIVENESS,

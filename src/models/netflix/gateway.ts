@@ -64,6 +64,7 @@ export class Gateway implements Configurable {
   start(): void {}
 
   report(): void {
+    this.#bus.report();
     this.#host.observe('registry', { expired: this.#registry.expired() });
   }
 

@@ -1,4 +1,5 @@
 import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/checkers';
+import { BACKLOG } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
   operations: {
@@ -36,6 +37,7 @@ export const VOCABULARY: Vocabulary = {
     },
   },
   observations: {
+    backlog: BACKLOG,
     'dependency-call': { describe: describeCall },
     registry: {
       describe: ({ expired }: { expired: readonly string[] }) =>

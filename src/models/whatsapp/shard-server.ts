@@ -143,6 +143,8 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
       return this.#notLeading;
     }
     const isAttached = this.#registry.attach(user, { server, session, connection });
+    const isCurrent = this.#registry.attachmentOf(user)?.session === session;
+    this.#host.always(isCurrent || !isAttached, 'new items for a user go to the session that is attached');
     return { status: isAttached ? 'attached' : 'replaced' };
   }
 
