@@ -237,7 +237,8 @@ describe('a malformed frame', () => {
     const simulation = start('sessions-share-fate', ...steps);
     simulation.kernel.runUntil(6 * SECOND);
     expect(eventsOf(simulation)).toContain('c5 terminated');
-    expect(broken(simulation)).toEqual(['session-isolation']);
+    // The crashed session is restarted with the others, although its connection is broken.
+    expect(broken(simulation)).toEqual(['session-isolation', 'invariants']);
   });
 });
 
