@@ -17,4 +17,22 @@ export const DYNAMODB: readonly Bug[] = [
     right: 'stamp.region > held.region',
     wrong: 'false',
   },
+  {
+    bug: 'routers ignore global admission control',
+    file: 'dynamodb/request-router.ts',
+    right: 'isAdmitted !== false',
+    wrong: 'true',
+  },
+  {
+    bug: 'a partition ignores its throughput limit',
+    file: 'dynamodb/partition-replica.ts',
+    right: 'isNew && !this.#admission.admits(id)',
+    wrong: 'false',
+  },
+  {
+    bug: 'the split point ignores the requests below it',
+    file: 'dynamodb/splitter.ts',
+    right: 'before += count;',
+    wrong: '',
+  },
 ];

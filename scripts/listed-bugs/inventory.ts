@@ -61,4 +61,22 @@ export const INVENTORY: readonly Bug[] = [
     wrong: '',
     invisible: 'The store refuses the older token.',
   },
+  {
+    bug: 'a shop never gathers units from other counters',
+    file: 'inventory/shop-server.ts',
+    right: "reply !== undefined || order.kind !== 'reserve'",
+    wrong: 'true',
+  },
+  {
+    bug: 'the lock service ignores releases',
+    file: 'inventory/lock-replica.ts',
+    right: 'this.#locks.delete(change.stripe);',
+    wrong: 'return;',
+  },
+  {
+    bug: 'every acquired lock starts another renewal task',
+    file: 'inventory/stripes.ts',
+    right: 'this.#isRenewing = true;',
+    wrong: '',
+  },
 ];

@@ -86,4 +86,16 @@ export const SPANNER: readonly Bug[] = [
     right: 'to === undefined',
     wrong: 'to !== undefined',
   },
+  {
+    bug: 'a younger transaction wounds an older one',
+    file: 'spanner/lock-table.ts',
+    right: ' || !isOlder(owner, { id, priority: holder.priority })',
+    wrong: '',
+  },
+  {
+    bug: 'the lowest tablet accepts a merge',
+    file: 'spanner/resharder.ts',
+    right: "at === '' || ",
+    wrong: '',
+  },
 ];

@@ -100,4 +100,28 @@ export const STRIPE: readonly Bug[] = [
     right: "if (now >= authorization.expiresAt) return 'the authorization has expired';",
     wrong: '',
   },
+  {
+    bug: 'snapshots read the latest commit',
+    file: 'stripe/transactions.ts',
+    right: 'if (commit === this.#commits) return undefined;',
+    wrong: 'return undefined;',
+  },
+  {
+    bug: 'the completer always polls at its idle interval',
+    file: 'stripe/api-server.ts',
+    right: 'idleMicros > LONG_IDLE_MICROS',
+    wrong: 'true',
+  },
+  {
+    bug: 'the rate limit admits every request',
+    file: 'stripe/api-server.ts',
+    right: 'wait > 0 ? wait : undefined',
+    wrong: 'undefined',
+  },
+  {
+    bug: 'all merchants share one rate limit',
+    file: 'stripe/api-server.ts',
+    right: 'admit(merchant, isReading, running)',
+    wrong: "admit('', isReading, running)",
+  },
 ];

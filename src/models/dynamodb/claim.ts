@@ -19,11 +19,14 @@ import {
   NO_PHANTOM_VALUES,
   STRICT_SERIALIZABILITY,
 } from './checks/items.ts';
+import { enforcedCapacity } from './checks/enforced-capacity.ts';
 import { noNeedlessThrottling } from './checks/no-needless-throttling.ts';
 import { timelyExpiry } from './checks/timely-expiry.ts';
 import { OBJECTIVE } from './config.ts';
 import { VOCABULARY } from './operations.ts';
 import { FIRST_RANGES } from './partition-map.ts';
+
+const FIRST_KEYS = FIRST_RANGES.map(({ low }) => low);
 
 /** DynamoDB's claim, and the faults under which it holds. */
 export const CLAIM: Claim = {
@@ -37,10 +40,8 @@ export const CLAIM: Claim = {
   guarantees: [
     AVAILABLE_READS,
     regionalAvailability({ settleMicros: 3_000_000 }),
-    noNeedlessThrottling(
-      { clockErrorPercent: 1 },
-      FIRST_RANGES.map(({ low }) => low),
-    ),
+    noNeedlessThrottling({ clockErrorPercent: 1 }, FIRST_KEYS),
+    enforcedCapacity({ clockErrorPercent: 1 }, FIRST_KEYS),
     LINEARIZABLE_REGIONS,
     STRICT_SERIALIZABILITY,
     IDEMPOTENT_TRANSACTIONS,

@@ -22,6 +22,7 @@ type MicroOperation = readonly [step: 'r' | 'append', key: string, element: unkn
 
 /** Minimum number of attempts for a read, even after its deadline. */
 const MIN_TURNS = 5;
+const THROTTLED_PAUSE_MICROS = 250_000;
 const CANCELLED = 'transaction cancelled';
 const NO_ANSWER = 'timeout or internal server error';
 const ERRORS = {
@@ -53,7 +54,7 @@ export class Application implements Client {
     this.#mechanisms = mechanisms;
   }
 
-  perform({ f, value }: PlannedOperation): Task<Completion> {
+  perform({ f, value, phase }: PlannedOperation): Task<Completion> {
     if (f === 'query') return this.#query((value as { readonly group: number }).group);
     if (f === 'txn') return this.#transact(value as readonly MicroOperation[]);
     if (f === 'put-session') return this.#putSession(value as NewSession);
@@ -66,7 +67,7 @@ export class Application implements Client {
         return this.#read(key);
       case 'write':
       case 'delete':
-        return this.#write(key, argument);
+        return this.#write(key, argument, phase === 'final');
       case 'append':
         return this.#append(key, argument);
       case 'cas':
@@ -151,6 +152,11 @@ export class Application implements Client {
 
   readonly #resolve = (): Task<readonly string[]> => this.#region.resolve();
 
+  /** A server that throttles is alive. The next one may not be, and a put can't be repeated after a timeout. */
+  *#resolveNearest(): Task<readonly string[]> {
+    return (yield* this.#region.resolve()).slice(0, 1);
+  }
+
   *#read(key: string): Task<Completion> {
     const { reply } = yield* this.#sdk.send({ type: 'get', key, isConsistent: true }, this.#resolve);
     if (reply.status === 'done') return { type: 'ok', value: [key, reply.value] };
@@ -175,11 +181,21 @@ export class Application implements Client {
   /**
    * An unconditional put must not be retried if it may have had an effect: it could overwrite later updates by other
    * clients.
+   *
+   * @param isPersistent whether to repeat the request for as long as it is throttled, as a batch job does
    */
-  *#write(key: string, value: unknown): Task<Completion> {
+  *#write(key: string, value: unknown, isPersistent: boolean): Task<Completion> {
     const action: PutItem = { type: 'put', key, value, condition: null };
     const isRepeatable = this.#mechanisms.arePutsRepeated;
-    return this.#outcome([key, value], yield* this.#sdk.send(action, this.#resolve, { isRepeatable }));
+    if (!isPersistent)
+      return this.#outcome([key, value], yield* this.#sdk.send(action, this.#resolve, { isRepeatable }));
+    let answer = yield* this.#sdk.send(action, () => this.#resolveNearest(), { isRepeatable });
+    while (answer.reply.status === 'throttled' && !answer.isRepeated) {
+      yield* this.#host.sleep(THROTTLED_PAUSE_MICROS);
+      const next = yield* this.#sdk.send(action, () => this.#resolveNearest(), { isRepeatable });
+      answer = { ...next, attempts: answer.attempts + next.attempts, throttled: answer.throttled + next.throttled };
+    }
+    return this.#outcome([key, value], answer);
   }
 
   *#append(key: string, element: unknown): Task<Completion> {

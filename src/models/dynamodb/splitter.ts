@@ -64,7 +64,7 @@ export class Splitter {
       }
       this.#requests = new Map();
       yield* this.#host.sleep(HEAT_MICROS);
-      const at = splitPoint(this.#requests, this.#splitAfter);
+      const at = splitPoint(this.#host, this.#requests, this.#splitAfter);
       if (at !== undefined && isCurrent() && table.has(at)) yield* this.#split(at);
     }
   }
@@ -109,14 +109,20 @@ export class Splitter {
 /**
  * The first key of the second half of the requests; undefined if there are too few, or if nearly all access one key.
  */
-function splitPoint(requests: ReadonlyMap<string, number>, splitAfter: number): string | undefined {
+function splitPoint(host: Host, requests: ReadonlyMap<string, number>, splitAfter: number): string | undefined {
   const keys = [...requests].sort(([a], [b]) => (a < b ? -1 : 1));
   const total = keys.reduce((sum, [, count]) => sum + count, 0);
   if (total < splitAfter || keys.some(([, count]) => 100 * count > HOTTEST_PERCENT * total)) return undefined;
   let before = 0;
-  return keys.find(([, count], i) => {
+  const median = keys.findIndex(([, count], i) => {
     const isHalf = i > 0 && 2 * (before + count) > total;
     before += count;
     return isHalf;
-  })?.[0];
+  });
+  const percentOf = (part: typeof keys): number => (100 * part.reduce((sum, [, count]) => sum + count, 0)) / total;
+  host.always(
+    median > 0 && percentOf(keys.slice(0, median - 1)) <= 50 && percentOf(keys.slice(median + 1)) <= 50,
+    'a hot partition is split next to the median of its requests',
+  );
+  return keys[median]?.[0];
 }

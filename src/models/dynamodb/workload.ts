@@ -169,6 +169,7 @@ export function drawOperations(random: Random, topology: Topology, count: number
     return [
       ...reads.map(([f, value]) => ({ client, thinkMicros: 1_000, f, value })),
       ...writes.map(([f, value]) => ({ client, thinkMicros: FINAL_WRITE_MICROS, f, value })),
+      ...(client === clients[0]?.name ? burst(count) : []).map(([f, value]) => ({ client, thinkMicros: 0, f, value })),
     ];
   });
   return [
@@ -185,6 +186,13 @@ function finalReads(withColdKeys: boolean): readonly DrawnOperation[] {
     ...Array.from({ length: GROUPS }, (_, group): DrawnOperation => ['query', { group, groups: GROUPS, items: null }]),
   ];
 }
+
+/** Writes without pauses, alternating between the initial partitions. They exceed the capacity of most runs. */
+function burst(id: number): readonly DrawnOperation[] {
+  return Array.from({ length: BURST_WRITES }, (_, i) => ['write', [i % 2 === 0 ? 'batch' : 'upload', id + i]]);
+}
+
+const BURST_WRITES = 12;
 
 /** Pause before each final write, which keeps them below every capacity. */
 const FINAL_WRITE_MICROS = 200_000;

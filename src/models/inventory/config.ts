@@ -22,6 +22,8 @@ const IDLE_HEARTBEAT_MICROS: number = 30 * SECOND_MICROS;
 export const LOCK_LEASE_MICROS = 500_000;
 export const LOCK_RENEWAL_MICROS = 150_000;
 export const LOCK_IDLE_MICROS = 900_000;
+/** A lease that ends between two renewals, so that shops lose locks all the time without noticing. */
+export const SHORT_LOCK_LEASE_MICROS = 50_000;
 
 /** Timeouts for each attempt and each request. */
 export const STOCK_TRY_MICROS = 250_000;

@@ -11,7 +11,7 @@ import {
 import { Catalog } from './catalog.ts';
 import { CLAIM } from './claim.ts';
 import { Customer } from './client.ts';
-import { CLIENT_TIMEOUT_MICROS } from './config.ts';
+import { CLIENT_TIMEOUT_MICROS, LOCK_LEASE_MICROS, SHORT_LOCK_LEASE_MICROS } from './config.ts';
 import type { InventoryMessage } from './messages.ts';
 import { ShopServer } from './shop-server.ts';
 import { StockServer } from './stock-server.ts';
@@ -50,6 +50,7 @@ export const INVENTORY: DefinedSystem<Mechanisms> = defineSystem({
     shards: random.pick([2, 3]),
     flashLifeMicros: random.pick([500_000, 900_000, 1_500_000]),
     shortTimeoutMicros: random.pick([250_000, 250_000, CLIENT_TIMEOUT_MICROS]),
+    lockLeaseMicros: random.percent(25) ? SHORT_LOCK_LEASE_MICROS : LOCK_LEASE_MICROS,
   }),
   drawOperations: drawInventoryOperations,
   smallWorkloads,
@@ -60,16 +61,19 @@ function buildInventory(simulation: Simulation, plan: SystemPlan, mechanisms: Me
   const { topology, settings, operations } = plan;
   requirePromisedLimits(plan);
   const catalog = Catalog.of(itemsOf(operations), settings);
+  const defaults = { shortTimeoutMicros: CLIENT_TIMEOUT_MICROS, lockLeaseMicros: LOCK_LEASE_MICROS };
+  const { shortTimeoutMicros, lockLeaseMicros } = positiveSettings(['shortTimeoutMicros', 'lockLeaseMicros'], {
+    ...defaults,
+    ...settings,
+  });
   const stores = topology.servers.filter(({ votes }) => votes).map(({ name }) => name);
   const shops = topology.servers.filter(({ votes }) => !votes).map(({ name }) => name);
   for (const { name, votes, ...place } of topology.servers)
     simulation.addNode(name, place, 'server', (host: Host<InventoryMessage>) =>
       votes
-        ? new StockServer(host, stores, shops, catalog, mechanisms)
+        ? new StockServer(host, stores, shops, catalog, mechanisms, lockLeaseMicros)
         : new ShopServer(host, stores, { catalog, mechanisms }),
     );
-  const defaults = { shortTimeoutMicros: CLIENT_TIMEOUT_MICROS };
-  const { shortTimeoutMicros } = positiveSettings(['shortTimeoutMicros'], { ...defaults, ...settings });
   addClients(simulation, plan, PHASES, (host, { home }) => {
     return new Customer(host, [home, ...shops.filter((shop) => shop !== home)], shortTimeoutMicros);
   });

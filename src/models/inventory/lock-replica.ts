@@ -26,9 +26,16 @@ export class LockReplica implements LogOwner {
   readonly #until = new Map<number, number>();
   /** The candidate for each stripe whose grant is not decided yet. */
   readonly #undecided = new Map<number, string>();
+  readonly #leaseMicros: number;
   #isServing = false;
 
-  constructor(host: Host<InventoryMessage>, members: readonly string[], activity: IdleCheck) {
+  constructor(
+    host: Host<InventoryMessage>,
+    members: readonly string[],
+    activity: IdleCheck,
+    leaseMicros: number = LOCK_LEASE_MICROS,
+  ) {
+    this.#leaseMicros = leaseMicros;
     this.#host = host;
     const clock = boundedClock(host, CLOCK_ERROR_MICROS);
     this.log = new ReplicatedLog(host, clock, logOptions(LOCK_LOG, members, CORRECT_LOG, activity), this);
@@ -67,6 +74,7 @@ export class LockReplica implements LogOwner {
     const { stripe } = message;
     if (message.kind === 'release-lock') {
       const isDone = yield* this.log.propose({ type: 'release', stripe, token: message.token } satisfies LockCommand);
+      this.#host.always(!isDone || this.#locks.get(stripe)?.token !== message.token, 'a released lock is free');
       return { status: isDone ? 'released' : 'unknown' };
     }
     const next = this.#undecided.get(stripe);
@@ -93,6 +101,6 @@ export class LockReplica implements LogOwner {
   }
 
   #extend(stripe: number): void {
-    this.#until.set(stripe, this.#host.now() + LOCK_LEASE_MICROS);
+    this.#until.set(stripe, this.#host.now() + this.#leaseMicros);
   }
 }

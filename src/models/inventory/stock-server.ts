@@ -22,13 +22,14 @@ export class StockServer implements Program {
     shops: readonly string[],
     catalog: Catalog,
     mechanisms: Mechanisms,
+    lockLeaseMicros?: number,
   ) {
     this.#host = host;
     this.#catalog = catalog;
     this.#lastRequestAt = host.now();
     const activity = { idleMicros: () => this.#host.now() - this.#lastRequestAt };
     this.#stock = new StockReplica(host, members, shops, catalog, mechanisms, activity);
-    this.#locks = new LockReplica(host, members, activity);
+    this.#locks = new LockReplica(host, members, activity, lockLeaseMicros);
   }
 
   start(): void {

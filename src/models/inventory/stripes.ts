@@ -94,6 +94,7 @@ export class Stripes {
   /** Acquires a stripe's lock. Returns the stripe, or the lock's current holder, or undefined if neither is known. */
   *hold(stripe: number): Task<HeldStripe | { readonly holder: string } | undefined> {
     const known = this.#held.get(stripe);
+    this.#host.always(known === undefined || this.#isRenewing, 'held locks are being renewed');
     if (known !== undefined && !this.#isInDoubt) return known;
     if (known !== undefined) return yield* this.#holdOn(known);
     return yield* this.#acquire(stripe);
@@ -205,6 +206,7 @@ export class Stripes {
       if (reply?.status !== 'renewed') continue;
       for (const held of renewing) if (!reply.stripes.includes(held.stripe)) this.#forget(held);
     }
+    this.#host.always(this.#isRenewing, 'one task at a time renews the locks');
     this.#isRenewing = false;
   }
 }

@@ -203,7 +203,7 @@ function drawItem(random: Random, id: number): string {
 /**
  * At the end, three customers want units of one item at the same time while others read it. One confirms, one cancels,
  * and one never returns. After all reservations must have expired, all stock is read, and the returned units are
- * reserved again.
+ * reserved again. The last order needs more units than one counter of its item has.
  */
 function drawFinal({ clients }: Topology, count: number, items: readonly string[]): readonly PlannedOperation[] {
   const operations: PlannedOperation[] = [];
@@ -229,6 +229,7 @@ function drawFinal({ clients }: Topology, count: number, items: readonly string[
   items.forEach((name, i) => plan(3 + (i % 3), i < 3 ? ALL_OVER_MICROS : 1_000, 'stock', stocked(name)));
   plan(2, ALL_OVER_MICROS, 'stock', stocked(item));
   plan(2, 1_000, 'reserve', reserve('again', 6));
+  plan(2, 1_000, 'reserve', { ...reserve('gathered', 11), ...stocked('hot-last') });
   return operations;
 }
 

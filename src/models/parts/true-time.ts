@@ -29,6 +29,8 @@ interface TrueTimeOptions {
   readonly masters: readonly string[];
   readonly pollMicros: number;
   readonly driftPpm: number;
+  /** Uncertainty that is added to every interval. Default: 0. */
+  readonly marginMicros?: number | undefined;
   /** Returns the true time instead. Masters are still polled, so that the run stays comparable. */
   readonly exactTime?: (() => number) | undefined;
 }
@@ -59,7 +61,8 @@ export class TrueTime implements IntervalClock {
     if (exact !== undefined) return { earliest: exact, latest: exact };
     const { earliest, latest, at } = this.#synced;
     const elapsed = Math.max(0, this.#host.now() - at);
-    return this.#reported(widen({ earliest: earliest + elapsed, latest: latest + elapsed }, this.#driftIn(elapsed)));
+    const error = this.#driftIn(elapsed) + (this.#options.marginMicros ?? 0);
+    return this.#reported(widen({ earliest: earliest + elapsed, latest: latest + elapsed }, error));
   }
 
   /** Polls the masters periodically. Never returns. */

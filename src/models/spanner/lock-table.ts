@@ -65,13 +65,20 @@ export class LockTable {
       own.touchedAt = this.#host.now();
       const held = own.locks.get(key);
       if (held !== undefined && this.#rules.suffices(held, mode)) return true;
-      if (this.#woundBlockers(owner, key, mode)) {
+      const elders = [...this.#holders].filter(([, other]) => other.isProtected || other.priority < owner.priority);
+      const isClear = this.#woundBlockers(owner, key, mode);
+      this.#host.always(
+        elders.every(([id]) => this.#holders.has(id)),
+        'a request never aborts an older or protected transaction',
+      );
+      if (isClear) {
         own.locks.set(key, mode);
         this.#verifyExclusion(key);
         return true;
       }
       const timeout = deadline - this.#host.now();
       if (timeout <= 0) return false;
+      this.#verifyWait(owner, key, mode);
       this.#host.reachable('locks: transaction waits');
       yield* this.#released.wait(timeout);
     }
@@ -134,6 +141,18 @@ export class LockTable {
   #verifyExclusion(key: string): void {
     const modes = [...this.#holders.values()].flatMap(({ locks }) => locks.get(key) ?? []);
     this.#host.always(modes.length <= 1 || !modes.includes('exclusive'), 'an exclusive lock has no other holder');
+  }
+
+  /** Waits form no cycle if they lead only to older transactions, or to those that need no more locks here. */
+  #verifyWait({ id, priority }: LockOwner, key: string, mode: LockMode): void {
+    const blockers = [...this.#holders].filter(([other, { locks }]) => {
+      const held = locks.get(key);
+      return other !== id && held !== undefined && this.#rules.conflicts(held, mode);
+    });
+    this.#host.always(
+      blockers.length > 0 && blockers.every(([, other]) => other.isProtected || other.priority <= priority),
+      'a transaction waits only for older or protected ones',
+    );
   }
 
   /** Wounds younger transactions that block a lock. Returns whether none is left. */

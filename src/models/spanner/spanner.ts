@@ -37,6 +37,12 @@ const SPARE_SERVER_PERCENT = 25;
 const WIDE_READS_PERCENT = 30;
 /** With a short timeout, requests end within a partition, and show whether its minority refuses them. */
 const SHORT_TIMEOUTS_MICROS = [300_000, 300_000, 500_000, OPERATION_TIMEOUT_MICROS];
+/**
+ * Additional clock uncertainty of two servers, in clusters whose replicas move. Their prepare timestamps are then further
+ * ahead than the election after a move takes, so a new leader finds timestamps in its log that have not passed.
+ */
+const CLOCK_MARGINS_MICROS = [0, 120_000, 120_000, 120_000, 120_000];
+const UNCERTAIN_SERVERS: readonly string[] = ['n2', 'n3'];
 const GROUPS = [
   { group: 'g1', origin: openTablet({ low: '', high: 'm' }) },
   { group: 'g2', origin: openTablet({ low: 'm', high: '' }) },
@@ -70,6 +76,7 @@ export const SPANNER: DefinedSystem<Mechanisms> = defineSystem({
     skewedKeys: random.percent(50),
     wideReads: random.percent(WIDE_READS_PERCENT),
     shortTimeoutMicros: random.pick(SHORT_TIMEOUTS_MICROS),
+    clockMarginMicros: random.pick(CLOCK_MARGINS_MICROS),
   }),
   drawOperations: drawSpannerOperations,
   build: buildSpanner,
@@ -122,8 +129,11 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, mechanisms: Mech
   const groups = GROUPS.map((group) => ({ ...group, voters }));
   const exactTime = settings['exactTime'] === true ? () => CLOCK_START_MICROS + simulation.kernel.nowMicros : undefined;
   for (const server of topology.servers) {
+    const isUncertain = voters !== undefined && UNCERTAIN_SERVERS.includes(server.name);
+    const marginMicros = isUncertain ? Number(settings['clockMarginMicros'] ?? 0) : 0;
     const factory = server.votes
-      ? (host: Host<SpannerMessage>) => new Spanserver(host, { members, masters, groups, mechanisms, exactTime })
+      ? (host: Host<SpannerMessage>) =>
+          new Spanserver(host, { members, masters, groups, mechanisms, marginMicros, exactTime })
       : (host: Host<SpannerMessage>) => new TimeMaster(host);
     const node = simulation.addNode(server.name, server, 'server', factory);
     if (!server.votes) node.clock.leapSecond = mechanisms.leapSecond;

@@ -11,13 +11,15 @@ const DRIFT_PPM = 2_000;
 const FIRST_SYNC_RETRY_MICROS = 100_000;
 const SAFE_TIMEOUT_MICROS = 700_000;
 
-/** Configuration of a server, equal on all servers. */
+/** Configuration of a server. */
 export interface SpanserverOptions {
   readonly members: readonly string[];
   readonly masters: readonly string[];
   /** The groups of a new cluster, with their keys. */
   readonly groups: readonly Offspring[];
   readonly mechanisms: Mechanisms;
+  /** Additional uncertainty of this server's clock. */
+  readonly marginMicros?: number | undefined;
   /** Returns the true time, which replaces TrueTime. */
   readonly exactTime?: (() => number) | undefined;
 }
@@ -32,8 +34,14 @@ export class Spanserver implements Program {
   constructor(host: Host<SpannerMessage>, options: SpanserverOptions) {
     this.#host = host;
     this.#options = options;
-    const { masters, exactTime } = options;
-    this.#clock = new TrueTime(host, { masters, pollMicros: POLL_MICROS, driftPpm: DRIFT_PPM, exactTime });
+    const { masters, marginMicros, exactTime } = options;
+    this.#clock = new TrueTime(host, {
+      masters,
+      pollMicros: POLL_MICROS,
+      driftPpm: DRIFT_PPM,
+      marginMicros,
+      exactTime,
+    });
   }
 
   start(): void {

@@ -25,6 +25,7 @@ const ANNOUNCED_MICROS = 400_000;
 /** Accounts open with 100, so transfers often take exactly the balance, or more. */
 const AMOUNTS = [10, 20, 50, 50, 100] as const;
 const MAX_SPLITS = 6;
+const INVALID_PERCENT = 20;
 const MERGE_PACE = { burstPercent: 50, burstMicros: 100_000, spreadMicros: 1_500_000 };
 /** Replicas of a group in a cluster with one server more. A majority of the servers then has one of every group. */
 export const MOVING_REPLICAS = 3;
@@ -84,6 +85,9 @@ export function drawSpannerOperations(
     addMoves(1);
   });
   addMoves(6);
+  // No tablet is below the lowest key, so these must be refused.
+  const invalid = random.stream('invalid');
+  if (invalid.percent(INVALID_PERCENT)) add('admin', 'chaos', 0, [invalid.pick(['split', 'merge']), { at: '' }]);
   for (const { name } of users.slice(0, 2)) for (const drawn of finalReads()) add(name, 'final', 10_000, drawn);
   for (const { name } of users.slice(0, 1))
     for (const drawn of finalWrites(operations.length)) add(name, 'final', 10_000, drawn);

@@ -23,6 +23,8 @@ export class ApiServer implements Program {
   readonly #requested: Condition;
   readonly #cancelled = new Set<string>();
   #lastRequestAt: number;
+  /** Number of client requests in progress. */
+  #running = 0;
 
   constructor(host: Host<StripeMessage | Transact>, { databases, parties, limits, mechanisms }: ApiOptions) {
     this.#host = host;
@@ -45,10 +47,18 @@ export class ApiServer implements Program {
   }
 
   #serve(request: Request<ApiRequest>, merchant: string, isReading: boolean, task: Task<ApiReply>): void {
-    const retryMicros = this.#admission.admit(merchant, isReading);
-    if (retryMicros !== undefined) return request.reply({ status: 'limited', retryMicros });
+    const running = this.#running;
+    const retryMicros = this.#admission.admit(merchant, isReading, running);
+    const decision = { merchant, isReading, running, restarts: this.#host.restarts };
+    if (retryMicros !== undefined) {
+      this.#host.observe('admission', { ...decision, isAdmitted: false });
+      return request.reply({ status: 'limited', retryMicros });
+    }
+    this.#host.observe('admission', { ...decision, isAdmitted: true });
+    this.#running++;
     this.#host.spawn(request.kind, task).onResolved((reply) => {
-      this.#admission.done();
+      this.#running--;
+      this.#host.always(this.#running >= 0, 'only admitted requests end');
       request.reply(reply);
     });
   }
@@ -117,7 +127,6 @@ class Admission {
   readonly #host: Host<StripeMessage | Transact>;
   readonly #limits: AdmissionLimits;
   readonly #buckets = new Map<string, TokenBucket>();
-  #working = 0;
 
   constructor(host: Host<StripeMessage | Transact>, limits: AdmissionLimits) {
     this.#host = host;
@@ -125,10 +134,10 @@ class Admission {
   }
 
   /** Admits a request (undefined), or returns the microseconds after which to retry. */
-  admit(merchant: string, isReading: boolean): number | undefined {
+  admit(merchant: string, isReading: boolean, running: number): number | undefined {
     const { requestsPerSecond, burst, concurrentRequests } = this.#limits;
     const max = isReading ? Math.floor((concurrentRequests * READINGS_PERCENT) / 100) : concurrentRequests;
-    const isShed = this.#working >= max;
+    const isShed = running >= max;
     this.#host.sometimes('stripe: load shed', isShed);
     if (isShed) return SHED_RETRY_MICROS;
     const now = this.#host.now();
@@ -136,14 +145,6 @@ class Admission {
     this.#buckets.set(merchant, bucket);
     const wait = bucket.take(now);
     this.#host.sometimes('stripe: rate limited', wait > 0);
-    if (wait > 0) return wait;
-    this.#working++;
-    this.#host.always(this.#working <= concurrentRequests, 'concurrent requests stay within their limit');
-    return undefined;
-  }
-
-  done(): void {
-    this.#working--;
-    this.#host.always(this.#working >= 0, 'only admitted requests end');
+    return wait > 0 ? wait : undefined;
   }
 }

@@ -18,6 +18,7 @@ import { NO_OVER_CAPTURE } from './checks/no-over-capture.ts';
 import { NO_OVER_REFUND } from './checks/no-over-refund.ts';
 import { paymentRules } from './checks/payment-rules.ts';
 import { DECLINED, PAYMENTS, type Terms } from './checks/payments.ts';
+import { rateLimits } from './checks/rate-limits.ts';
 import { VOCABULARY } from './operations.ts';
 
 export const TERMS: Terms = {
@@ -46,6 +47,7 @@ export const CLAIM: Claim = {
     idempotentReplies({ f: PAYMENTS, key: 'key', finalErrors: [DECLINED] }),
     LEDGER_AGREEMENT,
     EVENT_DELIVERY,
+    rateLimits({ readsPercent: 80, clockErrorMicros: TERMS.clockErrorMicros }),
     strictSerializability({ txn: 'txn' }),
     linearizableRegisters({
       read: 'read',

@@ -57,6 +57,10 @@ export const VOCABULARY: Vocabulary = {
   observations: {
     lease: LEASE,
     backlog: BACKLOG,
+    admission: {
+      describe: ({ merchant, isAdmitted }: Fields) =>
+        `${isAdmitted === true ? 'admits' : 'rejects'} ${phrase`a request of ${merchant}`}`,
+    },
     'network-entry': { describe: describeNetworkEntry },
     'event-applied': {
       describe: ({ type, reference, sequence }: Fields) => phrase`applies event ${sequence} (${type}) of ${reference}`,

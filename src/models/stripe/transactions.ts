@@ -168,12 +168,35 @@ export class TransactionManager {
       this.host.always(isFirst, 'of two concurrent snapshots, only one changes a row');
     }
     const changed = [...changes.values()].map((change) => ({ ...change, before: rows.get(change.table, change.id) }));
+    const verifySnapshots = this.#watchSnapshots(transaction);
     this.#commits++;
     for (const [item, { table, id, row }] of changes) {
       this.#oldVersions.push({ replacedBy: this.#commits, item, table, id, row: rows.get(table, id) });
       rows.put(table, id, row);
     }
     this.#verify(this.host, rows, changed);
+    verifySnapshots();
+  }
+
+  /** Call it before a commit. Returns a function that asserts the commit's effect on concurrent snapshots. */
+  #watchSnapshots(writer: Transaction): () => void {
+    const changes = [...writer.changes.values()];
+    const readers = [...this.#running].filter((other) => other !== writer && other.level !== 'read committed');
+    const viewOf = ({ snapshot, reads }: Transaction): readonly unknown[] =>
+      changes.flatMap(({ table, id }) => [
+        this.rowAt(table, id, snapshot),
+        // Only tables that it has scanned, since this takes O(rows).
+        reads.has(table) ? this.tableAt(table, snapshot, []).length : 0,
+      ]);
+    const views = readers.map((reader) => [reader, viewOf(reader)] as const);
+    return () => {
+      for (const [reader, before] of views) {
+        const isSame = viewOf(reader).every((seen, i) => seen === before[i]);
+        this.host.always(isSame, 'a commit is invisible to older snapshots');
+        const isConflicting = [...writer.changes.keys()].every((item) => this.isChangedSince(item, reader.snapshot));
+        this.host.always(isConflicting, 'older snapshots cannot overwrite the rows of a commit');
+      }
+    };
   }
 
   #end(transaction: Transaction): void {

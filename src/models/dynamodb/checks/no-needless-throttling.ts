@@ -36,6 +36,9 @@ export function noNeedlessThrottling(
   };
 }
 
+/** The operations that consume write capacity. */
+export const PUTS: readonly string[] = ['write', 'put', 'delete', 'append', 'cas', 'put-session'];
+
 const SECOND_NANOS = 1_000_000_000;
 
 /** The lowest key of a partition, and the history index from which the partition exists. */
@@ -51,7 +54,7 @@ interface Boundary {
  * O(operations × concurrency × partitions).
  */
 function check(history: History, clockError: number, partitionsFrom: readonly string[]): Verdict {
-  const writes = history.of('write', 'put', 'delete', 'append', 'cas', 'put-session');
+  const writes = history.of(...PUTS);
   const throttled = writes.filter(isThrottled).length;
   const exercised = { writes: writes.length, throttled };
   if (throttled === 0) return { verdict: 'vacuous', exercised, reason: 'no write was throttled' };
@@ -132,7 +135,7 @@ function throttledWithTokens(
   return found;
 }
 
-function keyOf({ invoke }: Invocation): string {
+export function keyOf({ invoke }: Invocation): string {
   return String(invoke.f === 'put-session' ? fieldsOf(invoke, '{ session }')['session'] : pairOf(invoke)[0]);
 }
 
@@ -150,7 +153,7 @@ function attemptsOf({ completion }: Invocation): number {
 }
 
 /** Number of attempts that were throttled, as far as the client reports it. */
-function throttledAttemptsOf(write: Invocation): number {
+export function throttledAttemptsOf(write: Invocation): number {
   const throttled = write.completion?.['throttled'];
   return typeof throttled === 'number' ? throttled : Number(isThrottled(write));
 }

@@ -9,7 +9,7 @@ import {
   verdictOf,
 } from 'capcheck/checkers';
 
-/** @param uncertaintyMicros the widest TrueTime interval, by which a snapshot may be older than requested */
+/** @param uncertaintyMicros the maximum lag of TrueTime's earliest time, by which a snapshot may be older than requested */
 export function snapshotBounds({ uncertaintyMicros }: { readonly uncertaintyMicros: number }): Guarantee {
   return {
     name: 'snapshot-bounds',

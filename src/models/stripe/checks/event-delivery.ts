@@ -1,11 +1,13 @@
 import {
   cite,
   endOf,
+  finalPhaseStart,
   Findings,
   type Guarantee,
   type History,
   type Invocation,
   type Operation,
+  readCore,
   readFields,
   type Sentence,
   sentence,
@@ -22,6 +24,7 @@ export const EVENT_DELIVERY: Guarantee = {
   evidence: 'white-box',
   anomalies: {
     'lost-event': 'An event of a completed payment never reached its consumer.',
+    'late-event': 'An event of an earlier payment arrived only after the recovery time had passed.',
     'wrong-event': 'An event contradicts the ledger.',
     'duplicate-event': 'A consumer applied an event more than once.',
     'reordered-event': 'A consumer applied the events of a charge in the wrong order.',
@@ -85,6 +88,7 @@ export function checkEventDelivery(history: History): Verdict {
       );
     else latest.set(charge, application);
   }
+  checkDeadline(history, applied.values(), findings);
   const exercised = { events: applied.size, appliedAgain: again, charges: last?.entries.length ?? 0 };
   if (last !== undefined) {
     compareWithLedger(history, last, applied.values(), findings);
@@ -95,6 +99,25 @@ export function checkEventDelivery(history: History): Verdict {
     exercised,
     exercised.charges === 0 ? 'no read of the ledger shows a charge' : undefined,
   );
+}
+
+/**
+ * The recovery must finish stalled payments and deliver their events. The last read of the ledger comes a day later, and
+ * would not notice a completer or a relay that takes hours.
+ */
+function checkDeadline(history: History, applied: Iterable<Application>, findings: Findings): void {
+  const deadline = finalPhaseStart(history);
+  if (deadline === undefined || readCore(history) !== undefined) return;
+  const keys = history.view(readPaymentKeys);
+  for (const { event, reference, report } of applied) {
+    const last = keys.get(reference)?.at(-1);
+    if (last === undefined || last.invoke.index > deadline || report.index < deadline) continue;
+    findings.add(
+      'late-event',
+      () =>
+        sentence`Event ${event} of ${last} was applied${cite.entries(report)} only after all faults had ended and the recovery time had passed.`,
+    );
+  }
 }
 
 function compareWithLedger(

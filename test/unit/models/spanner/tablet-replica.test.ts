@@ -40,8 +40,8 @@ function elect(mechanisms: Mechanisms) {
   return { simulation, kernel, replicas, first };
 }
 
-// In runs, an election outlasts the error of all clocks, which hides whether the new leader waits. Here a timestamp is
-// further ahead than any election takes.
+// In most runs, an election outlasts the error of all clocks, which hides whether the new leader waits. Here a timestamp
+// is further ahead than any election takes.
 test('a new leader serves only after the timestamps in its log have passed', () => {
   const { simulation, kernel, replicas, first } = elect(CORRECT);
   const { host } = first.environment;

@@ -31,6 +31,18 @@ test('a statement that is repeated under its number is one application', () => {
   expect(verdictFor([[0, 'a', 1], [1, 'a', 2], [1, 'a', 2]], 'a')).toBe('holds'); // prettier-ignore
 });
 
+test('an event after the recovery is late, unless its payment was requested again', () => {
+  const verdictWith = (isRepeated: boolean): string => {
+    const recording = new Recording().invoke(1, 'charge', order('a')).complete(1, 'info');
+    applied(recording, 0, 'a', 1).heal().final();
+    if (isRepeated) recording.perform(2, 'charge', order('a'));
+    applied(recording, 1, 'a', 2).perform(0, 'journal', null, { entries: [entry('a')] });
+    return summaryOf(checkEventDelivery(recording.history()));
+  };
+  expect(verdictWith(false)).toBe('violated late-event');
+  expect(verdictWith(true)).toBe('holds');
+});
+
 test('a lost event', () => {
   const verdict = checkEventDelivery(recordingOf([[0, 'a', 1]], 'a').history());
   expect(summaryOf(verdict)).toBe('violated lost-event');
