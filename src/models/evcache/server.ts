@@ -199,24 +199,26 @@ export class CacheServer implements Program {
     }
   }
 
+  /** Relays all keys at once. In sequence, a dead zone would delay the last key by a timeout for each other one. */
+  *#relayTo(name: string, region: RegionPlacement, turn: number): Task<void> {
+    const entries = [...this.#journal.heldFor(name).values()];
+    const relays = entries.map((entry) => this.#host.spawn('relay', this.#relay(entry, name, region, turn)));
+    for (const relay of relays) yield* this.#host.wait(relay, Infinity, 'a relay');
+  }
+
   /**
-   * Notifies another region of changed keys. Like a write, a change is safe there only once it is in two journals,
+   * Notifies another region of a changed key. Like a write, a change is safe there only once it is in two journals,
    * because one server may fail before forwarding it.
    */
-  *#relayTo(name: string, region: RegionPlacement, turn: number): Task<void> {
-    for (const [key, entry] of [...this.#journal.heldFor(name)]) {
-      const owners = region.ownersOf(key);
-      const isOnlyCopy = entry.isEcho !== true && this.#isOnlyHere(entry);
-      const message: Relay = { kind: 'relay', key, version: entry.version, isOnlyCopy };
-      const targets = owners.filter((_, i) => (i + turn) % owners.length < JOURNAL_COPIES);
-      const votes = yield* this.#host.quorum(targets, message, targets.length, RELAY_MICROS, (isDone) => isDone);
-      this.#host.always(
-        targets.length === Math.min(JOURNAL_COPIES, owners.length),
-        'a change is announced to two zones',
-      );
-      if (votes.isReached) this.#journal.release(name, key, entry);
-      else if (votes.accepted.length === 0) return;
-    }
+  *#relay(entry: Entry, name: string, region: RegionPlacement, turn: number): Task<void> {
+    const { key, version } = entry;
+    const owners = region.ownersOf(key);
+    const isOnlyCopy = entry.isEcho !== true && this.#isOnlyHere(entry);
+    const message: Relay = { kind: 'relay', key, version, isOnlyCopy };
+    const targets = owners.filter((_, i) => (i + turn) % owners.length < JOURNAL_COPIES);
+    this.#host.always(targets.length === Math.min(JOURNAL_COPIES, owners.length), 'a change is announced to two zones');
+    const votes = yield* this.#host.quorum(targets, message, targets.length, RELAY_MICROS, (isDone) => isDone);
+    if (votes.isReached) this.#journal.release(name, key, entry);
   }
 
   /** Reads a changed value from the region that announced it. Returns false if there is no answer. */
