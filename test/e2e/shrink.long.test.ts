@@ -12,6 +12,12 @@ const CASE = 'reports/cases/spanner-no-read-locks-none-4.json';
 const EXPLAINED = fileURLToPath(new URL('../../histories/spanner/no-commit-wait.case.json', import.meta.url));
 const SHRUNK = 'reports/cases/spanner-no-read-locks-none-4.shrunk.json';
 
+/** The first anomaly of strict serializability in the text of a case file. */
+function kindIn(text: string): string {
+  const { guarantees } = JSON.parse(text) as Required<CaseFile>;
+  return guarantees.find(({ name }) => name === 'strict-serializability')!.anomalies[0]!.kind;
+}
+
 describe('capcheck shrink', () => {
   const cwd = temporaryFolder(afterAll);
   let document: ShrinkDocument;
@@ -28,7 +34,7 @@ describe('capcheck shrink', () => {
     expect(document).toMatchObject({
       verdict: 'violated',
       format: 'capcheck-shrunk/1',
-      signature: { guarantee: 'strict-serializability', kind: 'incompatible-order' },
+      signature: { guarantee: 'strict-serializability', kind: kindIn(readFileSync(join(cwd, CASE), 'utf8')) },
       end: 'minimal',
       caseFile: SHRUNK,
       reproduce: `npx capcheck replay ${SHRUNK}`,
@@ -48,11 +54,9 @@ describe('capcheck shrink', () => {
     expect(isSameRun).toBe(true);
     const broken = results[0]?.guarantees.find(({ name }) => name === 'strict-serializability');
     expect(broken?.verdict).toBe('violated');
-    const { guarantees, shrunk } = JSON.parse(shrunkText) as Required<CaseFile>;
+    const { shrunk } = JSON.parse(shrunkText) as Required<CaseFile>;
     expect(shrunk.after).toEqual(document.after);
-    expect(guarantees.find(({ name }) => name === 'strict-serializability')?.anomalies[0]?.kind).toBe(
-      'incompatible-order',
-    );
+    expect(kindIn(shrunkText)).toBe(document.signature.kind);
   });
 
   test('keeps the best case when interrupted, and resumes to the same result', async () => {

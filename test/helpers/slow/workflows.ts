@@ -125,13 +125,13 @@ export function isStuck(history: History): boolean {
   });
 }
 
-/** Whether the provider has several entries of one workflow, or disagrees with its history on whether it was paid. */
+/** Whether the provider has several entries of one workflow, or disagrees with the result that ends its history. */
 export function isPaidWrongly(history: History): boolean {
   const payments = history.observations('payment').map(({ value }) => value as { entry: number; workflow: string });
   return history.of('read-history').some((read) => {
     const { workflow } = read.invoke.value as { readonly workflow: string };
     const entries = new Set(payments.filter((payment) => payment.workflow === workflow).map(({ entry }) => entry));
-    const isPaid = eventsOf(read).some((event) => (event as { readonly result?: string }).result === 'paid');
-    return entries.size > 1 || isPaid === (entries.size === 0);
+    const { result } = eventsOf(read).at(-1) as { readonly result?: string };
+    return entries.size > 1 || result !== (entries.size === 0 ? 'no funds' : 'paid');
   });
 }

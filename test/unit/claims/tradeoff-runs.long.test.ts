@@ -6,8 +6,6 @@ import { placementOf, regionOf } from '../../../src/models/evcache/placement.ts'
 import { drawPlan, runPlan } from '../../helpers/bundled.ts';
 
 test.each([
-  // Relays between regions lag without faults, too, and deletes are too few to tell the difference.
-  ['evcache', ['stale-hits']],
   ['netflix', ['stale-reads', 'degraded-answers']],
   ['twitter', ['stale-timelines', 'resurrected-tweets']],
 ])('partitions cost %s more %j than fault-free runs do', (system, names) => {
@@ -17,6 +15,19 @@ test.each([
     return new Map(scoreRuns(results).tradeoffs.map(({ name, observed, of }) => [name, observed / of]));
   });
   for (const name of names) expect(split?.get(name), name).toBeGreaterThan(faultFree?.get(name) ?? Infinity);
+});
+
+// With two regions, the lag of the relays causes most stale hits, with or without faults.
+test('evcache in one region has stale hits in partitions, and none without faults', () => {
+  const [faultFree, split] = (['none', 'split-brain'] as const).map((preset) => {
+    const request = { system: 'evcache', variant: null, preset, pastContract: null, operations: 200 };
+    const results = Array.from({ length: 60 }, (_, i) => drawPlan({ ...request, seed: i + 1 }))
+      .filter(({ topology }) => new Set(topology.servers.map(({ region }) => region)).size === 1)
+      .map((plan) => runPlan(plan).result);
+    return scoreRuns(results).tradeoffs.find(({ name }) => name === 'stale-hits')?.observed;
+  });
+  expect(faultFree).toBe(0);
+  expect(split).toBeGreaterThan(0);
 });
 
 test('evcache resurrects entries without any fault, but only if it has two regions', () => {

@@ -164,7 +164,7 @@ const payments: fc.Arbitrary<History> = fc
     fc.record({
       entries: fc.constantFrom(1, 1, 1, 1, 0, 2),
       isRepeated: fc.boolean(),
-      isPaid: fc.constantFrom(true, true, true, false),
+      result: fc.constantFrom('paid', 'paid', 'paid', 'paid', 'paid', 'no funds', 'no funds', 'pending'),
     }),
     {
       minLength: 1,
@@ -180,10 +180,13 @@ const payments: fc.Arbitrary<History> = fc
           recording.observe('payments', 'payment', { entry: next, token: `t${next}`, workflow: `w${i}` });
     });
     recording.heal().final();
-    workflows.forEach(({ isPaid }, i) => {
+    workflows.forEach(({ result }, i) => {
       const workflow = { workflow: `w${i}` };
-      const result = isPaid ? 'paid' : 'no funds';
-      const events = [{ type: 'activity-completed', number: 0, result, at: 1 }];
+      const commands = [{ type: 'schedule-activity', number: 0, activity: 'charge' }];
+      const events = [
+        { type: 'decision-completed', seen: 0, commands, at: 0 },
+        { type: 'activity-completed', number: 0, result, at: 1 },
+      ];
       recording.perform(0, 'read-history', workflow, { ...workflow, events });
     });
     return recording.history();

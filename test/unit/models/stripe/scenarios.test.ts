@@ -26,7 +26,7 @@ function start(variant: string | null, ...steps: readonly Step[]): Simulation {
   const plan: SystemPlan = { variant, topology: makeTopology(true), settings, operations };
   const simulation = new Simulation(7);
   STRIPE.build(simulation, plan);
-  simulation.recorder.observe('nemesis', 'topology', plan.topology);
+  simulation.recorder.record('nemesis', 'info', 'topology', plan.topology, { settings });
   simulation.start();
   return simulation;
 }
