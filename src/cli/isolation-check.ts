@@ -68,7 +68,7 @@ export function isolationCheck(
 
 /** Checks an isolation level, with the workload found in the history. */
 function selectByContent(options: IsolationFlags, read: ReadOptions): Check {
-  const ask = (workload: TransactionKind | undefined): Check => {
+  const checkFor = (workload: TransactionKind | undefined): Check => {
     if (workload !== undefined) return againstLevel(workload, options, read);
     throw new UsageError(
       'the history has no transaction with steps such as ["r", key, value]. Map other step names with --rename, ' +
@@ -80,9 +80,9 @@ function selectByContent(options: IsolationFlags, read: ReadOptions): Check {
   const checkInMemory = (history: History): readonly Finding[] => {
     const { operations, invocations } = history;
     const workload = invocations.length === 0 ? ANY : operations.reduce(strongerWorkload, undefined);
-    if (workload !== 'rw-register') return ask(workload).evaluate(history);
+    if (workload !== 'rw-register') return checkFor(workload).evaluate(history);
     try {
-      return ask(workload).evaluate(history);
+      return checkFor(workload).evaluate(history);
     } catch (error) {
       return checkRepeated(history, error);
     }
@@ -95,7 +95,7 @@ function selectByContent(options: IsolationFlags, read: ReadOptions): Check {
       // Finding the workload takes a read of its own.
       if (!file.isRegular) return checkInMemory(await file.history(read));
       const checkAs = async (workload: TransactionKind | undefined): Promise<readonly Finding[]> => {
-        const { evaluate, checkFile } = ask(workload);
+        const { evaluate, checkFile } = checkFor(workload);
         return checkFile === undefined ? evaluate(await file.history(read)) : checkFile(file);
       };
       const first = await workloadIn(file, read, (workload) => workload !== undefined);

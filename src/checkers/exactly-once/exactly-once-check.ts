@@ -12,7 +12,7 @@ import { type Attempt, type Effects, type Sighting, startOf } from './effects.ts
 import type { EffectSource, ExactlyOnceOptions, SightingSource } from './options.ts';
 import { attemptsOf, sightingOf } from './read-effects.ts';
 
-/** A comparison takes time linear in all that is kept, so without being asked it waits for this share of news. */
+/** A comparison is linear in the retained state, so an automatic one waits for this share of new entries. */
 const NEWS_PER_COMPARISON = 1 / 8;
 
 /** The counts that sum over sightings. */

@@ -1,23 +1,31 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { cite, sentence } from '../../text/sentence.ts';
+import { readCore } from '../cluster/core.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { fieldsOf } from '../values.ts';
 import { type Anomaly, verdictOf } from '../verdict.ts';
 
 const SHAPE = '{ queue, pending }';
 
+interface DrainedQueuesOptions {
+  readonly observation: string;
+  /** For queues that wait for a particular server: the check is vacuous if some faults never end. Default: false. */
+  readonly needsAllServers?: boolean;
+}
+
 /**
  * All queues are empty after the recovery time. Servers report each queue in an observation with the value
  * `{ queue: string, pending: number }`. O(observations).
  */
-export function drainedQueues({ observation }: { readonly observation: string }): Guarantee {
+export function drainedQueues({ observation, needsAllServers = false }: DrainedQueuesOptions): Guarantee {
   return {
     name: 'drained-queues',
     promise: 'Once the system has had time to recover from its faults, its queues are empty.',
     evidence: 'white-box',
     anomalies: { 'undrained-queue': 'A queue was not empty after the recovery time.' },
     check(history) {
+      if (needsAllServers && readCore(history) !== undefined) return verdictOf([], {}, 'not all servers recovered');
       const reports = history.observations(observation);
       const whyVacuous = reports.length === 0 ? 'no server reported the length of its queues' : undefined;
       return verdictOf(reports.flatMap(findBacklog), { queues: reports.length }, whyVacuous);

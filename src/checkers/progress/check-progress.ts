@@ -170,7 +170,7 @@ function lateRecovery(
   const recovered = firstAnswerNanos(window, windows);
   const until = recovered ?? window.toNanos;
   const deadline = fromNanos + maxMicros * NANOS_PER_MICRO;
-  // A client that was idle after the fault must wait as long as any other before its waiting proves anything.
+  // If all clients were idle when the window began, the time limit counts from the first request.
   const firstNanos = attempts.reduce((min, attempt) => Math.min(min, attempt.fromNanos), Infinity);
   const waitedUntil = deadline + Math.max(0, firstNanos - fromNanos);
   const witness = attempts.find(

@@ -129,12 +129,12 @@ export class Cluster {
     const roles = [...targets, ...Object.keys(nodes)];
     const role = roles.find((one) => this.#liveOf(one).leader !== undefined) ?? roles[0]!;
     const context = this.#contextOf(role);
-    const asking = (async () => this.#liveOf(role).leader?.(context))();
-    const name = await within(PROBE_MILLIS, asking).catch(() => undefined);
+    const probe = (async () => this.#liveOf(role).leader?.(context))();
+    const name = await within(PROBE_MILLIS, probe).catch(() => undefined);
     return this.host(name ?? context.hosts[0]!.name).name;
   }
 
-  /** Removes a host for good, and promotes another one of its role. */
+  /** Removes a host permanently, and promotes another one of its role. */
   async replace({ name, role }: Host): Promise<void> {
     this.#lost.add(name);
     await this.#call(role, 'promote');

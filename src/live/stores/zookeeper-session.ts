@@ -65,13 +65,13 @@ export class ZooKeeperSession {
   }
 
   async create(path: string, data: string): Promise<void> {
-    await this.#ask(CREATE, text(path), text(data), ...OPEN_TO_ALL, int(0));
+    await this.#request(CREATE, text(path), text(data), ...OPEN_TO_ALL, int(0));
   }
 
   /** The data on this server; undefined if the node doesn't exist. */
   async get(path: string): Promise<Versioned | undefined> {
     try {
-      const reply = await this.#ask(GET_DATA, text(path), Buffer.of(0));
+      const reply = await this.#request(GET_DATA, text(path), Buffer.of(0));
       const end = 4 + reply.readInt32BE(0);
       // Between the data and the version are four 8-byte numbers: transaction ids and times of the first and the last
       // write.
@@ -85,7 +85,7 @@ export class ZooKeeperSession {
   /** Writes, if the node still has this version. Returns whether it had. */
   async set(path: string, data: string, version?: number): Promise<boolean> {
     try {
-      await this.#ask(SET_DATA, text(path), text(data), int(version ?? -1));
+      await this.#request(SET_DATA, text(path), text(data), int(version ?? -1));
       return true;
     } catch (error) {
       if (error instanceof ZooKeeperError && error.code === BAD_VERSION) return false;
@@ -97,7 +97,7 @@ export class ZooKeeperSession {
     this.#socket.destroy();
   }
 
-  async #ask(type: number, ...fields: readonly Buffer[]): Promise<Buffer> {
+  async #request(type: number, ...fields: readonly Buffer[]): Promise<Buffer> {
     const reply = await this.#send(int(this.#requests++), int(type), ...fields);
     // The error follows the id of the request and that of the last transaction.
     const error = reply.readInt32BE(12);

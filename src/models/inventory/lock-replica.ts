@@ -1,6 +1,6 @@
 import { boundedClock, CORRECT_LOG, type LogOwner, ReplicatedLog } from 'capcheck/parts';
 import type { Host, Request, Task } from 'capcheck/simulation';
-import { CLOCK_ERROR_MICROS, LOCK_LEASE_MICROS, logOptions, type IdleCheck } from './config.ts';
+import { CLOCK_ERROR_MICROS, logOptions, type IdleCheck } from './config.ts';
 import type { InventoryMessage, LockMessage, LockReply, RenewLocks } from './messages.ts';
 
 export const LOCK_LOG = 'locks';
@@ -29,12 +29,7 @@ export class LockReplica implements LogOwner {
   readonly #leaseMicros: number;
   #isServing = false;
 
-  constructor(
-    host: Host<InventoryMessage>,
-    members: readonly string[],
-    activity: IdleCheck,
-    leaseMicros: number = LOCK_LEASE_MICROS,
-  ) {
+  constructor(host: Host<InventoryMessage>, members: readonly string[], activity: IdleCheck, leaseMicros: number) {
     this.#leaseMicros = leaseMicros;
     this.#host = host;
     const clock = boundedClock(host, CLOCK_ERROR_MICROS);

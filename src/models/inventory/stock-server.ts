@@ -22,7 +22,7 @@ export class StockServer implements Program {
     shops: readonly string[],
     catalog: Catalog,
     mechanisms: Mechanisms,
-    lockLeaseMicros?: number,
+    lockLeaseMicros: number,
   ) {
     this.#host = host;
     this.#catalog = catalog;

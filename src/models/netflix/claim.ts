@@ -1,5 +1,6 @@
 import {
   type Claim,
+  drainedQueues,
   DEGRADED_ANSWERS,
   goodputRecovery,
   LIVENESS,
@@ -9,7 +10,6 @@ import {
 import { EVERYDAY_FAULTS } from 'capcheck/simulation';
 import { boundedRetries } from './checks/bounded-retries.ts';
 import { breakerContract } from './checks/breaker-contract.ts';
-import { DRAINED_BUS } from './checks/drained-bus.ts';
 import { EXACTLY_ONCE_VIEWS } from './checks/exactly-once-views.ts';
 import { fallbacksEnd } from './checks/fallbacks-end.ts';
 import { LOCAL_QUORUM } from './checks/local-quorum.ts';
@@ -41,7 +41,8 @@ export const CLAIM: Claim = {
     goodputRecovery(OBJECTIVE),
     fallbacksEnd({ fillMicros: 1_000_000, maxAgeMicros: 7_000_000, maxFallbackPages: 3 }),
     REGISTRY_RECOVERY,
-    DRAINED_BUS,
+    // Consumers drop duplicates, so only the backlog shows a bus that redelivers forever.
+    drainedQueues({ observation: 'backlog', needsAllServers: true }),
     breakerContract({ windowMicros: 3_000_000, failurePercent: 50 }),
     boundedRetries({ retryPercent: 20, retryReserve: 3 }),
     LIVENESS,

@@ -23,13 +23,16 @@ export class Registry {
 
   /** The instances whose leases have expired. */
   expired(): readonly string[] {
-    return [...this.#renewedAt].filter(([, at]) => this.#host.now() - at >= LEASE_MICROS).map(([name]) => name);
+    return [...this.#renewedAt.keys()].filter((name) => !this.#hasLease(name));
+  }
+
+  #hasLease(instance: string): boolean {
+    return this.#host.now() - (this.#renewedAt.get(instance) ?? 0) < LEASE_MICROS;
   }
 
   instances(): readonly string[] {
     const all = [...this.#renewedAt.keys()];
-    const expired = this.expired();
-    const live = all.filter((name) => !expired.includes(name));
+    const live = all.filter((name) => this.#hasLease(name));
     const isPreserved = live.length * 2 < all.length;
     this.#host.sometimes('netflix: an instance is left out of the registry', !isPreserved && live.length < all.length);
     this.#host.sometimes('netflix: a registry keeps silent instances', isPreserved);

@@ -1,6 +1,6 @@
 import type { Future, Host, Task } from 'capcheck/simulation';
 
-const REPORTED_LOG = 'stated';
+const REPORTED_LOG = 'reported';
 
 /**
  * A durable log whose entries are recorded in the history as numbered observations, for checkers to compare. Each entry is on

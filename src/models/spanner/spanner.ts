@@ -128,9 +128,11 @@ function buildSpanner(simulation: Simulation, plan: SystemPlan, mechanisms: Mech
   const voters = plan.operations.some(({ f }) => f === 'move') ? members.slice(0, MOVING_REPLICAS) : undefined;
   const groups = GROUPS.map((group) => ({ ...group, voters }));
   const exactTime = settings['exactTime'] === true ? () => CLOCK_START_MICROS + simulation.kernel.nowMicros : undefined;
+  const { clockMarginMicros = 0 } = settings;
+  const margin = clockMarginMicros === 0 ? 0 : positiveSettings(['clockMarginMicros'], settings).clockMarginMicros;
   for (const server of topology.servers) {
     const isUncertain = voters !== undefined && UNCERTAIN_SERVERS.includes(server.name);
-    const marginMicros = isUncertain ? Number(settings['clockMarginMicros'] ?? 0) : 0;
+    const marginMicros = isUncertain ? margin : 0;
     const factory = server.votes
       ? (host: Host<SpannerMessage>) =>
           new Spanserver(host, { members, masters, groups, mechanisms, marginMicros, exactTime })

@@ -49,12 +49,9 @@ export class ApiServer implements Program {
   #serve(request: Request<ApiRequest>, merchant: string, isReading: boolean, task: Task<ApiReply>): void {
     const running = this.#running;
     const retryMicros = this.#admission.admit(merchant, isReading, running);
-    const decision = { merchant, isReading, running, restarts: this.#host.restarts };
-    if (retryMicros !== undefined) {
-      this.#host.observe('admission', { ...decision, isAdmitted: false });
-      return request.reply({ status: 'limited', retryMicros });
-    }
-    this.#host.observe('admission', { ...decision, isAdmitted: true });
+    const isAdmitted = retryMicros === undefined;
+    this.#host.observe('admission', { merchant, isReading, running, restarts: this.#host.restarts, isAdmitted });
+    if (!isAdmitted) return request.reply({ status: 'limited', retryMicros });
     this.#running++;
     this.#host.spawn(request.kind, task).onResolved((reply) => {
       this.#running--;

@@ -76,7 +76,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
 
 /** The classification of a failure: a bug, or expected. */
 interface Standing {
-  readonly kind: 'held' | 'bug' | 'planted' | 'past-contract';
+  readonly kind: 'held' | 'bug' | 'injected' | 'past-contract';
   readonly title: string;
   readonly text: string;
 }
@@ -99,7 +99,7 @@ function standingOf(result: RunResult, system: SystemFacts | undefined): Standin
     };
   const known = system?.variants.find(({ name }) => name === variant);
   return {
-    kind: 'planted',
+    kind: 'injected',
     title: 'Injected bug',
     text: `${known?.bug ?? `The variant ${variant} has an injected bug.`} The correct ${result.system} does not have this bug.`,
   };

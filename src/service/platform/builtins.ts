@@ -112,7 +112,7 @@ const FACTORIES: Readonly<Record<string, Factory>> = {
 
 /** @param name without `node:` */
 export function createBuiltin(process: ProcessContext, name: string): unknown {
-  // Loading the real module would change every event emitter of the thread for good.
+  // Loading the real module would permanently change every event emitter of the thread.
   if (name === 'domain') return refusals(process, name, ['create', 'createDomain'], 'Use AsyncLocalStorage');
   const real = outside(() => requireReal(`node:${name}`) as never);
   return Object.hasOwn(FACTORIES, name) ? FACTORIES[name]!(process, real) : real;

@@ -19,7 +19,7 @@ const MAX_STATE_ITEMS = 500;
 /** The budget for each call of an offline check before the end of the history. */
 const INTERIM_STEPS_PER_CALL = 1_000;
 
-/** A backlog of this size is checked without being asked, and again each time that it has doubled. */
+/** A backlog of this size is checked automatically, and again each time that it has doubled. */
 const MIN_BACKLOG = 64;
 
 /** An object that takes this many calls without a cut is reported. */
@@ -69,7 +69,7 @@ export class ObjectMonitor {
   #base: Cut;
   #latest: Cut;
   #callsSinceCut = 0;
-  /** The backlog that is checked without being asked, and the number of calls at which some are released. */
+  /** The backlog that is checked automatically, and the number of calls at which some are released. */
   #nextCheck = MIN_BACKLOG;
   #nextRelease = 0;
   #activeReads = 0;

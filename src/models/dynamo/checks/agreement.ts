@@ -1,12 +1,4 @@
-import {
-  drainedQueues,
-  entry,
-  type Guarantee,
-  noPhantomValues,
-  readCore,
-  siblingsOf,
-  verdictOf,
-} from 'capcheck/checkers';
+import { drainedQueues, entry, type Guarantee, noPhantomValues, siblingsOf } from 'capcheck/checkers';
 import { replicaAgreement, replicaConvergence } from 'capcheck/parts';
 import { cartItemsOf } from './updates.ts';
 
@@ -21,14 +13,8 @@ export const CONVERGENCE: Guarantee = replicaConvergence('replica-state', {
 
 export const REPLICA_AGREEMENT: Guarantee = replicaAgreement('replica-state');
 
-const drained = drainedQueues({ observation: 'backlog' });
-
 /** Hints, foreign keys and ring changes wait for servers that are down, so nothing is required if only a core healed. */
-export const DRAINED_QUEUES: Guarantee = {
-  ...drained,
-  check: (history) =>
-    readCore(history) === undefined ? drained.check(history) : verdictOf([], {}, 'not all servers recovered'),
-};
+export const DRAINED_QUEUES: Guarantee = drainedQueues({ observation: 'backlog', needsAllServers: true });
 
 export const NO_PHANTOM_VALUES: Guarantee = noPhantomValues({
   reads: {

@@ -68,11 +68,7 @@ function checkTimeline(
     const isBegun = tweet !== undefined && tweet.operation.invoke.index < (operation.completion?.index ?? Infinity);
     if (!isBegun || tweet.operation.outcome === 'fail')
       findings.add('phantom-tweet', () => sentence`${operation} shows ${tag}, which had not been posted.`);
-    else if (
-      id !== (tweet.id ?? id) ||
-      (author ?? tweet.author) !== tweet.author ||
-      (text ?? tweet.text) !== tweet.text
-    )
+    else if (id !== (tweet.id ?? id) || (author ?? tweet.author) !== tweet.author || (text ?? tag) !== tweet.text)
       findings.add(
         'altered-tweet',
         () => sentence`${operation} shows ${tweet.operation} with another id, author or text.`,

@@ -31,29 +31,31 @@ export function connectionLimits(parameters: { readonly burst: number }): Guaran
 
 /**
  * In every period, a listener accepts at most `burst` connections, plus the plan's `connectionsPerSecond`. A restarted
- * listener counts anew. O(session events × listener restarts).
+ * listener counts from zero. O(session events × listener restarts).
  */
 function check(history: History, burst: number): Verdict {
   const findings = new Findings();
   const exercised = { connections: 0, atLimit: 0 };
+  const events = history.view(readSessionEvents);
+  if (events.length === 0) return verdictOf([], exercised, 'no session was opened');
+  const maxSessions = plannedSetting(history, 'sessionsAtOnce');
+  const rate = plannedSetting(history, 'connectionsPerSecond');
   const live = new Map<string, Map<string, SessionEvent>>();
   const listeners = history.observations('listening');
   /** By listener, the time by which its connections so far would have arrived at the permitted rate. */
   const paidAt = new Map<unknown, number>();
-  for (const event of history.view(readSessionEvents)) {
+  for (const event of events) {
     const { server, session, report } = event;
     const open = liveOf(live, event);
     open.delete(session);
     if (event.event !== 'started') continue;
     open.set(session, event);
-    const maxSessions = plannedSetting(history, 'sessionsAtOnce');
     if (open.size > maxSessions)
       findings.add(
         'too-many-sessions',
         () =>
           sentence`${cite.node(server)} had ${cite.count(open.size, 'open session')}${cite.entries(report)}, but its limit is ${maxSessions}.`,
       );
-    const rate = plannedSetting(history, 'connectionsPerSecond');
     const listener = listeners.findLast(({ process, index }) => process === server && index < report.index) ?? server;
     const paid = Math.max(paidAt.get(listener) ?? 0, report.time) + SECOND_NANOS / rate;
     paidAt.set(listener, paid);

@@ -11,7 +11,7 @@ test('a late release of an earlier holder leaves the lock to the present one', (
   let replies: unknown[] = [];
   const start = (host: Host<Message>): void => {
     if (host.name !== 'n1') return;
-    const replica = new LockReplica(host, ['n1', 'n2', 'n3'], { idleMicros: () => 0 });
+    const replica = new LockReplica(host, ['n1', 'n2', 'n3'], { idleMicros: () => 0 }, LOCK_LEASE_MICROS);
     replica.apply(5, { type: 'grant', stripe: 0, holder: 'shop-1' });
     replica.apply(9, { type: 'grant', stripe: 0, holder: 'shop-2' });
     replica.elected();
@@ -39,7 +39,7 @@ test('a late release of an earlier holder leaves the lock to the present one', (
 test('a new leader gives every holder one more lease before another shop may have the lock', () => {
   const replies: unknown[] = [];
   const simulation = clusterWithTask(function* takeOver(host) {
-    const replica = new LockReplica(host, ['n1', 'n2', 'n3'], { idleMicros: () => 0 });
+    const replica = new LockReplica(host, ['n1', 'n2', 'n3'], { idleMicros: () => 0 }, LOCK_LEASE_MICROS);
     replica.apply(5, { type: 'grant', stripe: 0, holder: 'shop-1' });
     yield* host.sleep(2 * LOCK_LEASE_MICROS);
     replica.elected();

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Catalog } from '../../../../src/models/inventory/catalog.ts';
+import { LOCK_LEASE_MICROS } from '../../../../src/models/inventory/config.ts';
 import { Customer } from '../../../../src/models/inventory/client.ts';
 import { ShopServer } from '../../../../src/models/inventory/shop-server.ts';
 import { StockServer } from '../../../../src/models/inventory/stock-server.ts';
@@ -19,7 +20,12 @@ function openShops() {
   const { kernel } = simulation;
   const hosts = new Map<string, [Host, Customer]>();
   for (const name of STORES)
-    simulation.addNode(name, PLACE, 'server', (host) => new StockServer(host, STORES, SHOPS, catalog, CORRECT));
+    simulation.addNode(
+      name,
+      PLACE,
+      'server',
+      (host) => new StockServer(host, STORES, SHOPS, catalog, CORRECT, LOCK_LEASE_MICROS),
+    );
   for (const shop of SHOPS) {
     simulation.addNode(shop, PLACE, 'server', (host) => new ShopServer(host, STORES, { catalog, mechanisms: CORRECT }));
     simulation.addNode(`customer of ${shop}`, PLACE, 'client', (host) => {

@@ -76,6 +76,14 @@ test.each([
   expect(summaryOf(checkOrderlyTimelines(showing(tweet, ...decisions).history()))).toBe(summary);
 });
 
+test('a tweet that is shown without its text is altered', () => {
+  const recording = new Recording()
+    .perform(1, 'tweet', { user: 'u2', device: 1, tag: 'a', text: 'hello', id: '1' })
+    .perform(0, 'follow', { ...PHONE, author: 'u2' })
+    .perform(0, 'timeline', PHONE, { ...PHONE, tweets: [['a', '1', 'u2']] });
+  expect(summaryOf(checkOrderlyTimelines(recording.history()))).toBe('violated altered-tweet');
+});
+
 test.each([
   [['follow', 'unfollow'], 'violated ignored-removal'],
   [['unfollow', 'follow'], 'vacuous'],
