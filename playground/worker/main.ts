@@ -55,7 +55,7 @@ send({
     levels: isolationLevels,
     workloads: CATALOGUE.filter(({ transactions }) => transactions === undefined).map((entry) => ({
       name: entry.name,
-      options: workloadFlags(entry).filter((flag) => flag !== 'independent' || entry.keys !== 'always'),
+      options: workloadFlags(entry).filter((flag) => flag !== 'independent' || entry.pairs !== 'always'),
     })),
   },
 });

@@ -1,3 +1,4 @@
+import { sameValue } from '../history/canonical.ts';
 import { HistoryError, show } from '../history/history-error.ts';
 import type { History, Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
@@ -65,6 +66,7 @@ export const entry: EntryShapes = {
   },
   deletion(operation) {
     const { key, value } = entry.plain(operation);
+    if (key !== null && value !== null && !sameValue(key, value)) throw invalidValue(operation, '[key, null] or a key');
     return { key: key ?? value, value: null };
   },
   cas(operation) {
@@ -126,12 +128,18 @@ export function readAccesses(
     const { invoke, completion, outcome } = operation;
     const reader = readers.get(invoke.f);
     const writer = writers.get(invoke.f);
-    if (reader !== undefined && outcome === 'ok') collect(reads, operation, reader(completion!, operation));
+    if (reader !== undefined && outcome === 'ok')
+      collect(reads, operation, reader(withKeyOf(invoke, completion!), operation));
     if (writer !== undefined) collect(writes, operation, writer(invoke, operation));
     else if (reader === undefined && outcome !== 'fail' && operations.ignore?.includes(invoke.f) !== true)
       throw unknownOperation(invoke, [...readers.keys(), ...writers.keys()]);
   }
   return { reads, writes };
+}
+
+/** A completion need not repeat the key of its invocation. */
+function withKeyOf({ key }: Operation, completion: Operation): Operation {
+  return key === undefined || completion['key'] !== undefined ? completion : { ...completion, key };
 }
 
 /** The error for a client operation that a checker's options do not list. */

@@ -1,22 +1,29 @@
+import { groupBy } from '../group-by.ts';
 import { History, type Invocation } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import { identityOf } from '../history/canonical.ts';
-import { cite, sentence, sentenceOf } from '../text/sentence.ts';
-import { isMarkedFinal } from './final-reads.ts';
+import { cite, type Sentence, sentence, sentenceOf } from '../text/sentence.ts';
+import { hasFinalMarks } from './final-reads.ts';
 import type { Guarantee } from './guarantee.ts';
-import { type Anomaly, overallVerdict, type Verdict, type Violated } from './verdict.ts';
-import { checkedOnline, ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
+import { type Anomaly, overallVerdict, type Unknown, type Vacuous, type Verdict, type Violated } from './verdict.ts';
+import { ifViolated, type IncrementalCheck } from './online/incremental-check.ts';
 
 interface KeyResult {
   readonly key: unknown;
   readonly verdict: Verdict;
 }
 
-/** Checks the guarantee separately for each `key` of a history, like Jepsen's independent keys. */
+/**
+ * Checks the guarantee separately for each `key` of a history, like Jepsen's independent keys. A history without keys is
+ * one object.
+ */
 export function forEachKey(guarantee: Guarantee): Guarantee {
   const { online } = guarantee;
-  if (online === undefined) return { ...guarantee, check: (history) => checkEachKey(history, guarantee.check) };
-  return { ...guarantee, ...checkedOnline(`for each key, ${online.keeps}`, () => new KeyedCheck(online.start)) };
+  return {
+    ...guarantee,
+    check: (history) => checkEachKey(history, guarantee.check),
+    ...(online && { online: { ...online, start: () => new KeyedCheck(online.start) } }),
+  };
 }
 
 interface KeyCheck {
@@ -43,11 +50,11 @@ class KeyedCheck implements IncrementalCheck {
     const { key } = call.invoke;
     const keyed = this.#checks.get(identityOf(key)) ?? { key, check: this.#start() };
     this.#checks.set(identityOf(key), keyed);
-    this.#isMarked ||= isMarkedFinal(call);
+    this.#isMarked ||= hasFinalMarks([call]);
     const complete = keyed.check.invoke(call);
     return () => {
       complete?.();
-      this.#isMarked ||= isMarkedFinal(call);
+      this.#isMarked ||= hasFinalMarks([call]);
       this.#latest = keyed;
       this.#unchecked.add(keyed);
       this.#active.add(keyed);
@@ -71,47 +78,76 @@ class KeyedCheck implements IncrementalCheck {
     this.#active = new Set();
   }
 
+  get warning(): string | undefined {
+    return [...this.#active].find(({ check }) => check.warning !== undefined)?.check.warning;
+  }
+
   end(): Verdict {
+    if (this.#checks.size === 0) return this.#start().end();
     return merge([...this.#checks.values()].map(({ key, check }) => ({ key, verdict: check.end(this.#isMarked) })));
   }
 }
 
 function checkEachKey(history: History, check: Guarantee['check']): Verdict {
+  if (history.invocations.every(({ invoke }) => invoke['key'] === undefined)) return check(history);
   const results = groupByKey(history).map(({ key, operations }): KeyResult => ({
     key,
-    verdict: check(new History(operations, { approximateTime: true })),
+    verdict: check(new History(operations, { approximateTime: true, hasRealTime: history.hasRealTime })),
   }));
   return merge(results);
 }
 
 function merge(results: readonly KeyResult[]): Verdict {
+  if (results.length === 1 && results[0]!.key === undefined) return results[0]!.verdict;
   const exercised: Record<string, number> = { keys: results.length };
   for (const { verdict } of results)
     for (const [name, count] of Object.entries(verdict.exercised)) exercised[name] = (exercised[name] ?? 0) + count;
   const kind = overallVerdict(results.map(({ verdict }) => verdict.verdict));
-  const reason = results.flatMap(({ verdict }) =>
-    verdict.verdict === kind && 'reason' in verdict ? [verdict.reason] : [],
-  )[0];
-  const assumed = results.flatMap(({ key, verdict }) =>
-    verdict.verdict === 'holds' ? (verdict.assumed ?? []).map((text) => `key ${cite.key(key).message}: ${text}`) : [],
+  if (kind === 'unknown' || kind === 'vacuous') return { verdict: kind, exercised, reason: reasonFor(kind, results) };
+  const assumed = assumptionsOf(results);
+  const warnings = results.flatMap(({ key, verdict }) =>
+    'reason' in verdict ? [] : (verdict.warnings ?? []).map((warning) => onKey(key, warning)),
   );
-  if (kind === 'holds') return { verdict: kind, exercised, ...(assumed.length > 0 && { assumed }) };
-  if (kind !== 'violated')
-    return { verdict: kind, exercised, reason: reason ?? 'the history has no client operations' };
+  const common = { exercised, ...(assumed.length > 0 && { assumed }), ...(warnings.length > 0 && { warnings }) };
+  if (kind === 'holds') return { verdict: kind, ...common };
   const all = results.flatMap(({ key, verdict }) =>
-    verdict.verdict === 'violated'
-      ? verdict.anomalies.map((one): Anomaly => ({
-          ...one,
-          ...sentence`Key ${cite.key(key)}: ${sentenceOf(one.parts ?? [], one.operations)}`,
-        }))
-      : [],
+    verdict.verdict === 'violated' ? verdict.anomalies.map((one): Anomaly => ({ ...one, ...onKey(key, one) })) : [],
   );
   const hints = [
     ...new Set(results.flatMap(({ verdict }) => (verdict.verdict === 'violated' ? (verdict.hints ?? []) : []))),
   ];
   const totals = new Map([...new Set(all.map((anomaly) => anomaly.kind))].map((one) => [one, total(results, one)]));
   const [first, ...rest] = all.map((anomaly) => ({ ...anomaly, ...totals.get(anomaly.kind) }));
-  return { verdict: kind, exercised, anomalies: [first!, ...rest], ...(hints.length > 0 ? { hints } : {}) };
+  return { verdict: kind, ...common, anomalies: [first!, ...rest], ...(hints.length > 0 ? { hints } : {}) };
+}
+
+function onKey(key: unknown, { parts, operations }: Sentence): Sentence {
+  return sentence`Key ${cite.key(key)}: ${sentenceOf(parts, operations)}`;
+}
+
+const MAX_LISTED = 5;
+
+function citeKeys(results: readonly KeyResult[]): string {
+  const keys = cite.list(
+    results.map(({ key }) => cite.key(key)),
+    MAX_LISTED,
+  );
+  return `${results.length === 1 ? 'key' : 'keys'} ${keys.message}`;
+}
+
+function reasonFor(kind: 'unknown' | 'vacuous', results: readonly KeyResult[]): string {
+  const first = results.find(({ verdict }) => verdict.verdict === kind)!;
+  return `${citeKeys([first])}: ${(first.verdict as Unknown | Vacuous).reason}`;
+}
+
+/** Each assumption once, with the keys that it concerns. A key that was not tested is one, too. */
+function assumptionsOf(results: readonly KeyResult[]): readonly string[] {
+  const all = results.flatMap((result) => {
+    const { verdict } = result;
+    const texts = 'reason' in verdict ? [`not checked, since ${verdict.reason}`] : (verdict.assumed ?? []);
+    return texts.map((text) => ({ ...result, text }));
+  });
+  return [...groupBy(all, ({ text }) => text)].map(([text, alike]) => `${citeKeys(alike)}: ${text}`);
 }
 
 /** The anomalies of one kind on all keys. Within a key, each `count` is already the total. */
@@ -135,7 +171,7 @@ interface KeyOperations {
 function groupByKey({ operations, pairs, invocations }: History): readonly KeyOperations[] {
   const groups = new Map<unknown, KeyOperations>();
   // A key without a final read must not look like a history that does not mark them.
-  const isMarked = invocations.some(isMarkedFinal);
+  const isMarked = hasFinalMarks(invocations);
   operations.forEach((entry, position) => {
     if (typeof entry.process === 'string') return;
     const operation = isMarked && entry.type === 'invoke' ? { 'final?': false, ...entry } : entry;

@@ -13,6 +13,11 @@ export interface Guarantee {
   readonly evidence: 'black-box' | 'white-box';
   /** The limits and tolerances that `check` applies, by name with the unit last (`settleMicros`). They appear in results. */
   readonly parameters?: Readonly<Record<string, number | boolean>>;
+  /**
+   * The fields of operations that `check` honours besides Jepsen's and `key`, such as `final?`. `capcheck check` names
+   * all others as not checked.
+   */
+  readonly fields?: readonly string[];
   /** Every kind of anomaly that `check` can report, with a one-sentence description. */
   readonly anomalies: Readonly<Record<string, string>>;
   /** Deterministic: the same history always gets the same verdict. */

@@ -70,12 +70,10 @@ export {
 export { checkWithPorcupine, type PorcupineOptions, type SecondOpinion } from './linearizability/second-opinion.ts';
 export type {
   Call,
-  CallShape,
   RejectionCondition,
   InitialStates,
   Monotone,
   SeparateValues,
-  Shape,
   Spec,
 } from './linearizability/spec.ts';
 export { drainedQueues } from './liveness/drained-queues.ts';
@@ -100,6 +98,7 @@ export {
 export type { ProgressOptions } from './progress/fault-windows.ts';
 export { measureProgress, type Progress } from './progress/measure-progress.ts';
 export { checkSessionGuarantees, sessionAnomalies } from './sessions/check-session-guarantees.ts';
+export type { CallShape, Shape, Signatures } from './signatures.ts';
 export { SET_FULL } from './set-full/check-set-full.ts';
 export {
   boundedStaleness,

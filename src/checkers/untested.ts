@@ -7,16 +7,21 @@ import type { Guarantee } from './guarantee.ts';
  * The same guarantees, but vacuous instead of passing in a run in which some kind of operation never succeeded.
  * Otherwise a system would pass although its reads all fail.
  *
- * @param secondary guarantees that are also vacuous if all of `primary` are, since one that holds makes a run pass
+ * @param secondary see {@link withSecondary}
  */
 export function unlessUntested(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
+  return withSecondary(primary, secondary).map((guarantee) =>
+    vacuousIf(guarantee, (history) => describeKindsWithout(history, ({ outcome }) => outcome === 'ok')[0]),
+  );
+}
+
+/** Both lists of guarantees. The secondary ones are vacuous if all primary ones are, since one that holds makes a run pass. */
+export function withSecondary(primary: readonly Guarantee[], secondary: readonly Guarantee[]): readonly Guarantee[] {
   const whyUntested = (history: History): string | undefined =>
     primary.length > 0 && primary.every((guarantee) => history.view(guarantee.check).verdict === 'vacuous')
       ? 'no other guarantee was tested'
       : undefined;
-  return [...primary, ...secondary.map((guarantee) => vacuousIf(guarantee, whyUntested))].map((guarantee) =>
-    vacuousIf(guarantee, (history) => describeKindsWithout(history, ({ outcome }) => outcome === 'ok')[0]),
-  );
+  return [...primary, ...secondary.map((guarantee) => vacuousIf(guarantee, whyUntested))];
 }
 
 /** The same guarantee, but vacuous instead of passing if there is a reason. */

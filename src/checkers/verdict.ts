@@ -139,3 +139,15 @@ export function overallVerdict(verdicts: readonly VerdictKind[]): VerdictKind {
   const order: readonly VerdictKind[] = ['violated', 'unknown', 'holds'];
   return order.find((kind) => verdicts.includes(kind)) ?? 'vacuous';
 }
+
+/** The verdict with further assumptions. One that is `unknown` or `vacuous` states none. */
+export function withAssumptions<V extends Verdict>(verdict: V, assumptions: readonly string[]): V {
+  if (assumptions.length === 0 || (verdict.verdict !== 'holds' && verdict.verdict !== 'violated')) return verdict;
+  return { ...verdict, assumed: [...(verdict.assumed ?? []), ...assumptions] };
+}
+
+/** The verdict with further hints, if it is a violation. */
+export function withHints(verdict: Verdict, hints: readonly string[]): Verdict {
+  if (hints.length === 0 || verdict.verdict !== 'violated') return verdict;
+  return { ...verdict, hints: [...(verdict.hints ?? []), ...hints] };
+}

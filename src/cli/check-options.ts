@@ -6,13 +6,13 @@ import type { OptionEntry } from './arguments.ts';
 export const CHECK_OPTIONS: readonly OptionEntry[] = [
   {
     flags: '--spec <name|file>',
-    help: 'check linearizability against a sequential specification (register, cas-register, versioned-register, versioned-key-value, set, fifo-queue …), or a file that exports a custom one',
+    help: 'check linearizability against a sequential specification (register, cas-register, versioned-register, object-store, set, fifo-queue …), or a file that exports a custom one',
   },
   {
     flags: '--initial <json>',
     help:
-      'with --spec: override the initial state; with --workload bank: the opening balances; with rw-register and ' +
-      'key-value: the initial value of all keys, or an object of values by key',
+      'with --spec: override the initial state; with --workload bank: the opening balances; with rw-register, ' +
+      'key-value, --sessions and --max-staleness: the initial value of all keys, or an object of values by key',
   },
   {
     flags: '--independent',
@@ -20,7 +20,7 @@ export const CHECK_OPTIONS: readonly OptionEntry[] = [
   },
   {
     flags: '--rejection <error=condition>',
-    help: "with --spec: check a failed operation's error as an observation of the state: not-found=absent, conflict=mismatch (default for lin-kv and versioned-key-value: their standard errors)",
+    help: "with --spec: check a failed operation's error as an observation of the state: not-found=absent, 409=present, 412=mismatch (default for lin-kv and versioned-key-value: their standard errors)",
     isRepeated: true,
   },
   {
@@ -60,7 +60,7 @@ export const CHECK_OPTIONS: readonly OptionEntry[] = [
   },
   {
     flags: '--workload <name>',
-    help: 'the operations and their guarantees: register, cas-register, lock, set, counter, pn-counter, unique-ids, queue, stream, kafka, payments, bank, list-append, rw-register, key-value and more (see docs/reference/workloads.md); with --isolation it is inferred by default',
+    help: 'the operations and their guarantees: register, cas-register, lock, set, counter, pn-counter, unique-ids, queue, stream, kafka, payments, convergence, bank, list-append, rw-register, key-value and more (see docs/reference/workloads.md); with --isolation it is inferred by default',
   },
   {
     flags: '--assume <what>',
@@ -80,6 +80,11 @@ export const CHECK_OPTIONS: readonly OptionEntry[] = [
   { flags: '--cache', help: 'with --sessions or --max-staleness: entries may be evicted, so misses are not checked' },
   { flags: '--negative-balances', help: 'with --workload bank: accounts may be overdrawn' },
   { flags: '--at-least-once', help: 'with --workload queue: an item may be delivered more than once' },
+  { flags: '--unordered', help: 'with --workload convergence: lists are sets, so their order does not matter' },
+  {
+    flags: '--settle <time>',
+    help: 'with --workload convergence: reads are final from this time (5s) after the last update and fault (default: those marked final?)',
+  },
   {
     flags: '--progress',
     help: 'print the outcomes of each kind of operation, overall and under each fault, and the time to recover from each fault',

@@ -29,6 +29,8 @@ export interface CheckOptions {
   readonly assume?: readonly string[];
   readonly negativeBalances?: true;
   readonly atLeastOnce?: true;
+  readonly unordered?: true;
+  readonly settle?: string;
   readonly progress?: true;
   readonly requireSuccess?: string;
   readonly maxRecovery?: string;
@@ -82,7 +84,5 @@ export interface Check {
     readonly guarantees: readonly Guarantee[];
     /** Whether an entry is checked. Default: all are. Throws a HistoryError for one that the check does not know. */
     readonly admits?: (operation: Operation) => boolean;
-    /** Adds the hints that the latest entries of the history suggest. */
-    readonly withHint?: (finding: Finding, recent: History) => Finding;
   };
 }

@@ -16,7 +16,7 @@ import { rejectionsOf } from '../checkers/linearizability/rejections.ts';
 
 const MAX_WORKERS = 256;
 
-interface Context extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOutcomes' | 'live'> {
+interface Context extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOtherField' | 'onOutcomes' | 'live'> {
   readonly onEarlyVerdict?: (text: string) => void;
   /** Loads the file that `--spec` names. Without it, only built-in specs are accepted, and no code is loaded. */
   readonly loadSpec?: (path: string) => Promise<Spec>;
@@ -64,7 +64,7 @@ export async function chooseCheck(
   const subject = workload === undefined ? '--isolation' : `workload ${workload}`;
   if (entry?.spec !== undefined) {
     rejectStrayFlags(options, subject, SPEC_FLAGS);
-    const keyed: CheckOptions = entry.keys === 'always' ? { ...options, independent: true } : options;
+    const keyed: CheckOptions = entry.pairs === 'always' ? { ...options, independent: true } : options;
     return againstSpec(entry.spec, keyed, read, entry.maelstromErrors);
   }
   if (entry === undefined || entry.transactions !== undefined) {
@@ -214,6 +214,8 @@ const SPECIFIC_FLAGS: readonly Flag[] = [
   'maxStaleness',
   'negativeBalances',
   'atLeastOnce',
+  'unordered',
+  'settle',
 ];
 
 /** Rejects flags that the chosen check would ignore. */

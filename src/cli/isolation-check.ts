@@ -1,9 +1,10 @@
+import { toInitialValues } from '../checkers/initial-values.ts';
 import type { Assumption } from '../checkers/isolation/assumptions.ts';
 import { checkTransactions, type IsolationOptions } from '../checkers/isolation/check-isolation.ts';
 import { isolation as isolationGuarantee } from '../checkers/isolation/isolation.ts';
 import { isOwnStep } from '../checkers/isolation/key-value/steps.ts';
 import { parseLevel } from '../checkers/isolation/level.ts';
-import { type InitialValues, TransactionsBuilder } from '../checkers/isolation/read-transactions.ts';
+import { TransactionsBuilder } from '../checkers/isolation/read-transactions.ts';
 import type { TransactionKind } from '../checkers/isolation/transactions.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
@@ -45,7 +46,7 @@ export const ISOLATION_FLAGS: Readonly<Record<TransactionKind, readonly (keyof C
 
 /**
  * Checks an isolation level, if possible without keeping a file's operations. Without a workload, the kind of transaction
- * is inferred, and operations that are not transactions are ignored.
+ * is inferred, and operations that are not transactions are named as assumptions.
  *
  * @throws UsageError or IsolationError for options that don't fit the workload
  */
@@ -150,13 +151,14 @@ async function workloadIn(
 /** The workload inferred so far: registers, until a transaction has a step other than a register read or write. */
 function strongerWorkload(
   known: TransactionKind | undefined,
-  { process, f, value }: Operation,
+  { process, f, value, key }: Operation,
 ): TransactionKind | undefined {
-  if (typeof process === 'string' || !Array.isArray(value) || (known !== undefined && known !== 'rw-register'))
-    return known;
-  // Single operations on a pair of key and value are transactions, too.
-  if ((f === 'read' || f === 'write' || f === 'cas') && value.length === 2 && !Array.isArray(value[0]))
-    return 'rw-register';
+  if (typeof process === 'string' || (known !== undefined && known !== 'rw-register')) return known;
+  // Single operations on one key are transactions, too.
+  const hasKey = key !== undefined || (Array.isArray(value) && value.length === 2 && !Array.isArray(value[0]));
+  if (hasKey && (f === 'read' || f === 'write' || f === 'cas')) return 'rw-register';
+  if (hasKey && (f === 'inc' || f === 'delete')) return 'key-value';
+  if (!Array.isArray(value)) return known;
   const names = value.map((step: unknown) => (Array.isArray(step) ? (step[0] as unknown) : undefined));
   if (names.includes('append')) return 'list-append';
   if (names.some(isOwnStep)) return 'key-value';
@@ -178,6 +180,12 @@ function againstLevel(
       throw new UsageError(`--steps does not apply to --assume ${TIMESTAMPS}, which needs no search.`);
     if (memory !== undefined)
       throw new UsageError(`--memory does not apply to --assume ${TIMESTAMPS}, which needs no search.`);
+    if (initial !== undefined)
+      throw new UsageError(
+        `--initial does not apply to --assume ${TIMESTAMPS}; record the initial values as a first transaction.`,
+      );
+    if (workload === 'key-value')
+      throw new UsageError(`--assume ${TIMESTAMPS} supports only the steps r, w and append.`);
     return selectTimestamps(isolation, workload, read, validate);
   }
   if (isolation === EXTERNAL_CONSISTENCY)
@@ -200,7 +208,7 @@ function againstLevel(
     ...(workload === 'rw-register' ? { assume: [...new Set(assumptions)] } : {}),
     ...(steps === undefined ? {} : { stepBudget: parseSteps(steps) }),
     ...(memory === undefined ? {} : { memoryBytes: parseMemory(memory) }),
-    ...(initial === undefined ? {} : { initial: initialValues(initial) }),
+    ...(initial === undefined ? {} : { initial: toInitialValues(parseJson('--initial', initial)) }),
   };
   const guarantee = isolationGuarantee(options);
   const claim = { guarantees: [guarantee], operations: {} };
@@ -227,12 +235,4 @@ function againstLevel(
 
 function parseAssumption(given: string): Extract<Assumption, string> {
   return parseName('assumption', ALIASES[given] ?? given, [...ASSUMPTIONS, TIMESTAMPS]) as Extract<Assumption, string>;
-}
-
-/** Parses one initial value for all keys, or an object with a value for each key. */
-function initialValues(given: string): InitialValues {
-  const initial = parseJson('--initial', given);
-  if (typeof initial !== 'object' || initial === null || Array.isArray(initial)) return () => initial;
-  const values = new Map(Object.entries(initial));
-  return (key) => values.get(String(key));
 }

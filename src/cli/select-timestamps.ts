@@ -6,11 +6,11 @@ import {
 import { EXTERNAL_CONSISTENCY as BY_TIMESTAMPS } from '../checkers/external-consistency/external-consistency.ts';
 import { TimestampedBuilder, type TimestampedColumns } from '../checkers/external-consistency/plain-order.ts';
 import { ISOLATION_ANOMALIES } from '../checkers/isolation/isolation.ts';
-import { validateTransaction } from '../checkers/isolation/micro-operations.ts';
 import type { TransactionKind } from '../checkers/isolation/transactions.ts';
 import { checkTimestamps, quickVerdict } from '../checkers/timestamps/check-timestamps.ts';
 import { parseTimestampLevel } from '../checkers/timestamps/timestamp-sweep.ts';
-import type { Verdict } from '../checkers/verdict.ts';
+import { TimestampedInput } from '../checkers/timestamps/timestamped-input.ts';
+import { type Verdict, withAssumptions } from '../checkers/verdict.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import type { ReadOptions } from '../history/input.ts';
@@ -41,15 +41,15 @@ export function selectTimestamps(
   validate: (operation: Operation) => void,
 ): Check {
   const { name, evaluate: checkKnown, streaming } = checkFor(given);
-  // Stores with external consistency may have operations other than transactions.
-  const inspect = (operation: Operation, position: number): void => {
-    if (name === EXTERNAL_CONSISTENCY) return;
-    validate(operation);
-    validateTransaction(operation, workload, position);
+  const inspect = (input: TimestampedInput, operation: Operation): void => {
+    // Stores with external consistency may have operations other than transactions.
+    if (name !== EXTERNAL_CONSISTENCY) validate(operation);
+    input.push(operation);
   };
   const check = (history: History): Verdict => {
-    history.operations.forEach(inspect);
-    return checkKnown(history);
+    const input = new TimestampedInput(workload);
+    for (const operation of history.operations) inspect(input, operation);
+    return withAssumptions(checkKnown(history), input.assumed);
   };
   const checkInMemory = async (file: HistoryFile): Promise<Verdict> => check(await file.history(read));
   const guarantee = {
@@ -59,6 +59,12 @@ export function selectTimestamps(
         ? BY_TIMESTAMPS.promise
         : `The store's timestamps order the transactions as ${name} requires.`,
     evidence: 'black-box',
+    fields: [
+      'commitTimestamp',
+      'startTimestamp',
+      'readTimestamp',
+      ...(name === EXTERNAL_CONSISTENCY ? ['strong'] : []),
+    ],
     anomalies: {
       ...ISOLATION_ANOMALIES,
       ...BY_TIMESTAMPS.anomalies,
@@ -74,12 +80,15 @@ export function selectTimestamps(
       // A file that may have an anomaly is read a second time, which is impossible for a pipe.
       if (streaming === undefined || !file.isRegular) return [{ name, verdict: await checkInMemory(file) }];
       const builder = streaming.builder();
-      let position = 0;
+      const input = new TimestampedInput(workload);
       await file.operations(read, (operation) => {
-        inspect(operation, position++);
+        inspect(input, operation);
         builder.push(operation);
       });
-      return [{ name, verdict: streaming.evaluate(builder.finish()) ?? (await checkInMemory(file)) }];
+      const verdict = streaming.evaluate(builder.finish());
+      return [
+        { name, verdict: verdict === undefined ? await checkInMemory(file) : withAssumptions(verdict, input.assumed) },
+      ];
     },
   };
 }

@@ -1,20 +1,23 @@
-import { forEachKey } from '../checkers/each-key.ts';
-import { INDEPENDENT_HINT, looksIndependent } from '../checkers/linearizability/advice.ts';
+import { withAssumptions } from '../checkers/verdict.ts';
 import { checkGuarantees } from '../claims/check-claim.ts';
-import { columnsOf } from '../history/columns.ts';
 import { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.generated.ts';
 import type { ReadOptions } from '../history/input.ts';
 import type { CatalogueEntry, WorkloadOptions } from '../workloads/catalogue/catalogue.ts';
 import { parseDuration, parseJson, parseName, UsageError } from './arguments.ts';
-import type { Check, CheckOptions, Finding } from './check-types.ts';
+import type { Check, CheckOptions } from './check-types.ts';
 import { requireDeclared } from './require-declared.ts';
 import { MICROS_PER_MILLI } from '../units.ts';
 import { INVARIANTS } from '../checkers/invariants.ts';
 
+/** Leaving out an update, such as the `remove` of a set, would make a correct history a violation. */
+const ALTERNATIVES =
+  'or, if it changes nothing, list the others with --only. --workload convergence accepts any update, and --spec has further objects';
+
 /** The options of `capcheck check` that {@link workloadCheck} uses for an entry. */
-export function workloadFlags({ options = [], keys }: CatalogueEntry): readonly (keyof CheckOptions)[] {
-  return ['only', ...options, ...(keys === undefined ? [] : (['independent'] as const))];
+export function workloadFlags({ options = [], pairs }: CatalogueEntry): readonly (keyof CheckOptions)[] {
+  const flags = options.map((option) => (option === 'settleMicros' ? 'settle' : option));
+  return ['only', ...flags, ...(pairs === undefined ? [] : (['independent'] as const))];
 }
 
 /**
@@ -24,45 +27,57 @@ export function workloadFlags({ options = [], keys }: CatalogueEntry): readonly 
  */
 export function workloadCheck(entry: CatalogueEntry, given: CheckOptions, read: ReadOptions): Check {
   const options = parseOptions(entry, given);
-  const single = entry.create(options);
+  const workload = entry.create(options);
   const { only, independent = false } = given;
-  const isPerKey = entry.keys === 'separately';
-  const workload = isPerKey && independent ? { ...single, guarantees: single.guarantees.map(forEachKey) } : single;
-  for (const f of only ?? []) parseName(`${entry.name} operation`, f, Object.keys(workload.operations));
+  const isOpen = entry.hasAnyOperations === true;
+  for (const f of isOpen ? [] : (only ?? [])) parseName(`${entry.name} operation`, f, Object.keys(workload.operations));
   const isKept = ({ process, f }: Operation): boolean => typeof process === 'string' || only?.includes(f) !== false;
-  const requireKnown = (invoke: Operation): void =>
-    requireDeclared(workload, invoke, 'or select the operations to check with --only');
+  const requireKnown = (invoke: Operation): void => {
+    if (!isOpen) requireDeclared(workload, invoke, ALTERNATIVES);
+  };
   const admits = (operation: Operation): boolean => {
     if (!isKept(operation)) return false;
     if (operation.type === 'invoke' && typeof operation.process === 'number') requireKnown(operation);
     return true;
   };
-  const mayLackKeys = isPerKey && !independent;
   const isOnline = workload.guarantees.every(({ online }) => online !== undefined);
   return {
     read: { ...read, independent },
     claim: workload,
     ...(isOnline && {
-      online: { guarantees: [...workload.guarantees, INVARIANTS], admits, ...(mayLackKeys && { withHint }) },
+      online: { guarantees: [...workload.guarantees, INVARIANTS], admits },
     }),
     evaluate(all) {
       if (options.maxStaleness !== undefined && 'micros' in options.maxStaleness && !all.hasTimes)
         throw new UsageError('the history has no timestamps; specify --max-staleness as a number of versions.');
-      const history = only === undefined ? all : new History(all.operations.filter(isKept), { approximateTime: true });
+      const history =
+        only === undefined
+          ? all
+          : new History(all.operations.filter(isKept), { approximateTime: true, hasRealTime: all.hasRealTime });
       for (const { invoke } of history.invocations) requireKnown(invoke);
-      const findings = checkGuarantees(history, workload);
-      return mayLackKeys ? findings.map((finding) => withHint(finding, history)) : findings;
+      const excluded = new Set(all.invocations.flatMap(({ invoke }) => (isKept(invoke) ? [] : [invoke.f])));
+      const assumed = [
+        ...[...excluded].map((f) => `the excluded operation ${f} changed nothing`),
+        ...(all.hasRealTime || 'isolation' in given
+          ? []
+          : ['the operations ran one at a time in the order of the file, which has no invocations']),
+      ];
+      return checkGuarantees(history, workload).map((finding) => ({
+        ...finding,
+        verdict: withAssumptions(finding.verdict, assumed),
+      }));
     },
   };
 }
 
 function parseOptions({ name, options = [] }: CatalogueEntry, given: CheckOptions): WorkloadOptions {
-  const { initial, maxStaleness } = given;
+  const { initial, maxStaleness, settle } = given;
   if (maxStaleness === undefined && options.includes('maxStaleness'))
     throw new UsageError(`${name} requires --max-staleness: a duration such as 500ms, or a number of versions.`);
   const parsed = {
     ...given,
     ...(initial !== undefined && { initial: parseJson('--initial', initial) }),
+    ...(settle !== undefined && { settleMicros: parseDuration('--settle', settle) * MICROS_PER_MILLI }),
     ...(maxStaleness !== undefined && {
       maxStaleness: /^\d+$/.test(maxStaleness)
         ? { versions: Number(maxStaleness) }
@@ -70,10 +85,4 @@ function parseOptions({ name, options = [] }: CatalogueEntry, given: CheckOption
     }),
   };
   return Object.fromEntries(options.flatMap((option) => (option in parsed ? [[option, parsed[option]]] : [])));
-}
-
-function withHint(finding: Finding, history: History): Finding {
-  const { verdict } = finding;
-  if (verdict.verdict !== 'violated' || !looksIndependent(columnsOf(history))) return finding;
-  return { ...finding, verdict: { ...verdict, hints: [...(verdict.hints ?? []), INDEPENDENT_HINT] } };
 }

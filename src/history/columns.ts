@@ -1,5 +1,5 @@
 import { ValueTable } from './canonical.ts';
-import { errorNames } from './error-names.ts';
+import { errorLabels } from './error-names.ts';
 import { locate } from './history-error.ts';
 import { type History, Processes } from './history.ts';
 import type { Operation } from './operation.generated.ts';
@@ -25,13 +25,13 @@ export interface Columns {
   readonly f: Integers;
   /** Index into `values`; 0 is always `null`. Equal values have equal numbers. */
   readonly value: Int32Array;
-  /** Index into `keys`, or -1. The key of an operation on independent objects, split from the value `[key, value]`. */
+  /** Index into `keys`, or -1. A completion has the key of its invocation. */
   readonly key: Integers;
   /** The index in the history's file, for messages; the position if the file has none. */
   readonly index: Integers;
   /** Position of the counterpart (invocation or completion), or -1. */
   readonly pair: Int32Array;
-  /** By position, the names of the error (see `errorNames`) of each `fail` of a client that has one. */
+  /** By position, the labels of the error (see `errorLabels`) of each `fail` of a client that has one. */
   readonly errors: ReadonlyMap<number, readonly string[]>;
   readonly clients: readonly number[];
   readonly observers: readonly string[];
@@ -71,8 +71,8 @@ export class ColumnsBuilder {
   readonly values: ValueTable = new ValueTable();
   readonly keys: ValueTable = new ValueTable();
   readonly #errors = new Map<number, readonly string[]>();
-  /** Lets equal errors share one list of names. */
-  readonly #errorNames = new ValueTable();
+  /** Lets equal errors share one list of labels. */
+  readonly #errorLabels = new ValueTable();
   #length = 0;
   #type: Uint8Array;
   #process: Integers;
@@ -110,14 +110,16 @@ export class ColumnsBuilder {
     const key = operation['key'] === undefined ? -1 : this.keys.idOf(operation['key']);
     this.pushRow(index, this.processes.idOf(process), codeOfType(type), this.fs.idOf(f), this.values.idOf(value), key);
     if (type !== 'fail' || typeof process === 'string' || operation.error === undefined) return;
-    const names = this.#errorNames.idOf(errorNames(operation.error));
-    this.#errors.set(this.#length - 1, this.#errorNames.values[names] as readonly string[]);
+    const labels = this.#errorLabels.idOf(errorLabels(operation.error));
+    this.#errors.set(this.#length - 1, this.#errorLabels.values[labels] as readonly string[]);
   }
 
   /** `push` for callers that already have the numbers of `process`, `f`, `value` and `key` from the tables. */
-  pushRow(index: number, process: number, type: number, f: number, value: number, key: number): void {
+  pushRow(index: number, process: number, type: number, f: number, value: number, ownKey: number): void {
     const row = this.#length;
-    const invocation = this.processes.step(process, type, row);
+    const name = ownKey < 0 ? undefined : this.keys.values[ownKey];
+    const invocation = this.processes.step(process, type, row, this.fs.values[f], name);
+    const key = invocation < 0 ? ownKey : this.#key[invocation]!;
     if (row === this.#type.length) this.#grow();
     this.#type[row] = type;
     this.#process[row] = process;

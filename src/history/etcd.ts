@@ -230,7 +230,8 @@ function rangeOf(range: Fields, response: Fields | null | undefined): MicroOpera
   if ((end ?? '') === '') return ['r', start, rows[0]?.[1] ?? null];
   const isLimited = Number(response?.['Count'] ?? 0) > rows.length;
   if (isLimited) return ['range', start, `${String(rows.at(-1)?.[0] ?? start)}\0`, rows];
-  return ['range', start, end === '\0' ? null : end, rows];
+  // An end before the start makes the range empty.
+  return ['range', start, end === '\0' ? null : String(end) < String(start) ? start : end, rows];
 }
 
 /** Long values are stored by their hash. */

@@ -1,7 +1,8 @@
 import { groupBy } from '../group-by.ts';
-import { HistoryError } from './history-error.ts';
+import { sameValue } from './canonical.ts';
+import { HistoryError, show } from './history-error.ts';
 import type { Operation, Process } from './operation.generated.ts';
-import { codeOfType, INFO, INVOKE, OPERATION_TYPES } from './operation.ts';
+import { codeOfType, INFO, INVOKE, OK, OPERATION_TYPES } from './operation.ts';
 
 /**
  * The outcome of an operation from its client's view. `info` means unknown: it may take effect at any later time, or
@@ -107,18 +108,18 @@ interface PairingOptions {
  * Pairs each client invocation with its completion: returns for each position that of the counterpart, or -1. A process
  * is a logical thread: it has at most one pending invocation, and ends with an unknown outcome.
  *
- * @throws HistoryError for a completion without invocation, a second invocation while one is pending, a process that
- * continues after `info`, or time that goes back
+ * @throws HistoryError if an operation contradicts earlier ones (see `Processes.step`), or time goes back
  */
 export function pairOperations(operations: readonly Operation[], options: PairingOptions = {}): Int32Array {
   const pairs = new Int32Array(operations.length).fill(-1);
   const processes = new Processes();
   let previous = -Infinity;
-  operations.forEach(({ time, process, type }, position) => {
+  operations.forEach((operation, position) => {
+    const { time } = operation;
     if (time < previous && options.approximateTime !== true)
       throw new HistoryError(`time goes backwards from ${previous} to ${time}`, { operation: position, field: 'time' });
     previous = time;
-    const invocation = processes.step(processes.idOf(process), codeOfType(type), position);
+    const invocation = processes.add(operation, position);
     if (invocation < 0) return;
     pairs[invocation] = position;
     pairs[position] = invocation;
@@ -141,6 +142,9 @@ export class Processes {
   readonly #first = new Int32Array(1024);
   /** For each client, the position of its pending invocation, or IDLE, or RETIRED. */
   readonly #open: number[] = [];
+  /** For each client, the `f` and the `key` of its last invocation. */
+  readonly #fs: unknown[] = [];
+  readonly #keys: unknown[] = [];
 
   idOf(process: Process): number {
     const small = typeof process === 'number' ? this.#first[process] : undefined;
@@ -160,15 +164,20 @@ export class Processes {
     return id;
   }
 
+  /** {@link step} for an operation. */
+  add(operation: Operation, position: number): number {
+    return this.step(this.idOf(operation.process), codeOfType(operation.type), position, operation.f, operation['key']);
+  }
+
   /**
    * Processes the next event of a process. Returns the position of the invocation that it completes, or -1.
    *
    * @param id from `idOf`
    * @param type code of a type
-   * @throws HistoryError for a completion without invocation, a second invocation while one is pending, or any event
-   * after `info`
+   * @throws HistoryError for a completion without invocation, a second invocation while one is pending, any event
+   * after `info`, or a completion whose `f` or `key` is not that of its invocation
    */
-  step(id: number, type: number, position: number): number {
+  step(id: number, type: number, position: number, f: unknown, key: unknown): number {
     if (id < 0) return -1;
     const open = this.#open[id] ?? IDLE;
     if (open === RETIRED)
@@ -181,6 +190,8 @@ export class Processes {
           `process ${this.clients[id]} invokes an operation while operation ${open} is pending`,
         );
       this.#open[id] = position;
+      this.#fs[id] = f;
+      this.#keys[id] = key;
       return -1;
     }
     if (open === IDLE)
@@ -189,6 +200,9 @@ export class Processes {
         'type',
         `process ${this.clients[id]} completes (${OPERATION_TYPES[type]}) without an invocation`,
       );
+    if (f !== this.#fs[id]) throw differs(position, 'f', f, this.#fs[id]);
+    if (type === OK && key !== undefined && key !== this.#keys[id] && !sameValue(key, this.#keys[id]))
+      throw differs(position, 'key', key, this.#keys[id]);
     this.#open[id] = type === INFO ? RETIRED : IDLE;
     return open;
   }
@@ -196,4 +210,13 @@ export class Processes {
 
 function misuse(operation: number, field: string, problem: string): HistoryError {
   return new HistoryError(problem, { operation, field });
+}
+
+function differs(operation: number, field: string, completed: unknown, invoked: unknown): HistoryError {
+  const expected = invoked === undefined ? 'none; record it in the invocation' : show(invoked);
+  return misuse(
+    operation,
+    field,
+    `the completion has the ${field} ${show(completed)}, but its invocation has ${expected}`,
+  );
 }

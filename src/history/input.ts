@@ -8,7 +8,6 @@ import { HistoryError, locate } from './history-error.ts';
 import { Processes } from './history.ts';
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
-import { codeOfType } from './operation.ts';
 import { OutcomeLog } from './outcome-log.ts';
 import type { LineFormat } from './rows.ts';
 
@@ -24,6 +23,8 @@ export interface ReadOptions extends Conversion {
   readonly renumber?: boolean;
   /** Called if the file has numeric times and `timeUnit` is not given. */
   readonly onAssumedTimeUnit?: (assumed: AssumedTimeUnit) => void;
+  /** Called with each field of a client's operation that only some checks read, such as `final?` or `commitTimestamp`. */
+  readonly onOtherField?: (name: string) => void;
   /** Called with the outcomes of all operations, each time that the whole file has been read. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
   /** Returns the bytes of a source that is still being written (see `openSource`), or undefined to read it by name. */
@@ -112,7 +113,8 @@ export async function inputOf({ size, head, chunks, close }: OpenedSource, optio
     const hasFreeUnit = FORMATS_WITHOUT_UNIT.includes(format);
     if (!hasFreeUnit && options.timeUnit !== undefined)
       throw new HistoryError(`--time-unit (\`timeUnit\`) does not apply to the format ${format}`);
-    const intake = new Intake({ renumber: options.renumber ?? true, independent: options.independent ?? false });
+    const { renumber = true, independent = false, onOtherField } = options;
+    const intake = new Intake({ renumber, independent, onOtherField });
     const sample = hasFreeUnit && intake.renumber ? await firstRecords(format, head) : [];
     const timeUnit = options.timeUnit ?? assumeTimeUnit(sample, options);
     const needsConversion =
@@ -205,7 +207,7 @@ export async function visitOperations(
   let position = 0;
   const outcomes = options.onOutcomes && new OutcomeLog();
   const read = await readRecords(await inputOf(source, options), (operation, line) => {
-    processes.step(processes.idOf(operation.process), codeOfType(operation.type), position++);
+    processes.add(operation, position++);
     outcomes?.push(operation);
     visit(operation, line);
   });

@@ -11,7 +11,15 @@ interface IntakeOptions {
   readonly renumber: boolean;
   /** Splits the value `[key, value]` of client operations; the key becomes the extra field `key`. */
   readonly independent: boolean;
+  /** Called with each field of a client's operation that only some checks read, such as `final?`. */
+  readonly onOtherField?: ((name: string) => void) | undefined;
 }
+
+/** The fields that all checks honour or refuse, and those that say who recorded an operation. */
+const COMMON_FIELDS: ReadonlySet<string> = new Set([
+  ...['index', 'time', 'process', 'type', 'f', 'value', 'key'],
+  ...['client', 'node', 'declarations'],
+]);
 
 /** Converts the records of a file into operations, one by one: fills in optional fields and validates the others. */
 export class Intake {
@@ -19,10 +27,12 @@ export class Intake {
   readonly renumber: boolean;
   readonly sequence: Sequence;
   readonly #renumbering = new Renumbering();
+  readonly #onOtherField: IntakeOptions['onOtherField'];
   #anonymous: number | undefined;
   #anonymousCount = 0;
 
-  constructor({ renumber, independent }: IntakeOptions) {
+  constructor({ renumber, independent, onOtherField }: IntakeOptions) {
+    this.#onOtherField = onOtherField;
     this.renumber = renumber;
     this.independent = independent;
     this.sequence = new Sequence(renumber);
@@ -46,9 +56,23 @@ export class Intake {
       operation['client'] ??= process;
       operation.process = this.#renumbering.rename(process, codeOfType(type));
     }
+    if (typeof operation.process === 'number') this.#inspectOtherFields(operation);
     const pair = this.independent ? splitPair(operation) : undefined;
     if (pair !== undefined) [operation['key'], operation.value] = pair;
     return operation;
+  }
+
+  #inspectOtherFields(operation: Operation): void {
+    const mark = operation['final?'] ?? false;
+    if (typeof mark !== 'boolean')
+      throw new HistoryError(`${show(mark)} is not a mark; expected true or false`, { field: 'final?' });
+    if (this.#onOtherField === undefined) return;
+    for (const name in operation) {
+      if (COMMON_FIELDS.has(name) || (name === 'error' && operation.type !== 'ok')) continue;
+      // Loggers write the fields that an entry lacks as null, false or an empty text.
+      const field = operation[name];
+      if (field !== null && field !== false && field !== '') this.#onOtherField(name);
+    }
   }
 
   /**

@@ -7,7 +7,6 @@ import { History, Processes } from './history.ts';
 import { type Input, inputOf, readers, type ReadOptions, readRecords, visitOperations } from './input.ts';
 import { Intake } from './intake.ts';
 import type { Operation } from './operation.generated.ts';
-import { codeOfType } from './operation.ts';
 import { OutcomeLog } from './outcome-log.ts';
 import { LineSkipper, OperationReader, RowReader } from './rows.ts';
 import { locateInReport } from './run-folder.ts';
@@ -80,7 +79,7 @@ export async function streamOperations(
     const processes = new Processes();
     let position = 0;
     const take = (operation: Operation, line: number, hasRealTime = true): void => {
-      processes.step(processes.idOf(operation.process), codeOfType(operation.type), position++);
+      processes.add(operation, position++);
       outcomes.push(operation);
       visit(operation, line, hasRealTime);
     };

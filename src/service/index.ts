@@ -1,6 +1,7 @@
 // The entry for tests of unmodified services. See docs/tutorials/services.md.
 export { Refused } from '../live/client-errors.ts';
 export type { HostContext, LiveHost, Requirement, RoleContext, StartContext } from '../live/live-role.ts';
+export { convergent } from '../workloads/catalogue/convergent.ts';
 export { queue } from '../workloads/catalogue/messaging.ts';
 export { counter, lock, set, uniqueIds } from '../workloads/catalogue/objects.ts';
 export { payments } from '../workloads/catalogue/payments.ts';

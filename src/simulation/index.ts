@@ -35,6 +35,7 @@ export {
   catalogueEntry,
   type WorkloadOptions,
 } from '../workloads/catalogue/catalogue.ts';
+export { convergent, type ConvergentOptions } from '../workloads/catalogue/convergent.ts';
 export { kafka, type KafkaOptions, queue, type QueueOptions, stream } from '../workloads/catalogue/messaging.ts';
 export {
   counter,

@@ -1,10 +1,13 @@
 import fc from 'fast-check';
-import { test } from 'vitest';
+import { expect, test } from 'vitest';
 import { CONVERGENCE } from '../../src/models/dynamo/checks/agreement.ts';
 import { replicaAgreement } from '../../src/models/parts/checks/replica-agreement.ts';
 import { COHERENT_ZONES } from '../../src/models/evcache/checks/coherent-zones.ts';
+import { compareConvergence } from '../helpers/compare-convergence.ts';
 import { expectSameAnomaly } from '../helpers/expect-agreement.ts';
 import { Recording } from '../helpers/recording.ts';
+import { scaled } from '../helpers/scale.ts';
+import { seeds } from '../helpers/seeds.ts';
 
 const checkCoherentZones = COHERENT_ZONES.check;
 const checkReplicaAgreement = replicaAgreement('replica-state').check;
@@ -81,4 +84,15 @@ test('diverged-reads: comparing with the first read agrees with all pairs of rea
         .filter((own) => own.every(({ f }) => f === 'get'))
         .some((own) => own.some((a) => own.some((b) => a.values.some((value) => !b.values.includes(value))))),
   );
+});
+
+test('the workload convergence agrees with brute force', () => {
+  const histories = scaled(10_000);
+  const counts = new Map<string, number>();
+  for (const seed of seeds(histories)) {
+    const { verdict, agrees } = compareConvergence(seed);
+    expect(agrees, `seed ${seed}: ${verdict}`).toBe(true);
+    counts.set(verdict, (counts.get(verdict) ?? 0) + 1);
+  }
+  expect(Math.min(counts.get('holds') ?? 0, counts.get('violated') ?? 0)).toBeGreaterThan(histories / 10);
 });

@@ -18,8 +18,12 @@ const registerLike: ReadonlySet<string> = new Set([
   'owner-mutex',
 ]);
 
-/** Strings that are ambiguous in reads, so their cores may be larger. */
-const blurred: ReadonlySet<string> = new Set(['key-value, repeated texts', 'key-value, confusable texts']);
+/** Strings that are ambiguous in reads, and updates that depend on each other's versions, so their cores may be larger. */
+const blurred: ReadonlySet<string> = new Set([
+  'key-value, repeated texts',
+  'key-value, confusable texts',
+  'versioned-register with conditions',
+]);
 
 describe('a core of a single-value object has at most six operations', () => {
   test.each(subjects.filter(({ spec, name }) => registerLike.has(spec) && !blurred.has(name)))(

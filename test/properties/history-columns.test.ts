@@ -111,21 +111,24 @@ const anyLines = fc.oneof(
 
 type Line = ReturnType<typeof lineWith> extends fc.Arbitrary<infer Fields> ? Fields : never;
 
-/** Types follow what each process may do next, so that most of the file is read. */
+/** Types follow what each process may do next, and most completions match their invocations, so that most of the file is read. */
 function textOf(lines: readonly Line[]): string {
-  const open = new Set<string>();
+  const open = new Map<string, Line>();
   return lines
-    .map(({ process, f, value, index, time, layout }, position) => {
+    .map((line, position) => {
+      const { process, index, time } = line;
       const client = String(Number(process));
-      const type = !open.has(client) ? 'invoke' : position % 3 === 0 ? 'fail' : 'ok';
-      if (type === 'invoke') open.add(client);
+      const invoke = open.get(client);
+      const type = invoke === undefined ? 'invoke' : position % 3 === 0 ? 'fail' : 'ok';
+      const { f, value, layout } = invoke === undefined || position % 16 === 7 ? line : invoke;
+      if (invoke === undefined) open.set(client, line);
       else open.delete(client);
       const numbers = `${index ? `"index":${position},` : ''}${time ? `"time":${position * 10},` : ''}`;
       const start = `{${numbers}"process":${process},"type":"${process === '"n1"' ? 'info' : type}"`;
       if (layout === 'spaces') return `${start}, "f": "${f}" ,"value":${value} } \n`;
       if (layout === 'order') return `${start},"value":${value},"f":"${f}"}\n`;
       if (layout === 'error') return `${start},"f":"${f}","value":${value},"error":"x"}\n`;
-      if (layout === 'key') return `${start},"f":"${f}","value":${value},"key":${position % 2}}\n`;
+      if (layout === 'key') return `${start},"f":"${f}","value":${value},"key":${Number(client) === 1 ? 1 : 0}}\n`;
       if (layout === 'value twice') return `${start},"f":"${f}","value":77,"value":${value}}\n`;
       const end = layout === 'return' ? '\r\n' : layout === 'blank line' ? '\n\n' : '\n';
       return `${start},"f":"${f}","value":${value}}${end}`;

@@ -37,7 +37,12 @@ it.each([
     });
     const history = new History(operations);
     const level = seed % 5 < 2 ? 'strict-serializable' : isolationLevels[seed % isolationLevels.length]!;
-    const verdict = checkIsolation(history, { level, workload, initial: () => initial, onlyRequested: true });
+    const verdict = checkIsolation(history, {
+      level,
+      workload,
+      ...(initial !== null && { initial: () => initial }),
+      onlyRequested: true,
+    });
     for (const { text, anomaly } of textsOf(verdict)) {
       expect(findFalseClaim(history, text, anomaly), `seed ${seed}: ${text}`).toBeUndefined();
       checked++;

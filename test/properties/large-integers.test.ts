@@ -44,7 +44,10 @@ test.each(subjects.filter(({ spec }) => specs.has(spec)))(
   },
 );
 
-test.each(subjects.filter(({ spec }) => spec === 'counter' || spec === 'versioned-register'))(
+// The version 0 of a deleted key cannot be shifted.
+const shiftable = subjects.filter(({ name }) => !name.endsWith('with conditions'));
+
+test.each(shiftable.filter(({ spec }) => spec === 'counter' || spec === 'versioned-register'))(
   'and of a $name that begins with such an integer',
   ({ spec, subject }) => {
     for (const seed of seeds(HISTORIES, 0)) {

@@ -22,12 +22,12 @@ type Pair = readonly [unknown, unknown];
 const truth: Partial<Record<SpecName, (error: string, state: unknown, argument: unknown) => boolean>> = {
   register: (_, state) => state === null,
   'key-value': (_, state) => state === null,
-  'cas-register': (error, state, argument) =>
-    state === null || (error === 'mismatch' && state !== (argument as Pair)[0]),
+  'cas-register': (error, state, argument) => (error === 'absent' ? state === null : state !== (argument as Pair)[0]),
   'versioned-register'(error, state, argument) {
     const { value } = state as { value: unknown };
     return value === null || (error === 'mismatch' && value !== ((argument as Pair)[1] as Pair)[0]);
   },
+  'object-store': (_, state) => (state as Pair)[0] === 0,
   'versioned-key-value': (error, state, argument) =>
     error === 'absent' ? (state as Pair)[0] === 0 : (state as Pair)[0] !== (argument as Pair)[0],
 };

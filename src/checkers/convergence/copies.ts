@@ -14,6 +14,8 @@ export interface Copy {
   readonly value: unknown;
   /** The read that returned the value, the observation that reports it, or the name of a server that reported nothing. */
   readonly source: Invocation | Operation | string;
+  /** Copies of a key are compared only within a round, such as a period without writes. Give all copies one, or none. */
+  readonly round?: number;
 }
 
 /** How to compare copies, and how to report those that differ. */
@@ -50,7 +52,7 @@ export function compareCopies(copies: Iterable<Copy>, comparison: Comparison = {
   const findings = new Findings();
   let comparisons = 0;
   for (const copy of copies) {
-    const key = identityOf(copy.key);
+    const key = identityOf(copy.round === undefined ? copy.key : [copy.key, copy.round]);
     const first = firsts.get(key);
     if (first === undefined) {
       firsts.set(key, { copy, text: textOf(copy), kinds: [] });

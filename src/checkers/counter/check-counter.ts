@@ -1,16 +1,18 @@
 import type { Invocation } from '../../history/history.ts';
+import { cite, sentence } from '../../text/sentence.ts';
 import { hasFinalMarks, HINT_ON_FINAL, isMarkedFinal } from '../final-reads.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { isInteger } from '../integer.ts';
 import { checkedOnline, ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
 import { resultOf } from '../values.ts';
-import { type Anomaly, type Verdict, verdictOf, type Violated } from '../verdict.ts';
+import { type Anomaly, type Verdict, verdictOf, type Violated, withHints } from '../verdict.ts';
 import { anomaliesOf, type BoundedRead, Sums } from './sums.ts';
 
 /**
  * The bounds of a counter with the operations `add` of an integer and `read` (Jepsen's `counter`). A read must lie
  * between the sums that are possible while it runs. With `eventual`, replicas may lag, and only the final reads (see `finalReads`)
- * are checked, but each must be an exact sum (Maelstrom's `g-counter` and `pn-counter`). O(n × concurrent reads).
+ * are checked, but each must be an exact sum (Maelstrom's `g-counter` and `pn-counter`). Final reads must also agree,
+ * unless an addition runs between them. O(n × concurrent reads).
  *
  * `check` throws a HistoryError if a sum or an amount is not an integer.
  */
@@ -19,9 +21,11 @@ export function counterBounds({ eventual = false }: { readonly eventual?: boolea
     name: eventual ? 'pn-counter' : 'counter',
     promise: `Every ${eventual ? 'final ' : ''}read includes all acknowledged additions, and none that failed or was never requested.`,
     evidence: 'black-box',
+    fields: ['final?'],
     anomalies: {
       'lost-addition': 'A counter was lower than its additions allow.',
       excess: 'A counter was higher than its additions allow.',
+      'diverged-reads': 'Final reads of a counter returned different values.',
       ...(eventual && { 'impossible-sum': 'A counter had a value that no combination of its additions gives.' }),
     },
     ...checkedOnline(
@@ -52,6 +56,12 @@ class CounterCheck implements IncrementalCheck {
   /** For a history without marks: the last read of each process if it succeeded, and the end of the last addition. */
   readonly #lastReads = new Map<unknown, BoundedRead>();
   #lastUpdate = -1;
+  /** The number of additions that have begun and will complete without failing. */
+  #adding = 0;
+  /** The last event of an addition that did not fail. */
+  #lastEffect = -1;
+  /** The first final read within its bounds since the last addition. */
+  #firstFinal: Invocation | undefined;
   #checkedBacklog = MIN_BACKLOG;
   #hasMarks = false;
   #additions = 0;
@@ -87,9 +97,8 @@ class CounterCheck implements IncrementalCheck {
     this.#settle(this.#events.length);
     const mayLag = this.#eventual && !this.#hasMarks && !hasMarksElsewhere;
     const finals = [...this.#lastReads.values()].filter(({ call }) => mayLag && call.invoke.index > this.#lastUpdate);
-    for (const read of finals.sort((a, b) => resultOf(a.call).index - resultOf(b.call).index)) this.#check(read);
-    const verdict = this.#verdict();
-    return verdict.verdict === 'violated' && mayLag ? { ...verdict, hints: [HINT_ON_FINAL] } : verdict;
+    for (const read of finals.sort((a, b) => resultOf(a.call).index - resultOf(b.call).index)) this.#check(read, true);
+    return withHints(this.#verdict(), mayLag ? [HINT_ON_FINAL] : []);
   }
 
   #verdict(): Verdict {
@@ -107,11 +116,10 @@ class CounterCheck implements IncrementalCheck {
       const read = this.#sums.take(call, isCompletion);
       if (call.invoke.f === 'add') {
         this.#lastUpdate = (isCompletion ? resultOf(call) : call.invoke).index;
-        if (!isCompletion && call.outcome !== 'fail') this.#additions++;
-        this.#hasEffect ||= call.outcome === 'ok';
+        if (call.outcome !== 'fail') this.#noteAddition(call, isCompletion);
         continue;
       }
-      if (read !== undefined && this.#isDue(call)) this.#check(read);
+      if (read !== undefined && this.#isDue(call)) this.#check(read, isMarkedFinal(call));
       if (!this.#eventual) continue;
       this.#hasMarks ||= hasFinalMarks([call]);
       if (read === undefined) this.#lastReads.delete(call.invoke.process);
@@ -134,9 +142,25 @@ class CounterCheck implements IncrementalCheck {
     return !this.#eventual || isMarkedFinal(read);
   }
 
-  #check(read: BoundedRead): void {
+  #noteAddition(call: Invocation, isCompletion: boolean): void {
+    if (!isCompletion) this.#additions++;
+    if (call.completion !== undefined) this.#adding += isCompletion ? -1 : 1;
+    this.#lastEffect = (isCompletion ? resultOf(call) : call.invoke).index;
+    this.#firstFinal = undefined;
+    this.#hasEffect ||= call.outcome === 'ok';
+  }
+
+  #check(read: BoundedRead, isFinal: boolean): void {
+    const { call } = read;
+    const { value, index } = resultOf(call);
+    const anomalies = anomaliesOf(read);
     this.#reads++;
-    this.#anomalies.push(...anomaliesOf(read));
-    this.#hasEffect ||= resultOf(read.call).value !== 0;
+    this.#anomalies.push(...anomalies);
+    this.#hasEffect ||= value !== 0;
+    if (!isFinal || anomalies.length > 0 || this.#adding > 0 || call.invoke.index < this.#lastEffect) return;
+    const first = (this.#firstFinal ??= call);
+    if (resultOf(first).value === value) return;
+    const text = sentence`The counter did not converge: ${first} returned ${cite.value(resultOf(first).value)}, but ${call} returned ${cite.value(value)}. Both are final reads, and no addition was running.`;
+    this.#anomalies.push({ kind: 'diverged-reads', ...text, occurrences: [index] });
   }
 }

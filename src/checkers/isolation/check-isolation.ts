@@ -9,8 +9,9 @@ import { readKeyValues } from './key-value/read-key-values.ts';
 import { describeMissingAtEnd, hasEffectiveWrite } from './last-reads.ts';
 import { type Analysis, collectAnomalies, type LevelBudget, LevelPlacement, withinSteps } from './level-placement.ts';
 import { IsolationError, type IsolationLevel, orderOf, parseLevel } from './level.ts';
-import { type InitialValues, readTransactions } from './read-transactions.ts';
+import { readTransactions } from './read-transactions.ts';
 import { READ, type Transactions, type TransactionKind } from './transactions.ts';
+import type { InitialValues } from '../initial-values.ts';
 import type { Exercised, Verdict } from '../verdict.ts';
 import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import type { History } from '../../history/history.ts';
@@ -27,7 +28,7 @@ export interface IsolationOptions {
   readonly stepBudget?: number;
   /** Approximate memory limit of the search in bytes, beyond which the verdict is `unknown`. Default: 1 GiB. */
   readonly memoryBytes?: number;
-  /** The initial value of each register. Default: null. */
+  /** The initial values of registers. Ranges and predicates must return the rows of an object; of a function, only those whose keys occur in the history. Default: null. */
   readonly initial?: InitialValues;
   /** Skips the search for other levels; the verdict then lists only those that are implied. Default: false. */
   readonly onlyRequested?: boolean;
@@ -73,6 +74,8 @@ export function checkTransactions(transactions: Transactions, options: Isolation
   const level = parseLevel(options.level);
   if (!transactions.hasRealTime && orderOf(level) === 'realtime')
     throw new IsolationError(`${level} needs the real-time order, which this history does not record`);
+  if (transactions.workload === 'list-append' && options.initial !== undefined)
+    throw new IsolationError('list-append does not support initial values: every list starts empty');
   const exercised = countExercised(transactions);
   if (exercised['ok'] === 0)
     return { verdict: 'vacuous', exercised, reason: 'no transaction was acknowledged, so there is nothing to check' };
@@ -114,7 +117,7 @@ export function checkTransactions(transactions: Transactions, options: Isolation
     refuted: placement.refuted(),
     ...(undecided.length > 0 ? { undecided } : {}),
   };
-  const assumed = options.workload === 'list-append' ? [] : namesOf(options.assume);
+  const assumed = [...(options.workload === 'list-append' ? [] : namesOf(options.assume)), ...transactions.assumed];
   // A lost append is a cycle of writes in real time.
   const loss = placement.verdictOf('strong-read-committed') === 'holds' ? undefined : warnOfLoss(analysis, verdict);
   const isCurrent = placement.verdictOf('strict-serializable') === 'holds';

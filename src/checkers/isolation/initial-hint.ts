@@ -1,4 +1,5 @@
 import { canonicalText, identityOf } from '../../history/canonical.ts';
+import { nameOfKey } from '../initial-values.ts';
 import { withOtherType } from '../values.ts';
 import { ABSENT, Condition, Increment } from './key-value/values.ts';
 import { READ, type Transactions } from './transactions.ts';
@@ -41,7 +42,7 @@ export function hintOnInitial(transactions: Transactions): string | undefined {
   if (canBeShared && firsts.every((first) => first.value === value))
     return `${value} was read before any transaction wrote it; if all keys start with this value, pass --initial ${quoted(value)} (option \`initial\`)`;
   if (values.length > MAX_LISTED_KEYS || !values.every(({ isEarly }) => isEarly)) return undefined;
-  const byKey = values.map((first) => `${JSON.stringify(String(keys[first.key]))}:${first.value}`);
+  const byKey = values.map((first) => `${JSON.stringify(nameOfKey(keys[first.key]))}:${first.value}`);
   return `some values were read before any transaction wrote them; if the keys start with these, pass --initial ${quoted(`{${byKey.join(',')}}`)} (option \`initial\`)`;
 }
 

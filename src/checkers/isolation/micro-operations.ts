@@ -1,70 +1,124 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { identityOf } from '../../history/canonical.ts';
+import { identityOf, sameValue } from '../../history/canonical.ts';
+import { isPair } from '../../text/values.ts';
+import { findInvalidValue, type Signatures } from '../signatures.ts';
+import { unexpectedKey } from '../validated.ts';
 import type { TransactionKind } from './transactions.ts';
 
-export type MicroOperation = readonly [f: string, key: unknown, value?: unknown];
+export type MicroOperation = readonly [f: string, key: unknown, value?: unknown, ...rest: unknown[]];
+
+/** The operations on one key that count as a transaction. */
+const SINGLES: Readonly<Record<TransactionKind, readonly string[]>> = {
+  'list-append': [],
+  'rw-register': ['read', 'write', 'cas'],
+  'key-value': ['read', 'write', 'cas', 'inc', 'delete'],
+};
+
+export const SINGLE_SIGNATURES: Signatures = { returnsNothing: ['write', 'cas', 'inc', 'delete'] };
 
 /**
- * The micro-operations of a value: a transaction (`[["r", k, v], ["append" | "w", k, v], ...]`) or, for registers, a
- * single read, write or compare-and-set of `[key, value]`. Undefined for any other shape. The value null of a `txn` is
- * an empty list, as Go encodes it.
+ * The micro-operations of a transaction (`[["r", k, v], ["append" | "w", k, v], ...]`), or of a single operation on
+ * `[key, value]` or on the field `key`. Undefined for any other operation. The value null of a `txn` is an empty list, as
+ * Go encodes it.
+ *
+ * @param ok the completion, if the operation succeeded
+ * @param position of `ok`, or else of `invoke`
+ * @throws HistoryError for a transaction that has a `key`, or a value of another shape
  */
 export function microOperations(
-  f: string,
-  value: unknown,
+  invoke: Operation,
+  ok: Operation | undefined,
   workload: TransactionKind,
+  position: number,
 ): readonly MicroOperation[] | undefined {
-  if (!Array.isArray(value)) return f === 'txn' && value === null ? [] : undefined;
-  if (value.every(isMicroOperation)) return value;
-  if (workload === 'list-append' || value.length !== 2) return undefined;
-  const [key, content] = value as [unknown, unknown];
-  if (f === 'read') return [['r', key, content]];
-  if (f === 'write') return [['w', key, content]];
-  if (f !== 'cas' || !Array.isArray(content)) return undefined;
-  return [
-    ['r', key, content[0]],
-    ['w', key, content[1]],
-  ];
+  const { f, key } = invoke;
+  const { value } = ok ?? invoke;
+  const isSingle = SINGLES[workload].includes(f) && !hasSteps(invoke.value);
+  if (isSingle && key !== undefined) return singleOperation(f, key, invoke.value, ok?.value, workload, position);
+  if ((Array.isArray(value) && value.every(isMicroOperation)) || (f === 'txn' && value === null)) {
+    if (key !== undefined) throw unexpectedKey(key, position, 'each step of a transaction names its own key');
+    return value ?? [];
+  }
+  if (f === 'txn' || hasSteps(invoke.value))
+    throw invalid(`a transaction must be a list of micro-operations [f, key, value], not ${show(value)}`, position);
+  const pair = isSingle ? splitSingle(f, invoke.value ?? value) : undefined;
+  if (pair === undefined) return undefined;
+  if (f !== 'read' || ok === undefined) return singleOperation(f, pair[0], pair[1], ok?.value, workload, position);
+  if (isPair(value) && sameValue(value[0], pair[0])) return [['r', value[0], value[1]]];
+  throw invalid(`a read of key ${show(pair[0])} must return [key, value], not ${show(value)}`, position);
+}
+
+function hasSteps(value: unknown): boolean {
+  return Array.isArray(value) && value.length > 0 && value.every(isMicroOperation);
 }
 
 function isMicroOperation(value: unknown): value is MicroOperation {
   return Array.isArray(value) && value.length >= 2 && typeof value[0] === 'string';
 }
 
-/**
- * @throws HistoryError for a `txn` operation, whose value is not a list of micro-operations here; other operations may
- * have any value
- */
-export function rejectInvalidTransaction(f: string, value: unknown, operation: number): void {
-  if (f !== 'txn') return;
-  const problem = `a transaction must be a list of micro-operations [f, key, value], not ${show(value)}`;
-  throw new HistoryError(problem, { operation, field: 'value' });
+/** The key and the argument of a single operation. */
+function splitSingle(f: string, value: unknown): readonly [key: unknown, argument: unknown] | undefined {
+  if (isPair(value)) return value;
+  if (Array.isArray(value)) return f === 'cas' && value.length === 3 ? [value[0], value.slice(1)] : undefined;
+  return value !== null && (f === 'read' || f === 'delete') ? [value, null] : undefined;
 }
 
-/** @throws HistoryError for a micro-operation unknown to the workload, or a write without a value */
+function singleOperation(
+  f: string,
+  key: unknown,
+  argument: unknown,
+  result: unknown,
+  workload: TransactionKind,
+  position: number,
+): readonly MicroOperation[] {
+  const problem = findInvalidValue({ ...SINGLE_SIGNATURES, takesNothing: ['read'] }, f, argument, result)?.problem;
+  if (problem !== undefined) throw invalid(problem, position);
+  if (f === 'read') return [['r', key, result ?? null]];
+  if (f !== 'cas') return [[f === 'write' ? 'w' : f, key, argument]];
+  if (!isPair(argument)) throw invalid(`cas takes a pair [old, new], not ${show(argument)}`, position);
+  if (workload === 'key-value') return [['cas', key, ...argument]];
+  return [
+    ['r', key, argument[0]],
+    ['w', key, argument[1]],
+  ];
+}
+
+/**
+ * For an operation that has no {@link microOperations}.
+ *
+ * @throws HistoryError if its name is that of a single operation, which must not be skipped
+ */
+export function rejectInvalidSingle({ f, value }: Operation, workload: TransactionKind, position: number): void {
+  if (workload === 'rw-register' && (f === 'inc' || f === 'delete'))
+    throw new HistoryError(`rw-register does not support ${f}; use the workload key-value`, {
+      operation: position,
+      field: 'f',
+    });
+  if (SINGLES[workload].includes(f))
+    throw invalid(`invalid value ${show(value)}: ${f} needs a key; use [key, value] or the field "key"`, position);
+}
+
+function invalid(problem: string, operation: number): HistoryError {
+  return new HistoryError(problem, { operation, field: 'value' });
+}
+
+/** @throws HistoryError for a micro-operation unknown to the workload or with further elements, or a write without a value */
 export function validateMicroOperation(micro: MicroOperation, workload: TransactionKind, operation: number): void {
   const [f, key, value] = micro;
   // Key-value steps were validated before their conversion to reads and writes of single keys.
   if (workload === 'key-value') return;
   const writes = workload === 'list-append' ? 'append' : 'w';
-  if (f === 'r') return;
+  if (f === 'r' && micro.length <= 3) return;
   const place = { operation, field: 'value' };
-  if (f !== writes)
+  if (f !== 'r' && f !== writes)
     throw new HistoryError(`unknown micro-operation ${textOf(micro)}; ${workload} supports "r" and "${writes}"`, place);
+  if (micro.length > 3) throw new HistoryError(`invalid step ${show(micro)}; expected ["${f}", key, value]`, place);
   if (value !== undefined && value !== null) return;
   if (workload === 'list-append')
     throw new HistoryError(`null is appended to key ${show(key)}; list elements must not be null`, place);
   throw new HistoryError(`null is written to key ${show(key)}; use "delete" to remove a key`, place);
-}
-
-/** @throws HistoryError for an acknowledged transaction that does not fit the workload */
-export function validateTransaction({ type, f, value }: Operation, workload: TransactionKind, operation: number): void {
-  if (type !== 'ok' || f !== 'txn') return;
-  const micros = microOperations(f, value, workload);
-  if (micros === undefined) rejectInvalidTransaction(f, value, operation);
-  for (const micro of micros ?? []) validateMicroOperation(micro, workload, operation);
 }
 
 export function notAList(value: unknown, operation: number): HistoryError {
@@ -108,10 +162,14 @@ function isSameWork(
   [requestedF, requestedKey, requestedValue]: MicroOperation,
   [f, key, value]: MicroOperation,
 ): boolean {
-  // Key-value steps were already compared, before their conversion.
-  return f === requestedF && isSame(key, requestedKey) && (f === 'r' || f === 'needs' || isSame(value, requestedValue));
+  return f === requestedF && isSame(key, requestedKey) && (f === 'r' || isSame(value, requestedValue));
 }
 
 function isSame(a: unknown, b: unknown): boolean {
   return a === b || identityOf(a) === identityOf(b);
+}
+
+/** The micro-operations that an `ok` completion must repeat; undefined for a single operation, which cannot differ. */
+export function requestedSteps({ value }: Operation): readonly MicroOperation[] | undefined {
+  return Array.isArray(value) && value.every(isMicroOperation) ? value : undefined;
 }

@@ -74,6 +74,7 @@ function ofKey(all: Transactions, key: number, ops: Int32Array): Transactions {
   const pickFloats = (column: Float64Array): Float64Array => Float64Array.from(members, (t) => column[t]!);
   return {
     workload: all.workload,
+    assumed: all.assumed,
     historyLength: all.historyLength,
     hasRealTime: all.hasRealTime,
     count: members.length,

@@ -5,19 +5,20 @@ import {
   microOperations,
   notAList,
   validateMicroOperation,
-  rejectInvalidTransaction,
+  rejectInvalidSingle,
+  requestedSteps,
+  SINGLE_SIGNATURES,
   assertSameMicroOperations,
 } from './micro-operations.ts';
+import { initialValueOf, type InitialValues } from '../initial-values.ts';
+import { describeUncheckedResult, hasUncheckedResult } from '../signatures.ts';
 import { READ, ReadListsBuilder, type Transactions, type TransactionKind, WRITE } from './transactions.ts';
 import { HistoryError } from '../../history/history-error.ts';
 import type { History, Outcome } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 
-/** The initial value of a register; `undefined` for null. */
-export type InitialValues = (key: unknown) => unknown;
-
 /**
- * Reads the transactions of a history. Skips client operations that do not fit the workload.
+ * Reads the transactions of a history. Skips other client operations, and names them in `assumed`.
  *
  * @throws HistoryError if a transaction is not a list, has an unknown micro-operation, or has a completion that differs
  * from its invocation
@@ -52,6 +53,7 @@ export class TransactionsBuilder {
   readonly #outcome: Outcome[] = [];
   readonly #opValue: unknown[] = [];
   readonly #lists = new ReadListsBuilder();
+  readonly #assumed = new Set<string>();
   #position = 0;
   #count = 0;
   #opCount = 0;
@@ -133,7 +135,8 @@ export class TransactionsBuilder {
       opStart,
       ...this.#sortOperations(opStart, renumbered),
       keys: this.#keys.keys,
-      initial: this.#keys.keys.map((key) => this.#initial?.(key) ?? null),
+      initial: this.#keys.keys.map((key) => initialValueOf(this.#initial, key)),
+      assumed: [...this.#assumed],
     };
   }
 
@@ -165,15 +168,21 @@ export class TransactionsBuilder {
     this.#take(open, outcome, isAcknowledged ? completion : open.invoke, isAcknowledged ? position : open.position);
   }
 
-  #take({ transaction, invoke }: Open, outcome: Outcome, { f, value }: Operation, position: number): void {
-    const micros = microOperations(f, value, this.#workload);
+  #take({ transaction, invoke }: Open, outcome: Outcome, source: Operation, position: number): void {
+    const { f } = invoke;
+    const micros = microOperations(invoke, outcome === 'ok' ? source : undefined, this.#workload, position);
     if (micros === undefined) {
-      rejectInvalidTransaction(f, value, position);
       this.#isOther[transaction] = 1;
+      if (outcome === 'fail' || (outcome === 'info' && f === 'read')) return;
+      rejectInvalidSingle(source, this.#workload, position);
+      this.#assumed.add(`${f} is not a transaction and changed nothing`);
       return;
     }
-    if (outcome === 'ok')
-      assertSameMicroOperations(microOperations(invoke.f, invoke.value, this.#workload), micros, position);
+    // Key-value steps were compared before their conversion to reads and writes of single keys.
+    if (outcome === 'ok' && this.#workload !== 'key-value' && invoke['key'] === undefined)
+      assertSameMicroOperations(requestedSteps(invoke), micros, position);
+    if (micros !== source.value && hasUncheckedResult(SINGLE_SIGNATURES, f, invoke.value, source.value))
+      this.#assumed.add(describeUncheckedResult(f));
     if (invoke.value === null && micros.length > 0) this.#hasBlankInvocations = true;
     else if (invoke.value === null && outcome === 'info') this.#blankUnknown ??= position;
     for (const micro of micros) {

@@ -42,6 +42,8 @@ export interface Transactions {
   readonly keys: readonly unknown[];
   /** The value of each register before its first write. */
   readonly initial: readonly unknown[];
+  /** The assumptions about operations that are not transactions, and about results that are not checked. */
+  readonly assumed: readonly string[];
 }
 
 /** The next write of the same transaction to the same key, or -1. */

@@ -4,7 +4,7 @@ import { NEVER } from './call-table.ts';
 import type { Core, ObjectOrder } from './certificate.ts';
 import { namesIn } from './advice.ts';
 import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
-import { hintsOn } from './explain/hints.ts';
+import { hintsOn, hintsOnRejections } from './explain/hints.ts';
 import { checkObjects } from './check-objects.ts';
 import { joinFindings } from './parts.ts';
 import {
@@ -12,9 +12,10 @@ import {
   observeRejections,
   type RejectionOptions,
   rejectionsOf,
+  warnOfUnmatched,
   withRejectedCalls,
 } from './rejections.ts';
-import { sentence } from '../../text/sentence.ts';
+import { describeUncheckedResult } from '../signatures.ts';
 import type { Call, Spec } from './spec.ts';
 import { type SpecName, specOf } from './specs/catalog.ts';
 import type { Exercised, Verdict } from '../verdict.ts';
@@ -100,7 +101,8 @@ function checkWithRejections(
   const plain = checkCalls(columns, spec, options, share);
   if (plain.violations.length > 0 || plain.undecided.length > 0) return plain;
   const observed = observeRejections(columns, spec, rejections, options.fs);
-  if (observed.count === 0) return plain;
+  const { otherErrors } = observed;
+  if (observed.count === 0) return { ...plain, otherErrors };
   const steps = plain.exercised['searchSteps']!;
   const { orders, violations, undecided, exercised } = checkCalls(
     observed.columns,
@@ -117,6 +119,8 @@ function checkWithRejections(
     ...plain,
     exercised: { ...plain.exercised, ...objects, searchSteps: steps + searchSteps, rejections: observed.count },
     rejected: observed.errors,
+    otherErrors,
+    hints: hintsOnRejections(violations, spec, rejections),
     orders,
     violations: violations.map(({ anomaly, core }) => ({
       anomaly: { ...anomaly, kind: 'impossible-rejection' },
@@ -132,7 +136,7 @@ function checkCalls(
   options: LinearizabilityOptions,
   share: Share,
 ): LinearizabilityResult {
-  const { partitions, ok, fail, info } = partitionCalls(columns, spec, options.fs);
+  const { partitions, ok, fail, info, unchecked } = partitionCalls(columns, spec, options.fs);
   const initial = initialOf(spec, options.initial);
   const checked = checkObjects(columns, partitions, spec, {
     initial,
@@ -163,6 +167,8 @@ function checkCalls(
     ...evidenceIn(columns, partitions, spec, initial),
     leftOut: options.fs === undefined ? [] : namesIn(columns).filter((name) => !options.fs!.includes(name)),
     rejected: [],
+    otherErrors: [],
+    unchecked,
     orders,
     violations: checked.violations,
     hints: checked.violations.length === 0 ? [] : hintsOn(columns, checked.violations, initial),
@@ -178,6 +184,7 @@ export function verdictOn(findings: LinearizabilityResult, options: Linearizabil
   const rejections = rejectionsOf(spec, initialOf(spec, options.initial), options);
   const assumed = [
     ...leftOut.map((name) => `the excluded operation ${name} changed nothing`),
+    ...findings.unchecked.toSorted().map(describeUncheckedResult),
     ...rejected.map((error) => describeRejection(spec, rejections, error)),
     ...[...fallbacks].map(([reason, count]) => `${reason} (${count} of ${exercised['keys']} objects searched)`),
   ];
@@ -198,10 +205,7 @@ export function verdictOn(findings: LinearizabilityResult, options: Linearizabil
   }
   const vacuous = whyVacuous(spec, exercised, options, findings);
   if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: vacuous };
-  const warnings = Object.keys(options.rejections || {})
-    .filter((error) => !rejected.includes(error))
-    .map((error) => sentence`the error ${error} was not checked: no operation to which it applies failed with it`);
-  const warned = warnings.length === 0 ? {} : { warnings };
+  const warned = warnOfUnmatched(options, rejected, findings.otherErrors);
   return { verdict: 'holds', exercised, certificate: { kind: 'linearization', orders }, ...searched, ...warned };
 }
 

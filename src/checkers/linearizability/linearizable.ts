@@ -28,6 +28,8 @@ export function linearizable(options: LinearizabilityOptions & { readonly indepe
     name: `linearizable-${typeof spec === 'string' ? spec : spec.name}`,
     promise: 'Each operation behaves as if it took effect at one instant between its call and its return.',
     evidence: 'black-box',
+    // Every read must be as current as a final one.
+    fields: ['final?'],
     anomalies: ANOMALIES,
     check: (history) => checkLinearizability(history, options),
     online: onlineLinearizability(options),

@@ -1,9 +1,10 @@
 import { type Columns, ColumnsBuilder } from '../../history/columns.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import { FAIL, INFO, INVOKE, OK } from '../../history/operation.ts';
+import { findInvalidValue, hasUncheckedResult, missingKey } from '../signatures.ts';
 import { INDEPENDENT_HINT, looksIndependent, refuseVersions, unknownOperation } from './advice.ts';
 import { type CallTable, NEVER, sliceCalls, UNKNOWN } from './call-table.ts';
-import type { Shape, Spec } from './spec.ts';
+import type { Spec } from './spec.ts';
 
 /** Some of the objects of a history, as a separate history for one thread. */
 export interface Part {
@@ -25,6 +26,8 @@ interface Partitions {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;
+  /** The operations with a result that the spec does not check. */
+  readonly unchecked: readonly string[];
 }
 
 /**
@@ -74,8 +77,8 @@ export function partitionCalls(columns: Columns, spec: Spec, only: readonly stri
     if (end > start) partitions.push({ key, calls: sliceCalls(calls, start, end) });
   }
   refuseVersions(columns, spec);
-  validate(columns, partitions, spec);
-  return { partitions, ok, fail, info };
+  if (partitions.length > 1 && partitions[0]!.key < 0) throw missingKey(partitions[0]!.calls.call[0]!);
+  return { partitions, ok, fail, info, unchecked: validate(columns, partitions, spec) };
 }
 
 /** For each key, starting at -1, the first row of its calls in a table of all calls. Failed calls leave gaps. */
@@ -101,72 +104,33 @@ function emptyTable(length: number): CallTable {
   };
 }
 
-/** A value that an operation does not accept. */
-interface InvalidValue {
-  /** Position in the history. */
-  readonly position: number;
-  readonly message: string;
-}
-
 /**
- * Validates the values of all calls (see `Spec.shapes`).
+ * Validates the values of all calls (see `Signatures`), and returns the operations with an unchecked result.
  *
  * @throws HistoryError for the first invalid value in the history
  */
-function validate(columns: Columns, partitions: readonly Partition[], spec: Spec): void {
-  let first: InvalidValue | undefined;
-  for (const [f, { argument, result }] of Object.entries(spec.shapes ?? {})) {
-    const code = spec.operations.indexOf(f);
-    if (argument !== undefined) {
-      const fits = fitsOf(columns, argument);
-      for (const { calls } of partitions)
-        first = earlier(
-          first,
-          firstInvalidValue(columns, calls, code, calls.argument, calls.call, fits, `${f} takes ${argument.expected}`),
-        );
+function validate(columns: Columns, partitions: readonly Partition[], spec: Spec): readonly string[] {
+  const { values } = columns;
+  const unchecked = new Set<string>();
+  let first: { readonly position: number; readonly problem: string } | undefined;
+  for (const { calls } of partitions)
+    for (let row = 0; row < calls.length; row++) {
+      const f = spec.operations[calls.f[row]!]!;
+      const argument = values[calls.argument[row]!];
+      const result = calls.ret[row] === NEVER ? undefined : values[calls.result[row]!];
+      if (hasUncheckedResult(spec, f, argument, result)) unchecked.add(f);
+      const invalid = findInvalidValue(spec, f, argument, result);
+      if (invalid === undefined) continue;
+      const position = (invalid.part === 'argument' ? calls.call : calls.ret)[row]!;
+      if (position < (first?.position ?? Infinity)) first = { position, problem: invalid.problem };
     }
-    if (result !== undefined) {
-      const fits = fitsOf(columns, result);
-      for (const { calls } of partitions)
-        first = earlier(
-          first,
-          firstInvalidValue(columns, calls, code, calls.result, calls.ret, fits, `${f} returns ${result.expected}`),
-        );
-    }
-  }
-  if (first === undefined) return;
-  const hint = looksIndependent(columns) ? `; ${INDEPENDENT_HINT}` : '';
-  throw new HistoryError(`${first.message} (spec ${spec.name})${hint}`, { operation: first.position, field: 'value' });
+  if (first !== undefined) throw invalidAt(columns, first.position, first.problem, spec);
+  return [...unchecked];
 }
 
-/** Returns a test of values by number, which validates each value once. */
-function fitsOf({ values }: Columns, shape: Shape): (id: number) => boolean {
-  const known = new Uint8Array(values.length);
-  return (id) => (known[id] ||= shape.fits(values[id]) ? 1 : 2) === 1;
-}
-
-function firstInvalidValue(
-  columns: Columns,
-  calls: CallTable,
-  code: number,
-  ids: Int32Array,
-  positions: Int32Array,
-  fits: (id: number) => boolean,
-  expected: string,
-): InvalidValue | undefined {
-  let first: InvalidValue | undefined;
-  for (let row = 0; row < calls.length; row++) {
-    const position = positions[row]!;
-    if (calls.f[row] !== code || position === NEVER || fits(ids[row]!)) continue;
-    if (first === undefined || position < first.position)
-      first = { position, message: `invalid value ${show(columns.values[ids[row]!])}: ${expected}` };
-  }
-  return first;
-}
-
-function earlier(a: InvalidValue | undefined, b: InvalidValue | undefined): InvalidValue | undefined {
-  if (a === undefined || b === undefined) return a ?? b;
-  return b.position < a.position ? b : a;
+function invalidAt(columns: Columns, position: number, problem: string, { name }: Spec): HistoryError {
+  const hint = looksIndependent(columns) && !problem.includes('--independent') ? `; ${INDEPENDENT_HINT}` : '';
+  return new HistoryError(`${problem} (spec ${name})${hint}`, { operation: position, field: 'value' });
 }
 
 /**
@@ -176,9 +140,10 @@ function earlier(a: InvalidValue | undefined, b: InvalidValue | undefined): Inva
  * times are unknown.
  *
  * @returns undefined if the history has no such operation
- * @throws HistoryError if a result is not a list
+ * @throws HistoryError if it has an argument, or its result is not a list
  */
-export function withoutDrains(columns: Columns, { repeating }: Spec): Part | undefined {
+export function withoutDrains(columns: Columns, spec: Spec): Part | undefined {
+  const { repeating } = spec;
   const names = Object.keys(repeating ?? {}).filter((name) => columns.fNames.includes(name));
   if (names.length === 0) return undefined;
   const { length, type, process, f, value, key, index, pair } = columns;
@@ -214,6 +179,8 @@ export function withoutDrains(columns: Columns, { repeating }: Spec): Part | und
       const end = pair[row]!;
       const outcome = end < 0 ? INFO : type[end]!;
       const items = outcome === OK ? listOf(columns, end) : [];
+      const invalid = findInvalidValue(spec, name, given, outcome === OK ? items : undefined);
+      if (invalid !== undefined && outcome !== FAIL) throw invalidAt(columns, row, invalid.problem, spec);
       // With an unknown result, it may have taken any number of items.
       const count = outcome === OK ? items.length + 1 : outcome === INFO ? max : 0;
       if (outcome === OK && end === row + 1) {

@@ -101,6 +101,8 @@ export function joinFindings(parts: readonly Part[], found: readonly Linearizabi
     hasEffect: found.some(({ hasEffect }) => hasEffect),
     leftOut: [...new Set(found.flatMap(({ leftOut }) => leftOut))],
     rejected: [...new Set(found.flatMap(({ rejected }) => rejected))],
+    otherErrors: [...new Set(found.flatMap(({ otherErrors }) => otherErrors))],
+    unchecked: [...new Set(found.flatMap(({ unchecked }) => unchecked))],
     orders: found.flatMap(({ orders }) => orders),
     violations: found.flatMap(({ violations }, part) =>
       violations.map(({ anomaly, core }) =>

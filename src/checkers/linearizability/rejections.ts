@@ -3,6 +3,8 @@ import { sameValue } from '../../history/canonical.ts';
 import type { Columns } from '../../history/columns.ts';
 import { errorName } from '../../history/error-names.ts';
 import { OK } from '../../history/operation.ts';
+import { clipped } from '../../text/plain-text.ts';
+import { type Sentence, sentence } from '../../text/sentence.ts';
 import { UnknownNameError } from '../../unknown-name-error.ts';
 import type { Rejections } from './certificate.ts';
 import { inapplicable } from './fast/fast-checker.ts';
@@ -20,7 +22,7 @@ export interface RejectionOptions {
 }
 
 const MAELSTROM_ABSENT = { 'key-does-not-exist': 'absent', 20: 'absent' };
-const MAELSTROM_MISMATCH = { 'precondition-failed': 'mismatch', 22: 'mismatch' };
+const MAELSTROM_MISMATCH = { 'precondition-failed': 'absent-or-mismatch', 22: 'absent-or-mismatch' };
 
 const PREFIX = 'rejected ';
 
@@ -57,7 +59,7 @@ export function withRejectedCalls(spec: Spec, { conditions, initial }: Rejection
     step(state, call) {
       if (!isRejected(call)) return spec.step(state, call);
       const condition = spec.conditions![conditions[String(call.result)]!]!;
-      return condition.holds(state, call.argument, initial) ? [state] : [];
+      return condition.holds(state, call.argument, initial, invokedName(call.f)) ? [state] : [];
     },
     fast: (calls, ...others) =>
       fast === undefined || calls.f.some((f) => f >= spec.operations.length)
@@ -77,14 +79,14 @@ export function rejectedName(f: string): string {
   return PREFIX + f;
 }
 
-/** Returns a function that finds the checked error of a failed call among the names of its error (see `errorNames`). */
+/** Returns a function that finds the checked error of a failed call by the labels of its error (see `errorLabels`). */
 export function rejectionFinder(
   spec: Spec,
   { conditions }: Rejections,
-): (f: string, argument: unknown, names: readonly string[]) => string | undefined {
+): (f: string, argument: unknown, labels: readonly string[]) => string | undefined {
   const byName = new Map(Object.keys(conditions).map((error) => [errorName(error), error]));
-  return (f, argument, names) => {
-    const error = names.map((name) => byName.get(name)).find((one) => one !== undefined);
+  return (f, argument, labels) => {
+    const error = labels.map((label) => byName.get(errorName(label))).find((one) => one !== undefined);
     if (error === undefined) return undefined;
     const { operations = spec.operations } = spec.conditions![conditions[error]!]!;
     // A store may reject a malformed request with any error.
@@ -106,6 +108,8 @@ export interface ObservedRejections {
   /** The number of rejected calls, and their errors. */
   readonly count: number;
   readonly errors: readonly string[];
+  /** Some labels of the errors that were not converted. */
+  readonly otherErrors: readonly string[];
 }
 
 /**
@@ -120,13 +124,15 @@ export function observeRejections(
 ): ObservedRejections {
   const findRejection = rejectionFinder(spec, rejections);
   const found: (readonly [completion: number, error: string])[] = [];
-  for (const [completion, names] of Object.keys(rejections.conditions).length === 0 ? [] : columns.errors) {
+  const others = new Set<string>();
+  for (const [completion, labels] of Object.keys(rejections.conditions).length === 0 ? [] : columns.errors) {
     const invocation = columns.pair[completion]!;
     const f = columns.fNames[columns.f[invocation]!]!;
-    const error = findRejection(f, columns.values[columns.value[invocation]!], names);
+    const error = findRejection(f, columns.values[columns.value[invocation]!], labels);
     if (error !== undefined && only?.includes(f) !== false) found.push([completion, error]);
+    else noteOtherError(others, f, labels);
   }
-  if (found.length === 0) return { columns, only, count: 0, errors: [] };
+  if (found.length === 0) return { columns, only, count: 0, errors: [], otherErrors: [...others] };
 
   const errors = [...new Set(found.map(([, error]) => error))];
   const values = [...columns.values];
@@ -146,7 +152,36 @@ export function observeRejections(
     only: only && withRejected(only),
     count: found.length,
     errors,
+    otherErrors: [...others],
   };
+}
+
+const MAX_OTHER_ERRORS = 10;
+const MAX_LABEL_LENGTH = 60;
+
+/** Adds an error that no condition applies to, so that a user whose `rejections` match nothing can see why. */
+export function noteOtherError(others: Set<string>, f: string, labels: readonly string[]): void {
+  if (others.size >= MAX_OTHER_ERRORS) return;
+  // A text is a label too, but its parts say the same.
+  const shown = labels.filter((label) => !labels.some((other) => other !== label && label.includes(other)));
+  const names = [...new Set(shown)].map((label) => JSON.stringify(clipped(label, MAX_LABEL_LENGTH)));
+  others.add(`${f} failed with ${names.join(' / ') || 'an error that has no code, status, name or message'}`);
+}
+
+/** The warnings about the errors that the options select, but that no call was rejected with. */
+export function warnOfUnmatched(
+  { rejections }: RejectionOptions,
+  rejected: readonly string[],
+  otherErrors: readonly string[],
+): { readonly warnings?: readonly Sentence[] } {
+  const others = otherErrors.slice(0, MAX_OTHER_ERRORS).join('; ');
+  const rest = others === '' ? '' : `. Errors that were not checked: ${others}`;
+  const warnings = Object.keys(rejections || {})
+    .filter((error) => !rejected.includes(error))
+    .map(
+      (error) => sentence`the error ${error} was not checked: no operation to which it applies failed with it${rest}`,
+    );
+  return warnings.length === 0 ? {} : { warnings };
 }
 
 /** Describes the condition of an error: `ErrNoKey means that the key did not exist`. */

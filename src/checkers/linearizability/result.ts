@@ -4,7 +4,7 @@ import type { Exercised } from '../verdict.ts';
 
 /** Whether a history tests anything. */
 export interface Evidence {
-  /** Whether any result could have been wrong (see `Spec.fewestToBreak`). */
+  /** Whether any result could have been wrong (see `Spec.minCallsToFail`). */
   readonly canBreak: boolean;
   /** Whether any update is known to have taken effect. A store that drops all updates passes other histories. */
   readonly hasEffect: boolean;
@@ -19,6 +19,10 @@ export interface LinearizabilityResult extends Evidence {
   readonly leftOut: readonly string[];
   /** The errors that were checked as observations. */
   readonly rejected: readonly string[];
+  /** Some labels of the other errors of failed calls (see `errorLabels`). */
+  readonly otherErrors: readonly string[];
+  /** The operations with a result that the spec does not check. */
+  readonly unchecked: readonly string[];
   /** For a violation, options that the user may have forgotten. */
   readonly hints: readonly string[];
   /** The reason for each undecided object. */

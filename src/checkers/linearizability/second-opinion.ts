@@ -17,7 +17,13 @@ import type { ObjectOrder } from './certificate.ts';
 import { evidenceIn, exerciseOf, initialOf, type LinearizabilityOptions, whyVacuous } from './check-linearizability.ts';
 import { type Partition, partitionCalls, withoutDrains, withDefaults } from './partition.ts';
 import { citeAt, describeCall, onKey } from './explain/cite-call.ts';
-import { observeRejections, type RejectionOptions, rejectionsOf, withRejectedCalls } from './rejections.ts';
+import {
+  observeRejections,
+  type RejectionOptions,
+  rejectionsOf,
+  warnOfUnmatched,
+  withRejectedCalls,
+} from './rejections.ts';
 import type { Call, Spec } from './spec.ts';
 import { specOf } from './specs/catalog.ts';
 import type { Anomaly, Exercised, Verdict } from '../verdict.ts';
@@ -95,15 +101,11 @@ export function checkWithPorcupine(history: History, options: PorcupineOptions):
     objects.map(({ operations }) => operations),
     objects.map(({ longestFirst }) => longestFirst),
   );
+  const vacuous = whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial));
+  const verdict = opinionOn(columns, objects, exercised, extended, initial, vacuous);
+  const warned = verdict.verdict === 'holds' && warnOfUnmatched(options, observed.errors, observed.otherErrors);
   return {
-    verdict: opinionOn(
-      columns,
-      objects,
-      exercised,
-      extended,
-      initial,
-      whyVacuous(spec, exercised, options, evidenceIn(columns, partitions, spec, initial)),
-    ),
+    verdict: { ...verdict, ...warned },
     page: () => visualize(modelOf(extended, initial, { stepsLeft: Infinity, isExhausted: false }), orders),
   };
 }

@@ -1,5 +1,6 @@
 import { sameValue } from '../../history/canonical.ts';
 import { isInteger } from '../integer.ts';
+import type { Shape, Signatures } from '../signatures.ts';
 import type { FastChecker } from './fast/fast-checker.ts';
 
 /** A client operation as a spec sees it. */
@@ -21,7 +22,7 @@ export interface Call {
  * Only `name`, `operations`, `initial` and `step` are needed. The other fields declare properties of `step` that make
  * the check faster or its counterexamples smaller.
  */
-export interface Spec<State = unknown> {
+export interface Spec<State = unknown> extends Signatures {
   readonly name: string;
   /** Every operation (`f`) that the object supports. */
   readonly operations: readonly string[];
@@ -45,8 +46,6 @@ export interface Spec<State = unknown> {
    * Operations that repeat another one until it finds nothing, as `drain` repeats `dequeue`. Their result is a list.
    */
   readonly repeating?: Readonly<Record<string, string>>;
-  /** The values that each operation accepts, by `f`. Any other value is an error in the history, not a violation. */
-  readonly shapes?: Readonly<Record<string, CallShape>>;
   /** The initial states that a user may choose instead of `initial`. Default: any value. */
   readonly initialStates?: InitialStates<State>;
   /** The facts about the state that the error of a failed call can report, by name. */
@@ -80,8 +79,6 @@ export interface Spec<State = unknown> {
 
   /** Operations that can be removed from any legal sequence, which stays legal. `readOnly` ones always can. */
   readonly omittable?: readonly string[];
-  /** Operations whose `ok` confirms only that they took effect: `write`. */
-  readonly returnsNothing?: readonly string[];
   /**
    * Number of completed calls that an object needs before this one can be wrong: `Infinity` for a `write`, which is
    * always possible and returns nothing; 2 for an `acquire`. A history in which no call can be wrong is vacuous.
@@ -103,18 +100,23 @@ export interface RejectionCondition<State = unknown> {
   readonly meaning: string;
   /** The operations that can be rejected for this reason. Default: all. */
   readonly operations?: readonly string[];
-  /** Whether a call with this argument may be rejected in `state`. `initial` is the state before the first call. */
-  holds(state: State, argument: unknown, initial: State): boolean;
+  /** Whether a call of `f` with this argument may be rejected in `state`. `initial` is the state before the first call. */
+  holds(state: State, argument: unknown, initial: State, f: string): boolean;
 }
 
 /**
- * The condition that a key does not exist. It also holds in a custom initial state, which may be the default value that
- * the store returns for such a key.
+ * The conditions that a key does not exist, and that it does. In a custom initial state both hold, since that may be a
+ * stored value, or the default that the store returns for a missing key.
  */
-export function absentIn(empty: unknown): RejectionCondition {
+export function existence<State>(
+  isEmpty: (state: State) => boolean,
+): Record<'absent' | 'present', RejectionCondition<State>> {
   return {
-    meaning: 'the key did not exist',
-    holds: (state, _, initial) => sameValue(state, empty) || sameValue(state, initial),
+    absent: {
+      meaning: 'the key did not exist',
+      holds: (state, _, initial) => isEmpty(state) || sameValue(state, initial),
+    },
+    present: { meaning: 'the key existed', holds: (state) => !isEmpty(state) },
   };
 }
 
@@ -124,23 +126,6 @@ export interface InitialStates<State = unknown> {
   readonly expected: string;
   /** Converts a value from the user to a state; `undefined` if it is not valid. */
   from(given: unknown): State | undefined;
-}
-
-/** The values that an operation accepts. */
-export interface CallShape {
-  /** The shape of the invocation's value. */
-  readonly argument?: Shape;
-  /** The shape of the `ok` completion's value. */
-  readonly result?: Shape;
-}
-
-/** A check of a value, and its description. */
-export interface Shape {
-  /** Description for messages: `a pair [old, new]`. */
-  readonly expected: string;
-  fits(value: unknown): boolean;
-  /** For a result: `null` stands for an empty list, since Go and Clojure write one that way. */
-  readonly isList?: boolean;
 }
 
 /**
@@ -208,14 +193,14 @@ export function listAtFirst(expected: string): InitialStates<readonly unknown[]>
 }
 
 /**
- * `Spec.fewestToBreak` for specs in which these operations are always possible and return nothing, and any other call
+ * `Spec.minCallsToFail` for specs in which these operations are always possible and return nothing, and any other call
  * can be wrong by itself.
  */
 export function exceptFor(...operations: readonly string[]): (call: Call) => number {
   return ({ f }) => (operations.includes(f) ? Infinity : 1);
 }
 
-/** `Spec.fewestToBreak` for specs in which these operations can be wrong only if there is another call. */
+/** `Spec.minCallsToFail` for specs in which these operations can be wrong only if there is another call. */
 export function needsSecondCall(...operations: readonly string[]): (call: Call) => number {
   return ({ f }) => (operations.includes(f) ? 2 : 1);
 }

@@ -8,7 +8,7 @@ import { readTransactions } from '../isolation/read-transactions.ts';
 import { READ, WRITE, type Transactions } from '../isolation/transactions.ts';
 import { parseWorkloadLevel, workloadVerdict, type WorkloadLevels } from '../isolation/level.ts';
 import { identityOf } from '../../history/canonical.ts';
-import type { Verdict } from '../verdict.ts';
+import { type Verdict, withAssumptions } from '../verdict.ts';
 
 const LEVELS: WorkloadLevels = { workload: 'long-fork', forbiddenBy: ['prefix', 'repeatable-read'] };
 
@@ -51,12 +51,8 @@ export function checkLongFork(history: History, level = 'strict-serializable'): 
       'no two reads of one group of keys saw some of its writes and missed others, so a fork could not be observed';
     return { verdict: 'vacuous', exercised, reason };
   }
-  return workloadVerdict(
-    requested,
-    findings.has('long-fork') ? LEVELS.forbiddenBy : ['read-committed'],
-    anomalies,
-    exercised,
-  );
+  const refuted = findings.has('long-fork') ? LEVELS.forbiddenBy : (['read-committed'] as const);
+  return withAssumptions(workloadVerdict(requested, refuted, anomalies, exercised), transactions.assumed);
 }
 
 /** The only write of each key, or -1. */
@@ -89,10 +85,12 @@ function groupReads(
   for (let t = 0; t < count; t++) {
     const [start, end] = [opStart[t]!, opStart[t + 1]!];
     const keys = new Set(opKey.subarray(start, end));
-    if (outcome[t] !== 'ok' || keys.size < 2 || opKind.subarray(start, end).some((kind) => kind !== READ)) continue;
+    if (outcome[t] !== 'ok') continue;
     const seen = new Set<number>();
     for (let op = start; op < end; op++)
-      if (opValue[op] !== null && isExplained(transactions, writes, op, findings)) seen.add(opKey[op]!);
+      if (opKind[op] === READ && opValue[op] !== null && isExplained(transactions, writes, op, findings))
+        seen.add(opKey[op]!);
+    if (keys.size < 2 || opKind.subarray(start, end).includes(WRITE)) continue;
     const name = [...keys].sort((a, b) => a - b).join(' ');
     const known = groups.get(name);
     if (known === undefined) groups.set(name, [{ transaction: t, seen }]);

@@ -1,6 +1,5 @@
 import { type Invocation, Processes } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
-import { codeOfType } from '../../history/operation.ts';
 import type { Verdict, Violated } from '../verdict.ts';
 import type { IncrementalCheck } from './incremental-check.ts';
 
@@ -76,7 +75,7 @@ export class OperationMonitor implements Monitor {
   #take(entry: Operation): void {
     const { process, type } = entry;
     const client = this.#processes.idOf(process);
-    this.#processes.step(client, codeOfType(type), this.#length++);
+    this.#processes.add(entry, this.#length++);
     if (client < 0) this.#check.observe?.(entry);
     else if (type === 'invoke') {
       const call: OpenCall['call'] = { invoke: entry, completion: undefined, outcome: 'info' };

@@ -1,9 +1,10 @@
-import { canonicalText } from '../../history/canonical.ts';
+import { canonicalText, sameValue } from '../../history/canonical.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { type Access, type KeyOperations, readAccesses, REGISTER_OPERATIONS } from '../accesses.ts';
 import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
+import { initialValueOf, type InitialValues } from '../initial-values.ts';
 import { mayPrecede } from '../precedence.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 
@@ -12,8 +13,9 @@ import { type Verdict, verdictOf } from '../verdict.ts';
  * For a read of a list or a set, the accessor returns one entry per element. O(values).
  *
  * @param operations default: the operations of the register workloads
+ * @param initial the values that need no write; default: none
  */
-export function noPhantomValues(operations: KeyOperations = REGISTER_OPERATIONS): Guarantee {
+export function noPhantomValues(operations: KeyOperations = REGISTER_OPERATIONS, initial?: InitialValues): Guarantee {
   return {
     name: 'no-phantom-values',
     promise: 'Reads return only values that a client wrote, and none whose write failed.',
@@ -23,11 +25,11 @@ export function noPhantomValues(operations: KeyOperations = REGISTER_OPERATIONS)
       'phantom-value': 'A read returned a value that had never been written.',
       'failed-value': 'A read returned the value of a failed write.',
     },
-    check: (history) => check(history, operations),
+    check: (history) => check(history, operations, initial),
   };
 }
 
-function check(history: History, operations: KeyOperations): Verdict {
+function check(history: History, operations: KeyOperations, initial: InitialValues | undefined): Verdict {
   const { reads, writes } = readAccesses(history, operations);
   /** For each key and value, the first write that did not fail; if there is none, one that failed. */
   const writers = new Map<string, Invocation>();
@@ -37,8 +39,13 @@ function check(history: History, operations: KeyOperations): Verdict {
       writers.set(nameOf(write), write.operation);
   }
   const findings = new Findings();
-  const found = reads.filter(({ value }) => value !== null && value !== undefined);
+  // A conditional write that succeeded has found the value that it expected.
+  const compared = writes.flatMap((write) =>
+    write.operation.outcome === 'ok' ? [{ ...write, value: write.expected }] : [],
+  );
+  const found = [...reads, ...compared].filter(({ value }) => value !== null && value !== undefined);
   for (const read of found) {
+    if (sameValue(read.value, initialValueOf(initial, read.key))) continue;
     const writer = writers.get(nameOf(read));
     if (writer === undefined || !mayPrecede(writer, read.operation))
       findings.add('phantom-value', () => sentence`${describe(read)}, but no client had written that value there.`);

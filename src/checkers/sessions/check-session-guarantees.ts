@@ -287,7 +287,7 @@ function firstProcesses(history: History): ReadonlyMap<Process, Process> {
 /** @param writes the version that the read missed, and the write that made it due */
 function witness(read: Read, version: Version, writes: readonly Version[], why: Sentence): Sentence {
   const origin =
-    version.writer === undefined && version.value !== null ? sentence`, which was never written` : sentence``;
+    version.writer === undefined && version.value !== null ? sentence`, which no write had stored` : sentence``;
   return {
     ...sentence`${cite.client(read.process)} read ${citeVersion(version)}${cite.entries(read)}${origin}, although ${why}.`,
     operations: [...writes.map(writtenAt).filter((index) => index >= 0), read.index],

@@ -26,6 +26,7 @@ export const SET_FULL: Guarantee = {
   promise:
     'Every acknowledged element is eventually in the set exactly once, and the set contains nothing that was not added.',
   evidence: 'black-box',
+  fields: ['final?'],
   anomalies: {
     lost: 'An element that was acknowledged or read is missing at the end.',
     duplicate: 'A read returned an element more than once.',

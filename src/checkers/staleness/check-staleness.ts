@@ -110,7 +110,7 @@ function describe(history: History, stale: StaleRead, { versioned = false }: Ver
     const version = typeof value === 'number' ? sentence`returned version ${value} and ` : sentence``;
     return sentence`${operation} ${version}did not reflect ${missed}, which was acknowledged ${age}before the read began`;
   }
-  const origin = source === undefined && value !== null ? sentence`, which was never written` : sentence``;
+  const origin = source === undefined && value !== null ? sentence`, which no write had stored` : sentence``;
   return sentence`${operation} returned ${cite.value(value)}${origin}, although ${missed} had taken effect ${age}before the read began`;
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, statSync, writeFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { cycleToDot } from '../../checkers/isolation/cycle-to-dot.ts';
+import type { Guarantee } from '../../checkers/guarantee.ts';
 import { overallVerdict, type VerdictKind } from '../../checkers/verdict.ts';
 import { labelFindings, labelSource } from '../../claims/labels.ts';
 import type { History } from '../../history/history.ts';
@@ -72,7 +73,7 @@ interface FileResult {
   readonly verdict: VerdictKind;
   readonly guarantees: readonly Finding[];
   readonly progress: Progress;
-  /** The inferred options, such as the unit of time; absent if there are none. */
+  /** The inferred options, such as the unit of time, and the fields that were not checked; absent if there are none. */
   readonly assumed?: readonly string[];
   /** Present if an online check did not read its input to the end. */
   readonly stopped?: Stop;
@@ -91,8 +92,8 @@ const STOPPED_NOTE =
 /** A file with its check. */
 interface Job extends Check {
   readonly file: string;
-  /** Appended to while the file is read. */
-  readonly assumed: ReadonlySet<string>;
+  /** Valid after the file has been read. */
+  readonly assumed: () => readonly string[];
   /** The progress of the history, and the findings on it. Valid after the file has been read. */
   readonly progress: () => Progress;
   readonly checkProgress: () => readonly Finding[];
@@ -116,11 +117,12 @@ async function prepareJob(
 ): Promise<Job> {
   const inferred = await inferCheck(file, options);
   const assumed = new Set(inferred === undefined ? [] : [inferred.assumption]);
-  const dependsOnUnit = /\D/.test(options.maxStaleness ?? '') || options.maxRecovery !== undefined;
+  const dependsOnUnit = /\D/.test(options.maxStaleness ?? '') || (options.maxRecovery ?? options.settle) !== undefined;
   if (input !== undefined && dependsOnUnit && options.timeUnit === undefined) input.minHeadLines = SAMPLE_RECORDS;
   const onAssumedTimeUnit = ({ unit, isConventional }: AssumedTimeUnit): void => {
     if (dependsOnUnit || !isConventional) assumed.add(`times are in ${UNIT_NAMES[unit]}; if not, set --time-unit`);
   };
+  const fields = new Set<string>();
   let outcomes = new OutcomeLog();
   const onOutcomes = (read: OutcomeLog): void => {
     outcomes = read;
@@ -128,6 +130,7 @@ async function prepareJob(
   const onEarlyVerdict = (text: string): void => terminal.err(`${file}: ${text}\n`);
   const chosen = await chooseCheck({ ...options, ...inferred?.options }, load, {
     onAssumedTimeUnit,
+    onOtherField: (name) => fields.add(name),
     onOutcomes,
     onEarlyVerdict,
     loadSpec,
@@ -144,7 +147,8 @@ async function prepareJob(
     ...chosen,
     claim: { ...claim, guarantees: [...claim.guarantees, ...required] },
     file,
-    assumed,
+    // The guarantees of a system may read any field that it records.
+    assumed: () => [...assumed, ...(options.claim === undefined ? describeAnnotations(fields, claim.guarantees) : [])],
     progress: () => progressOf(outcomes, counted),
     checkProgress() {
       try {
@@ -155,6 +159,14 @@ async function prepareJob(
     },
     required: required.map(({ name }) => name),
   };
+}
+
+/** Names the fields of operations that none of the guarantees reads, so that a misspelt `final?` does not go unnoticed. */
+function describeAnnotations(fields: ReadonlySet<string>, guarantees: readonly Guarantee[]): readonly string[] {
+  const unread = [...fields].filter((name) => !guarantees.some((one) => one.fields?.includes(name) === true));
+  if (unread.length === 0 || guarantees.length === 0) return [];
+  const names = unread.map((name) => (name === 'error' ? '"error" of an ok' : JSON.stringify(name))).join(', ');
+  return [`these fields are annotations, which the check does not read: ${names}`];
 }
 
 /** Writes the report page of a history and returns its path. */
@@ -228,7 +240,8 @@ async function check(
     const checked = input === undefined ? await checkOne(job) : await checkLive(job, input);
     const { stopped } = checked;
     const { findings, headline } = await explain(job, checked);
-    texts.push(formatFindings(job.file, findings, headline), ...[...job.assumed].map((one) => `  assumed: ${one}\n`));
+    const assumed = job.assumed();
+    texts.push(formatFindings(job.file, findings, headline), ...assumed.map((one) => `  assumed: ${one}\n`));
     if (stopped?.reason === 'violation') texts.push(STOPPED_NOTE);
     const progress = job.progress();
     texts.push(formatProgress(progress, options.progress === true));
@@ -237,7 +250,7 @@ async function check(
       verdict: verdictOfFile(findings, job),
       guarantees: findings,
       progress,
-      ...(job.assumed.size === 0 ? {} : { assumed: [...job.assumed] }),
+      ...(assumed.length === 0 ? {} : { assumed }),
       ...(stopped && { stopped }),
     });
   }

@@ -163,13 +163,7 @@ class OnlineRun {
     if (isInvalid) this.note(error.message);
     const stopped: Stop = { reason: isViolated ? 'violation' : 'interrupt', entries: this.#recent.total };
     const findings = this.#findings((monitor) => monitor.check() ?? undecided(stopped));
-    const { withHint = (finding) => finding } = this.#check.online!;
-    const history = this.#recent.history();
-    return {
-      recent: this.#recent,
-      findings: this.#inFull(findings, history).map((one) => withHint(one, history)),
-      stopped,
-    };
+    return { recent: this.#recent, findings: this.#inFull(findings, this.#recent.history()), stopped };
   }
 
   /** While all entries are in memory, the offline check of linearizability can explain a violation with all of them. */

@@ -2,10 +2,12 @@
 import { toBalances } from '../../checkers/bank/bank-history.ts';
 import { checkBank } from '../../checkers/bank/check-bank.ts';
 import { checkCausalReverse } from '../../checkers/causal-reverse/check-causal-reverse.ts';
+import { forEachKey } from '../../checkers/each-key.ts';
 import type { Guarantee } from '../../checkers/guarantee.ts';
 import { IsolationError, parseLevel } from '../../checkers/isolation/level.ts';
 import { checkLongFork } from '../../checkers/long-fork/check-long-fork.ts';
 import { checkPredicateG2 } from '../../checkers/predicate-g2/check-predicate-g2.ts';
+import { validated } from '../../checkers/validated.ts';
 import { stringifyJson } from '../../history/json/exact-json.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
@@ -52,20 +54,23 @@ export function bank(options: BankWorkloadOptions = {}): Workload {
       balances: { access: 'read' },
     },
     guarantees: [
-      {
-        name: 'bank',
-        promise: 'Transfers neither create nor destroy money, and every read sees a consistent set of balances.',
-        evidence: 'black-box',
-        isPrefixClosed: true,
-        parameters: { negativeBalances },
-        anomalies: {
-          'wrong-total': 'The balances did not add up to the total.',
-          'other-accounts': 'A read of all balances returned a different set of accounts.',
-          'unexplained-balance': 'A read returned a balance that no order of the transfers explains.',
-          'negative-balance': 'An account was overdrawn.',
-        },
-        check: (history) => checkBank(history, { level, negativeBalances, ...(opening && { opening }) }),
-      },
+      validated(
+        forEachKey({
+          name: 'bank',
+          promise: 'Transfers neither create nor destroy money, and every read sees a consistent set of balances.',
+          evidence: 'black-box',
+          isPrefixClosed: true,
+          parameters: { negativeBalances },
+          anomalies: {
+            'wrong-total': 'The balances did not add up to the total.',
+            'other-accounts': 'A read of all balances returned a different set of accounts.',
+            'unexplained-balance': 'A read returned a balance that no order of the transfers explains.',
+            'negative-balance': 'An account was overdrawn.',
+          },
+          check: (history) => checkBank(history, { level, negativeBalances, ...(opening && { opening }) }),
+        }),
+        { takesNothing: ['read', 'balances'], returnsNothing: ['transfer'] },
+      ),
     ],
     generator: (random) => ({
       next() {
@@ -121,17 +126,20 @@ export function causalReverse(options: LevelOptions = {}): Workload {
     name: 'causal-reverse',
     operations: { write: { access: 'write' }, read: { access: 'read' } },
     guarantees: [
-      {
-        name: 'causal-reverse',
-        promise: 'A read that sees a write also sees every write that was acknowledged before that one began.',
-        evidence: 'black-box',
-        isPrefixClosed: true,
-        anomalies: {
-          'causal-reverse': 'A read saw a write, but not another one that was acknowledged before that write began.',
-          ...BAD_READS,
+      validated(
+        {
+          name: 'causal-reverse',
+          promise: 'A read that sees a write also sees every write that was acknowledged before that one began.',
+          evidence: 'black-box',
+          isPrefixClosed: true,
+          anomalies: {
+            'causal-reverse': 'A read saw a write, but not another one that was acknowledged before that write began.',
+            ...BAD_READS,
+          },
+          check: (history) => checkCausalReverse(history, level),
         },
-        check: (history) => checkCausalReverse(history, level),
-      },
+        { takesNothing: ['read'], returnsNothing: ['write'] },
+      ),
     ],
     generator: (random) => ({
       next: (id) => (random.percent(50) ? ['write', id] : ['read', null]),
@@ -152,14 +160,17 @@ export function g2(options: LevelOptions = {}): Workload {
     name: 'g2',
     operations: { insert: { access: 'write', rejections: ['already exists'] } },
     guarantees: [
-      {
-        name: 'g2',
-        promise: "Of two transactions that each insert a row unless the other's exists, at most one succeeds.",
-        evidence: 'black-box',
-        isPrefixClosed: true,
-        anomalies: { G2: "Two transactions each inserted a row because neither saw the other's row." },
-        check: (history) => checkPredicateG2(history, level),
-      },
+      validated(
+        {
+          name: 'g2',
+          promise: "Of two transactions that each insert a row unless the other's exists, at most one succeeds.",
+          evidence: 'black-box',
+          isPrefixClosed: true,
+          anomalies: { G2: "Two transactions each inserted a row because neither saw the other's row." },
+          check: (history) => checkPredicateG2(history, level),
+        },
+        { returnsNothing: ['insert'] },
+      ),
     ],
     generator: () => ({
       next: (id) => ['insert', [Math.floor(id / 2), id % 2 === 0 ? [id, null] : [null, id]]],

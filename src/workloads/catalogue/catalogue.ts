@@ -4,6 +4,7 @@ import { SESSION_GUARANTEES } from '../../checkers/sessions/check-session-guaran
 import { UnknownNameError } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 import { bank, type BankWorkloadOptions, causalReverse, g2, longFork } from './anomalies.ts';
+import { convergent, type ConvergentOptions } from './convergent.ts';
 import { kafka, queue, type QueueOptions, stream } from './messaging.ts';
 import { counter, echo, lock, set, uniqueIds } from './objects.ts';
 import { payments } from './payments.ts';
@@ -19,6 +20,7 @@ import { keyValue, listAppend, rwRegister } from './transactions.ts';
 
 /** The options of a workload that is selected by name. Each is also a flag of `capcheck check`. */
 export type WorkloadOptions = BankWorkloadOptions &
+  ConvergentOptions &
   QueueOptions &
   Pick<RegisterOptions, 'independent'> &
   Partial<StalenessWorkloadOptions>;
@@ -31,11 +33,10 @@ export interface CatalogueEntry {
   /** The options that `create` reads. */
   readonly options?: readonly (keyof WorkloadOptions)[];
   readonly create: (options: WorkloadOptions) => Workload;
-  /**
-   * Set if a recorded history may hold several of these objects, one for each `key`: whether its guarantees are applied
-   * to each key `separately`, or know keys and check them `together`. With `always`, every value is `[key, value]`.
-   */
-  readonly keys?: 'separately' | 'together' | 'always';
+  /** Whether the values of a recorded history may be, or always are, pairs `[key, value]` of independent objects. */
+  readonly pairs?: 'optional' | 'always';
+  /** Set if it accepts operations that it does not declare. */
+  readonly hasAnyOperations?: true;
   /** Set if its only guarantee is linearizability, which can be checked without loading a file's operations. */
   readonly spec?: SpecName;
   /** With `spec`: whether the errors in a recorded history are Maelstrom's, and are checked as observations. */
@@ -62,45 +63,52 @@ export const CATALOGUE: readonly CatalogueEntry[] = [
     name: 'lin-kv',
     create: () => casRegister({ independent: true }),
     spec: 'cas-register',
-    keys: 'always',
+    pairs: 'always',
     maelstromErrors: true,
   },
   { name: 'lock', create: () => lock(), spec: 'owner-mutex' },
-  { name: 'set', aliases: ['set-full', 'g-set', 'broadcast'], create: () => set(), keys: 'separately' },
-  { name: 'counter', create: () => counter(), keys: 'separately' },
-  { name: 'g-counter', create: () => counter({ eventual: true }), keys: 'separately' },
-  { name: 'pn-counter', create: () => counter({ eventual: true, decrements: true }), keys: 'separately' },
+  { name: 'set', aliases: ['set-full', 'g-set', 'broadcast'], create: () => set(), pairs: 'optional' },
+  { name: 'counter', create: () => counter(), pairs: 'optional' },
+  { name: 'g-counter', create: () => counter({ eventual: true }), pairs: 'optional' },
+  { name: 'pn-counter', create: () => counter({ eventual: true, decrements: true }), pairs: 'optional' },
+  {
+    name: 'convergence',
+    options: ['unordered', 'settleMicros'],
+    create: convergent,
+    pairs: 'optional',
+    hasAnyOperations: true,
+  },
   { name: 'echo', create: () => echo() },
-  { name: 'unique-ids', create: () => uniqueIds(), keys: 'separately' },
+  { name: 'unique-ids', create: () => uniqueIds(), pairs: 'optional' },
   {
     name: 'queue',
     aliases: ['total-queue'],
     options: ['atLeastOnce'],
     create: ({ atLeastOnce = false }) => queue({ atLeastOnce }),
-    keys: 'separately',
+    pairs: 'optional',
   },
-  { name: 'stream', aliases: ['watch'], create: () => stream(), keys: 'separately' },
+  { name: 'stream', aliases: ['watch'], create: () => stream(), pairs: 'optional' },
   { name: 'kafka', create: () => kafka() },
   { name: 'payments', create: () => payments() },
   transactional('list-append', ['append', 'txn-list-append'], listAppend),
   transactional('rw-register', ['wr', 'txn-rw-register'], rwRegister),
   transactional('key-value', [], keyValue),
-  { name: 'bank', options: ['isolation', 'initial', 'negativeBalances'], create: bank },
+  { name: 'bank', options: ['isolation', 'initial', 'negativeBalances'], create: bank, pairs: 'optional' },
   { name: 'long-fork', options: ['isolation'], create: longFork },
-  { name: 'causal-reverse', options: ['isolation'], create: causalReverse, keys: 'together' },
-  { name: 'g2', options: ['isolation'], create: g2, keys: 'together' },
+  { name: 'causal-reverse', options: ['isolation'], create: causalReverse, pairs: 'optional' },
+  { name: 'g2', options: ['isolation'], create: g2, pairs: 'optional' },
   {
     name: 'bounded-staleness',
-    options: ['maxStaleness', 'cache'],
+    options: ['maxStaleness', 'cache', 'initial'],
     create({ maxStaleness, ...options }) {
       if (maxStaleness === undefined) throw new TypeError('workload bounded-staleness requires maxStaleness');
       return staleness({ ...options, maxStaleness });
     },
   },
-  { name: 'session-guarantees', options: ['cache'], create: sessions },
+  { name: 'session-guarantees', options: ['cache', 'initial'], create: sessions },
   ...SESSION_GUARANTEES.map((name): CatalogueEntry => ({
     name,
-    options: ['cache'],
+    options: ['cache', 'initial'],
     create: (options) => sessions({ ...options, guarantees: [name] }),
   })),
 ];

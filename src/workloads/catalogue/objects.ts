@@ -1,8 +1,13 @@
 import { counterBounds } from '../../checkers/counter/check-counter.ts';
+import { forEachKey } from '../../checkers/each-key.ts';
 import { ECHO } from '../../checkers/echo/check-echo.ts';
+import { isInteger } from '../../checkers/integer.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import { specOf } from '../../checkers/linearizability/specs/catalog.ts';
 import { SET_FULL } from '../../checkers/set-full/check-set-full.ts';
+import type { Shape } from '../../checkers/signatures.ts';
 import { UNIQUE_IDS } from '../../checkers/unique-ids/check-unique-ids.ts';
+import { validated } from '../../checkers/validated.ts';
 import { checkOptions, type NoOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
@@ -23,13 +28,15 @@ export function set(options: SetOptions = {}): Workload<{ add(element: number): 
   return {
     name: 'set',
     operations: { add: { access: 'write' }, broadcast: { access: 'write' }, read: { access: 'read' } },
-    guarantees: [SET_FULL],
+    guarantees: [validated(forEachKey(SET_FULL), { takesNothing: ['read'], returnsNothing: ['add', 'broadcast'] })],
     generator: (random) => ({
       next: (id) => (onlyFinalReads || random.percent(100 - readPercent) ? [add, id] : ['read', null]),
       final: () => [['read', null]],
     }),
   };
 }
+
+const INTEGER: Shape = { expected: 'an integer', fits: isInteger };
 
 export interface CounterOptions {
   /** Whether replicas may lag, so that only final reads are checked. Default: false. */
@@ -48,7 +55,13 @@ export function counter(options: CounterOptions = {}): Workload<{
   return {
     name: 'counter',
     operations: { add: { access: 'write' }, read: { access: 'read' } },
-    guarantees: [counterBounds({ eventual })],
+    guarantees: [
+      validated(forEachKey(counterBounds({ eventual })), {
+        shapes: { add: { argument: INTEGER }, read: { result: INTEGER } },
+        takesNothing: ['read'],
+        returnsNothing: ['add'],
+      }),
+    ],
     generator: (random) => ({
       next: () => (random.percent(60) ? ['add', random.between(decrements ? -5 : 1, 5)] : ['read', null]),
       final: () => [['read', null]],
@@ -62,7 +75,7 @@ export function echo(options: NoOptions = {}): Workload<{ echo(text: string): st
   return {
     name: 'echo',
     operations: { echo: { access: 'read' } },
-    guarantees: [ECHO],
+    guarantees: [validated(forEachKey(ECHO), {})],
     generator: () => ({ next: (id) => ['echo', `Please echo ${id}`], final: () => [['echo', 'Please echo again']] }),
   };
 }
@@ -73,7 +86,7 @@ export function uniqueIds(options: NoOptions = {}): Workload<{ generate(): strin
   return {
     name: 'unique-ids',
     operations: { generate: { access: 'write', hasResult: true } },
-    guarantees: [UNIQUE_IDS],
+    guarantees: [validated(forEachKey(UNIQUE_IDS), specOf('unique-ids'))],
     generator: () => ({ next: () => ['generate', null], final: () => [['generate', null]] }),
   };
 }

@@ -1,8 +1,18 @@
 import { ignoringMisses, type KeyOperations, REGISTER_OPERATIONS } from '../../checkers/accesses.ts';
+import { HINT_ON_FAIL } from '../../checkers/describe.ts';
+import type { Guarantee } from '../../checkers/guarantee.ts';
+import { toInitialValues } from '../../checkers/initial-values.ts';
 import { linearizable } from '../../checkers/linearizability/linearizable.ts';
+import { noPhantomValues } from '../../checkers/phantoms/no-phantom-values.ts';
 import { SESSION_GUARANTEES, type SessionGuarantee } from '../../checkers/sessions/check-session-guarantees.ts';
 import { sessionGuarantees } from '../../checkers/sessions/session-guarantees.ts';
+import type { CallShape } from '../../checkers/signatures.ts';
 import { boundedStaleness } from '../../checkers/staleness/check-staleness.ts';
+import { withSecondary } from '../../checkers/untested.ts';
+import { validated } from '../../checkers/validated.ts';
+import { withHints } from '../../checkers/verdict.ts';
+import { sameValue } from '../../history/canonical.ts';
+import { isPair } from '../../text/values.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
@@ -64,18 +74,22 @@ export function casRegister(options: RegisterOptions = {}): Workload {
 export interface ReplicaReadOptions {
   /** Whether entries may be evicted, so that misses are not checked. Default: false. */
   readonly cache?: boolean;
+  /** The value of all keys before the first write, or an object of values by key. Default: null. */
+  readonly initial?: unknown;
 }
 
 /** Registers with the session guarantees (default: all four): `read` and `write` of `[key, value]`. */
 export function sessions(
   options: ReplicaReadOptions & { readonly guarantees?: readonly SessionGuarantee[] } = {},
 ): Workload {
-  checkOptions('sessions', options, { cache: undefined, guarantees: SESSION_GUARANTEES });
+  checkOptions('sessions', options, { cache: undefined, initial: undefined, guarantees: SESSION_GUARANTEES });
   const { guarantees = SESSION_GUARANTEES } = options;
   return {
     name: guarantees.length === 1 ? guarantees[0]! : 'session-guarantees',
     operations: WITH_SYNONYMS,
-    guarantees: sessionGuarantees(accessesOf(options)).filter(({ name }) => guarantees.some((one) => one === name)),
+    guarantees: replicaGuarantees(options, (operations) =>
+      sessionGuarantees(operations).filter(({ name }) => guarantees.some((one) => one === name)),
+    ),
     generator: registerGenerator({ independent: true }, 0),
   };
 }
@@ -87,17 +101,46 @@ export interface StalenessWorkloadOptions extends ReplicaReadOptions {
 
 /** Registers whose reads may lag by a bound: `read` and `write` of `[key, value]`. */
 export function staleness(options: StalenessWorkloadOptions): Workload {
-  checkOptions('staleness', options, { cache: undefined, maxStaleness: undefined });
+  checkOptions('staleness', options, { cache: undefined, initial: undefined, maxStaleness: undefined });
   return {
     name: 'bounded-staleness',
     operations: WITH_SYNONYMS,
-    guarantees: [boundedStaleness({ bound: options.maxStaleness, operations: accessesOf(options) })],
+    guarantees: replicaGuarantees(options, (operations) => [
+      boundedStaleness({ bound: options.maxStaleness, operations }),
+    ]),
     generator: registerGenerator({ independent: true }, 0),
   };
 }
 
-function accessesOf({ cache = false }: ReplicaReadOptions): KeyOperations {
-  return cache ? ignoringMisses(REGISTER_OPERATIONS) : REGISTER_OPERATIONS;
+/** A read may name its key as `key` or `[key, null]`. Its result is then a pair with that key. */
+const READ: CallShape = {
+  repeats: (argument, result) =>
+    argument === null ||
+    sameValue(argument, result) ||
+    (isPair(result) && sameValue(isPair(argument) && argument[1] === null ? argument[0] : argument, result[0])),
+};
+
+/**
+ * Guarantees about how far reads lag. They take a value that nobody wrote for the initial one, so that is checked
+ * separately.
+ */
+function replicaGuarantees(
+  { cache = false, initial = null }: ReplicaReadOptions,
+  create: (operations: KeyOperations) => readonly Guarantee[],
+): readonly Guarantee[] {
+  const operations = cache ? ignoringMisses(REGISTER_OPERATIONS) : REGISTER_OPERATIONS;
+  const phantoms = noPhantomValues(operations, toInitialValues(initial));
+  const hint = 'if keys have a value before their first write, set it with --initial (`initial`)';
+  const check: Guarantee['check'] = (history) => {
+    const verdict = phantoms.check(history);
+    const isPhantom = verdict.verdict === 'violated' && verdict.anomalies.some(({ kind }) => kind === 'phantom-value');
+    return withHints(verdict, isPhantom ? (initial === null ? [hint] : []) : [HINT_ON_FAIL]);
+  };
+  const rules = { shapes: { read: READ, get: READ }, returnsNothing: ['write', 'put', 'cas', 'delete'] };
+  return withSecondary(
+    create(operations).map((guarantee) => validated(guarantee, rules)),
+    [{ ...phantoms, check }],
+  );
 }
 
 /** Half of the operations are reads, and `casPercent` of the others expect the value of the key's previous update. */

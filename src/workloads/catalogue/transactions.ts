@@ -57,11 +57,15 @@ export function rwRegister(options: TransactionOptions = {}): Workload {
 /** {@link rwRegister} with `["delete", key]`. Recorded histories may also have counters, ranges and predicates. */
 export function keyValue(options: TransactionOptions = {}): Workload {
   checkOptions('keyValue', options, OPTIONS);
-  return transactional('key-value', { ...TXN, ...SINGLE }, options, (random, key, value) =>
-    mix<readonly unknown[]>(random, [
-      [4, () => ['w', key, value]],
-      [1, () => ['delete', key]],
-    ]),
+  return transactional(
+    'key-value',
+    { ...TXN, ...SINGLE, inc: { access: 'write' }, delete: { access: 'write' } },
+    options,
+    (random, key, value) =>
+      mix<readonly unknown[]>(random, [
+        [4, () => ['w', key, value]],
+        [1, () => ['delete', key]],
+      ]),
   );
 }
 

@@ -1,4 +1,5 @@
 import type { SpecName } from '../../../src/checkers/linearizability/specs/catalog.ts';
+import { conditionalSubject } from './conditional-subject.ts';
 import type { Subject } from './random-history.ts';
 import type { Random } from './random.ts';
 
@@ -250,10 +251,11 @@ const fencedLeaseSubject: Subject<{ readonly last: number; readonly seen: number
 
 const setSubject = (isSilent: boolean): Subject<readonly unknown[]> => ({
   initial: [],
-  request: (random, unique) => ({
-    f: random.pick(isSilent ? ['add', 'contains', 'read'] : ['add', 'remove', 'contains']),
-    argument: isSilent && random.chance(70) ? unique : random.below(2),
-  }),
+  request(random, unique) {
+    const f = random.pick(isSilent ? ['add', 'contains', 'read'] : ['add', 'remove', 'contains']);
+    const item = isSilent && random.chance(70) ? unique : random.below(2);
+    return { f, argument: f === 'read' ? null : item };
+  },
   answer(items, { f, argument }) {
     if (f === 'read') return { state: items, result: items };
     const isIn = items.includes(argument);
@@ -324,6 +326,8 @@ export const subjects: readonly { readonly spec: SpecName; readonly name: string
   { spec: 'versioned-register', name: 'versioned-register', subject: versionedSubject },
   { spec: 'versioned-register', name: 'versioned-register with cas, two values', subject: versionedCasSubject(2) },
   { spec: 'versioned-register', name: 'versioned-register with cas, four values', subject: versionedCasSubject(4) },
+  { spec: 'versioned-register', name: 'versioned-register with conditions', subject: conditionalSubject((n) => n) },
+  { spec: 'object-store', name: 'object-store', subject: conditionalSubject((n) => `e${(n * 3) % 31}`) },
   { spec: 'versioned-key-value', name: 'versioned-key-value', subject: conditionalPutSubject },
   { spec: 'multi-register', name: 'multi-register', subject: multiRegisterSubject },
   { spec: 'multi-register', name: 'multi-register, hardly connected', subject: scatteredSubject },

@@ -118,7 +118,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     ],
     [
       ['check', 'h.jsonl', '--workload', 'bank', '--dot', 'x.dot'],
-      '--dot does not apply to workload bank, which accepts --only, --isolation, --initial, --negative-balances.',
+      '--dot does not apply to workload bank, which accepts --only, --isolation, --initial, --negative-balances, --independent.',
     ],
     [
       ['check', 'a.jsonl', 'b.jsonl', '--isolation', 'serializable', '--workload', 'list-append', '--dot', 'x.dot'],
@@ -163,7 +163,7 @@ describe('an invalid command line exits with 254 and one sentence', () => {
     [['check', 'h.jsonl', '--spec', 'set', '--map', 'ts'], 'invalid --map ts: expected FROM=TO, such as ts=time.'],
     [
       ['check', 'h.jsonl', '--isolation', 'serializable', '--workload', 'list-apend'],
-      'unknown workload "list-apend". Did you mean "list-append"? Available: register, cas-register, lin-kv, lock, set, counter, g-counter, pn-counter, echo, unique-ids, queue, stream, kafka, payments, list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads.',
+      'unknown workload "list-apend". Did you mean "list-append"? Available: register, cas-register, lin-kv, lock, set, counter, g-counter, pn-counter, convergence, echo, unique-ids, queue, stream, kafka, payments, list-append, rw-register, key-value, bank, long-fork, causal-reverse, g2, bounded-staleness, session-guarantees, read-your-writes, monotonic-reads, monotonic-writes, writes-follow-reads.',
     ],
     [
       ['check', 'h.jsonl', '--claim', 'dynamo', '--format', 'ednn'],

@@ -212,7 +212,7 @@ describe('other rejections and hints', () => {
       expect(await checkContent('a.edn', edn(value), '--spec', 'register')).toMatchObject({ code: 0 });
   });
 
-  test('pairs of key and value get a hint, in a violation and in an error', async () => {
+  test('pairs of key and value are refused with a hint', async () => {
     const stale = linesOf(
       '0 invoke write ["x",1]',
       '0 ok write ["x",1]',
@@ -223,7 +223,9 @@ describe('other rejections and hints', () => {
     );
     const hint =
       'every operation has a [key, value] pair: use --independent (`independent`) to check each key separately';
-    expect((await checkContent('h.jsonl', stale, '--spec', 'register')).out).toContain(`    hint: ${hint}\n`);
+    expect((await checkContent('h.jsonl', stale, '--spec', 'register')).err).toMatch(
+      /line 5, .*read takes no argument; .*use --independent/,
+    );
     expect(await checkContent('h.jsonl', stale, '--spec', 'register', '--independent')).toMatchObject({ code: 0 });
     const counted = linesOf(
       '0 invoke add ["x",1]',

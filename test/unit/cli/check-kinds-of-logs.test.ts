@@ -166,7 +166,7 @@ test('each key of a workload can be an independent object', async () => {
   const { code, out } = await check(read([]), '--independent');
   expect(code).toBe(1);
   expect(out).toMatch(/lost: Key b: .* is missing 2,/);
-  expect((await check(read([2]))).out).toContain('use --independent');
+  expect((await check(read([2]))).err).toContain('use --independent');
 });
 
 test('integers beyond 2^53 stay distinct in the formats of isolation checkers', async () => {

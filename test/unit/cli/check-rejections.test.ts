@@ -108,7 +108,7 @@ describe('--rejection', () => {
   });
 
   test.each([
-    ['--spec cas-register --rejection gone=missing', 'absent, mismatch'],
+    ['--spec cas-register --rejection gone=missing', 'absent, present, mismatch, absent-or-mismatch'],
     ['--spec cas-register --rejection gone', 'not-found=absent'],
     ['--spec counter --rejection gone=absent', 'defines no conditions'],
     ['--spec register --rejection gone=absent --ignore-errors', 'mutually exclusive'],

@@ -9,15 +9,20 @@ describe('values that a spec rejects are reported with the line of the invocatio
       'cas-register',
       ['0 invoke cas [1,2]', '0 ok cas false'],
       2,
-      'invalid value false: cas returns anything but false; record a cas that found a different value as fail',
+      'invalid value false: ok means that the cas took effect; record one that was refused as fail',
     ],
     [
       'versioned-register',
       ['0 invoke read', '0 ok read 5'],
       2,
-      'invalid value 5: read returns a pair [version, value] whose version is a non-negative integer',
+      'invalid value 5: read returns a pair [version, value] whose version is a non-negative integer (for ETags, use the spec object-store)',
     ],
-    ['versioned-register', ['0 invoke write 5'], 1, 'invalid value 5: write takes a pair [null, value]'],
+    [
+      'versioned-register',
+      ['0 invoke write 5'],
+      1,
+      'invalid value 5: write takes [expected, value]; the expected version is an integer, 0 for a key that must not exist, or null for any',
+    ],
     [
       'multi-register',
       ['0 invoke txn [["append","x",1]]'],

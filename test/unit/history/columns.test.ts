@@ -48,7 +48,7 @@ describe('columnsOf', () => {
     );
     const columns = columnsOf(history, { independent: true });
     expect(columns.keys).toEqual([1, '1']);
-    expect([...columns.key]).toEqual([0, 1, 0, -1, -1]);
+    expect([...columns.key]).toEqual([0, 1, 0, 1, -1]);
     expect([...columns.value].map((value) => columns.values[value])).toEqual([null, null, 5, 'timeout', [1, 2]]);
   });
 

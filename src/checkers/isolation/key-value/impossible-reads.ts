@@ -1,4 +1,4 @@
-import { sentence } from '../../../text/sentence.ts';
+import { cite, sentence } from '../../../text/sentence.ts';
 import type { Findings } from '../../findings.ts';
 import { UNUSABLE } from '../dependencies.ts';
 import { introduceStep } from '../describe.ts';
@@ -10,7 +10,7 @@ import {
   describeThinAir,
 } from '../read-anomalies.ts';
 import { laterWrite, READ } from '../transactions.ts';
-import { Condition, InvalidRow } from './values.ts';
+import { Condition, InvalidRow, isOfAbsentRow } from './values.ts';
 import type { Versions } from './versions.ts';
 
 /**
@@ -35,6 +35,12 @@ export function findImpossibleReads(versions: Versions, findings: Findings): voi
     }
     const [version] = versions.candidates(read, 'dirty', open, 1);
     if (version !== undefined) reportDirty(versions, read, version, findings);
+    else if (isOfAbsentRow(result) && transactions.initial[opKey[read]!] !== null)
+      findings.add(
+        'thin-air',
+        () =>
+          sentence`${introduceStep(transactions, read)}, although its initial value was ${cite.literal(transactions.initial[opKey[read]!])} and no write explains its absence`,
+      );
     else if (result instanceof Condition || versions.isIncremented(opKey[read]!))
       findings.add(
         'thin-air',

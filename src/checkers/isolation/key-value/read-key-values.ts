@@ -1,55 +1,92 @@
 import { compareCanonically, identityOf } from '../../../history/canonical.ts';
 import { HistoryError, show } from '../../../history/history-error.ts';
 import type { History } from '../../../history/history.ts';
-import type { Operation } from '../../../history/operation.generated.ts';
-import { type InitialValues, TransactionsBuilder } from '../read-transactions.ts';
+import { parseJson } from '../../../history/json/exact-json.ts';
+import { type InitialValues, nameOfKey } from '../../initial-values.ts';
+import { microOperations } from '../micro-operations.ts';
+import { TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';
-import { isSameRequest, keysOf, perKey, validateStep, showsEnd, type KeyValueStep } from './steps.ts';
-
-/** Single operations with the value `[key, argument]`. Each is a transaction. */
-const SINGLE: Readonly<Record<string, string>> = { read: 'r', write: 'w', inc: 'inc', delete: 'delete' };
+import { fitsBounds, type Range } from './range.ts';
+import { isSameRequest, keysOf, type KeyValueStep, perKey, rangeOf, showsEnd, validateStep } from './steps.ts';
+import { areComparable } from './values.ts';
 
 /**
  * Converts transactions with deletes, increments, comparisons, ranges and predicates into reads and writes of single
  * keys. A range becomes a read of each key in it, including missing ones.
  *
- * @throws HistoryError if a transaction has another form, or its completion differs from its invocation
+ * @throws HistoryError if a transaction has another form, its completion differs from its invocation, or the bounds of a
+ * range have another type than all keys
  */
-export function readKeyValues({ operations, pairs, hasRealTime }: History, initial?: InitialValues): Transactions {
-  const steps = operations.map((operation, position) => stepsOf(operation, position));
-  const keys = new Map<unknown, unknown>();
+export function readKeyValues(history: History, initial?: InitialValues): Transactions {
+  const { operations, pairs, hasRealTime } = history;
+  const steps = operations.map((_, position) => stepsAt(history, position));
+  const named = new Map<unknown, unknown>();
+  const ranges = new Map<Range, number>();
   let includesEnd = false;
   steps.forEach((own = [], position) => {
     if (operations[position]!.type === 'ok') assertSameSteps(steps[pairs[position]!], own, position);
     for (const step of own) {
-      for (const key of keysOf(step)) keys.set(identityOf(key), key);
+      for (const key of keysOf(step)) named.set(identityOf(key), key);
+      const range = rangeOf(step);
+      if (range !== undefined) ranges.set(range, position);
       includesEnd ||= showsEnd(step);
     }
   });
-  const space = { keys: [...keys.values()].sort(compareCanonically), includesEnd };
+  const keys = withInitialKeys([...named.values()], [...ranges.keys()], initial).sort(compareCanonically);
+  for (const [range, position] of ranges) assertCoversKeys(range, keys, position);
   const builder = new TransactionsBuilder('key-value', initial);
   operations.forEach((operation, position) => {
     const own = steps[position];
-    builder.push(own === undefined ? operation : { ...operation, value: perKey(own, space) });
+    const isBlank = own === undefined || (own.length === 0 && operation.value === null);
+    builder.push(isBlank ? operation : { ...operation, key: undefined, value: perKey(own, { keys, includesEnd }) });
   });
   return builder.finish(hasRealTime);
 }
 
-/** Undefined if the operation is not a transaction. */
-function stepsOf({ process, f, value }: Operation, operation: number): readonly KeyValueStep[] | undefined {
-  if (typeof process !== 'number') return undefined;
-  const steps = toSteps(f, value);
-  for (const step of steps ?? []) validateStep(step, { operation, field: 'value' });
+/** Undefined unless the operation is the invocation or the `ok` of a transaction. */
+function stepsAt({ operations, pairs }: History, position: number): readonly KeyValueStep[] | undefined {
+  const operation = operations[position]!;
+  if (typeof operation.process !== 'number' || operation.type === 'fail' || operation.type === 'info') return undefined;
+  const [invoke, ok] = operation.type === 'ok' ? [operations[pairs[position]!]!, operation] : [operation, undefined];
+  const steps = microOperations(invoke, ok, 'key-value', position);
+  for (const step of steps ?? []) validateStep(step, { operation: position, field: 'value' });
   return steps;
 }
 
-function toSteps(f: string, value: unknown): readonly KeyValueStep[] | undefined {
-  if (!Array.isArray(value)) return undefined;
-  if (value.every((step): step is KeyValueStep => Array.isArray(step) && typeof step[0] === 'string')) return value;
-  const [key, content] = value as readonly unknown[];
-  if (value.length !== 2) return undefined;
-  if (f === 'cas') return Array.isArray(content) ? [['cas', key, ...(content as readonly unknown[])]] : undefined;
-  return Object.hasOwn(SINGLE, f) ? [[SINGLE[f], key, content]] : undefined;
+/**
+ * Adds the keys that only the initial values name. Their names are strings, so `"3"` is the number 3 only if the history
+ * has numbers as keys or bounds.
+ */
+function withInitialKeys(
+  keys: readonly unknown[],
+  ranges: readonly Range[],
+  initial: InitialValues | undefined,
+): unknown[] {
+  const known = new Set(keys.map(nameOfKey));
+  const others = [...keys, ...ranges.flatMap(({ from, to }) => [from, to])].filter((key) => typeof key !== 'string');
+  const names = typeof initial === 'object' ? Object.keys(initial).filter((name) => !known.has(name)) : [];
+  const keyNamed = (name: string): unknown => {
+    const parsed = parseName(name);
+    return nameOfKey(parsed) === name && others.some((other) => areComparable(parsed, other)) ? parsed : name;
+  };
+  return [...keys, ...names.map(keyNamed)];
+}
+
+function parseName(name: string): unknown {
+  try {
+    return parseJson(name);
+  } catch {
+    return name;
+  }
+}
+
+/** A range whose bounds no key can be compared with would pass, whatever the store returned. */
+function assertCoversKeys(range: Range, keys: readonly unknown[], operation: number): void {
+  if (keys.length === 0 || keys.some((key) => fitsBounds(key, range))) return;
+  throw new HistoryError(
+    `the range from ${show(range.from)} to ${show(range.to)} cannot contain any key of the history, such as ${show(keys[0])}; give its bounds the type of the keys`,
+    { operation, field: 'value' },
+  );
 }
 
 function assertSameSteps(

@@ -4,6 +4,7 @@ import { groupBy } from '../../../group-by.ts';
 import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
 import { type Integer, isInteger } from '../../integer.ts';
 import type { MicroOperation } from '../micro-operations.ts';
+import { fitsBounds, isWithin, parseRange, type Range, RANGE_FORM, reachedBy } from './range.ts';
 import {
   ABSENT,
   ANY_INTEGER,
@@ -21,7 +22,7 @@ export type KeyValueStep = readonly unknown[];
 
 /** The keys that a step over several keys may cover. */
 interface KeySpace {
-  /** All keys in the history. */
+  /** All keys in the history, and those with an initial value. */
   readonly keys: readonly unknown[];
   /** Whether ranges include their end, as some returned row proves. */
   readonly includesEnd: boolean;
@@ -54,7 +55,7 @@ const KINDS: Readonly<Record<string, StepKind>> = {
   delete: {
     form: '["delete", key]',
     requestLength: 2,
-    fits: ({ length, 2: rest = null }) => length >= 2 && rest === null,
+    fits: ({ length, 2: rest = null }) => length <= 3 && rest === null,
     perKey: ([, key]) => [['w', key, null]],
   },
   inc: {
@@ -92,24 +93,29 @@ const KINDS: Readonly<Record<string, StepKind>> = {
     ],
   },
   range: {
-    form: '["range", from, to, [[key, value], …]] with keys of the same type as the bounds; null means unbounded',
+    form: RANGE_FORM,
     requestLength: 3,
-    fits: ([, from, to, rows]) =>
-      areRows(rows) &&
-      (rows ?? []).every(([key]) =>
-        [from, to].every((bound) => (bound ?? null) === null || !Number.isNaN(compare(key, bound))),
-      ),
-    perKey: ([, from, to, rows], _isWritten, { keys, includesEnd }) => {
-      const query = (): Sentence => sentence`a range query from ${cite.literal(from)} to ${cite.literal(to)}`;
-      const found = resultsOf(rows, query, ([key]) => isWithin(key, from, to, true));
-      const covered = keys.filter((key) => found.has(identityOf(key)) || isWithin(key, from, to, includesEnd));
+    fits(step) {
+      const [range, rows] = [parseRange(step), step[3]];
+      return range !== undefined && areRows(rows) && (rows ?? []).every(([key]) => fitsBounds(key, range));
+    },
+    perKey: (step, _isWritten, { keys, includesEnd }) => {
+      const range = parseRange(step)!;
+      const limit = range.limit === Infinity ? sentence`` : sentence` with the limit ${range.limit}`;
+      const query = (): Sentence =>
+        sentence`a range query from ${cite.literal(range.from)} to ${cite.literal(range.to)}${limit}`;
+      const isReached = reachedBy(range, keysOf(step));
+      const found = resultsOf(step[3], query, ([key]) => isWithin(key, range, true) && isReached(key));
+      const covered = keys.filter(
+        (key) => found.has(identityOf(key)) || (isWithin(key, range, includesEnd) && isReached(key)),
+      );
       return covered.map((key) => ['r', key, found.get(identityOf(key)) ?? ABSENT]);
     },
   },
   predicate: {
     form: '["predicate", {"<": 10, …}, [[key, value], …]]; the comparisons are = != < <= > >= and % of [divisor, remainder]',
     requestLength: 2,
-    fits: ([, predicate, rows]) => isPredicate(predicate) && areRows(rows),
+    fits: ({ length, 1: predicate, 2: rows }) => length <= 3 && isPredicate(predicate) && areRows(rows),
     perKey: ([, predicate, rows], _isWritten, { keys }) => {
       const query = (): Sentence => sentence`a query for ${cite.literal(predicate)}`;
       const isMatch = (value: unknown): boolean => matches(value, predicate as Predicate);
@@ -164,12 +170,6 @@ function resultsOf(
   return results;
 }
 
-function isWithin(key: unknown, from: unknown, to: unknown, includesEnd: boolean): boolean {
-  const isAfter = (from ?? null) === null || compare(key, from) >= 0;
-  const order = (to ?? null) === null ? -1 : compare(key, to);
-  return isAfter && (order < 0 || (includesEnd && order === 0));
-}
-
 /** Whether a micro-operation is specific to this workload. */
 export function isOwnStep(name: unknown): boolean {
   return name !== 'r' && name !== 'w' && typeof name === 'string' && Object.hasOwn(KINDS, name);
@@ -191,13 +191,18 @@ export function validateStep(step: KeyValueStep, place: HistoryPlace): void {
 /** Whether two steps have the same request, regardless of their results. */
 export function isSameRequest(a: KeyValueStep, b: KeyValueStep): boolean {
   const { requestLength } = kindOf(a);
-  return sameValue(a.slice(0, requestLength), b.slice(0, requestLength));
+  return sameValue(a.slice(0, requestLength), b.slice(0, requestLength)) && sameValue(rangeOf(a), rangeOf(b));
 }
 
 /** The keys that a step names; for steps with rows, the keys of the rows. */
 export function keysOf(step: KeyValueStep): readonly unknown[] {
   const rows = rowsOf(step);
   return rows === undefined ? [step[1]] : rows.map(([key]) => key);
+}
+
+/** Undefined for any other kind of step. */
+export function rangeOf(step: KeyValueStep): Range | undefined {
+  return step[0] === 'range' ? parseRange(step) : undefined;
 }
 
 /** Whether a range returned its end key. */

@@ -88,7 +88,8 @@ export function isPredicate(value: unknown): value is Predicate {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
   const comparisons = Object.entries(value);
   const isKnown = ([name, operand]: readonly [string, unknown]): boolean =>
-    Object.hasOwn(COMPARISONS, name) && (name !== '%' || isRemainder(operand));
+    Object.hasOwn(COMPARISONS, name) &&
+    (name === '%' ? isRemainder(operand) : name === '=' || name === '!=' || areComparable(operand, operand));
   return comparisons.length > 0 && comparisons.every(isKnown);
 }
 
@@ -102,12 +103,24 @@ export function matches(value: unknown, predicate: Predicate): boolean {
   return value !== null && Object.entries(predicate).every(([name, operand]) => COMPARISONS[name]!(value, operand));
 }
 
-/** Compares two numbers or two strings: negative, 0 or positive. NaN for values without an order. */
+/**
+ * Compares two numbers, two strings, or two lists of these element by element: negative, 0 or positive. NaN for values
+ * without an order.
+ */
 export function compare(a: unknown, b: unknown): number {
+  if (Array.isArray(a) && Array.isArray(b)) {
+    const orders = a.slice(0, b.length).map((item, i) => compare(item, b[i]));
+    return orders.find((order) => order !== 0) ?? a.length - b.length;
+  }
   const areNumbers = isNumeric(a) && isNumeric(b);
   if (!areNumbers && (typeof a !== 'string' || typeof b !== 'string')) return Number.NaN;
   if (a === b) return 0;
   return a < b ? -1 : 1;
+}
+
+/** Whether {@link compare} orders two values. */
+export function areComparable(a: unknown, b: unknown): boolean {
+  return !Number.isNaN(compare(a, b));
 }
 
 function isNumeric(value: unknown): value is number | bigint {

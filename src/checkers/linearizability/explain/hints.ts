@@ -4,7 +4,11 @@ import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { INVOKE, OK } from '../../../history/operation.ts';
 import { shellWord } from '../../../text/plain-text.ts';
 import { HINT_ON_FAIL } from '../../describe.ts';
+import { add, isInteger } from '../../integer.ts';
 import { INDEPENDENT_HINT, looksIndependent } from '../advice.ts';
+import type { Rejections } from '../certificate.ts';
+import { rejectedName } from '../rejections.ts';
+import type { Call, Spec } from '../spec.ts';
 import { citeState } from './cite-call.ts';
 import type { FoundViolation } from './counterexample.ts';
 
@@ -20,10 +24,41 @@ export function hintsOn(columns: Columns, violations: readonly FoundViolation[],
       .reduce<string | undefined>((hint, violation) => hint ?? hintOn(violation), undefined);
   const hint = looksIndependent(columns)
     ? INDEPENDENT_HINT
-    : (firstOf((violation) => typeHint(columns, violation)) ??
+    : (gapHint(columns) ??
+      firstOf((violation) => typeHint(columns, violation)) ??
       firstOf((violation) => initialHint(columns, violation, initial)));
   const isAborted = violations.some(({ anomaly }) => anomaly.kind === 'aborted-read');
   return [...(hint === undefined ? [] : [hint]), ...(isAborted ? [HINT_ON_FAIL] : [])];
+}
+
+/** For a `cas` from null that was refused, which is a violation only in a store that accepts such a comparison. */
+export function hintsOnRejections(
+  violations: readonly FoundViolation[],
+  spec: Spec,
+  { conditions }: Rejections,
+): readonly string[] {
+  if (spec.conditions?.['absent-or-mismatch'] === undefined) return [];
+  const isCreation = ({ f, argument, result }: Call): boolean =>
+    f === rejectedName('cas') && conditions[String(result)] === 'mismatch' && [argument].flat()[0] === null;
+  return violations.some(({ core }) => core?.operations.some(isCreation) === true)
+    ? ['if the store refuses every cas of a key that does not exist, use the condition absent-or-mismatch']
+    : [];
+}
+
+/** For a store whose versions have gaps: some call shows a version that no `put-if-version` increments to. */
+function gapHint({ fNames, f, type, value, values }: Columns): string | undefined {
+  const put = fNames.indexOf('put-if-version');
+  if (put < 0) return undefined;
+  const versionAt = (position: number): unknown => [values[value[position]!]].flat()[0];
+  const possible = new Set<unknown>([0]);
+  for (let position = 0; position < type.length; position++) {
+    const version = versionAt(position);
+    if (!isInteger(version)) continue;
+    if (type[position] === INVOKE && f[position] === put) possible.add(version).add(add(version, 1));
+    else if (type[position] === OK && !possible.has(version))
+      return 'this spec expects each put to add 1 to the version; if versions have gaps, use the spec versioned-register';
+  }
+  return undefined;
 }
 
 /** For a read of `"4"` after a write of `4`, as clients of stores that hold only strings record it. */

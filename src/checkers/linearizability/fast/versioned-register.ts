@@ -4,6 +4,16 @@ import { type FastOutcome, inapplicable, violation } from './fast-checker.ts';
 
 const READ = 0;
 const CAS = 2;
+const DELETE = 3;
+
+/** The state of the spec `versioned-register`. */
+export interface Versioned {
+  /** 0 if the key does not exist. Null after an update of unknown outcome, until a call shows its version. */
+  readonly version: Integer | null;
+  readonly value: unknown;
+  /** The highest version that the key is known to have had. */
+  readonly floor: Integer;
+}
 
 interface Version {
   readonly number: Integer;
@@ -19,10 +29,13 @@ interface Version {
  * real time, each read must match the update of its number, and each `cas` the update before it.
  */
 export function checkVersionedRegister(calls: CallTable, values: ValueNumbers, initial: unknown): FastOutcome {
-  const start = initial as { readonly version: Integer; readonly value: unknown; readonly isOpen: boolean };
-  if (start.isOpen) return inapplicable('the initial version is unknown');
+  const { version, value: first, floor } = initial as Versioned;
+  if (version !== floor) return inapplicable('the initial version is unknown');
+  if (calls.f.includes(DELETE)) return inapplicable('a key is deleted');
+  if (calls.f.some((f, row) => f !== READ && (values.valueOf(calls.argument[row]!) as readonly unknown[])[0] !== null))
+    return inapplicable('updates expect a version');
   const versions = new Map<Integer, Version>();
-  versions.set(start.version, { number: start.version, writer: NONE, value: values.idOf(start.value), reads: [] });
+  versions.set(floor, { number: floor, writer: NONE, value: values.idOf(first), reads: [] });
   const prove = (anomaly: string, rows: readonly number[], others: readonly number[] = []): FastOutcome =>
     proof(calls, values, [...versions.values()], anomaly, rows, others);
   /** Updates of unknown outcome by value; NONE once a read has shown the version. */
@@ -41,7 +54,7 @@ export function checkVersionedRegister(calls: CallTable, values: ValueNumbers, i
     }
     const number = versionAt(calls, values, row);
     if (!isInteger(number)) return inapplicable('a result is not [version, value]');
-    if (number <= start.version || versions.has(number))
+    if (number <= floor || versions.has(number))
       return prove('duplicate-version', [row, versions.get(number)?.writer ?? NONE]);
     versions.set(number, { number, writer: row, value, reads: [] });
   }
@@ -51,7 +64,7 @@ export function checkVersionedRegister(calls: CallTable, values: ValueNumbers, i
     const value = valueAt(calls, values, row);
     if (!versions.has(number)) {
       const writer = openWrites.get(value);
-      if (writer === undefined || number < start.version) return prove('thin-air-read', [row]);
+      if (writer === undefined || number < floor) return prove('thin-air-read', [row]);
       if (writer === NONE) return inapplicable('the value of a write of unknown outcome is read at two versions');
       openWrites.set(value, NONE);
       versions.set(number, { number, writer, value, reads: [] });

@@ -56,7 +56,7 @@ function checkEntries(entries: readonly Operation[], options: OnlineOptions): Ve
 function optionsFrom({ state }: Cut, { options, spec, initial, rejections }: ObjectRules): OnlineOptions {
   const conditions = Object.entries(spec.conditions ?? {}).map(([name, condition]): [string, RejectionCondition] => [
     name,
-    { ...condition, holds: (at, argument) => condition.holds(at, argument, initial) },
+    { ...condition, holds: (at, argument, _, f) => condition.holds(at, argument, initial, f) },
   ]);
   const resumed: Spec = {
     ...spec,

@@ -1,13 +1,14 @@
 import { sameValue, ValueTable } from '../../../history/canonical.ts';
-import { errorNames } from '../../../history/error-names.ts';
+import { errorLabels } from '../../../history/error-names.ts';
 import type { Invocation } from '../../../history/history.ts';
 import type { Operation } from '../../../history/operation.generated.ts';
 import { splitPair } from '../../../history/operation.ts';
 import type { IncrementalCheck, OnlineCheck } from '../../online/incremental-check.ts';
+import { findInvalidValue, hasUncheckedResult, requireUniformKeys } from '../../signatures.ts';
 import type { Exercised, Verdict, Violated } from '../../verdict.ts';
 import { budgetsOf } from '../budgets.ts';
 import { showsEffect, verdictOn } from '../check-linearizability.ts';
-import { rejectedName, rejectionFinder } from '../rejections.ts';
+import { noteOtherError, rejectedName, rejectionFinder } from '../rejections.ts';
 import { checkSuffix } from './check-suffix.ts';
 import { afterLoneCall, ObjectMonitor, type QuietObject } from './object-monitor.ts';
 import { type ObjectRules, objectRules, type OnlineOptions } from './object-rules.ts';
@@ -45,6 +46,9 @@ class LinearizabilityCheck implements IncrementalCheck {
   readonly #leftOut = new Set<string>();
   /** The number of checked rejections by their error. */
   readonly #rejected = new Map<string, number>();
+  readonly #otherErrors = new Set<string>();
+  readonly #uncheckedResults = new Set<string>();
+  readonly #requireUniformKeys = requireUniformKeys();
   #canBreak = false;
   #hasEffect = false;
   #hasWrite = false;
@@ -124,7 +128,12 @@ class LinearizabilityCheck implements IncrementalCheck {
   /** The verdict on a history without a violation. A linearization would be as long as the history, so there is none. */
   #verdictWithout(undecided: readonly string[]): Verdict {
     const evidence = { canBreak: this.#canBreak, hasEffect: this.#hasEffect };
-    const names = { leftOut: [...this.#leftOut], rejected: [...this.#rejected.keys()] };
+    const names = {
+      leftOut: [...this.#leftOut],
+      rejected: [...this.#rejected.keys()],
+      otherErrors: [...this.#otherErrors],
+      unchecked: [...this.#uncheckedResults],
+    };
     const none = { orders: [], violations: [], hints: [], fallbacks: new Map<string, number>() };
     const verdict = verdictOn(
       { exercised: this.#exercised(), undecided, ...evidence, ...names, ...none },
@@ -196,7 +205,11 @@ class LinearizabilityCheck implements IncrementalCheck {
       call.status = 'crashed';
       if (!call.isRead) this.#counts.unknownWrites++;
     }
-    if (this.#rules.spec.shapes?.[call.f]?.argument?.fits(call.argument) === false) this.#validate(call);
+    const { spec } = this.#rules;
+    const { invoke } = call.invocation;
+    if (this.#rules.options.independent !== true) this.#requireUniformKeys(invoke['key'], invoke.index);
+    if (findInvalidValue(spec, call.f, call.argument, call.result) !== undefined) this.#validate(call);
+    if (hasUncheckedResult(spec, call.f, call.argument, call.result)) this.#uncheckedResults.add(call.f);
     if (outcome === 'ok' && !(this.#canBreak && this.#hasEffect)) this.#noteEvidence(call);
   }
 
@@ -210,7 +223,8 @@ class LinearizabilityCheck implements IncrementalCheck {
     call.result = shape?.isList === true ? (value ?? []) : value;
     // The first write shows whether the history has versions that the spec does not expect.
     const isFirstWrite = call.isOverwriting && !this.#hasWrite;
-    if (isFirstWrite || shape?.fits(call.result) === false) this.#validate(call);
+    const isOtherKey = pair !== undefined && !sameValue(pair[0], this.#keys.values[call.object]);
+    if (isFirstWrite || isOtherKey) this.#validate(call);
     this.#hasWrite ||= isFirstWrite;
     this.#counts.ok++;
     if (call.isRead) this.#counts.reads++;
@@ -220,8 +234,10 @@ class LinearizabilityCheck implements IncrementalCheck {
     this.#counts.fail++;
     call.status = 'failed';
     const { error } = call.invocation.completion!;
-    const checked = error === undefined ? undefined : this.#findRejection(call.f, call.argument, errorNames(error));
-    if (checked === undefined) return;
+    if (error === undefined) return;
+    const labels = errorLabels(error);
+    const checked = this.#findRejection(call.f, call.argument, labels);
+    if (checked === undefined) return noteOtherError(this.#otherErrors, call.f, labels);
     this.#rejected.set(checked, (this.#rejected.get(checked) ?? 0) + 1);
     const rejection = { f: rejectedName(call.f), result: checked, known: true, isRead: true, isOverwriting: false };
     Object.assign(call, { status: 'known', ...rejection });

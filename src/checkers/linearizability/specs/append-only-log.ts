@@ -9,6 +9,7 @@ export const appendOnlyLog: Spec<Entries> = {
   name: 'append-only-log',
   operations: ['read', 'append'],
   readOnly: ['read'],
+  takesNothing: ['read'],
   returnsNothing: ['append'],
   minCallsToFail: exceptFor('append'),
   initial: [],

@@ -6,6 +6,7 @@ import { fencedLease } from './fenced-lease.ts';
 import { keyValue } from './key-value.ts';
 import { multiRegister } from './multi-register.ts';
 import { mutex } from './mutex.ts';
+import { objectStore } from './object-store.ts';
 import { ownerMutex } from './owner-mutex.ts';
 import { casRegister, register } from './register.ts';
 import { semaphore } from './semaphore.ts';
@@ -19,6 +20,7 @@ export type SpecName =
   | 'register'
   | 'cas-register'
   | 'versioned-register'
+  | 'object-store'
   | 'multi-register'
   | 'key-value'
   | 'versioned-key-value'
@@ -39,6 +41,7 @@ const catalog: Readonly<Record<SpecName, Spec>> = {
   register,
   'cas-register': casRegister,
   'versioned-register': versionedRegister,
+  'object-store': objectStore,
   'multi-register': multiRegister,
   'key-value': keyValue,
   'versioned-key-value': versionedKeyValue,

@@ -1,10 +1,11 @@
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
+import type { Shape } from '../../signatures.ts';
 import { checkBag } from '../fast/bag.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkFifoQueue } from '../fast/fifo-queue.ts';
 import { checkPriorityQueue, priorityOf } from '../fast/priority-queue.ts';
 import { checkStack } from '../fast/stack.ts';
-import { type Call, exceptFor, listAtFirst, type SeparateValues, type Shape, something, type Spec } from '../spec.ts';
+import { type Call, exceptFor, listAtFirst, type SeparateValues, something, type Spec } from '../spec.ts';
 
 type Items = readonly unknown[];
 
@@ -38,6 +39,8 @@ const withPriority: Shape = {
 export const fifoQueue: Spec<Items> = {
   name: 'fifo-queue',
   operations: ['enqueue', 'dequeue'],
+  takesNothing: ['dequeue', 'drain'],
+  returnsNothing: ['enqueue'],
   repeating: { drain: 'dequeue' },
   changesNothing: foundNothing,
   minCallsToFail: exceptFor(...INSERTIONS),
@@ -53,6 +56,8 @@ export const fifoQueue: Spec<Items> = {
 export const stack: Spec<Items> = {
   name: 'stack',
   operations: ['push', 'pop'],
+  takesNothing: ['pop'],
+  returnsNothing: ['push'],
   changesNothing: foundNothing,
   minCallsToFail: exceptFor(...INSERTIONS),
   initial: [],
@@ -71,6 +76,8 @@ export const stack: Spec<Items> = {
 export const priorityQueue: Spec<Items> = {
   name: 'priority-queue',
   operations: ['insert', 'delete-min'],
+  takesNothing: ['delete-min'],
+  returnsNothing: ['insert'],
   changesNothing: foundNothing,
   minCallsToFail: exceptFor(...INSERTIONS),
   initial: [],
@@ -90,6 +97,8 @@ export const priorityQueue: Spec<Items> = {
 export const bag: Spec<Items> = {
   name: 'bag',
   operations: ['add', 'take'],
+  takesNothing: ['take'],
+  returnsNothing: ['add'],
   changesNothing: foundNothing,
   minCallsToFail: exceptFor(...INSERTIONS),
   initial: [],

@@ -7,6 +7,8 @@ export const counter: Spec<Integer> = {
   name: 'counter',
   operations: ['read', 'add'],
   readOnly: ['read'],
+  takesNothing: ['read'],
+  returnsNothing: ['add'],
   minCallsToFail: exceptFor('add'),
   initial: 0,
   initialStates: {

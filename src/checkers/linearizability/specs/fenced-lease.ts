@@ -19,6 +19,8 @@ export const fencedLease: Spec<Tokens> = {
   operations: ['acquire', 'use', 'release'],
   readOnly: ['release'],
   omittable: ['use'],
+  takesNothing: ['acquire'],
+  returnsNothing: ['use', 'release'],
   minCallsToFail: needsSecondCall('acquire'),
   shapes: { acquire: { result: tokenShape }, use: { argument: tokenShape }, release: { argument: tokenShape } },
   initial: { granted: [], seen: 0 },

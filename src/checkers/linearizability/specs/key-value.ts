@@ -1,7 +1,7 @@
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
 import { TextPieces } from '../fast/append-chains.ts';
 import { checkKeyValue } from '../fast/key-value.ts';
-import { absentIn, type Call, exceptFor, type SeparateValues, type Spec } from '../spec.ts';
+import { type Call, exceptFor, existence, type SeparateValues, type Spec } from '../spec.ts';
 
 /**
  * One key of a key-value store: `get` returns its value (`null` without one), `put` replaces it, `append` adds to a string or
@@ -10,9 +10,10 @@ import { absentIn, type Call, exceptFor, type SeparateValues, type Spec } from '
 export const keyValue: Spec = {
   name: 'key-value',
   operations: ['get', 'put', 'append', 'delete'],
-  conditions: { absent: absentIn(null) },
+  conditions: existence((value) => value === null),
   readOnly: ['get'],
   overwriting: ['put', 'delete'],
+  takesNothing: ['get', 'delete'],
   returnsNothing: ['put', 'append', 'delete'],
   minCallsToFail: exceptFor('put', 'append', 'delete'),
   initial: null,

@@ -1,5 +1,6 @@
 import { isPlainObject, sameValue } from '../../../history/canonical.ts';
-import type { Call, SeparateValues, Shape, Spec } from '../spec.ts';
+import type { Shape } from '../../signatures.ts';
+import type { Call, SeparateValues, Spec } from '../spec.ts';
 
 type Registers = Readonly<Record<string, unknown>>;
 type Access = readonly [action: string, key: string | number | bigint, value: unknown];
@@ -31,7 +32,7 @@ const registerValues: SeparateValues = {
 export const multiRegister: Spec<Registers> = {
   name: 'multi-register',
   operations: ['txn'],
-  shapes: { txn: { argument: accesses, result: accesses } },
+  shapes: { txn: { argument: accesses, result: accesses, repeats: hasSameAccesses } },
   initial: {},
   initialStates: {
     expected: 'an object that maps registers to values',
@@ -53,6 +54,13 @@ export const multiRegister: Spec<Registers> = {
     return [after];
   },
 };
+
+/** Whether a result has the accesses that were requested, apart from the values of reads. An empty request allows any. */
+function hasSameAccesses(argument: unknown, result: unknown): boolean {
+  const requestOf = (access: Access): unknown => (isRead(access[0]) ? nameOf(access) : valueOf(access));
+  const [requested, done] = [argument as readonly Access[], result as readonly Access[]];
+  return requested.length === 0 || sameValue(requested.map(requestOf), done.map(requestOf));
+}
 
 function accessesOf({ argument, result, known }: Call): readonly Access[] {
   return (known ? result : argument) as readonly Access[];

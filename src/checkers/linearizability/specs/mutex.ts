@@ -4,6 +4,7 @@ import { type Call, needsSecondCall, type Spec } from '../spec.ts';
 export const mutex: Spec<boolean> = {
   name: 'mutex',
   operations: ['acquire', 'release'],
+  takesNothing: ['acquire', 'release'],
   returnsNothing: ['acquire', 'release'],
   minCallsToFail: needsSecondCall('acquire'),
   initial: false,

@@ -1,6 +1,6 @@
 import { sameValue } from '../../../history/canonical.ts';
 import { checkRegister } from '../fast/register.ts';
-import { absentIn, type Call, exceptFor, pairOf, type SeparateValues, type Spec } from '../spec.ts';
+import { type Call, exceptFor, existence, pairOf, type SeparateValues, type Spec } from '../spec.ts';
 
 /**
  * Separates the values of a register. Without the value `old`, a `cas [old, new]` becomes a write; without `new`, it is
@@ -24,9 +24,10 @@ const registerValues: SeparateValues = {
 export const register: Spec = {
   name: 'register',
   operations: ['read', 'write'],
-  conditions: { absent: absentIn(null) },
+  conditions: existence((value) => value === null),
   readOnly: ['read'],
   overwriting: ['write'],
+  takesNothing: ['read'],
   returnsNothing: ['write', 'cas'],
   minCallsToFail: exceptFor('write'),
   initial: null,
@@ -40,26 +41,23 @@ export const casRegister: Spec = {
   name: 'cas-register',
   operations: ['read', 'write', 'cas'],
   conditions: {
-    absent: absentIn(null),
+    ...register.conditions,
     mismatch: {
       meaning: 'the key did not hold the expected value',
       operations: ['cas'],
-      // A store may refuse every comparison with an absent key, also that with null.
+      holds: (state, argument) => !sameValue(state, (argument as readonly unknown[])[0]),
+    },
+    'absent-or-mismatch': {
+      meaning: 'the key did not exist or did not hold the expected value',
+      operations: ['cas'],
       holds: (state, argument) => state === null || !sameValue(state, (argument as readonly unknown[])[0]),
     },
   },
-  shapes: {
-    cas: {
-      argument: pairOf('a pair [old, new]'),
-      result: {
-        expected: 'anything but false; record a cas that found a different value as fail',
-        fits: (value) => value !== false,
-      },
-    },
-  },
+  shapes: { cas: { argument: pairOf('a pair [old, new]') } },
   readOnly: ['read'],
   overwriting: ['write'],
   stateAfter: ({ f, argument }) => (f === 'cas' ? (argument as readonly unknown[])[1] : undefined),
+  takesNothing: ['read'],
   returnsNothing: ['write', 'cas'],
   minCallsToFail: exceptFor('write'),
   initial: null,

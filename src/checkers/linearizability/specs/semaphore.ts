@@ -7,6 +7,7 @@ import { type Call, needsSecondCall, type Spec } from '../spec.ts';
 export const semaphore: Spec<number> = {
   name: 'semaphore',
   operations: ['acquire', 'release'],
+  takesNothing: ['acquire', 'release'],
   returnsNothing: ['acquire', 'release'],
   minCallsToFail: needsSecondCall('acquire', 'release'),
   initial: 1,

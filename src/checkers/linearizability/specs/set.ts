@@ -15,6 +15,7 @@ export const set: Spec<Items> = {
   name: 'set',
   operations: ['add', 'remove', 'contains', 'read'],
   readOnly,
+  takesNothing: ['read'],
   changesNothing: ({ f, result, known }) => known && result === false && (f === 'add' || f === 'remove'),
   minCallsToFail: ({ f, result }) => (readOnly.includes(f) || typeof result === 'boolean' ? 1 : Infinity),
   initial: [],

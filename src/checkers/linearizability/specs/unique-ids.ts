@@ -11,6 +11,7 @@ export const uniqueIds: Spec<readonly string[]> = {
   name: 'unique-ids',
   operations: ['generate'],
   omittable: ['generate'],
+  takesNothing: ['generate'],
   minCallsToFail: needsSecondCall('generate'),
   initial: [],
   shapes: { generate: { result: something('the issued identifier') } },

@@ -1,20 +1,20 @@
 import { sameValue } from '../../../history/canonical.ts';
-import { add, type Integer } from '../../integer.ts';
-import { absentIn, type Spec } from '../spec.ts';
+import { add, type Integer, isInteger } from '../../integer.ts';
+import { existence, type Spec } from '../spec.ts';
 import { versioned } from './versioned-register.ts';
 
 type Entry = readonly [version: Integer, value: unknown];
 
 /**
  * One key of a store with optimistic concurrency control, as in the labs of MIT 6.5840. `get` returns
- * `[version, value]`. `put-if-version [version, value]` succeeds only if the key has that version, and increments it. A
- * key that does not exist is `[0, null]`.
+ * `[version, value]`. `put-if-version [version, value]` succeeds only if the key has that version, and increments it. It
+ * may return the new version, alone or with the value. A key that does not exist is `[0, null]`.
  */
 export const versionedKeyValue: Spec<Entry> = {
   name: 'versioned-key-value',
   operations: ['get', 'put-if-version'],
   conditions: {
-    absent: absentIn([0, null]),
+    ...existence<Entry>((state) => sameValue(state, [0, null])),
     mismatch: {
       meaning: 'the key did not have the expected version',
       operations: ['put-if-version'],
@@ -23,15 +23,17 @@ export const versionedKeyValue: Spec<Entry> = {
   },
   rejections: { ErrNoKey: 'absent', ErrVersion: 'mismatch' },
   readOnly: ['get'],
-  returnsNothing: ['put-if-version'],
+  takesNothing: ['get'],
   shapes: {
     get: { result: versioned },
     'put-if-version': {
       argument: versioned,
       result: {
-        expected: 'anything but false; record a put that found a different version as fail',
-        fits: (value) => value !== false,
+        expected:
+          'null, true, the new version or [version, value]; record a put that found a different version as fail',
+        fits: (value) => value === null || value === true || isInteger(value) || versioned.fits(value),
       },
+      repeats: (argument, result) => !Array.isArray(result) || sameValue(result[1], (argument as Entry)[1]),
     },
   },
   initial: [0, null],
@@ -42,6 +44,9 @@ export const versionedKeyValue: Spec<Entry> = {
   step(state, { f, argument, result }) {
     if (f === 'get') return sameValue(state, result) ? [state] : [];
     const [expected, value] = argument as Entry;
-    return state[0] === expected ? [[add(expected, 1), value]] : [];
+    const next = add(expected, 1);
+    // A completion that repeats its invocation reports no version.
+    const returned: unknown = Array.isArray(result) && !sameValue(result, argument) ? result[0] : result;
+    return state[0] === expected && (!isInteger(returned) || returned === next) ? [[next, value]] : [];
   },
 };

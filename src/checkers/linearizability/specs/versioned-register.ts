@@ -1,26 +1,26 @@
 import { sameValue } from '../../../history/canonical.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { add, type Integer, isInteger } from '../../integer.ts';
-import { checkVersionedRegister, unseenVersionOf } from '../fast/versioned-register.ts';
-import { absentIn, type Call, pairOf, type SeparateValues, type Shape, type Spec } from '../spec.ts';
-
-interface Versioned {
-  readonly version: Integer;
-  readonly value: unknown;
-  /** The version is higher than `version`, but no result has shown it yet. */
-  readonly isOpen: boolean;
-}
+import type { Shape } from '../../signatures.ts';
+import { checkVersionedRegister, unseenVersionOf, type Versioned } from '../fast/versioned-register.ts';
+import { type Call, existence, type SeparateValues, type Spec } from '../spec.ts';
 
 type Pair = readonly [unknown, unknown];
+type Request = Pick<Call, 'f' | 'argument'>;
 
-const EMPTY: Versioned = { version: 0, value: null, isOpen: false };
+const EMPTY: Versioned = { version: 0, value: null, floor: 0 };
+
+const isVersion = (value: unknown): value is Integer => isInteger(value) && value >= 0;
+const isPair = (value: unknown): value is Pair => Array.isArray(value) && value.length === 2;
+const isCondition = (value: unknown): boolean => value === null || isVersion(value);
 
 /** A value with its version. */
 export const versioned: Shape = {
-  expected: 'a pair [version, value] whose version is a non-negative integer',
-  fits: (value) => Array.isArray(value) && value.length === 2 && isInteger(value[0]) && value[0] >= 0,
+  expected: 'a pair [version, value] whose version is a non-negative integer (for ETags, use the spec object-store)',
+  fits: (value) => isPair(value) && isVersion(value[0]),
 };
 
-const exchange = pairOf('a pair [null, [old, new]]');
+const CONDITION = 'the expected version is an integer, 0 for a key that must not exist, or null for any';
 
 const byVersion: SeparateValues = {
   fromAnyState: true,
@@ -47,58 +47,104 @@ const byValue: SeparateValues = {
   },
 };
 
+const repeatsValue = (argument: unknown, result: unknown): boolean =>
+  sameValue((argument as Pair)[1], (result as Pair)[1]);
+
 /**
- * A register whose store assigns increasing versions to updates, as in Jepsen's etcd tests. `write [null, value]` and
- * `read` return `[version, value]`; `cas [null, [old, new]]` returns `[version, [old, new]]`. The initial state is
- * `[0, null]`, which a read may also return as `[null, null]`.
+ * A register whose store assigns increasing versions to updates, possibly with gaps, such as etcd's `mod_revision`.
+ * `write [expected, value]` and `read` return `[version, value]`; `cas [expected, [old, new]]` returns
+ * `[version, [old, new]]`; `delete expected` removes the key. An update succeeds only if the key has the expected
+ * version, unless that is null. A key that does not exist is `[0, null]`, which a read may also return as `[null, null]`.
  */
 export const versionedRegister: Spec<Versioned> = {
   name: 'versioned-register',
-  operations: ['read', 'write', 'cas'],
+  operations: ['read', 'write', 'cas', 'delete'],
   conditions: {
-    absent: absentIn(EMPTY),
+    ...existence<Versioned>(({ version, value }) => version === 0 && value === null),
     mismatch: {
-      meaning: 'the key did not hold the expected value',
-      operations: ['cas'],
-      holds: ({ value }, argument) => value === null || !sameValue(value, ((argument as Pair)[1] as Pair)[0]),
+      meaning: 'the key did not have the expected version or value',
+      operations: ['write', 'cas', 'delete'],
+      holds: (state, argument, _initial, f) => mayBeRefused(state, { f, argument }),
     },
   },
   omittable: ['read'],
-  valuesIn: (calls) => (calls.some(({ f }) => f === 'cas') ? byValue : byVersion),
+  takesNothing: ['read'],
+  returnsNothing: ['delete'],
+  valuesIn(calls) {
+    // A condition depends on the version of another value, and all deletes leave the same one.
+    if (calls.some((call) => call.f === 'delete' || expectedBy(call) !== null)) return undefined;
+    return calls.some(({ f }) => f === 'cas') ? byValue : byVersion;
+  },
   shapes: {
     read: { result: { ...versioned, fits: (value) => versioned.fits(value) || sameValue(value, [null, null]) } },
-    write: { argument: pairOf('a pair [null, value]'), result: versioned },
-    cas: {
-      argument: { ...exchange, fits: (value) => exchange.fits(value) && exchange.fits((value as Pair)[1]) },
+    write: {
+      argument: {
+        expected: `[expected, value]; ${CONDITION}`,
+        fits: (value) => isPair(value) && isCondition(value[0]),
+      },
       result: versioned,
+      repeats: repeatsValue,
     },
+    cas: {
+      argument: {
+        expected: `[expected, [old, new]]; ${CONDITION}`,
+        fits: (value) => isPair(value) && isCondition(value[0]) && isPair(value[1]),
+      },
+      result: versioned,
+      repeats: (argument, result) =>
+        repeatsValue(argument, result) || sameValue(exchangeOf({ argument })[1], (result as Pair)[1]),
+    },
+    delete: { argument: { expected: 'the expected version, or null for any', fits: isCondition } },
   },
   initialStates: {
     expected: versioned.expected,
-    from: (given) => {
-      if (!versioned.fits(given)) return undefined;
-      const [version, value] = given as readonly [Integer, unknown];
-      return { version, value, isOpen: false };
-    },
+    from: (given) => (versioned.fits(given) ? at(...(given as readonly [Integer, unknown])) : undefined),
   },
   initial: EMPTY,
+  describeState: ({ version, value, floor }) =>
+    version === null ? `${stringifyJson(value)} with a version above ${floor}` : stringifyJson([version, value]),
   fast: checkVersionedRegister,
-  step(state: Versioned, call: Call): readonly Versioned[] {
+  step(before: Versioned, call: Call): readonly Versioned[] {
     const { f, result, known } = call;
-    if (f === 'read' && !known) return [state];
+    const returned = known && f !== 'delete' ? ((result as readonly [Integer | null, unknown])[0] ?? 0) : null;
+    const state = withVersion(before, f === 'read' ? returned : expectedBy(call));
+    if (state === undefined) return [];
+    if (f === 'read') return !known || sameValue(valueOf(call), state.value) ? [state] : [];
     if (f === 'cas' && !sameValue(state.value, exchangeOf(call)[0])) return [];
-    const value = valueOf(call);
-    const lowest = add(state.version, state.isOpen ? 1 : 0);
-    if (!known) return [{ version: lowest, value, isOpen: true }];
-    const version = (result as readonly [Integer | null, unknown])[0] ?? 0;
-    if (f !== 'read') return version > lowest ? [{ version, value, isOpen: false }] : [];
-    const isSame = state.isOpen ? version > state.version : version === state.version;
-    return isSame && sameValue(value, state.value) ? [{ version, value, isOpen: false }] : [];
+    const floor = add(state.floor, state.version === null ? 1 : 0);
+    if (f === 'delete') return [{ ...EMPTY, floor }];
+    if (returned === null) return [{ version: null, value: valueOf(call), floor }];
+    return returned > floor ? [at(returned, valueOf(call))] : [];
   },
 };
 
+function at(version: Integer, value: unknown): Versioned {
+  return { version, value, floor: version };
+}
+
+/** The state if it can have this version, which is then known. Null stands for any version. */
+function withVersion(state: Versioned, version: Integer | null): Versioned | undefined {
+  if (version === null || version === state.version) return state;
+  return state.version === null && version > state.floor ? at(version, state.value) : undefined;
+}
+
+function mayBeRefused({ version, value }: Versioned, request: Request): boolean {
+  const expected = expectedBy(request);
+  const isOtherVersion = expected !== null && expected !== version;
+  // etcd refuses every comparison with the value of an absent key, also that with null.
+  if (request.f === 'cas') return isOtherVersion || value === null || !sameValue(value, exchangeOf(request)[0]);
+  // An update without a condition was refused for some other reason.
+  return isOtherVersion || expected === null;
+}
+
+/** The version that an update requires; null if there is none. */
+function expectedBy({ f, argument }: Request): Integer | null {
+  if (f === 'read') return null;
+  return (f === 'delete' ? argument : (argument as Pair)[0]) as Integer | null;
+}
+
 /** The `[old, new]` of a `cas`. */
-function exchangeOf({ argument }: Call): Pair {
+function exchangeOf({ argument }: Pick<Call, 'argument'>): Pair {
   return (argument as Pair)[1] as Pair;
 }
 

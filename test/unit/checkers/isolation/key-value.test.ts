@@ -79,7 +79,7 @@ describe('transactions of keys and values', () => {
     [[['append', 'x', 1]], "unknown step [ 'append', 'x', 1 ]; key-value supports r, w, delete"],
     [[['w', 'x', null]], 'expected ["w", key, value] with a value; "delete" removes a key'],
     [[['inc', 'x', 0.5]], 'expected ["inc", key, integer]'],
-    [[['range', 1, 5, [['a', 1]]]], 'with keys of the same type as the bounds'],
+    [[['range', 1, 5, [['a', 1]]]], 'bounds and keys are all numbers, strings or lists'],
     [[['predicate', { '~': 1 }, []]], 'comparisons are'],
   ])('%j is rejected', (value, message) => {
     expect(() => check('serializable', txn(0, value))).toThrow(message);

@@ -16,6 +16,8 @@ const findings = (changed: Partial<LinearizabilityResult>): LinearizabilityResul
   canBreak: false,
   leftOut: [],
   rejected: [],
+  otherErrors: [],
+  unchecked: [],
   orders: [],
   violations: [],
   hints: [],
@@ -56,6 +58,8 @@ test('counts are summed, reasons and orders follow one another, and a hint is gi
     canBreak: true,
     leftOut: ['drain'],
     rejected: [],
+    otherErrors: [],
+    unchecked: [],
     orders: [
       { key: 'x', operations: [0] },
       { key: 'y', operations: [4] },

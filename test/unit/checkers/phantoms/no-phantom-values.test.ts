@@ -21,7 +21,8 @@ describe('no-phantom-values', () => {
       .perform(0, 'cas', ['y', [2, 4]])
       .perform(1, 'read', ['y', null], ['y', 4])
       .perform(1, 'txn', [['r', 'l', null]], [['r', 'l', [3]]]);
-    expect(OF_ITEMS.check(items.history())).toEqual({ verdict: 'holds', exercised: { reads: 2, values: 2 } });
+    // The cas counts as a read of the value that it expected.
+    expect(OF_ITEMS.check(items.history())).toEqual({ verdict: 'holds', exercised: { reads: 3, values: 3 } });
     items.perform(1, 'txn', [['r', 'l', null]], [['r', 'l', [3, 4]]]);
     expect(summaryOf(OF_ITEMS.check(items.history()))).toBe('violated phantom-value');
   });

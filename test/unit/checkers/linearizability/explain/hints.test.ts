@@ -5,13 +5,17 @@ import {
 } from '../../../../../src/checkers/linearizability/check-linearizability.ts';
 import { INDEPENDENT_HINT } from '../../../../../src/checkers/linearizability/advice.ts';
 import { historyOf } from '../../../../helpers/linearizability/history-of.ts';
+import { specOf } from '../../../../../src/checkers/linearizability/specs/catalog.ts';
 import { HINT_ON_FAIL } from '../../../../../src/checkers/describe.ts';
+
+/** Like a custom spec, this one does not refuse a read with an argument. */
+const ANY_ARGUMENT = { ...specOf('register'), takesNothing: [] };
 
 function hintsOn(
   lines: readonly string[],
   options: Partial<LinearizabilityOptions> & { readonly independent?: boolean } = {},
 ): readonly string[] {
-  const verdict = checkLinearizability(historyOf(...lines), { spec: 'register', ...options });
+  const verdict = checkLinearizability(historyOf(...lines), { spec: ANY_ARGUMENT, ...options });
   if (verdict.verdict !== 'violated') throw new Error(verdict.verdict);
   return verdict.hints ?? [];
 }

@@ -12,6 +12,15 @@ const examples: Readonly<Record<SpecName, { readonly allowed: readonly string[];
     allowed: ['read null → [0,null]', 'write [null,"a"] → [3,"a"]', 'read null → [3,"a"]'],
     forbidden: 'write [null,"b"] → [2,"b"]',
   },
+  'object-store': {
+    allowed: [
+      'read null → null',
+      'write [0,"a"] → ["e9","a"]',
+      'write ["e9","b"] → ["e2","b"]',
+      'read null → ["e2","b"]',
+    ],
+    forbidden: 'write ["e9","c"] → ["e5","c"]',
+  },
   'versioned-key-value': {
     allowed: ['get null → [0,null]', 'put-if-version [0,"a"] → null', 'get null → [1,"a"]'],
     forbidden: 'put-if-version [0,"b"] → null',

@@ -1,0 +1,92 @@
+import { sameValue } from '../../../history/canonical.ts';
+import { stringifyJson } from '../../../history/json/exact-json.ts';
+import { isInteger } from '../../integer.ts';
+import type { Shape } from '../../signatures.ts';
+import { type Call, existence, type Spec } from '../spec.ts';
+
+/** The version is 0 if the object does not exist, and null after a write of unknown outcome, until a read shows it. */
+type Entry = readonly [version: unknown, value: unknown];
+
+const ABSENT: Entry = [0, null];
+
+/** `*` is HTTP's wildcard, whose meaning depends on the header. */
+const isVersion = (value: unknown): boolean =>
+  (typeof value === 'string' && value !== '*') || (isInteger(value) && value !== 0);
+const isPair = (value: unknown): value is Entry => Array.isArray(value) && value.length === 2;
+
+const stored: Shape = {
+  expected: 'a pair [version, value] whose version is a string or an integer other than 0',
+  fits: (value) => isPair(value) && isVersion(value[0]),
+};
+
+/**
+ * One object of a store with opaque versions, such as ETags or generations, which are compared only for equality.
+ * `write [expected, value]` and `read` return `[version, value]`; `delete expected` removes the object. An update
+ * succeeds only if the object has the expected version, unless that is null. An object that does not exist is
+ * `[0, null]`, which a read may also return as `[null, null]` or `null`.
+ *
+ * A version may come back, as the hash of a content does. But clients cannot guess one, so a condition never matches a
+ * version that no call has returned. Otherwise any write of unknown outcome would excuse a lost update.
+ */
+export const objectStore: Spec<Entry> = {
+  name: 'object-store',
+  operations: ['read', 'write', 'delete'],
+  conditions: {
+    ...existence<Entry>(([version]) => version === 0),
+    mismatch: {
+      meaning: 'the object did not have the expected version',
+      operations: ['write', 'delete'],
+      // An update without a condition was refused for some other reason.
+      holds: ([version], argument, _initial, f) => expectedBy(f, argument) !== version || version === null,
+    },
+  },
+  takesNothing: ['read'],
+  returnsNothing: ['delete'],
+  changesNothing: ({ f, result, known }) => f === 'read' && (!known || isAbsent(result)),
+  shapes: {
+    read: {
+      result: { expected: `${stored.expected}, or null`, fits: (value) => stored.fits(value) || isAbsent(value) },
+    },
+    write: {
+      argument: {
+        expected: '[expected, value]; expected is a version, 0 for an object that must not exist, or null for any',
+        fits: (value) => isPair(value) && (value[0] === null || value[0] === 0 || isVersion(value[0])),
+      },
+      result: stored,
+      repeats: (argument, result) => sameValue((argument as Entry)[1], (result as Entry)[1]),
+    },
+    delete: {
+      argument: {
+        expected: 'the expected version, or null for any',
+        fits: (value) => value === null || isVersion(value),
+      },
+    },
+  },
+  initial: ABSENT,
+  initialStates: { expected: stored.expected, from: (given) => (stored.fits(given) ? (given as Entry) : undefined) },
+  describeState: (state) =>
+    state[0] === null ? `${stringifyJson(state[1])} with a version that no call has returned` : stringifyJson(state),
+  step(state: Entry, { f, argument, result, known }: Call): readonly Entry[] {
+    const [version, value] = state;
+    if (f === 'read') {
+      if (!known) return [state];
+      if (isAbsent(result)) return version === 0 ? [state] : [];
+      const read = result as Entry;
+      return (version ?? read[0]) === read[0] && sameValue(value, read[1]) ? [read] : [];
+    }
+    if ((expectedBy(f, argument) ?? version) !== version) return [];
+    if (f === 'delete') return [ABSENT];
+    if (!known) return [[null, (argument as Entry)[1]]];
+    const written = result as Entry;
+    // If another value kept the version, a condition could not notice the change.
+    return written[0] === version && !sameValue(written[1], value) ? [] : [written];
+  },
+};
+
+function isAbsent(result: unknown): boolean {
+  return result === null || (isPair(result) && (result[0] ?? 0) === 0 && result[1] === null);
+}
+
+function expectedBy(f: string, argument: unknown): unknown {
+  return f === 'delete' ? argument : (argument as Entry)[0];
+}

@@ -1,0 +1,60 @@
+import { sameValue } from '../../history/canonical.ts';
+import { HistoryError } from '../../history/history-error.ts';
+import type { Operation } from '../../history/operation.generated.ts';
+import { countOf } from '../../text/plain-text.ts';
+import { accessesOf } from '../external-consistency/timestamped.ts';
+import {
+  assertSameMicroOperations,
+  microOperations,
+  requestedSteps,
+  validateMicroOperation,
+} from '../isolation/micro-operations.ts';
+import type { TransactionKind } from '../isolation/transactions.ts';
+import { unexpectedKey } from '../validated.ts';
+
+/** Validates a recorded history for the checks by timestamps, which skip whatever they cannot read. */
+export class TimestampedInput {
+  readonly #workload: TransactionKind;
+  readonly #open = new Map<number, Operation>();
+  readonly #others = new Set<string>();
+  #position = 0;
+  #withoutTimestamp = 0;
+
+  constructor(workload: TransactionKind) {
+    this.#workload = workload;
+  }
+
+  /** @throws HistoryError for a transaction that does not fit the workload, or differs from its invocation */
+  push(operation: Operation): void {
+    const { process, type, f, value, key } = operation;
+    const position = this.#position++;
+    if (typeof process === 'string') return;
+    if (key !== undefined) throw unexpectedKey(key, position, 'checks by timestamps need values [key, value] or steps');
+    if (type === 'invoke') return void this.#open.set(process, operation);
+    const invoke = this.#open.get(process)!;
+    this.#open.delete(process);
+    if (type !== 'ok') return;
+    if ((operation['commitTimestamp'] ?? operation['readTimestamp'] ?? null) === null) this.#withoutTimestamp++;
+    const micros = microOperations(invoke, operation, this.#workload, position);
+    if (micros === undefined) {
+      if (accessesOf(f, value).length === 0) this.#others.add(f);
+      return;
+    }
+    assertSameMicroOperations(requestedSteps(invoke), micros, position);
+    for (const micro of micros) validateMicroOperation(micro, this.#workload, position);
+    if (micros !== value && !sameValue(micros, accessesOf(f, value)))
+      throw new HistoryError(`the completion of ${f} must repeat its [key, value]`, {
+        operation: position,
+        field: 'value',
+      });
+  }
+
+  /** What the check leaves out. */
+  get assumed(): readonly string[] {
+    const missing = `${countOf(this.#withoutTimestamp, 'acknowledged operation')} without a timestamp had an unknown outcome`;
+    return [
+      ...[...this.#others].map((f) => `${f} is not a transaction and changed nothing`),
+      ...(this.#withoutTimestamp === 0 ? [] : [missing]),
+    ];
+  }
+}

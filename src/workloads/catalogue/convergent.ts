@@ -1,0 +1,61 @@
+import type { EntryAccessor, KeyOperations } from '../../checkers/accesses.ts';
+import { checkConvergence, convergence, type ConvergenceOptions } from '../../checkers/convergence/convergence.ts';
+import { unordered as asSet } from '../../checkers/convergence/copies.ts';
+import { validated } from '../../checkers/validated.ts';
+import { type Verdict, withAssumptions, withHints } from '../../checkers/verdict.ts';
+import type { History } from '../../history/history.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
+import type { Workload } from '../workload.ts';
+
+export interface ConvergentOptions {
+  /** Whether a list is a set, so that the order of its elements does not matter. Default: false. */
+  readonly unordered?: boolean;
+  /** Makes the reads final that begin this many microseconds after the last update and fault. Default: see `final?`. */
+  readonly settleMicros?: number;
+}
+
+const READS: readonly string[] = ['read', 'get'];
+
+/**
+ * Replicas of any value, such as a document or a CRDT, whose final reads must all be equal. `read` (or `get`) returns the
+ * whole value. Every other operation is an update, whatever its name and value; the generator uses `write` of a number.
+ */
+export function convergent(
+  options: ConvergentOptions = {},
+): Workload<{ write(value: number): unknown; read(): unknown }> {
+  checkOptions('convergent', options, { unordered: undefined, settleMicros: undefined });
+  const { unordered = false, settleMicros } = options;
+  const settings = { ...(settleMicros !== undefined && { settleMicros }), ...(unordered && { normalize: asSet }) };
+  const guarantee = { ...convergence(settings), check: (history: History) => check(history, settings) };
+  return {
+    name: 'convergence',
+    operations: { read: { access: 'read' }, get: { access: 'read' }, write: { access: 'write' } },
+    guarantees: [validated(guarantee, { takesNothing: READS })],
+    generator: (random) => ({
+      next: (id) => (random.percent(70) ? ['write', id] : ['read', null]),
+      final: () => [['read', null]],
+    }),
+  };
+}
+
+const wholeValue: EntryAccessor = ({ key = null, value }) => ({ key, value });
+
+function check(history: History, settings: ConvergenceOptions): Verdict {
+  const updates = [...new Set(history.invocations.map(({ invoke }) => invoke.f))].filter((f) => !READS.includes(f));
+  const accessors = (names: readonly string[]) => Object.fromEntries(names.map((f) => [f, wholeValue]));
+  const operations: KeyOperations = { reads: accessors(READS), writes: accessors(updates) };
+  const verdict = checkConvergence(history, { ...settings, operations });
+  if (verdict.verdict === 'vacuous' && history.of(...READS).length === 0)
+    return { ...verdict, reason: 'the history has no read or get; name its reads with --rename NAME=read' };
+  const isOrderOnly =
+    verdict.verdict === 'violated' &&
+    checkConvergence(history, { ...settings, operations, normalize: asSet }).verdict !== 'violated';
+  const hints = isOrderOnly
+    ? ['the lists have the same elements; if they are sets, use --unordered (`unordered`)']
+    : [];
+  const others = updates.filter((f) => f !== 'write');
+  return withAssumptions(
+    withHints(verdict, hints),
+    others.length === 0 ? [] : [`these operations are updates: ${others.join(', ')}`],
+  );
+}
