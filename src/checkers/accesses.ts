@@ -66,7 +66,8 @@ export const entry: EntryShapes = {
   },
   deletion(operation) {
     const { key, value } = entry.plain(operation);
-    if (key !== null && value !== null && !sameValue(key, value)) throw invalidValue(operation, '[key, null] or a key');
+    if (key === null ? Array.isArray(value) : value !== null && !sameValue(key, value))
+      throw invalidValue(operation, '[key, null] or a key');
     return { key: key ?? value, value: null };
   },
   cas(operation) {

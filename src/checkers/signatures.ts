@@ -48,8 +48,12 @@ export function findInvalidValue(
   const shape = shapes?.[f];
   if (shape?.argument?.fits(argument) === false)
     return invalid('argument', argument, `${f} takes ${shape.argument.expected}`);
-  // Knossos, and files without invocations, copy the result into the argument.
-  if (!isEmpty(argument) && takesNothing?.includes(f) === true && !sameValue(argument, result))
+  // Knossos, and files without invocations, copy a result into the argument.
+  if (
+    !isEmpty(argument) &&
+    takesNothing?.includes(f) === true &&
+    (returnsNothing?.includes(f) === true || !sameValue(argument, result))
+  )
     return invalid('argument', argument, `${f} takes no argument; ${adviceOnKey(argument)}`);
   if (result === undefined) return undefined;
   if (shape?.result?.fits(result) === false) return invalid('result', result, `${f} returns ${shape.result.expected}`);

@@ -221,12 +221,25 @@ function renameFields(
   fields: ReadonlyMap<string, string>,
 ): Record<string, unknown> {
   const renamed: Record<string, unknown> = {};
-  for (const name in record) if (!fields.has(name)) setOwn(renamed, name, record[name]);
+  for (const name in record) {
+    const rest = withoutRenamed(record[name], name, fields);
+    if (rest !== undefined) setOwn(renamed, name, rest);
+  }
   for (const [theirs, ours] of fields) {
     const value = theirs.split('.').reduce<unknown>((at, name) => (isPlainObject(at) ? at[name] : undefined), record);
     if (value !== undefined) setOwn(renamed, ours, value);
   }
   return renamed;
+}
+
+/** What is left of the field at `path` after the renaming; undefined if nothing is. */
+function withoutRenamed(field: unknown, path: string, fields: ReadonlyMap<string, string>): unknown {
+  if (fields.has(path)) return undefined;
+  if (!isPlainObject(field) || ![...fields.keys()].some((name) => name.startsWith(`${path}.`))) return field;
+  const rest = Object.entries(field)
+    .map(([name, inner]) => [name, withoutRenamed(inner, `${path}.${name}`, fields)] as const)
+    .filter(([, inner]) => inner !== undefined);
+  return rest.length === 0 ? undefined : Object.fromEntries(rest);
 }
 
 /** Unwraps a result such as `{ value: 3 }`. */

@@ -42,8 +42,9 @@ export function interpretKeyValue(record: Fields): Fields {
     const isValueAndError = error !== undefined && Object.keys(Object(output) as object).length === 2;
     return isValueAndError && value !== null ? { ...record, ...failure, result: value } : { ...record, ...failure };
   }
-  if (name !== 'get') return { ...record, ...failure, f: name, value: [expected, record['value']], result: null };
-  const get = { ...record, f: name, value: null };
+  const call = { ...record, f: name, Input: Object.keys(input as Fields).length === 1 ? null : input };
+  if (name !== 'get') return { ...call, ...failure, value: [expected, record['value']], result: null };
+  const get = { ...call, value: null };
   if (error === 'ErrNoKey') return { ...get, result: [0, null] };
   if (!NO_ERROR.includes(error) || !isPlainObject(output)) return { ...get, ...failure, type: 'info', result: null };
   const version = fieldOf(output, 'Version');

@@ -86,16 +86,19 @@ test('the vitest example passes', () => {
   expectSuccess(projectOf(read('docs/how-to/recording')), 'vitest', 'run', '--testTimeout=0');
 });
 
-test.each(['README', 'docs/tutorials/getting-started', 'docs/tutorials/check-a-history'])(
-  'the commands of %s print what it shows',
-  async (page) => {
-    const text = read(page);
-    const cwd = projectOf(text);
-    expect(blocks(text, 'console')).not.toEqual([]);
-    for (const block of blocks(text, 'console')) {
-      const [command, ...shown] = block.trimEnd().split('\n');
-      const { out, err } = await runBuiltCli(command!.replace('$ npx capcheck ', '').split(' '), { cwd });
-      expect(out, `${command}\n${err}`).toMatch(excerptPattern(shown));
-    }
-  },
-);
+test.each([
+  'README',
+  'docs/tutorials/getting-started',
+  'docs/tutorials/check-a-history',
+  'docs/reference/convergence',
+  'docs/reference/linearizability',
+])('the commands of %s print what it shows', async (page) => {
+  const text = read(page);
+  const cwd = projectOf(text);
+  expect(blocks(text, 'console')).not.toEqual([]);
+  for (const block of blocks(text, 'console')) {
+    const [command, ...shown] = block.trimEnd().split('\n');
+    const { out, err } = await runBuiltCli(command!.replace('$ npx capcheck ', '').split(' '), { cwd });
+    expect(out, `${command}\n${err}`).toMatch(excerptPattern(shown));
+  }
+});

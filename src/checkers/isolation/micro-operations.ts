@@ -46,7 +46,8 @@ export function microOperations(
   const pair = isSingle ? splitSingle(f, invoke.value ?? value) : undefined;
   if (pair === undefined) return undefined;
   if (f !== 'read' || ok === undefined) return singleOperation(f, pair[0], pair[1], ok?.value, workload, position);
-  if (isPair(value) && sameValue(value[0], pair[0])) return [['r', value[0], value[1]]];
+  if (isPair(value) && sameValue(value[0], pair[0]))
+    return singleOperation(f, value[0], pair[1], value[1], workload, position);
   throw invalid(`a read of key ${show(pair[0])} must return [key, value], not ${show(value)}`, position);
 }
 
@@ -145,6 +146,8 @@ export function assertSameMicroOperations(
       place,
     );
   for (let i = 0; i < done.length; i++) {
+    if (requested[i]!.length > 3)
+      throw invalid(`invalid step ${show(requested[i])} in the invocation; expected [f, key, value]`, operation);
     if (isSameWork(requested[i]!, done[i]!)) continue;
     throw new HistoryError(
       `the completion has ${textOf(done[i]!)} where its invocation has ${textOf(requested[i]!)}`,

@@ -3,7 +3,8 @@ import { HistoryError, show } from '../../../history/history-error.ts';
 import type { History } from '../../../history/history.ts';
 import { parseJson } from '../../../history/json/exact-json.ts';
 import { type InitialValues, nameOfKey } from '../../initial-values.ts';
-import { microOperations } from '../micro-operations.ts';
+import { describeUncheckedResult, hasUncheckedResult } from '../../signatures.ts';
+import { microOperations, SINGLE_SIGNATURES } from '../micro-operations.ts';
 import { TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';
 import { fitsBounds, type Range } from './range.ts';
@@ -40,7 +41,18 @@ export function readKeyValues(history: History, initial?: InitialValues): Transa
     const isBlank = own === undefined || (own.length === 0 && operation.value === null);
     builder.push(isBlank ? operation : { ...operation, key: undefined, value: perKey(own, { keys, includesEnd }) });
   });
-  return builder.finish(hasRealTime);
+  const transactions = builder.finish(hasRealTime);
+  return { ...transactions, assumed: [...new Set([...transactions.assumed, ...uncheckedResults(history, steps)])] };
+}
+
+/** The assumptions about single operations, whose results the builder no longer sees. */
+function uncheckedResults({ operations, pairs }: History, steps: readonly unknown[]): readonly string[] {
+  return operations.flatMap(({ type, f, value }, position) => {
+    const isSingle = type === 'ok' && steps[position] !== undefined && steps[position] !== value;
+    const isUnchecked =
+      isSingle && hasUncheckedResult(SINGLE_SIGNATURES, f, operations[pairs[position]!]!.value, value);
+    return isUnchecked ? [describeUncheckedResult(f)] : [];
+  });
 }
 
 /** Undefined unless the operation is the invocation or the `ok` of a transaction. */

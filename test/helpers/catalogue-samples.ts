@@ -1,0 +1,114 @@
+// A valid history for each workload and spec, in which every value matters: whatever is written is also read.
+import type { SpecName } from '../../src/checkers/linearizability/specs/catalog.ts';
+import type { CheckOptions } from '../../src/cli/check-types.ts';
+import type { OperationRecord } from '../../src/history/read.ts';
+import { calls } from './calls.ts';
+
+export interface Sample {
+  readonly options?: CheckOptions;
+  readonly history: readonly OperationRecord[];
+}
+
+const sample = (...lines: readonly string[]): Sample => ({ history: calls(...lines) });
+
+const register = sample('write 1', 'read → 1');
+const casRegister = sample('write 1', 'cas [1,2]', 'read → 2');
+const lock = sample("acquire 'a'", "release 'a'", "acquire 'b'", "release 'b'");
+const permits = sample('acquire', 'release', 'acquire');
+const counter = sample('add 2', 'read → 2', 'add 3', 'read final → 5', '1: read final → 5');
+const uniqueIds = sample('generate → 1', 'generate → 2');
+
+const replicated = sample(
+  ...["write ['x',1]", "get ['x',null] → ['x',1]", "put ['y',2]", "1: read ['y',null] → ['y',2]"],
+  ...[
+    "1: read ['x',null] → ['x',1]",
+    "1: cas ['x',[1,3]]",
+    "2: read ['x',null] → ['x',3]",
+    "2: read ['y',null] → ['y',2]",
+  ],
+  ...["2: delete ['y',null]", "2: read ['y',null] → ['y',null]", "2: write ['x',4]"],
+  ...["3: read ['x',null] → ['x',4]", "3: read ['y',null] → ['y',null]"],
+);
+
+const transactions = (...lines: readonly string[]): Sample => ({
+  options: { isolation: 'strict-serializable' },
+  history: calls(...lines),
+});
+
+export const SPEC_SAMPLES: Readonly<Record<SpecName, Sample>> = {
+  register,
+  'cas-register': casRegister,
+  'versioned-register': sample(
+    ...["write [0,'a'] → [3,'a']", "read → [3,'a']", "cas [3,['a','b']] → [7,['a','b']]", "read → [7,'b']"],
+    ...['delete 7', 'read → [0,null]'],
+  ),
+  'object-store': sample(
+    ...["write [0,'a'] → ['e1','a']", "read → ['e1','a']", "write ['e1','b'] → ['e2','b']", "read → ['e2','b']"],
+    ...["delete 'e2'", 'read → [0,null]'],
+  ),
+  'versioned-key-value': sample("put-if-version [0,'a'] → 1", "put-if-version [1,'b'] → [2,'b']", "get → [2,'b']"),
+  'multi-register': sample(
+    "txn [['w','x',1],['w','y',2]]",
+    "txn [['r','x',null],['r','y',null]] → [['r','x',1],['r','y',2]]",
+  ),
+  'key-value': sample("put 'a'", "append 'b'", "get → 'ab'", 'delete', 'get'),
+  mutex: permits,
+  'owner-mutex': lock,
+  semaphore: permits,
+  'fenced-lease': sample('acquire → 1', 'use 1', 'release 1', 'acquire → 2', 'use 2'),
+  'fifo-queue': sample('enqueue 1', 'enqueue 2', 'dequeue → 1', 'drain → [2]', 'dequeue'),
+  stack: sample('push 1', 'push 2', 'pop → 2', 'pop → 1', 'pop'),
+  'priority-queue': sample('insert [2,5]', 'insert 1', 'delete-min → 1', 'delete-min → [2,5]'),
+  bag: sample('add 1', 'take → 1', 'take'),
+  set: sample('add 1 → true', 'contains 1 → true', 'read → [1]', 'remove 1 → true', 'read → []'),
+  counter,
+  'unique-ids': uniqueIds,
+  'append-only-log': sample('append 1', 'append 2', 'read → [1,2]'),
+};
+
+export const WORKLOAD_SAMPLES: Readonly<Record<string, Sample>> = {
+  register,
+  'cas-register': casRegister,
+  'lin-kv': sample("write ['x',1]", "cas ['x',[1,2]]", "read ['x',null] → ['x',2]"),
+  lock,
+  set: sample('add 1', 'read → [1]', 'broadcast 2', 'read final → [1,2]'),
+  counter,
+  'g-counter': counter,
+  'pn-counter': counter,
+  convergence: sample("insert {'at':0}", "read → 'b'", "read final → {'text':['a']}", "1: get final → {'text':['a']}"),
+  echo: sample("echo 'a'", "echo 'b'"),
+  'unique-ids': uniqueIds,
+  'list-append': transactions("txn [['append','x',1],['append','x',2]]", "txn [['r','x',null]] → [['r','x',[1,2]]]"),
+  'rw-register': transactions(
+    ...["txn [['w','x',1]]", "txn [['r','x',null]] → [['r','x',1]]"],
+    ...["write ['x',2]", "cas ['x',[2,3]]", "read ['x',null] → ['x',3]"],
+  ),
+  'key-value': transactions(
+    ...[
+      "txn [['w',1,5],['w',2,6],['w',4,8]]",
+      "txn [['r',1,null],['r',2,null],['r',4,null]] → [['r',1,5],['r',2,6],['r',4,8]]",
+    ],
+    ...["txn [['inc',1,2],['cas',2,6,9],['delete',4],['not',1,5]]", 'inc [1,1]'],
+    "txn [['range',1,5,null,3]] → [['range',1,5,[[1,8],[2,9]],3]]",
+    "txn [['range',1,5,null,{'limit':1,'reverse':true}]] → [['range',1,5,[[2,9]],{'limit':1,'reverse':true}]]",
+    "txn [['predicate',{'>':8},null]] → [['predicate',{'>':8},[[2,9]]]]",
+    ...['delete [2,null]', 'read [2,null]'],
+  ),
+  bank: sample("read → {'a':5,'b':5}", "transfer {'from':'a','to':'b','amount':2}", "balances → {'a':3,'b':7}"),
+  'long-fork': sample(
+    ...["txn [['w',0,1]]", "txn [['r',0,null],['r',1,null]] → [['r',0,1],['r',1,null]]"],
+    ...[
+      "txn [['r',0,null],['r',1,null]] → [['r',0,1],['r',1,null]]",
+      "txn [['w',1,1]]",
+      "txn [['r',1,null]] → [['r',1,1]]",
+    ],
+  ),
+  'causal-reverse': sample('write 1', 'write 2', 'read → [1,2]'),
+  g2: sample('insert [0,[1,null]]', "insert [0,[null,2]] fails 'exists'"),
+  'bounded-staleness': { ...replicated, options: { maxStaleness: '0' } },
+  'session-guarantees': replicated,
+  'read-your-writes': replicated,
+  'monotonic-reads': { history: [...replicated.history, ...calls("1: read ['x',null] → ['x',4]")] },
+  'monotonic-writes': replicated,
+  'writes-follow-reads': replicated,
+};

@@ -1,0 +1,84 @@
+import { describe } from 'vitest';
+import { calls } from '../../helpers/calls.ts';
+import { type Case, HOLDS, testCases, VACUOUS, VIOLATED } from '../../helpers/check-cases.ts';
+
+describe('convergence', () => {
+  const edits = ["insert {'at':0,'text':'a'}", '1: remove 3'];
+  const finals = (a: string, b: string): string[] => [`read final → ${a}`, `1: read final → ${b}`];
+  const convergence = '--workload convergence';
+  const additions = ['add 1', '3: add 2 times out'];
+  const timed = calls('write 1', 'read → 0', '1: read → 1', '2: read → 1').map((one, i) => ({ ...one, time: i * 1e9 }));
+  testCases([
+    ['replicas of a text differ', convergence, calls(...edits, ...finals("'ab'", "'ba'")), VIOLATED, 'diverged-reads'],
+    [
+      'replicas of a document agree',
+      convergence,
+      calls(...edits, ...finals("{'a':1,'b':2}", "{'b':2,'a':1}")),
+      HOLDS,
+      'these operations are updates: insert, remove',
+    ],
+    [
+      'lists differ in their order',
+      convergence,
+      calls(...edits, ...finals('[1,2]', '[2,1]')),
+      VIOLATED,
+      'use --unordered',
+    ],
+    ['sets do not', `${convergence} --unordered`, calls(...edits, ...finals('[1,2]', '[2,1]')), HOLDS, 'holds'],
+    [
+      'an earlier round differs',
+      convergence,
+      calls(...edits, ...finals('1', '2'), ...edits, ...finals('3', '3')),
+      VIOLATED,
+      'returned 2',
+    ],
+    ['reads without marks', convergence, calls(...edits, 'read → 1', '1: read → 2'), VIOLATED, 'no read is marked'],
+    ['reads after a time', `${convergence} --settle 2s --time-unit ns`, timed, HOLDS, '2 final reads'],
+    ['one final read', convergence, calls(...edits, 'read final → 1'), VACUOUS, 'no key had two final reads'],
+    [
+      'nothing was written',
+      convergence,
+      calls('write 1 times out', '1: read final', '2: read final'),
+      VACUOUS,
+      'no update succeeded',
+    ],
+    ['reads with another name', convergence, calls(...edits, 'fetch → 1'), VACUOUS, '--rename NAME=read'],
+    ...['counter', 'g-counter', 'pn-counter'].map((name): Case => [
+      `final reads of a ${name} differ`,
+      `--workload ${name}`,
+      calls(...additions, ...finals('3', '1')),
+      VIOLATED,
+      'The counter did not converge',
+    ]),
+    [
+      'an addition between final reads',
+      '--workload g-counter',
+      calls('add 1', 'read final → 1', 'add 2', 'read final → 3'),
+      HOLDS,
+      '2 reads',
+    ],
+  ]);
+});
+
+describe('values that nobody wrote', () => {
+  const later = ['write 3', 'read → 3'];
+  testCases([
+    [
+      'a failed write within the staleness bound',
+      '--max-staleness 1',
+      calls('write 1', "write 2 fails 'aborted'", '1: read → 2', ...later),
+      VIOLATED,
+      'failed-value',
+    ],
+    ['an invented value', '--max-staleness 0', calls('read → 7', ...later), VIOLATED, 'set it with --initial'],
+    ['an initial value', '--max-staleness 0 --initial 7', calls('read → 7', ...later), HOLDS, 'holds'],
+    ['an invented value in a session', '--sessions', calls('1: read → 7', ...later), VIOLATED, 'phantom-value'],
+    [
+      'written values alone do not test the bound',
+      '--max-staleness 5',
+      calls(...later),
+      VACUOUS,
+      'no other guarantee was tested',
+    ],
+  ]);
+});
