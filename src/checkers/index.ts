@@ -93,10 +93,9 @@ export { acknowledgedAt, countPreceding, isAcknowledgedBefore, mayPrecede } from
 export { checkPredicateG2 } from './predicate-g2/check-predicate-g2.ts';
 export {
   operationsSucceed,
-  type RecoveryOptions,
   type SuccessOptions,
-  timelyRecovery,
 } from './progress/check-progress.ts';
+export { type RecoveryOptions, timelyRecovery } from './progress/timely-recovery.ts';
 export type { ProgressOptions } from './progress/fault-windows.ts';
 export { measureProgress, type Progress } from './progress/measure-progress.ts';
 export { checkSessionGuarantees, sessionAnomalies } from './sessions/check-session-guarantees.ts';

@@ -1,5 +1,6 @@
 import { overallVerdict, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
 import type { Guarantee, Rate } from '../checkers/guarantee.ts';
+import { groupBy } from '../group-by.ts';
 import { countText, listText, partOf } from '../text/plain-text.ts';
 
 /** The verdict on one guarantee in one run. `evidence` is absent for a plain checker, such as that of `check --spec`. */
@@ -62,6 +63,19 @@ export function minorityText(cost: AvailabilityCost): string {
   return listText([...text(writes, 'write'), ...text(reads, 'read')]);
 }
 
+/** A kind of fault that was requested, but did not occur. */
+export interface SkippedFault {
+  readonly kind: string;
+  readonly reason: string;
+}
+
+/** One sentence for each reason, such as `skipped crash and pause: all nodes are stores`. */
+export function describeSkipped(skipped: readonly SkippedFault[] = []): readonly string[] {
+  return [...groupBy(skipped, ({ reason }) => reason)].map(
+    ([reason, own]) => `skipped ${listText(own.map(({ kind }) => kind))}: ${reason}`,
+  );
+}
+
 /** The verdicts and measurements of one run. */
 export interface ClaimResult {
   /** The worst verdict, in the order violated, unknown, holds, vacuous. */
@@ -71,11 +85,22 @@ export interface ClaimResult {
   readonly availabilityCost: AvailabilityCost;
   /** Things that the run could not test, and processes that exited, as sentences. */
   readonly caveats?: readonly string[];
+  readonly skippedFaults?: readonly SkippedFault[];
 }
 
 /** Restricts a result to some guarantees, and recomputes the verdict. */
 export function narrowResult(claimResult: ClaimResult, names: readonly string[]): ClaimResult {
   const guarantees = claimResult.guarantees.filter(({ name }) => names.includes(name));
+  return { ...claimResult, guarantees, verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)) };
+}
+
+/** The result of a run that tested nothing: what held is `vacuous`. A violation stands, whatever else went wrong. */
+export function untestedResult(claimResult: ClaimResult, reason: string): ClaimResult {
+  if (claimResult.verdict === 'violated') return claimResult;
+  const guarantees = claimResult.guarantees.map((result): GuaranteeResult => {
+    const { verdict, exercised } = result.verdict;
+    return verdict === 'holds' ? { ...result, verdict: { verdict: 'vacuous', exercised, reason } } : result;
+  });
   return { ...claimResult, guarantees, verdict: overallVerdict(guarantees.map(({ verdict }) => verdict.verdict)) };
 }
 

@@ -1,10 +1,12 @@
 import { overallVerdict, type Anomaly, type Exercised, type Verdict, type VerdictKind } from '../checkers/verdict.ts';
-import type { GuaranteeResult, ClaimResult, AvailabilityCost, TradeoffMeasure } from './claim-result.ts';
+import type { GuaranteeResult, ClaimResult, AvailabilityCost, SkippedFault, TradeoffMeasure } from './claim-result.ts';
 
 /** The result of one run. */
 export interface ScoredRun {
   readonly seed: number;
   readonly claimResult: ClaimResult;
+  /** The kinds of faults in its plan. */
+  readonly faults?: readonly string[];
 }
 
 /** The results of many runs for one guarantee. */
@@ -31,6 +33,8 @@ export interface Score {
   readonly availabilityCost: AvailabilityCost;
   /** The distinct caveats of all runs. One that only some runs have says which. */
   readonly caveats?: readonly string[];
+  /** The requested kinds of faults that occurred in none of the runs. */
+  readonly skippedFaults?: readonly SkippedFault[];
 }
 
 /** Combines the results of many runs of one system, in the order of its claim. */
@@ -38,6 +42,21 @@ export function scoreRuns(runs: readonly ScoredRun[]): Score {
   const tally = new ScoreTally();
   for (const run of runs) tally.add(run);
   return tally.score();
+}
+
+/**
+ * The score of runs that are only a part of those requested: what held so far is `unknown`, since a missing run may
+ * have violated it.
+ *
+ * @param reason why runs are missing; if undefined, none is, and the score is unchanged
+ */
+export function partialScore(score: Score, reason: string | undefined): Score {
+  if (reason === undefined) return score;
+  const guarantees = score.guarantees.map((guarantee): GuaranteeScore =>
+    guarantee.verdict === 'holds' ? { ...guarantee, verdict: 'unknown', reason } : guarantee,
+  );
+  const verdict = overallVerdict([score.verdict, 'unknown']);
+  return { ...score, verdict, guarantees, caveats: [...(score.caveats ?? []), reason] };
 }
 
 const KINDS: readonly VerdictKind[] = ['violated', 'unknown', 'holds', 'vacuous'];
@@ -53,10 +72,12 @@ export class ScoreTally {
   readonly #guarantees = new Map<string, GuaranteeTally>();
   readonly #tradeoffs = new Map<string, TradeoffMeasure>();
   readonly #caveats = new Map<string, { readonly runs: number; readonly seed: number }>();
+  readonly #skipped = new Map<string, SkippedFault>();
+  readonly #injected = new Set<string>();
   #runs = 0;
   #availabilityCost: AvailabilityCost = NO_COST;
 
-  add({ seed, claimResult }: ScoredRun): void {
+  add({ seed, claimResult, faults = [] }: ScoredRun): void {
     this.#runs++;
     for (const { verdict, ...guarantee } of claimResult.guarantees) {
       const { name } = guarantee;
@@ -69,6 +90,9 @@ export class ScoreTally {
       const { runs, seed: first } = this.#caveats.get(caveat) ?? { runs: 0, seed };
       this.#caveats.set(caveat, { runs: runs + 1, seed: Math.min(first, seed) });
     }
+    const { skippedFaults = [] } = claimResult;
+    for (const skipped of skippedFaults) if (!this.#skipped.has(skipped.kind)) this.#skipped.set(skipped.kind, skipped);
+    for (const kind of faults) if (skippedFaults.every((skipped) => skipped.kind !== kind)) this.#injected.add(kind);
     this.#availabilityCost = addCosts(this.#availabilityCost, claimResult.availabilityCost);
   }
 
@@ -77,6 +101,7 @@ export class ScoreTally {
     const caveats = [...this.#caveats].map(([text, { runs, seed }]) =>
       runs === this.#runs ? text : `${text} (${runs} of ${this.#runs} runs, first with seed ${seed})`,
     );
+    const skippedFaults = [...this.#skipped.values()].filter(({ kind }) => !this.#injected.has(kind));
     return {
       verdict: overallVerdict(guarantees.map(({ verdict }) => verdict)),
       runs: this.#runs,
@@ -84,6 +109,7 @@ export class ScoreTally {
       tradeoffs: [...this.#tradeoffs.values()],
       availabilityCost: this.#availabilityCost,
       ...(caveats.length > 0 && { caveats }),
+      ...(skippedFaults.length > 0 && { skippedFaults }),
     };
   }
 

@@ -16,7 +16,7 @@ import { rejectionsOf } from '../checkers/linearizability/rejections.ts';
 
 const MAX_WORKERS = 256;
 
-interface Context extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOutcomes' | 'live'> {
+interface Context extends Pick<ReadOptions, 'onAssumedTimeUnit' | 'onOutcomes' | 'outageNanos' | 'live'> {
   readonly onEarlyVerdict?: (text: string) => void;
   /** Loads the file that `--spec` names. Without it, only built-in specs are accepted, and no code is loaded. */
   readonly loadSpec?: (path: string) => Promise<Spec>;

@@ -1,5 +1,7 @@
 import { caseCommand } from '../text/plain-text.ts';
 import { overallVerdict } from '../checkers/verdict.ts';
+import { describeUnexpected } from '../claims/expected-verdict.ts';
+import { partialScore } from '../claims/scorecard.ts';
 import { join } from 'node:path';
 import { witnessOf } from '../report/case/case-view.ts';
 import { failureHeadline } from '../report/case/headline.ts';
@@ -13,7 +15,7 @@ import {
   necessaryFaults,
 } from '../search/campaign/failure-groups.ts';
 import type { ResultsFile } from '../search/campaign/results-file.ts';
-import type { CampaignSummary, CanaryReport, StopReason, KeptGroup, SettingScore } from '../search/campaign/summary.ts';
+import { type CampaignSummary, type CanaryReport, type StopReason, type KeptGroup, type SettingScore, whyIncomplete } from '../search/campaign/summary.ts';
 import { caseOf, writeCase } from '../search/case-file.ts';
 import { codeVersion } from '../search/code-version.ts';
 import { drawPlan } from '../search/draw-plan.ts';
@@ -26,10 +28,11 @@ import type { Setting } from '../search/setting.ts';
 import { RESULTS_FILE, writeResults } from '../search/stored-results.ts';
 import { prepareDirectory } from './campaign-options.ts';
 import { type ChosenReporter, runReporters } from './reporter-options.ts';
-import { EXIT_INCOMPLETE, EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
+import { EXIT_INTERNAL, EXIT_INTERRUPTED, exitCodeOf, type Terminal } from './terminal.ts';
 import { makeFolderFor } from '../write-atomically.ts';
 import type { System } from '../system/system.ts';
 import { isRealTime, systemNamed } from '../system/look-up.ts';
+import { withSkippedFaults } from '../search/skipped-faults.ts';
 
 /** A finished campaign, with options for its summary. */
 export interface Finished {
@@ -78,26 +81,38 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
     : await diagnoseGroups(groups, necessaryOf, signal);
   const kept = keepFailures(systems, diagnosed, directory);
   const keptCanary = keepFailures(systems, (canary?.groups ?? []).slice(0, 1).map(undiagnosed), directory);
+  const broken = [...tally.broken, ...kept.broken, ...keptCanary.broken];
+  const canaryReport = canary === undefined || directory === null ? null : reportCanary(canary, keptCanary.groups);
+  const incomplete =
+    whyIncomplete({ ...finished, finished: tally.finished, broken: broken.length }) ??
+    (canaryReport?.caseFile === null ? 'the canary was not detected' : undefined);
   const isReported =
     directory !== null && finished.results !== undefined && (finished.isReportWanted === true || groups.length > 0);
-  if (isReported) writeResults(join(directory, RESULTS_FILE), finished.results ?? []);
+  if (isReported) writeResults(join(directory, RESULTS_FILE), finished.results ?? [], incomplete);
   const reported = [...(finished.results ?? []), ...injected.map(({ result }) => result)];
-  const report = isReported ? await writePages(directory, systems, reported, [...kept.shown, ...injected]) : null;
-  const settings = tally.settings.map(({ setting, tally: own }) => scoreSetting(setting, own, kept.groups));
+  const report = isReported ? await writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete) : null;
+  const settings = tally.settings.map(({ setting, tally: own }) => scoreSetting(setting, own, kept.groups, incomplete));
+  const scores = tally.systems.map(({ of: { system, variant, pastContract }, presets, tally: own }) => {
+    const { cap } = systemNamed(systems, system).claim;
+    const score = partialScore(own.score(), incomplete);
+    return { system, cap, variant, pastContract, presets: [...presets], seeds: own.seeds, score };
+  });
+  const verdicts = settings.map(({ score }) => score.verdict);
   return {
     codeVersion: finished.codeVersion,
-    verdict: overallVerdict(settings.map(({ score }) => score.verdict)),
+    verdict: overallVerdict(incomplete === undefined ? verdicts : [...verdicts, 'unknown']),
     ended: finished.ended,
+    incomplete: incomplete ?? null,
+    unexpected: scores.flatMap(
+      ({ system, score }) => describeUnexpected(systemNamed(systems, system).expectedVerdict, score.verdict) ?? [],
+    ),
     planned: finished.planned,
     finished: tally.finished,
     settings,
-    systems: tally.systems.map(({ of: { system, variant, pastContract }, presets, tally: own }) => {
-      const { cap } = systemNamed(systems, system).claim;
-      return { system, cap, variant, pastContract, presets: [...presets], seeds: own.seeds, score: own.score() };
-    }),
+    systems: scores,
     failures: kept.groups,
-    broken: [...tally.broken, ...kept.broken, ...keptCanary.broken],
-    canary: canary === undefined || directory === null ? null : reportCanary(canary, keptCanary.groups),
+    broken,
+    canary: canaryReport,
     report,
   };
 }
@@ -106,11 +121,11 @@ function undiagnosed(group: FailureGroup): DiagnosedGroup {
   return { ...group, necessary: null };
 }
 
-function scoreSetting(setting: Setting, tally: SettingTally, kept: readonly KeptGroup[]): SettingScore {
+function scoreSetting(setting: Setting, tally: SettingTally, kept: readonly KeptGroup[], incomplete: string | undefined): SettingScore {
   return {
     setting,
     seeds: tally.seeds,
-    score: tally.score(),
+    score: partialScore(tally.score(), incomplete),
     marks: tally.marks(),
     failures: tally.failures.map(({ seed, guarantees }) => {
       const request = { ...setting, seed };
@@ -127,12 +142,11 @@ function reportCanary({ setting, guarantee, runs, caught }: CanaryTally, [kept]:
   return { setting, guarantee, runs, caught, caseFile: kept?.caseFile ?? null };
 }
 
-function exitCode({ broken, canary, ended, verdict }: CampaignSummary): number {
+function exitCode({ broken, canary, ended, verdict, unexpected }: CampaignSummary): number {
   if (broken.length > 0) return EXIT_INTERNAL;
   if (ended === 'interrupted') return EXIT_INTERRUPTED;
   if (canary !== null && canary.caseFile === null) return EXIT_INTERNAL;
-  const code = exitCodeOf(verdict);
-  return code === 0 && ended === 'incomplete' ? EXIT_INCOMPLETE : code;
+  return exitCodeOf(verdict, unexpected.length > 0);
 }
 
 /** Reports all other problems on standard error, and returns the exit code. */
@@ -231,7 +245,7 @@ function withDiagnosis(system: System, failure: FailureCase, groups: readonly Di
 /** Repeats a run to get its history, which engines don't return, and to confirm its digest. */
 function runAgain(system: System, result: SeedResult, caseFile: string): FailureCase {
   const kept = isRealTime(system) ? keptRun(system, result) : undefined;
-  const checked = kept ?? runPlan(system, drawPlan(system, requestOf(result)), { trace: true });
+  const checked = kept ?? withSkippedFaults(system, runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
   makeFolderFor(caseFile);
   writeCase(caseFile, caseOf(checked));
   return { caseFile, codeVersion: codeVersion(), result: checked.result, run: checked.run };
@@ -253,7 +267,8 @@ async function writePages(
   systems: readonly System[],
   results: readonly RunResult[],
   cases: readonly FailureCase[],
+  incomplete: string | undefined,
 ): Promise<string> {
   const { writeReport } = await import('../report/write-report.ts');
-  return (await writeReport(directory, systems, results, cases)).index;
+  return (await writeReport(directory, systems, results, cases, { incomplete })).index;
 }

@@ -14,5 +14,6 @@ export function reportLive(result: LiveResult, reporters: readonly ChosenReporte
   const isShown = reporters.some(({ name, file }) => name === 'console' && file === undefined);
   if (problem !== undefined && !isShown) terminal.err(`capcheck: ${problem}\n`);
   if (result.interrupted) return EXIT_INTERRUPTED;
-  return problem === undefined || result.verdict === 'violated' ? exitCodeOf(result.verdict) : EXIT_USAGE;
+  if (problem !== undefined && result.verdict !== 'violated') return EXIT_USAGE;
+  return exitCodeOf(result.verdict, result.expected === 'violated');
 }

@@ -58,10 +58,10 @@ export function chooseSettings(catalog: Catalog, names: readonly string[], optio
     if (past !== undefined) return [{ ...common, preset: 'none', pastContract: pastContractOf(system, past) }];
     return presetsFor(system, variant, faults).map((preset) => ({ ...common, preset, pastContract: null }));
   });
-  if (settings.length > 0) return settings;
-  throw new UsageError(
-    `the fault model of ${chosen.map(({ name }) => name).join(', ')} allows no fault of the preset "${faults}".`,
-  );
+  const omitted = chosen.map(({ name }) => name).filter((name) => settings.every(({ system }) => system !== name));
+  // Without names, the preset selects the systems.
+  if (omitted.length === 0 || (systems.length === 0 && settings.length > 0)) return settings;
+  throw new UsageError(`the fault model of ${omitted.join(', ')} allows no fault of the preset "${faults}".`);
 }
 
 function parseOperations(given: string | undefined, byDefault: number = DEFAULT_OPERATIONS): number {

@@ -5,7 +5,7 @@ import { progressNotes, progressTables } from '../checkers/progress/progress-tex
 import { formatTable } from '../reporters/text/table.ts';
 import { parseDuration, parseName } from './arguments.ts';
 import type { CheckOptions } from './check-types.ts';
-import { MICROS_PER_MILLI } from '../units.ts';
+import { MICROS_PER_MILLI, NANOS_PER_MILLI } from '../units.ts';
 
 /**
  * The guarantees about progress that the options require.
@@ -19,7 +19,8 @@ export async function progressGuarantees(
 ): Promise<readonly ProgressGuarantee[]> {
   const scope = requireSuccess ?? (isAlone && maxRecovery === undefined ? 'overall' : undefined);
   if (scope === undefined && maxRecovery === undefined) return [];
-  const { operationsSucceed, SUCCESS_SCOPES, timelyRecovery } = await import('../checkers/progress/check-progress.ts');
+  const { operationsSucceed, SUCCESS_SCOPES } = await import('../checkers/progress/check-progress.ts');
+  const { timelyRecovery } = await import('../checkers/progress/timely-recovery.ts');
   const guarantees: ProgressGuarantee[] = [];
   if (scope !== undefined)
     guarantees.push(
@@ -30,6 +31,11 @@ export async function progressGuarantees(
     guarantees.push(timelyRecovery({ ...options, maxRecoveryMicros }));
   }
   return guarantees;
+}
+
+/** The option with which a history must be read for `--max-recovery`. */
+export function outageOption({ maxRecovery }: CheckOptions): { readonly outageNanos?: number } {
+  return maxRecovery === undefined ? {} : { outageNanos: parseDuration('--max-recovery', maxRecovery) * NANOS_PER_MILLI };
 }
 
 /** The notes on a lack of progress and, if `isFull`, the tables. */

@@ -16,7 +16,6 @@ import {
   runEverySchedule,
   type Schedule,
   type SmallScope,
-  verdictOf,
 } from '../search/exhaustive.ts';
 import { runPlan } from '../search/run-plan.ts';
 import type { ObservedDeviation } from '../simulation/deviations.ts';
@@ -68,13 +67,13 @@ export async function runExhaustive(
   const directory = options.out ?? DEFAULT_DIRECTORY;
   if (options.out !== undefined) prepareDirectory(directory);
   const tally = new ExhaustiveTally();
-  const isInterrupted = await explore(system, variant, scope, tally, terminal);
+  tally.isInterrupted = await explore(system, variant, scope, tally, terminal);
   const violation = tally.violation === undefined ? null : keepViolation(system, tally.violation, directory);
-  const isComplete = !isInterrupted && violation === null;
+  const isComplete = !tally.isInterrupted && violation === null;
   const exploration = { system: system.name, variant, scope, tally, isComplete, violation };
   if (options.json === true) terminal.out(`${JSON.stringify(composeDocument(exploration), undefined, 2)}\n`);
   else terminal.out(describeExploration(exploration));
-  if (isInterrupted) return EXIT_INTERRUPTED;
+  if (tally.isInterrupted) return EXIT_INTERRUPTED;
   return exitCodeOf(tally.verdict);
 }
 
@@ -155,7 +154,7 @@ function composeDocument(exploration: Exploration): Readonly<Record<string, unkn
     workloads: tally.workloads,
     schedulesByFaults: tally.byDeviations,
     guarantees: [...tally.guarantees].map(([name, { runs, exercised }]) => {
-      return { name, verdict: verdictOf(runs), runs, exercised };
+      return { name, verdict: tally.verdictOf(runs), runs, exercised };
     }),
     violation,
   };

@@ -99,8 +99,8 @@ export const EXIT_INTERRUPTED = 130;
 /** No violation, but some runs are missing, so the result is unknown. */
 export const EXIT_INCOMPLETE = 2;
 
-/** 0 holds, 1 violated, 2 unknown or vacuous, like Jepsen's tools. */
-export function exitCodeOf(verdict: VerdictKind): number {
-  if (verdict === 'holds') return 0;
+/** 0 holds, 1 violated, 2 unknown or vacuous, like Jepsen's tools. A pass of a test that expects a violation is also 2. */
+export function exitCodeOf(verdict: VerdictKind, isUnexpected = false): number {
+  if (verdict === 'holds' && !isUnexpected) return 0;
   return verdict === 'violated' ? 1 : 2;
 }

@@ -26,6 +26,8 @@ export interface ReadOptions extends Conversion {
   readonly onAssumedTimeUnit?: (assumed: AssumedTimeUnit) => void;
   /** Called with the outcomes of all operations, each time that the whole file has been read. */
   readonly onOutcomes?: (outcomes: OutcomeLog) => void;
+  /** Makes those outcomes detailed enough to find each longer period without answers. */
+  readonly outageNanos?: number;
   /** Returns the bytes of a source that is still being written (see `openSource`), or undefined to read it by name. */
   readonly live?: () => AsyncIterable<Buffer> | undefined;
 }
@@ -203,7 +205,7 @@ export async function visitOperations(
 ): Promise<{ readonly hasRealTime: boolean }> {
   const processes = new Processes();
   let position = 0;
-  const outcomes = options.onOutcomes && new OutcomeLog();
+  const outcomes = options.onOutcomes && new OutcomeLog(options.outageNanos);
   const read = await readRecords(await inputOf(source, options), (operation, line) => {
     processes.step(processes.idOf(operation.process), codeOfType(operation.type), position++);
     outcomes?.push(operation);

@@ -10,6 +10,8 @@ export interface Attempt {
   /** Index and process of the invocation. */
   readonly index: number;
   readonly process: number;
+  /** The `node` of its invocation or completion, if either has one. */
+  readonly node: string | undefined;
   readonly outcome: Outcome;
   /** The names of a `fail`'s error (see `errorNames`). */
   readonly errors: readonly string[];
@@ -20,10 +22,13 @@ export interface Attempt {
   readonly toNanos: number;
   /** The number of operations that it stands for. */
   count: number;
+  /** With `outageNanos`: the last completion among them. */
+  lastNanos: number;
 }
 
 interface Pending {
   f: string | undefined;
+  node: string | undefined;
   index: number;
   from: number;
   fromNanos: number;
@@ -52,27 +57,40 @@ export class OutcomeLog {
   /** By process number, so it may be sparse. */
   readonly #pending: Record<number, Pending> = {};
   readonly #tallies = new Map<string, PhaseTally>();
+  readonly #outageNanos: number | undefined;
+  /** With `outageNanos`: the latest `ok` attempt of this phase, by operation and node, or by operation and process. */
+  readonly #streaks = new Map<string, Attempt>();
 
-  static of(this: void, { operations }: History): OutcomeLog {
-    const log = new OutcomeLog();
+  /**
+   * @param outageNanos keeps what is needed to find each longer period without answers: after the first entry, every
+   *   failure is kept, and an attempt stands only for successes that are at most this far apart
+   */
+  constructor(outageNanos?: number) {
+    this.#outageNanos = outageNanos;
+  }
+
+  static of(this: void, { operations }: History, outageNanos?: number): OutcomeLog {
+    const log = new OutcomeLog(outageNanos);
     for (const operation of operations) log.push(operation);
     return log;
   }
 
   push(operation: Operation): void {
-    const { index, time, process, type, f } = operation;
+    const { index, time, process, type, f, error, node } = operation;
     this.first ??= operation;
-    if (typeof process === 'number') this.pushRow(index, time, process, codeOfType(type), f, operation['error']);
+    if (typeof process === 'number') this.pushRow(index, time, process, codeOfType(type), f, error, node);
     else this.#advance(index, time);
     if (!isNemesis(process)) return;
     this.entries.push(operation);
     this.#tallies.clear();
+    this.#streaks.clear();
   }
 
   /** `push` for an operation of a client that is not an object. `type` is the code of a type. */
-  pushRow(index: number, time: number, process: number, type: number, f: string, error?: unknown): void {
+  pushRow(index: number, time: number, process: number, type: number, f: string, error?: unknown, node?: unknown): void {
     this.#advance(index, time);
-    const pending = (this.#pending[process] ??= { f: undefined, index, from: 0, fromNanos: time });
+    const pending = (this.#pending[process] ??= { f: undefined, node: undefined, index, from: 0, fromNanos: time });
+    if (typeof node === 'string' || typeof node === 'number') pending.node = String(node);
     if (type === INVOKE) {
       pending.f = f;
       pending.index = index;
@@ -80,7 +98,7 @@ export class OutcomeLog {
       pending.fromNanos = time;
     } else if (pending.f !== undefined) {
       this.#complete(pending, pending.f, process, type, time, error);
-      pending.f = undefined;
+      pending.f = pending.node = undefined;
     }
   }
 
@@ -101,6 +119,8 @@ export class OutcomeLog {
 
   #complete(pending: Pending, f: string, process: number, type: number, time: number, error: unknown): void {
     const phase = this.entries.length;
+    if (this.#outageNanos !== undefined && phase > 0)
+      return this.#keep(this.#attemptOf(pending, process, type, time, type === FAIL ? errorNames(error) : []));
     let tally = this.#tallies.get(f);
     if (tally === undefined)
       this.#tallies.set(f, (tally = { firstOkNanos: phase === 0 ? -Infinity : Infinity, others: new Map() }));
@@ -123,9 +143,24 @@ export class OutcomeLog {
     else if (isCounted) tally.others.set(key, attempt);
   }
 
+  #keep(attempt: Attempt): void {
+    const { f, node, process, outcome, from, to, toNanos } = attempt;
+    if (outcome === 'ok' && from === to) {
+      const key = `${f} ${node ?? process}`;
+      const streak = this.#streaks.get(key);
+      if (streak !== undefined && toNanos - streak.lastNanos <= this.#outageNanos!) {
+        streak.count++;
+        streak.lastNanos = toNanos;
+        return;
+      }
+      this.#streaks.set(key, attempt);
+    }
+    this.#attempts.push(attempt);
+  }
+
   #attemptOf(pending: Pending, process: number, type: number, toNanos: number, errors: readonly string[]): Attempt {
-    const { f, index, from, fromNanos } = pending;
+    const { f, node, index, from, fromNanos } = pending;
     const outcome = type === OK ? 'ok' : type === FAIL ? 'fail' : 'info';
-    return { f: f!, index, process, outcome, errors, from, to: this.entries.length, fromNanos, toNanos, count: 1 };
+    return { f: f!, index, process, node, outcome, errors, from, to: this.entries.length, fromNanos, toNanos, count: 1, lastNanos: toNanos };
   }
 }

@@ -73,7 +73,7 @@ export async function streamOperations(
   visit: (operation: Operation, line: number, hasRealTime: boolean) => void,
 ): Promise<void> {
   await within(source, async () => {
-    const outcomes = new OutcomeLog();
+    const outcomes = new OutcomeLog(options.outageNanos);
     options.onOutcomes?.(outcomes);
     const input = await open(source, options);
     const { lines, chunks, intake } = input;
@@ -100,7 +100,7 @@ export async function readColumns(source: Source, options: ReadOptions = {}): Pr
     const input = await open(source, options);
     const { lines, chunks, intake } = input;
     const builder = new ColumnsBuilder(lines === undefined ? 0 : expectedLines(input));
-    const outcomes = options.onOutcomes && new OutcomeLog();
+    const outcomes = options.onOutcomes && new OutcomeLog(options.outageNanos);
     const take = (operation: Operation): void => {
       builder.push(operation);
       outcomes?.push(operation);

@@ -2,7 +2,7 @@ import type { Guarantee } from '../checkers/guarantee.ts';
 import { createMonitor } from '../checkers/online/create-monitor.ts';
 import type { Verdict } from '../checkers/verdict.ts';
 import { checkClaim, declared } from '../claims/check-claim.ts';
-import type { ClaimResult } from '../claims/claim-result.ts';
+import { type ClaimResult, untestedResult } from '../claims/claim-result.ts';
 import type { Claim } from '../claims/vocabulary.ts';
 import type { History } from '../history/history.ts';
 import type { Ending, LivePlan, LiveRun } from '../live/live-run.ts';
@@ -44,20 +44,19 @@ export function checkLiveRun(test: LiveTest, plan: LivePlan, { history: recorded
   const faults = measureFaultEffects(history);
   const check = (guarantee: Guarantee): Verdict =>
     ending.type === 'completed' ? guarantee.check(history) : checkIncomplete(guarantee, history, ending);
-  const verdicts = claim.guarantees.map((guarantee) => orUnknown(() => check(guarantee)));
-  const wantsFaults = plan.faults.length > 0 || plan.preset !== 'none';
-  const reason =
-    wantsFaults && verdicts.every(({ verdict }) => verdict !== 'violated') ? describeUnnoticed(faults) : undefined;
-  const guarantees = claim.guarantees.map((guarantee, i) => {
-    const { verdict, exercised } = verdicts[i]!;
-    const isVacuous = verdict === 'holds' && reason !== undefined;
-    return {
-      ...guarantee,
-      check: (): Verdict => (isVacuous ? { verdict: 'vacuous', exercised, reason } : verdicts[i]!),
-    };
-  });
-  const claimResult = checkClaim(history, { ...claim, guarantees, tradeoffs: [] });
-  return { ...claimResult, faults, errors: countErrors(history).slice(0, MAX_ERRORS) };
+  const guarantees = claim.guarantees.map((guarantee) => ({
+    ...guarantee,
+    check: () => orUnknown(() => check(guarantee)),
+  }));
+  const checked = checkClaim(history, { ...claim, guarantees, tradeoffs: [] });
+  const reason = plan.faults.length > 0 || plan.preset !== 'none' ? describeUnnoticed(faults) : undefined;
+  const { skippedFaults } = plan.live;
+  return {
+    ...(reason === undefined ? checked : untestedResult(checked, reason)),
+    ...(skippedFaults && { skippedFaults }),
+    faults,
+    errors: countErrors(history).slice(0, MAX_ERRORS),
+  };
 }
 
 function describeUnnoticed(faults: readonly FaultEffect[]): string | undefined {

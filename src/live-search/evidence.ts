@@ -17,6 +17,7 @@ import { claimOf, type LiveVerdict } from './check-run.ts';
 import type { LiveRunResult } from './live-result.ts';
 import { notesOn } from './live-text.ts';
 import { liveCaseCommand, type OpenedTest, titleOf } from './open-test.ts';
+import { describeSkipped } from '../claims/claim-result.ts';
 
 export type EvidencePaths = Pick<LiveRunResult, 'directory' | 'caseFile' | 'page'>;
 
@@ -116,7 +117,7 @@ async function writeFiles(directory: string, run: CheckedLiveRun): Promise<Evide
     claim: claimOf(test, ending),
     command: liveCaseCommand('replay', caseFile, test),
     live: {
-      notes: notesOn([{ ...verdict, ending }], test.expect ?? null),
+      notes: [...notesOn([{ ...verdict, ending }], test.expect ?? null), ...describeSkipped(verdict.skippedFaults), ...(verdict.caveats ?? [])],
       output: excerptOf(run),
       outputLines: logs.length,
     },

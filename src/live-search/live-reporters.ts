@@ -1,10 +1,10 @@
-import { scoreRuns } from '../claims/scorecard.ts';
+import { describeUnexpected } from '../claims/expected-verdict.ts';
 import { reportToGithub } from '../reporters/github.ts';
 import { reportAsJunit } from '../reporters/junit.ts';
 import type { ReporterName } from '../reporters/reporter.ts';
 import { violationsOf } from '../search/campaign/failure-groups.ts';
 import type { CiSummary, ReportedGroup } from '../search/campaign/summary.ts';
-import type { LiveResult } from './live-result.ts';
+import { type LiveResult, scoreOf, whyUnfinished } from './live-result.ts';
 import { formatLiveResult } from './live-text.ts';
 
 /** The formats of a live result, by the names of `--reporter`. */
@@ -15,10 +15,11 @@ export const LIVE_REPORTERS: Readonly<Record<ReporterName, (result: LiveResult, 
   github: (result) => reportToGithub(summaryOf(result)),
 };
 
-function summaryOf({ test, setting: name, faults, verdict, planned, runs }: LiveResult): CiSummary {
+function summaryOf(result: LiveResult): CiSummary {
+  const { test, setting: name, faults, verdict, expected, planned, runs } = result;
   const subject = { system: test, variant: name === 'default' ? null : name, pastContract: null };
   const preset = faults === 'live' ? 'live faults' : faults;
-  const score = scoreRuns(runs.map((run) => ({ seed: run.seed, claimResult: run })));
+  const score = scoreOf(result);
   const failing = runs.filter((run) => run.verdict === 'violated');
   const failures = failing.map(({ seed, caseFile, reproduce, ...claimResult }) => {
     return { seed, caseFile, reproduce, guarantees: violationsOf({ claimResult }).map(({ guarantee }) => guarantee) };
@@ -40,5 +41,7 @@ function summaryOf({ test, setting: name, faults, verdict, planned, runs }: Live
   const setting = { ...subject, preset, operations: score.availabilityCost.operations };
   const seeds = { first: runs[0]?.seed ?? 0, last: runs.at(-1)?.seed ?? 0 };
   const settings = [{ setting, seeds, score, marks: [], failures }];
-  return { verdict, planned, finished: runs.length, settings, failures: groups, broken: [], canary: null };
+  const incomplete = whyUnfinished(result) ?? null;
+  const unexpected = [describeUnexpected(expected, verdict) ?? []].flat();
+  return { verdict, incomplete, unexpected, planned, finished: runs.length, settings, failures: groups, broken: [], canary: null };
 }

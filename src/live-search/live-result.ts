@@ -1,4 +1,8 @@
 import type { VerdictKind } from '../checkers/verdict.ts';
+import type { ExpectedVerdict } from '../claims/expected-verdict.ts';
+import { partialScore, type Score, scoreRuns } from '../claims/scorecard.ts';
+import { liveKindOf } from '../live/fault-kinds.ts';
+import { whyIncomplete } from '../search/campaign/summary.ts';
 import type { Ending } from '../live/live-run.ts';
 import type { LiveVerdict } from './check-run.ts';
 
@@ -24,7 +28,7 @@ export interface LiveResult {
   /** The worst verdict of all runs, in the order violated, unknown, holds, vacuous. */
   readonly verdict: VerdictKind;
   /** The test's `expect`. */
-  readonly expected: 'holds' | 'violated' | null;
+  readonly expected: ExpectedVerdict | null;
   /** The name of the scenario, `none` without faults, or `live`. */
   readonly faults: string;
   /** Whether the user ended it early. */
@@ -37,4 +41,20 @@ export interface LiveResult {
 /** The message of a run that the test itself kept from finishing; undefined for any other run. */
 export function problemOf({ ending }: Pick<LiveRunResult, 'ending'>): string | undefined {
   return ending.type === 'failed' || ending.type === 'failed-to-start' ? ending.message : undefined;
+}
+
+/** Why the runs do not prove that anything holds; undefined if none is missing. */
+export function whyUnfinished({ interrupted, planned, runs }: LiveResult): string | undefined {
+  const ended = interrupted && runs.length < planned ? 'interrupted' : 'complete';
+  return whyIncomplete({ ended, planned, finished: runs.length, broken: 0 });
+}
+
+/** The combined results of all runs. */
+export function scoreOf(result: LiveResult): Score {
+  const runs = result.runs.map((run) => ({
+    seed: run.seed,
+    claimResult: run,
+    faults: run.faults.map(({ kind }) => liveKindOf(kind) ?? kind),
+  }));
+  return partialScore(scoreRuns(runs), whyUnfinished(result));
 }

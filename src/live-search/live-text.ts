@@ -1,11 +1,12 @@
 import { overallVerdict } from '../checkers/verdict.ts';
-import { type Score, scoreRuns } from '../claims/scorecard.ts';
+import { describeUnexpected } from '../claims/expected-verdict.ts';
+import type { Score } from '../claims/scorecard.ts';
 import { groupBy } from '../group-by.ts';
 import { countOfFaults } from '../report/faults.ts';
 import { formatScore } from '../reporters/text/scorecard.ts';
 import { clipped, countOf, countText, listText } from '../text/plain-text.ts';
 import { patternOf } from './client-error-counts.ts';
-import { type LiveResult, type LiveRunResult, problemOf } from './live-result.ts';
+import { type LiveResult, type LiveRunResult, problemOf, scoreOf } from './live-result.ts';
 import { titleOf } from './open-test.ts';
 
 const ERRORS_SHOWN = 3;
@@ -19,8 +20,7 @@ type NotedRun = Pick<LiveRunResult, 'verdict' | 'guarantees' | 'faults' | 'error
 export function notesOn(runs: readonly NotedRun[], expected: LiveResult['expected']): readonly string[] {
   const verdict = overallVerdict(runs.map((run) => run.verdict));
   const ended = runs.flatMap(({ ending }) => ('message' in ending ? [ending.message] : []));
-  const isUnexpected = expected !== null && verdict !== expected && (verdict === 'holds' || verdict === 'violated');
-  const advice = verdict === 'holds' ? '; more seeds or a longer run may find the violation' : '';
+  const unexpected = describeUnexpected(expected, verdict);
   return [
     ...describeFaults(
       verdict === 'holds' ? 'survived' : 'faults',
@@ -29,7 +29,7 @@ export function notesOn(runs: readonly NotedRun[], expected: LiveResult['expecte
     ...describeErrors(runs),
     ...(verdict === 'holds' ? describeAssumptions(runs) : []),
     ...ended,
-    ...(isUnexpected ? [`unexpected: the test expects "${expected}", but the verdict is "${verdict}"${advice}`] : []),
+    ...(unexpected === undefined ? [] : [unexpected]),
   ];
 }
 
@@ -78,12 +78,13 @@ function sumOf(items: readonly { readonly count: number }[]): number {
 }
 
 /** A result for the console: the scorecard, the notes, the first violation, and the files. */
-export function formatLiveResult({ test, setting, expected, runs }: LiveResult, isVerbose = false): string {
+export function formatLiveResult(result: LiveResult, isVerbose = false): string {
+  const { test, setting, expected, runs } = result;
   const [first, last] = [runs[0], runs.at(-1)];
   if (first === undefined || last === undefined) return '';
   const seeds = first.seed === last.seed ? `seed ${first.seed}` : `seeds ${first.seed}..${last.seed}`;
   const heading = `${titleOf(test, setting)}: ${countOf(runs.length, 'live run')}, ${seeds}`;
-  const score = scoreRuns(runs.map((run) => ({ seed: run.seed, claimResult: run })));
+  const score = scoreOf(result);
   // The message of a problem replaces the scorecard, which would only say `unknown`.
   const hasScore = problemOf(last) === undefined || runs.length > 1 || score.verdict === 'violated';
   const notes = [...(hasScore ? describeUnknown(score) : []), ...notesOn(runs, expected)];

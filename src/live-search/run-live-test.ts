@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { inspect } from 'node:util';
+import { describeSkipped, type SkippedFault } from '../claims/claim-result.ts';
 import { missingFor, unsupportedFaults } from '../live/doctor.ts';
 import { LIVE_KINDS, type LiveKind, liveKindOf } from '../live/fault-kinds.ts';
 import type { LivePlan } from '../live/live-run.ts';
@@ -95,23 +96,29 @@ export function plannerOf(
 ): (seed: number) => LivePlan {
   if (requested !== undefined && scenario !== undefined)
     throw new TypeError('faults and scenario are mutually exclusive');
-  const faults = scenario === undefined ? chooseFaults(session, requested) : [];
-  const planOf = (seed: number): LivePlan => {
+  const { faults, skipped } = scenario === undefined ? chooseFaults(session, requested) : { faults: [], skipped: [] };
+  const draw = (seed: number): LivePlan => {
     try {
       return planLive(session.test, { seed, durationMillis, faults, scenario: scenario?.scenario });
     } catch (error) {
       throw scenario?.locate(error) ?? error;
     }
   };
+  const planOf = (seed: number): LivePlan => {
+    const plan = draw(seed);
+    const reason = `${durationText(plan.live.durationMicros)} is too short for one fault of each kind`;
+    const late = faults.filter((kind) => plan.faults.every((fault) => liveKindOf(fault.kind) !== kind));
+    const skippedFaults = [...skipped, ...late.map((kind) => ({ kind, reason }))];
+    return skippedFaults.length === 0 ? plan : { ...plan, live: { ...plan.live, skippedFaults } };
+  };
   const plan = planOf(0);
   requireFaults(session, plan);
-  if (new Set(plan.faults.map(({ kind }) => kind)).size < faults.length)
-    session.onProgress?.(`warning: ${durationText(plan.live.durationMicros)} is too short for one fault of each kind`);
+  for (const line of describeSkipped(plan.live.skippedFaults)) session.onProgress?.(line);
   return planOf;
 }
 
-function chooseFaults(session: LiveSession, requested: LiveOptions['faults']): readonly LiveKind[] {
-  const { test, onProgress } = session;
+function chooseFaults(session: LiveSession, requested: LiveOptions['faults']): { readonly faults: readonly LiveKind[]; readonly skipped: readonly SkippedFault[] } {
+  const { test } = session;
   const unknown = requested?.find((kind) => !LIVE_KINDS.includes(kind));
   if (unknown !== undefined) throw new UnknownNameError('fault', unknown, LIVE_KINDS);
   const wanted = LIVE_KINDS.filter((kind) => (requested ?? test.faults).includes(kind));
@@ -120,10 +127,10 @@ function chooseFaults(session: LiveSession, requested: LiveOptions['faults']): r
   if (requested !== undefined || possible.length === 0) requireKinds(session, wanted);
   if (requested === undefined && possible.length === 0 && test.faults.length > 0)
     throw new ModuleError(`live runs have none of the faults of ${test.name}. Available: ${listText(LIVE_KINDS)}.`);
-  for (const kind of requested === undefined ? test.faults : [])
-    if (!possible.some((known) => known === kind))
-      onProgress?.(`skipped ${kind}: ${unsupported.get(kind as LiveKind) ?? 'only the simulation has it'}`);
-  return possible;
+  const skipped = (requested ?? test.faults)
+    .filter((kind) => !possible.some((known) => known === kind))
+    .map((kind) => ({ kind, reason: unsupported.get(kind as LiveKind) ?? 'only the simulation has it' }));
+  return { faults: possible, skipped };
 }
 
 /** @throws ModuleError if this machine does not support a fault of the plan */

@@ -60,14 +60,16 @@ function resultOf(
   planned: number,
   runs: readonly LiveRunResult[],
 ): LiveResult {
+  const interrupted = signal?.aborted === true;
+  const verdicts = runs.map(({ verdict }) => verdict);
   const lastPass = runs.findLast(({ verdict }) => verdict === 'holds');
   return {
     test: test.name,
     setting: test.setting,
-    verdict: overallVerdict(runs.map(({ verdict }) => verdict)),
+    verdict: overallVerdict(interrupted && runs.length < planned ? [...verdicts, 'unknown'] : verdicts),
     expected: test.expect ?? null,
     faults: faultsName(plan),
-    interrupted: signal?.aborted === true,
+    interrupted,
     planned,
     runs: runs.map((run) => (run.verdict === 'holds' && run !== lastPass ? { ...run, ...REMOVED } : run)),
   };

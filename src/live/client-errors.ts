@@ -27,9 +27,22 @@ export function isInvalidRequest(error: unknown): boolean {
   return isHttp ? INVALID_REQUEST.includes(error.status) : isClientBug(error);
 }
 
-/** Whether the `error` of a history entry is that of a `fetch` that could not connect. */
-export function isUnsent(error: unknown): boolean {
-  return typeof error === 'string' && error.startsWith('fetch failed: connect E');
+const CONNECT_CODES: readonly unknown[] = ['ECONNREFUSED', 'ENOTFOUND', 'UND_ERR_CONNECT_TIMEOUT'];
+
+/** The errors with which ioredis drops a request from its queue. They have no cause, and two have no class or code. */
+const IOREDIS_DROPPED = /^(Reached the max retries per request limit|Connection is closed\.|Stream isn't writeable)/;
+
+/**
+ * Whether an error shows that a library has given up a request for lack of a connection. After other errors, such as a
+ * timeout of its own, it may keep the request in a queue and send it later.
+ */
+export function isAbandoned(thrown: unknown, depth = 0): boolean {
+  if (!(thrown instanceof Error) || depth > MAX_WRAPPERS) return false;
+  const { syscall, code, errors, message, cause } = thrown as Error & Fields;
+  if (syscall === 'connect' || syscall === 'getaddrinfo' || CONNECT_CODES.includes(code)) return true;
+  if (IOREDIS_DROPPED.test(message)) return true;
+  const inner: readonly unknown[] = Array.isArray(errors) && errors.length > 0 ? errors : [cause];
+  return inner.every((error) => isAbandoned(error, depth + 1));
 }
 
 /** The text of an error and, for a bug in the client, the line of code that threw it. */

@@ -104,6 +104,8 @@ export interface FaultDefinition<Kind extends string, F extends FaultFields> {
   readonly lastsMicros?: number;
   /** Effect on the error of a clock: `amount` microseconds for an offset, `amount` millionths for a rate. */
   readonly clockError?: { readonly of: 'offset' | 'rate'; readonly isLasting?: true; readonly isBothWays?: true };
+  /** For a kind that depends on the system: the coverage mark that shows its effect, and what a run without it means. */
+  readonly takesEffect?: { readonly mark: string; readonly otherwise: string };
   /** Its fields in a plan, in addition to those of `Interval`. */
   readonly fields: F;
   draw(draw: Draw): Values<F>;

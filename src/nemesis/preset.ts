@@ -10,6 +10,8 @@ export interface Preset {
   readonly kinds: readonly FaultKind[];
   /** Kinds that are enabled in a few runs only. All of them together would stop every system. */
   readonly rareKinds: readonly FaultKind[];
+  /** Kinds that a test asks for, and that the simulation does not have. Results name them as skipped. */
+  readonly liveOnlyKinds?: readonly string[];
   readonly scopes: readonly Scope[];
   readonly shapes: readonly PartitionShape[];
   /** Whether each run enables a random subset of the kinds (swarm testing, Groce et al., ISSTA 2012). */

@@ -2,7 +2,6 @@ import type { FaultKind } from '../nemesis/faults/catalogue.ts';
 import type { PartitionShape } from '../nemesis/partition-shapes.ts';
 import { PRESETS } from '../nemesis/preset.ts';
 import type { PresetDefinition } from '../system/definition.ts';
-import type { EngineName } from './engines/engine.ts';
 
 /** The faults of links between nodes. */
 export const LINK_KINDS: readonly FaultKind[] = [
@@ -17,14 +16,10 @@ export const LINK_KINDS: readonly FaultKind[] = [
 ];
 const COMMON_KINDS: readonly FaultKind[] = [...LINK_KINDS, 'crash', 'restart-loop', 'pause', 'slow-cpu'];
 const CLOCK_KINDS: readonly FaultKind[] = ['clock-offset', 'clock-drift', 'clock-jump', 'clock-strobe'];
-const DISK_KINDS: readonly FaultKind[] = ['power-loss', 'mid-write-power-loss', 'slow-disk', 'stalled-disk'];
+export const DISK_KINDS: readonly FaultKind[] = ['power-loss', 'mid-write-power-loss', 'slow-disk', 'stalled-disk'];
 
-/** The faults that have an effect under each engine. */
-export const KINDS_OF_ENGINE: Readonly<Record<EngineName, readonly FaultKind[]>> = {
-  wasi: [...COMMON_KINDS, ...CLOCK_KINDS, ...DISK_KINDS],
-  supervisor: [...COMMON_KINDS, ...CLOCK_KINDS],
-  'real-time': COMMON_KINDS,
-};
+/** The faults that can be drawn for programs. Not every engine has clocks and disks. */
+export const NEMESIS_KINDS: readonly FaultKind[] = [...COMMON_KINDS, ...CLOCK_KINDS, ...DISK_KINDS];
 
 /** The four shapes of Maelstrom's `--nemesis partition`. */
 const MAELSTROM_SHAPES: readonly PartitionShape[] = ['random-node', 'halves', 'minority-third', 'majorities-ring'];
@@ -49,7 +44,7 @@ const ALIASES: Readonly<Record<string, readonly string[]>> = {
 
 /** The values of `--nemesis`. */
 export const NEMESIS_NAMES: readonly string[] = [
-  ...new Set([...Object.keys(ALIASES), ...KINDS_OF_ENGINE.wasi, ...SHAPES]),
+  ...new Set([...Object.keys(ALIASES), ...NEMESIS_KINDS, ...SHAPES]),
 ];
 
 /**
@@ -62,7 +57,7 @@ export function nemesisPreset(names: readonly string[], intervalMicros: number):
   const name = names.join('-');
   return {
     name: PRESETS.some((preset) => preset.name === name) ? `only-${name}` : name,
-    kinds: KINDS_OF_ENGINE.wasi.filter((kind) => (kind === 'partition' ? shapes.length > 0 : expanded.includes(kind))),
+    kinds: NEMESIS_KINDS.filter((kind) => (kind === 'partition' ? shapes.length > 0 : expanded.includes(kind))),
     shapes,
     scopes: ['node', 'node', 'minority', 'majority', 'all'],
     gapMicros: intervalMicros,

@@ -1,5 +1,5 @@
 import type { Guarantee } from '../checkers/guarantee.ts';
-import type { FaultKind } from '../nemesis/faults/catalogue.ts';
+import { definitionOf, type FaultKind, whyOnlyForModels } from '../nemesis/faults/catalogue.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import type { Plan } from '../search/plan.ts';
 import { type HostedSystem, type Run, runPhases, type SimulateOptions, SimulationError } from '../search/simulate.ts';
@@ -11,7 +11,7 @@ import { MICROS_PER_SECOND } from '../units.ts';
 import { phasesOf } from '../workloads/client-program.ts';
 import { Cluster } from './cluster.ts';
 import type { EngineChoice } from './engines/choose-engine.ts';
-import { KINDS_OF_ENGINE, LINK_KINDS, nemesisPreset } from './faults.ts';
+import { DISK_KINDS, LINK_KINDS, NEMESIS_KINDS, nemesisPreset } from './faults.ts';
 import { MISBEHAVIOR, MISBEHAVIOR_DECLARATION, withProtocol } from './misbehavior.ts';
 import type { ProgramOptions } from './options.ts';
 import { FINAL_OPERATIONS_MICROS, type ProgramWorkload } from './workloads/program-workload.ts';
@@ -107,6 +107,8 @@ function describeSystem(test: ProgramTest): System {
       hash: programs.map(({ hash }) => hash).join(),
       isExact: programs.every(({ engine }) => engine.isExact),
     },
+    whyImmune: (kind) =>
+      isWithoutLinks(test, kind) ? 'a single node has no links' : (whyEngineIgnores(test, kind) ?? whyOnlyForModels(kind)),
     // Every node gets a client, for the final reads.
     drawTopology: () => buildTopology(servers, { clients: Math.max(concurrency, nodes.length) }),
     build(_simulation, { topology }) {
@@ -127,24 +129,30 @@ function describeSystem(test: ProgramTest): System {
 }
 
 /** The faults of `--nemesis`; without it, all that have an effect, so that any preset can be chosen. */
-function allowedFaults(
-  { programs, options }: ProgramTest,
-  named: readonly FaultKind[] | undefined,
-): readonly FaultKind[] {
-  const engineWithout = (kind: FaultKind) =>
-    programs.find(({ engine }) => !KINDS_OF_ENGINE[engine.name].includes(kind))?.engine;
-  if (named === undefined) return KINDS_OF_ENGINE.wasi.filter((kind) => engineWithout(kind) === undefined);
+function allowedFaults(test: ProgramTest, named: readonly FaultKind[] | undefined): readonly FaultKind[] {
+  if (named === undefined) return NEMESIS_KINDS.filter((kind) => whyEngineIgnores(test, kind) === undefined);
   for (const kind of named) {
-    if (options.nodes.length === 1 && LINK_KINDS.includes(kind))
+    if (isWithoutLinks(test, kind))
       throw new ModuleError(`the fault ${kind} would have no effect on a single node; remove it, or add nodes.`);
-    const engine = engineWithout(kind);
-    if (engine === undefined) continue;
-    const lack = KINDS_OF_ENGINE.supervisor.includes(kind) ? "uses the machine's clock" : 'simulates no disk';
-    throw new ModuleError(
-      `the fault ${kind} would have no effect, since the engine ${engine.name} ${lack}; remove it.`,
-    );
+    const reason = whyEngineIgnores(test, kind);
+    if (reason !== undefined)
+      throw new ModuleError(`the fault ${kind} would have no effect, since ${reason}; remove it.`);
   }
   return named;
+}
+
+function isWithoutLinks({ options }: ProgramTest, kind: FaultKind): boolean {
+  return options.nodes.length === 1 && LINK_KINDS.includes(kind);
+}
+
+function whyEngineIgnores({ programs }: ProgramTest, kind: FaultKind): string | undefined {
+  const { group, family = '' } = definitionOf(kind);
+  const needsDisk = DISK_KINDS.includes(kind) || kind.includes('disk') || family.startsWith('disk');
+  for (const { engine } of programs) {
+    if (group === 'clock' && engine.name === 'real-time') return `the engine ${engine.name} uses the machine's clock`;
+    if (needsDisk && engine.name !== 'wasi') return `the engine ${engine.name} simulates no disk`;
+  }
+  return undefined;
 }
 
 function microsOf(seconds: number): number {

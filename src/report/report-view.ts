@@ -105,8 +105,10 @@ export interface OtherRuns {
   readonly results: readonly RunResult[];
 }
 
-/** Further measurements on the index page. */
+/** Further facts on the index page. */
 export interface Measured {
+  /** Why the runs do not prove that anything holds, such as an interruption. */
+  readonly incomplete?: string | undefined;
   readonly recall?: RecallSummary;
   readonly boundary?: readonly BoundaryRow[];
   readonly other?: OtherRuns;

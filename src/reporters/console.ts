@@ -23,6 +23,7 @@ export function reportOnConsole(
   const details = isVerbose ? [...scorecards, ...everyRun] : describeExamples(summary);
   const lines = [
     ...(failures.length === 0 ? scorecards : [...overview, '', ...details]),
+    ...summary.unexpected,
     ...(canary === null ? [] : [describeCanary(canary)]),
     ...(report === null ? [] : [`report: ${report}`]),
   ];

@@ -1,3 +1,4 @@
+import { describeSkipped } from '../claims/claim-result.ts';
 import type { CiSummary, ReportedGroup, SettingScore } from '../search/campaign/summary.ts';
 import { describeGroup, titleOf } from './text/group-text.ts';
 import { nameSetting, replayCommand } from './text/reproduce.ts';
@@ -33,6 +34,7 @@ export function reportToGithub(summary: CiSummary): string {
       title: `canary ${nameSetting(canary.setting)} was not detected`,
       message: `${canary.guarantee} was not violated in ${count(canary.runs, 'run')}.`,
     });
+  for (const message of summary.unexpected) errors.push({ level: 'error', title: 'unexpected verdict', message });
   const closing: Annotation = { level: 'notice', title: 'capcheck', message: describeCampaign(summary) };
   return [...limit(errors), ...limit(settings.flatMap(annotateDoubts)), closing].map(formatCommand).join('');
 }
@@ -47,11 +49,15 @@ function annotateGroup(group: ReportedGroup): Annotation {
 }
 
 function annotateDoubts({ setting, score }: SettingScore): readonly Annotation[] {
-  return score.guarantees.flatMap(({ name, verdict, reason = '' }): readonly Annotation[] =>
+  const skipped = describeSkipped(score.skippedFaults).map(
+    (message): Annotation => ({ level: 'warning', title: `${nameSetting(setting)}: skipped faults`, message }),
+  );
+  const doubts = score.guarantees.flatMap(({ name, verdict, reason = '' }): readonly Annotation[] =>
     verdict === 'unknown' || verdict === 'vacuous'
       ? [{ level: 'warning', title: `${nameSetting(setting)}: ${name} is ${verdict}`, message: reason }]
       : [],
   );
+  return [...doubts, ...skipped];
 }
 
 function describeCampaign({ verdict, planned, finished, failures }: CiSummary): string {

@@ -31,6 +31,10 @@ export interface RunDocument {
   readonly ended: StopReason;
   /** Whether the user ended it early. */
   readonly interrupted: boolean;
+  /** Why nothing is said to hold, such as an interruption or runs that ended in an error; otherwise null. */
+  readonly incomplete: string | null;
+  /** A sentence for each test whose verdict is the opposite of its `expect`. */
+  readonly unexpected: readonly string[];
   readonly runs: { readonly planned: number; readonly finished: number };
   readonly results: readonly ResultEntry[];
   readonly failures: readonly GroupEntry[];
@@ -53,6 +57,8 @@ function composeDocument(summary: CampaignSummary): RunDocument {
     codeVersion,
     ended,
     interrupted: ended === 'interrupted',
+    incomplete: summary.incomplete,
+    unexpected: summary.unexpected,
     runs: { planned, finished },
     results: settings.map(({ setting, seeds, score, marks, failures: failing }) => {
       const { operations: _, ...what } = setting;

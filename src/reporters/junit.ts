@@ -42,19 +42,33 @@ export function reportAsJunit(summary: CiSummary): string {
   return `${lines.join('\n')}\n`;
 }
 
-function composeSuites({ settings, failures, broken, canary }: CiSummary): readonly Suite[] {
+function composeSuites(summary: CiSummary): readonly Suite[] {
+  const { settings, failures, broken, canary } = summary;
   const brokenRuns = groupBy(broken, ({ request }) => settingKey(settingOf(request)));
   const checked = settings.map((scored): Suite => {
     const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
     brokenRuns.delete(settingKey(scored.setting));
     const guarantees = scored.score.guarantees.map((guarantee) => composeCase(guarantee, scored, failures));
-    return { name: nameSetting(scored.setting), cases: [...guarantees, ...own.map(composeBroken)] };
+    const skipped = (scored.score.skippedFaults ?? []).map(
+      ({ kind, reason }): Case => ({ name: `fault ${kind}`, outcome: 'skipped', title: reason }),
+    );
+    return { name: nameSetting(scored.setting), cases: [...guarantees, ...skipped, ...own.map(composeBroken)] };
   });
   const unchecked = [...brokenRuns.values()].map((runs): Suite => ({
     name: runs.slice(0, 1).map(nameOfBroken).join(''),
     cases: runs.map(composeBroken),
   }));
-  return [...checked, ...unchecked, ...(canary === null ? [] : [composeCanary(canary)])];
+  return [...checked, ...unchecked, ...(canary === null ? [] : [composeCanary(canary)]), ...composeProblems(summary)];
+}
+
+/** The reasons for a nonzero exit code that no other test case shows. CI servers pass a file without failures and errors. */
+function composeProblems({ verdict, settings, broken, incomplete, unexpected }: CiSummary): readonly Suite[] {
+  const isShown = settings.some(({ score }) => score.guarantees.some((one) => one.verdict === 'unknown'));
+  const cases = unexpected.map((title): Case => ({ name: 'expected verdict', outcome: 'error', title }));
+  if (verdict === 'vacuous') cases.push({ name: 'tests something', outcome: 'error', title: 'the verdict is vacuous' });
+  if (incomplete !== null && !isShown && broken.length === 0)
+    cases.push({ name: 'is complete', outcome: 'error', title: incomplete });
+  return cases.length === 0 ? [] : [{ name: 'capcheck', cases }];
 }
 
 function nameOfBroken({ request }: BrokenRun): string {

@@ -116,6 +116,7 @@ export class ExhaustiveTally {
   readonly guarantees: Map<string, GuaranteeTally> = new Map();
   /** The first schedule that violated a guarantee. None with fewer deviations does. */
   violation: Schedule | undefined = undefined;
+  isInterrupted = false;
 
   add(schedule: Schedule): void {
     const { deviations, claimResult, workloads, deviable } = schedule;
@@ -128,7 +129,13 @@ export class ExhaustiveTally {
   }
 
   get verdict(): VerdictKind {
-    return overallVerdict([...this.guarantees.values()].map(({ runs }) => verdictOf(runs)));
+    return overallVerdict([...this.guarantees.values()].map(({ runs }) => this.verdictOf(runs)));
+  }
+
+  /** The worst verdict of the schedules. After an interruption, the others may have violated what held so far. */
+  verdictOf(runs: Readonly<Record<VerdictKind, number>>): VerdictKind {
+    const seen = (['holds', 'violated', 'unknown', 'vacuous'] as const).filter((kind) => runs[kind] > 0);
+    return overallVerdict(this.isInterrupted ? [...seen, 'unknown'] : seen);
   }
 
   #count(name: string, kind: VerdictKind, exercised: Exercised): void {
@@ -138,11 +145,4 @@ export class ExhaustiveTally {
     tally.runs[kind]++;
     for (const [what, times] of Object.entries(exercised)) tally.exercised[what] = (tally.exercised[what] ?? 0) + times;
   }
-}
-
-/**
- * The verdict on several schedules: violated if any is, else unknown if any is, else holds if any holds, else vacuous.
- */
-export function verdictOf(runs: Readonly<Record<VerdictKind, number>>): VerdictKind {
-  return overallVerdict((['holds', 'violated', 'unknown', 'vacuous'] as const).filter((kind) => runs[kind] > 0));
 }

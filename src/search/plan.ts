@@ -5,6 +5,7 @@ import type { Deviation } from '../simulation/deviations.ts';
 import type { PriorityPlan } from '../simulation/link-priorities.ts';
 import type { Topology } from '../simulation/topology.ts';
 import type { PlannedOperation } from '../workloads/planned-operation.ts';
+import type { SkippedFault } from '../claims/claim-result.ts';
 
 /** The input of a run: the same plan and code always give the same run. Plain data (JSON). */
 export interface Plan {
@@ -40,7 +41,13 @@ export interface Plan {
   /** Marks the plan of a program, and has the options of its test. It never names the program or its arguments. */
   readonly program?: RecordedOptions;
   /** Marks the plan of a live run: the setting of the test file, the duration, and a client's mean pause. */
-  readonly live?: { readonly setting: string; readonly durationMicros: number; readonly paceMicros: number };
+  readonly live?: {
+    readonly setting: string;
+    readonly durationMicros: number;
+    readonly paceMicros: number;
+    /** The requested kinds of faults that the plan lacks. */
+    readonly skippedFaults?: readonly SkippedFault[];
+  };
 }
 
 /** A time at which the run gets a new seed. Steady latencies end there. */

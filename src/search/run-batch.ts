@@ -7,6 +7,7 @@ import { type CheckedRun, runPlan } from './run-plan.ts';
 import type { RunResult } from './run-result.ts';
 import type { System } from '../system/system.ts';
 import { systemNamed } from '../system/look-up.ts';
+import { withSkippedFaults } from './skipped-faults.ts';
 
 /** The result of a run that was drawn from a request, with all fields of the request. */
 export interface SeedResult extends RunResult {
@@ -49,7 +50,8 @@ export function runBatch(systems: readonly System[], requests: readonly PlanRequ
     try {
       const system = systemNamed(systems, request.system);
       const kept = keptRuns.get(system);
-      const checked = runPlan(system, drawPlan(system, request), { trace: kept !== undefined });
+      const plan = drawPlan(system, request);
+      const checked = withSkippedFaults(system, runPlan(system, plan, { trace: kept !== undefined }));
       const { result } = checked;
       if (kept?.size === 0 || result.claimResult.verdict === 'violated') kept?.set(result.digest, checked);
       return { result: { ...result, operations: request.operations, claimResult: shortenResult(result.claimResult) } };

@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { validateResultsLine } from './campaign/results-line.ts';
+import { RunNumbers } from './campaign/campaign.ts';
+import { type ResultsLine, validateResultsLine } from './campaign/results-line.ts';
+import { whyIncomplete } from './campaign/summary.ts';
 import { CaseError } from './case-file.ts';
 import type { RunResult } from './run-result.ts';
 import { writeAtomically } from '../write-atomically.ts';
@@ -7,14 +9,23 @@ import { writeAtomically } from '../write-atomically.ts';
 /** Name of the results file beside a report. */
 export const RESULTS_FILE = 'results.jsonl';
 
-/** A line of stored results. A campaign's file also has a head and broken runs. */
-interface StoredLine extends RunResult {
-  readonly kind: 'result' | 'campaign' | 'broken';
+/** The runs of a report. */
+export interface StoredResults {
+  readonly results: readonly RunResult[];
+  /** Why they do not prove that anything holds; see `whyIncomplete`. */
+  readonly incomplete: string | undefined;
 }
 
+/** A line of stored results. A campaign's file has a head and broken runs instead of an `incomplete` line. */
+type StoredLine = ResultsLine | { readonly kind: 'incomplete'; readonly reason: string };
+
 /** Writes the results of all runs beside a report, one per line, so that the report can be generated again. */
-export function writeResults(path: string, results: readonly RunResult[]): void {
-  writeAtomically(path, results.map((result) => `${JSON.stringify({ kind: 'result', ...result })}\n`).join(''));
+export function writeResults(path: string, results: readonly RunResult[], incomplete?: string): void {
+  const lines = [
+    ...results.map((result) => ({ kind: 'result', ...result })),
+    ...(incomplete === undefined ? [] : [{ kind: 'incomplete', reason: incomplete }]),
+  ];
+  writeAtomically(path, lines.map((line) => `${JSON.stringify(line)}\n`).join(''));
 }
 
 /**
@@ -22,23 +33,31 @@ export function writeResults(path: string, results: readonly RunResult[]): void 
  *
  * @throws CaseError for an invalid line; the message has the file and the line
  */
-export function readResults(path: string): readonly RunResult[] {
-  return readFileSync(path, 'utf8')
+export function readResults(path: string): StoredResults {
+  const lines = readFileSync(path, 'utf8')
     .split('\n')
-    .flatMap((line, i) => (line === '' ? [] : parseResult(path, line, i + 1)));
+    .flatMap((line, i) => (line === '' ? [] : [parseLine(path, line, i + 1)]));
+  const results = lines.flatMap(({ kind, ...result }) => (kind === 'result' ? [result as RunResult] : []));
+  const head = lines.find((line) => line.kind === 'campaign');
+  const broken = lines.filter(({ kind }) => kind === 'broken').length;
+  const finished = results.length + broken;
+  const planned = head === undefined ? finished : new RunNumbers(head).countInShard(head.shard);
+  const ended = finished < planned ? 'incomplete' : 'complete';
+  const recorded = lines.find((line) => line.kind === 'incomplete')?.reason;
+  return { results, incomplete: recorded ?? whyIncomplete({ ended, planned, finished, broken }) };
 }
 
-function parseResult(path: string, line: string, number: number): readonly RunResult[] {
+function parseLine(path: string, line: string, number: number): StoredLine {
   let parsed: unknown;
   try {
     parsed = JSON.parse(line);
   } catch {
     throw new CaseError(path, `line ${number} is not valid JSON; expected the result of a run.`);
   }
-  const { kind, ...result } = (typeof parsed === 'object' && parsed !== null ? parsed : {}) as Partial<StoredLine>;
-  if (kind === 'campaign' || kind === 'broken') return [];
+  const { kind, reason } = Object(parsed) as { readonly kind?: unknown; readonly reason?: unknown };
+  if (kind === 'incomplete') return { kind, reason: String(reason) };
   // Only campaigns need the requested number of operations.
-  const checked = validateResultsLine({ kind, operations: 1, ...result });
+  const checked = validateResultsLine({ ...(kind === 'result' && { operations: 1 }), ...Object(parsed) });
   if ('problem' in checked) throw new CaseError(path, `line ${number} is not a valid run result: ${checked.problem}.`);
-  return [result as RunResult];
+  return parsed as ResultsLine;
 }

@@ -126,8 +126,17 @@ export interface ProcessExit {
   readonly error?: unknown;
 }
 
+/** Running totals of what a client has done with its sockets. */
+export interface SocketCounts {
+  /** Attempts to connect. */
+  connects: number;
+  /** Writes to established connections. */
+  writes: number;
+}
+
 /** Node code on a machine, with its own modules, globals, timers and sockets. */
 export interface SimulatedProcess {
+  readonly sockets: Readonly<SocketCounts>;
   /**
    * Runs `action` in the process, in an event of its own whose random decisions are keyed by the caller. The future
    * resolves when the result settles; it never does if the process ends first.

@@ -1,3 +1,4 @@
+import type { ExpectedVerdict } from '../claims/expected-verdict.ts';
 import type { Claim } from '../claims/vocabulary.ts';
 import type { FaultKind } from '../nemesis/faults/catalogue.ts';
 import type { TimeWindow } from '../simulation/deviations.ts';
@@ -100,11 +101,15 @@ export interface System {
   readonly defaults?: { readonly preset: string; readonly operations: number };
   /** Conditions that `capcheck explain` removes in turn, besides faults and operations. */
   readonly conditions?: readonly Condition[];
+  /** The verdict that a test expects. Commands point out the opposite one, and then do not exit with 0. */
+  readonly expectedVerdict?: ExpectedVerdict;
   readonly program?: ProgramFacts;
   /** Start times of the heal, the quiet period and the final operations, and the end. */
   readonly phases: Phases;
   /** The servers that a fault kind may affect, if not all: clock faults may affect only time masters, for example. */
   faultTargets?(kind: FaultKind, topology: Topology): readonly string[];
+  /** Why a kind of fault cannot affect this system, even in a scenario; undefined if it can. */
+  whyImmune?(kind: FaultKind): string | undefined;
   /** Draws a set of servers that suffices for progress. Default: a majority of the voters and all non-voters. */
   drawCore?(random: Random, topology: Topology): readonly string[];
   drawTopology(random: Random): Topology;

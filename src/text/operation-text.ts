@@ -58,10 +58,10 @@ const COUNTER = /^(?:attempts|retries|throttled)$/;
  */
 export function extraText(fields: Readonly<Record<string, unknown>>, isSimulated: boolean): string {
   return Object.entries(fields)
-    .filter(([name, value]) => name !== 'client' && name !== 'key' && value !== false)
+    .filter(([name, value]) => name !== 'client' && name !== 'key' && (name === 'sent' ? value === false : value !== false))
     .filter(([, value]) => !Array.isArray(value) || value.length > 0)
     .map(([name, value]) => {
-      if (name === 'unasked') return 'no request was sent';
+      if (name === 'unasked' || name === 'sent') return 'no request was sent';
       if (name === 'node') return phrase`served by ${value}`;
       if (name === 'underLease' && Array.isArray(value)) return `under ${listText(value.map(leaseText))}`;
       if (value === true) return counterWords(name).replace(/^is |\?$/g, '');

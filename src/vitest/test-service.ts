@@ -3,10 +3,13 @@ import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
 import { describeVerdict } from '../claims/assert-holds.ts';
+import { describeSkipped } from '../claims/claim-result.ts';
+import { describeUnexpected } from '../claims/expected-verdict.ts';
 import { type ScoredRun, scoreRuns } from '../claims/scorecard.ts';
 import { loadCatalog } from '../search/catalog.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { runPlan } from '../search/run-plan.ts';
+import { withSkippedFaults } from '../search/skipped-faults.ts';
 import { shellWord } from '../text/plain-text.ts';
 
 /** Options of `testService`. */
@@ -17,7 +20,8 @@ export interface TestServiceOptions {
 
 /**
  * Declares a test without a timeout that runs a test file, as `capcheck run FILE` does. It fails at the first
- * violation, with the command that saves a case and a page, and also if no run tested anything.
+ * violation, with the command that saves a case and a page, and also if no run tested anything. If the file has
+ * `expect: 'violated'`, it passes at the first violation instead, and fails without one.
  *
  * @param file a URL, or a path from the working directory
  */
@@ -36,8 +40,9 @@ async function checkService(path: string, [first, last]: readonly [number, numbe
   for (let seed = first; seed <= last; seed++) {
     // A run blocks the thread, and vitest's own messages time out if they wait for too many.
     await setImmediate();
-    const { result } = runPlan(system!, drawPlan(system!, { ...system!.defaults, seed }));
+    const { result } = withSkippedFaults(system!, runPlan(system!, drawPlan(system!, { ...system!.defaults, seed })));
     const violated = result.claimResult.guarantees.find(({ verdict }) => verdict.verdict === 'violated');
+    if (violated !== undefined && system!.expectedVerdict === 'violated') return [];
     if (violated !== undefined)
       throw new Error(
         `seed ${seed}: ${violated.name} ${describeVerdict(violated.verdict)}\n` +
@@ -45,8 +50,10 @@ async function checkService(path: string, [first, last]: readonly [number, numbe
       );
     runs.push(result);
   }
-  const { verdict, guarantees, caveats = [] } = scoreRuns(runs);
-  if (verdict === 'holds') return caveats;
+  const { verdict, guarantees, skippedFaults, caveats = [] } = scoreRuns(runs);
+  const skipped = describeSkipped(skippedFaults);
+  const unexpected = describeUnexpected(system!.expectedVerdict, verdict);
+  if (verdict === 'holds' && unexpected === undefined) return [...skipped, ...caveats];
   const reasons = guarantees.flatMap(({ name, reason }) => (reason === undefined ? [] : [`${name}: ${reason}`]));
-  throw new Error([`the verdict of ${runs.length} runs is ${verdict}`, ...reasons].join('\n  '));
+  throw new Error([unexpected ?? `the verdict of ${runs.length} runs is ${verdict}`, ...reasons, ...skipped].join('\n  '));
 }

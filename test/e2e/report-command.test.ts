@@ -28,7 +28,7 @@ test('regenerates byte-identical pages from stored results and cases', async () 
 test('stored results round-trip, and an invalid line is rejected with its number', () => {
   const path = join(temporaryFolder(), 'results.jsonl');
   writeResults(path, [sampleResult(), sampleDynamoResult()]);
-  expect(readResults(path)).toEqual(JSON.parse(JSON.stringify([sampleResult(), sampleDynamoResult()])));
+  expect(readResults(path).results).toEqual(JSON.parse(JSON.stringify([sampleResult(), sampleDynamoResult()])));
   writeResults(path, [JSON.parse('{"seed":1}')]);
   expect(() => readResults(path)).toThrow(/line 1 is not a valid run result/);
 });

@@ -41,6 +41,8 @@ export interface Windows {
   readonly unrecognized: readonly string[];
   /** Whether an operation succeeded, or failed with an expected error. */
   readonly isAnswered: (attempt: Attempt) => boolean;
+  /** Whether an operation is declared with rejections, so that it also fails in a healthy system. */
+  readonly hasRejections: (f: string) => boolean;
 }
 
 /** Arranges the operations of a history by its faults. */
@@ -86,6 +88,7 @@ export function windowsOf(log: OutcomeLog, options: ProgressOptions): Windows {
     attempts,
     faults,
     unrecognized: [...new Set(entries.filter((_, position) => isUnknown[position]).map(({ f }) => f))],
+    hasRejections: (f) => (declared.get(f)?.rejections?.length ?? 0) > 0,
     isAnswered: ({ f, outcome, errors }) =>
       outcome === 'ok' ||
       errors.some((name) => expected.has(name) || declared.get(f)?.rejections?.map(errorName).includes(name) === true),

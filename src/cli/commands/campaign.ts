@@ -81,7 +81,7 @@ async function campaign(
   const file = await openOrClose(() => openCampaign(catalog, resultsPath(options.out), systems, options), remote);
   try {
     if (file.wasTorn) note(`the last line of ${file.path} was truncated; its run will be repeated.`);
-    const planned = countRuns(file);
+    const planned = file.numbers.countInShard(file.head.shard);
     const ended = await runWithProgress(
       {
         requests: missingRequests(file),
@@ -124,12 +124,6 @@ function* missingRequests(file: ResultsFile): Generator<PlanRequest> {
   const { numbers, head } = file;
   for (let number = 0; number < numbers.total; number++)
     if (numbers.isInShard(number, head.shard) && !file.has(number)) yield numbers.requestOf(number);
-}
-
-function countRuns({ numbers, head }: ResultsFile): number {
-  let runs = 0;
-  for (let number = 0; number < numbers.total; number++) if (numbers.isInShard(number, head.shard)) runs++;
-  return runs;
 }
 
 function isCanary({ head }: ResultsFile, outcome: RunOutcome): boolean {

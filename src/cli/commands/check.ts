@@ -22,7 +22,7 @@ import { withProgressLines } from '../still-working.ts';
 import { WriteError, writingTo } from '../../write-atomically.ts';
 import type { LoadCatalog } from '../../search/catalog.ts';
 import type { Check, CheckOptions, Finding } from '../check-types.ts';
-import { formatProgress, progressGuarantees } from '../progress-check.ts';
+import { formatProgress, outageOption, progressGuarantees } from '../progress-check.ts';
 import { type Progress, progressOf } from '../../checkers/progress/measure-progress.ts';
 import { OutcomeLog } from '../../history/outcome-log.ts';
 import { groupBy } from '../../group-by.ts';
@@ -129,6 +129,7 @@ async function prepareJob(
   const chosen = await chooseCheck({ ...options, ...inferred?.options }, load, {
     onAssumedTimeUnit,
     onOutcomes,
+    ...outageOption(options),
     onEarlyVerdict,
     loadSpec,
     ...(input && { live: () => input.take() }),

@@ -35,6 +35,7 @@ import { EXIT_INTERNAL, exitCodeOf, type Terminal } from '../terminal.ts';
 import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 import type { System } from '../../system/system.ts';
 import { isRealTime, systemNamed } from '../../system/look-up.ts';
+import { withSkippedFaults } from '../../search/skipped-faults.ts';
 
 interface ReplayOptions extends PlanOptions {
   readonly seed?: string;
@@ -199,7 +200,7 @@ function fromSeed(catalog: Catalog, name: string, seed: string, options: ReplayO
     throw new UsageError('replaying a seed requires --faults PRESET (see `capcheck list`) or --past-contract.');
   const system = systemNamed(catalog.systems, setting.system);
   const plan = drawPlan(system, { ...setting, seed: parseSeed('--seed', seed) });
-  return { system, run: (how) => runPlan(system, plan, how), expected: runPlan(system, plan).run };
+  return { system, run: (how) => withSkippedFaults(system, runPlan(system, plan, how)), expected: runPlan(system, plan).run };
 }
 
 function writeTrace(path: string, { run }: CheckedRun): void {

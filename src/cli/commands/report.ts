@@ -5,9 +5,8 @@ import type { FailureCase, Measured, OtherRuns } from '../../report/report-view.
 import { writeReport } from '../../report/write-report.ts';
 import { hasRecording, readCase, validateFile } from '../../search/case-file.ts';
 import { explanationBeside, explanationPath } from '../../search/explain/explanation.ts';
-import type { RunResult } from '../../search/run-result.ts';
 import { compileSchema, COUNTS, fields, listOf } from '../../search/schemas.ts';
-import { readResults, RESULTS_FILE } from '../../search/stored-results.ts';
+import { readResults, RESULTS_FILE, type StoredResults } from '../../search/stored-results.ts';
 import { addOptions, type OptionEntry, UsageError } from '../arguments.ts';
 import { prepareDirectory } from '../campaign-options.ts';
 import { loadFailureCase } from '../failing-case.ts';
@@ -68,7 +67,7 @@ async function report(
     (path) => unlessDamaged(path, () => rerun(catalog, path, terminal, unlessDamaged)) ?? [],
   );
   const stored = storedResults(directory);
-  const results = stored ?? failures.map(({ result }) => result);
+  const results = stored?.results ?? failures.map(({ result }) => result);
   if (results.length === 0 && failures.length === 0 && damaged.length > 0) return EXIT_USAGE;
   if (failures.length + results.length === 0)
     throw new UsageError(
@@ -77,6 +76,7 @@ async function report(
   const { out = directory, compare } = options;
   const measured = {
     ...readMeasured(directory, unlessDamaged),
+    incomplete: stored?.incomplete,
     ...(compare === undefined ? {} : { other: readOther(compare) }),
   };
   prepareDirectory(out);
@@ -88,14 +88,17 @@ async function report(
 }
 
 /** The stored results; undefined if there are none. */
-function storedResults(directory: string): readonly RunResult[] | undefined {
+function storedResults(directory: string): StoredResults | undefined {
   const stored = [RESULTS_FILE, CAMPAIGN_FILE].map((name) => join(directory, name)).filter((path) => existsSync(path));
-  return stored.length === 0 ? undefined : stored.flatMap(readResults);
+  if (stored.length === 0) return undefined;
+  const files = stored.map(readResults);
+  const [incomplete] = files.flatMap((file) => file.incomplete ?? []);
+  return { results: files.flatMap(({ results }) => results), incomplete };
 }
 
 /** Results for a comparison. They are named after their folder, since its path differs between machines. */
 function readOther(directory: string): OtherRuns {
-  const results = storedResults(directory);
+  const results = storedResults(directory)?.results;
   if (results === undefined)
     throw new UsageError(`--compare ${directory}: found neither ${RESULTS_FILE} nor ${CAMPAIGN_FILE}.`);
   return { name: basename(resolve(directory)), results };

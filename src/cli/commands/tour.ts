@@ -236,7 +236,7 @@ function describeFound(
 }
 
 /** One line for each system, and the next commands to try. */
-function describeSystems({ systems, failures, finished, report }: CampaignSummary): string {
+function describeSystems({ systems, failures, finished, report, verdict }: CampaignSummary): string {
   const rows = systems.map(({ system, cap, score }) => {
     const { operations, answered } = score.availabilityCost;
     return [
@@ -248,10 +248,11 @@ function describeSystems({ systems, failures, finished, report }: CampaignSummar
     ];
   });
   const broken = failures.map(({ signature, reproduce }) => `${signature.guarantee} was violated: ${reproduce}`);
+  const outcome = verdict === 'holds' ? 'Every guarantee held in' : `The verdict is ${verdict} after`;
   const closing =
     broken.length > 0
       ? broken
-      : [`Every guarantee held in ${count(finished, 'run')}. Full report: ${report ?? 'no report was written'}`];
+      : [`${outcome} ${count(finished, 'run')}. Full report: ${report ?? 'no report was written'}`];
   const next = [
     'Next: npx capcheck list                                  list systems, presets and incidents',
     `      npx capcheck run ${(systems.find(({ cap }) => cap === 'AP') ?? systems[0])?.system} --faults split-brain --seeds 1..300`,

@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as yieldTurn, setTimeout as sleep } from 'node:timers/promises';
-import { ClientContract, type Functions, type Outcome, setupErrorOf } from '../../service/harness/client-functions.ts';
+import { ClientContract, type Functions, type Outcome, setupFailureOf } from '../../service/harness/client-functions.ts';
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/liveness/recovery.ts';
 import type { ClientContext } from '../../service/harness/test-definition.ts';
 import type { Completion, DrawnOperation } from '../../workloads/planned-operation.ts';
@@ -11,6 +11,7 @@ import type { LivePlan } from '../live-run.ts';
 import type { LiveTest } from '../live-test.ts';
 import { within } from '../within.ts';
 import type { Journal } from './journal.ts';
+import { countingSockets } from './socket-counts.ts';
 import { WarmUp } from './warm-up.ts';
 
 /** Pause of a client after an error, so that a failed node doesn't fill the history with failed operations. */
@@ -109,6 +110,7 @@ class Client {
   readonly #contract: ClientContract;
   readonly #context: ClientContext;
   readonly #random: Random;
+  readonly #sockets = { connects: 0, writes: 0 };
   #process: number;
   #session: Session | undefined;
   /** The picks of the current operation. Its retries repeat them, so that a healthy node cannot hide a hung one. */
@@ -117,7 +119,7 @@ class Client {
 
   constructor(shared: Shared, index: number, random: Random) {
     this.#shared = shared;
-    this.#contract = new ClientContract(shared.test);
+    this.#contract = new ClientContract(shared.test, this.#sockets);
     this.#context = this.#contract.context(index, (bound) => random.below(bound));
     this.#random = random;
     this.#process = index;
@@ -127,8 +129,8 @@ class Client {
   async perform([f, value]: DrawnOperation, timeoutMillis: number, isFinal = false): Promise<Attempt> {
     const { journal, warmUp, count, pending } = this.#shared;
     const invoke = (): void => journal.record(this.#process, 'invoke', f, value, isFinal ? { 'final?': true } : {});
-    const complete = ({ type, value: result, error }: Completion, outcome: Outcome, fields = {}): Attempt => {
-      journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...fields });
+    const complete = ({ type, value: result, error, extra }: Completion, outcome: Outcome, fields = {}): Attempt => {
+      journal.record(this.#process, type, f, result, { ...(error !== undefined && { error }), ...extra, ...fields });
       if (type === 'info') this.#process += count;
       const reason: unknown = outcome?.status === 'rejected' ? outcome.reason : undefined;
       const hasFailed = type !== 'ok' && !isRejection(reason);
@@ -143,9 +145,7 @@ class Client {
     this.#contract.assertValid();
     if (setup?.status !== 'fulfilled') {
       invoke();
-      // It had no effect, which spares checkers much work. But a final `fail` could pass for an answer.
-      const completion = { type: isFinal ? 'info' : 'fail', value, error: setupErrorOf(setup) } as const;
-      return complete(completion, isRejection(setup?.reason) ? undefined : setup);
+      return complete(setupFailureOf(value, setup, isFinal), isRejection(setup?.reason) ? undefined : setup);
     }
     const { functions, homes } = setup.value;
     const call = this.#contract.callOf(functions, f, value);
@@ -154,13 +154,14 @@ class Client {
     pending.add(named);
     const outcome = await settle(
       timeoutMillis,
-      namedHosts.run(named, async () => call()),
+      namedHosts.run(named, async () => countingSockets(this.#sockets, call)),
     );
     pending.delete(named);
     const [node, ...others] = new Set([...homes, ...named]);
+    const completion = this.#contract.completionOf(f, value, outcome, isFinal);
     if (this.#contract.mustClose(functions, outcome)) this.#disconnect();
     const fields = node !== undefined && others.length === 0 ? { node } : {};
-    return complete(this.#contract.completionOf(f, value, outcome, isFinal), outcome, fields);
+    return complete(completion, outcome, fields);
   }
 
   /**
@@ -191,7 +192,7 @@ class Client {
 
   async #connect(timeoutMillis: number): Promise<Outcome<Session>> {
     if (this.#session !== undefined) return { status: 'fulfilled', value: this.#session };
-    const creating = this.#create();
+    const creating = countingSockets(this.#sockets, () => this.#create());
     const setup = await settle(timeoutMillis, creating);
     if (setup?.status === 'fulfilled') this.#session = setup.value;
     else creating.then((late) => this.#close(late)).catch(() => undefined);

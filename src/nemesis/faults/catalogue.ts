@@ -159,3 +159,8 @@ export const EVERYDAY_FAULTS: readonly FaultKind[] = [
 export function isDiskDamage(kind: FaultKind): boolean {
   return kind === 'disk-loss' || definitionOf(kind).family === 'disk-damage';
 }
+
+/** A reason if the kind only sets a value that models read, and that real code cannot see. */
+export function whyOnlyForModels(kind: FaultKind): string | undefined {
+  return kind === 'hot-key' || kind === 'clock-uncertainty' ? 'only models can react to it' : undefined;
+}

@@ -6,6 +6,7 @@ import { namesOf, nodesOf } from '../targets.ts';
 const ORDER = purposeOf('order to transfer a leadership');
 const CHOICE = purposeOf('which leadership to transfer');
 const CHOICES = 1 << 16;
+const OBEYED = 'fault leader-transfer: obeyed';
 
 export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'names'; micros: 'micros' }> = {
   kind: 'leader-transfer',
@@ -14,6 +15,7 @@ export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'nam
   end: 'the transfers stop',
   frequency: 'common',
   group: 'process',
+  takesEffect: { mark: OBEYED, otherwise: 'no server transferred its leadership' },
   fields: { targets: 'names', micros: 'micros' },
   draw: ({ random, eligible }) => ({ targets: eligible, micros: random.between(10_000, 200_000) }),
   begin(simulation, { id, targets, micros }) {
@@ -27,7 +29,7 @@ export const LEADER_TRANSFER: FaultDefinition<'leader-transfer', { targets: 'nam
       kernel.withLabel(label, () => {
         const running = nodes.filter(({ activePauses }) => activePauses === 0);
         const isObeyed = running.some(({ program }) => program?.transferLeadership?.(choice) === true);
-        kernel.coverage.sometimes('fault leader-transfer: obeyed', isObeyed);
+        kernel.coverage.sometimes(OBEYED, isObeyed);
       });
       kernel.scheduleAction(micros, mix(label, CHOICE), () => round(i + 1));
     };

@@ -7,6 +7,7 @@ import { namesOf, nodesOf } from '../targets.ts';
 const LEAVE = purposeOf('order to leave');
 const JOIN = purposeOf('order to join');
 const REPEAT_MICROS = 500_000;
+const LEFT = 'fault membership-change: left';
 
 export const MEMBERSHIP_CHANGE: FaultDefinition<'membership-change', OnTargets> = {
   kind: 'membership-change',
@@ -15,6 +16,7 @@ export const MEMBERSHIP_CHANGE: FaultDefinition<'membership-change', OnTargets> 
   end: 'it is ordered to join, repeatedly until it has joined',
   frequency: 'rare',
   group: 'process',
+  takesEffect: { mark: LEFT, otherwise: 'no server left its cluster' },
   fields: { targets: 'targets' },
   draw: ({ random, eligible }) => ({ targets: [random.pick(eligible)] }),
   begin(simulation, { id, targets }) {
@@ -26,7 +28,7 @@ export const MEMBERSHIP_CHANGE: FaultDefinition<'membership-change', OnTargets> 
       const label = mix(isMember ? JOIN : LEAVE, mix(id, node.label));
       let isDone = false;
       kernel.withLabel(mix(label, i), () => (isDone = node.program?.orderMembership?.(isMember) === true));
-      if (isDone) kernel.coverage.reachable(`fault membership-change: ${isMember ? 'joined again' : 'left'}`);
+      if (isDone) kernel.coverage.reachable(isMember ? 'fault membership-change: joined again' : LEFT);
       else kernel.scheduleAction(REPEAT_MICROS, mix(label, ~i), () => order(node, isMember, i + 1));
     };
     for (const node of nodes) order(node, false, 0);

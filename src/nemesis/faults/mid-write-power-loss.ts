@@ -11,6 +11,7 @@ const MAX_LET_PASS = 2;
 const STRIKE_WITHIN_MICROS = 1_500;
 /** A kind of record is rare if at most one in this many writes has it. */
 const RARITY = 6;
+const STRUCK = 'fault mid-write strike';
 
 /**
  * Waits for a write of a rare kind, and cuts the power of its server before the write is certainly durable; one server
@@ -28,6 +29,7 @@ export const MID_WRITE_POWER_LOSS: FaultDefinition<
   group: 'waiting',
   // Long, since rare writes take time to appear.
   lastsMicros: 4_000_000,
+  takesEffect: { mark: STRUCK, otherwise: 'no server made a rare kind of write while the fault waited' },
   fields: { targets: 'names', outageMicros: 'micros' },
   draw: ({ eligible, random }) => ({ targets: eligible, outageMicros: random.between(50_000, 2_000_000) }),
   begin(simulation, { id, targets, outageMicros }) {
@@ -89,7 +91,7 @@ class Strike {
     if (this.#state !== 'ahead') return;
     this.#state = 'lasting';
     this.#simulation.losePower(this.#node);
-    this.#simulation.kernel.coverage.reachable('fault mid-write strike');
+    this.#simulation.kernel.coverage.reachable(STRUCK);
     this.#simulation.recorder.observe('nemesis', 'start-power-loss', this.#value);
   }
 

@@ -112,6 +112,7 @@ export interface Configurable extends Program {
 }
 
 const CONFIGURE = purposeOf('change of configuration');
+const APPLIED = 'fault bad-configuration: applied';
 
 export const BAD_CONFIGURATION: FaultDefinition<'bad-configuration', OnTargets> = {
   kind: 'bad-configuration',
@@ -120,6 +121,7 @@ export const BAD_CONFIGURATION: FaultDefinition<'bad-configuration', OnTargets> 
   end: 'the job ends; its damage may persist',
   frequency: 'past-contract',
   group: 'process',
+  takesEffect: { mark: APPLIED, otherwise: 'no running target has a configuration' },
   fields: { targets: 'targets' },
   draw: ({ targets }) => ({ targets: targets() }),
   begin(simulation, { id, targets }) {
@@ -129,6 +131,7 @@ export const BAD_CONFIGURATION: FaultDefinition<'bad-configuration', OnTargets> 
         const program: Configurable | undefined = node.program;
         const label = mix(mix(CONFIGURE, Number(isBad)), mix(id, node.label));
         simulation.kernel.withLabel(label, () => program?.misconfigure?.(isBad));
+        if (isBad && program?.misconfigure !== undefined) simulation.kernel.coverage.reachable(APPLIED);
       }
     };
     configure(true);

@@ -16,9 +16,10 @@ import { TradeoffTable } from './tradeoffs.tsx';
 /** The index page as HTML. */
 export function indexPage(view: ReportView): string {
   const { groups, names, measured } = view;
-  // A violation matters more than the comparison.
-  const comparison = groups.correct.some(isViolated) ? undefined : costSentence(costsOf(view));
-  const verdict = verdictSentence(groups);
+  // A violation or a missing run matters more than the comparison.
+  const { incomplete } = measured;
+  const comparison = incomplete !== undefined || groups.correct.some(isViolated) ? undefined : costSentence(costsOf(view));
+  const verdict = `${incomplete === undefined ? '' : `Incomplete: ${incomplete}. `}${verdictSentence(groups)}`;
   return documentText(
     'capcheck report',
     <main id="content">
@@ -98,6 +99,8 @@ function verdictSentence({ correct, variants, pastContract }: RunGroups): string
   const unknown = correct.filter(({ claimResult }) => claimResult.verdict === 'unknown').length;
   if (broken > 0) return `${partOf(broken, correct.length, 'run')} within the fault model violated a guarantee.`;
   if (correct.length > 0) {
+    if (correct.every(({ claimResult }) => claimResult.verdict === 'vacuous'))
+      return `Nothing was tested in ${countOf(correct.length, 'run')} within the fault model.`;
     const undecided = unknown > 0 ? `, but ${countOf(unknown, 'run')} could not be decided` : '';
     return `No guarantee was violated in ${countOf(correct.length, 'run')} within the fault model${undecided}.`;
   }

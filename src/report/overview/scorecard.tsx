@@ -1,5 +1,6 @@
 import type { VNode } from 'preact';
-import { type GuaranteeScore, scoreRuns } from '../../claims/scorecard.ts';
+import { describeSkipped } from '../../claims/claim-result.ts';
+import { type GuaranteeScore, partialScore, type Score as RunsScore, scoreRuns } from '../../claims/scorecard.ts';
 import type { CapChoice } from '../../claims/vocabulary.ts';
 import { ExercisedList, RunCounts, Terms, VerdictMark } from '../document.tsx';
 import { systemPageName } from '../page-names.ts';
@@ -56,7 +57,8 @@ interface SystemScoresProps {
 
 /** Each system has its own table, since guarantees differ between systems. */
 function SystemScores({ view, system }: SystemScoresProps): VNode {
-  const { guarantees, caveats = [] } = scoreRuns(view.groups.correct.filter((result) => result.system === system.name));
+  const results = view.groups.correct.filter((result) => result.system === system.name);
+  const score = partialScore(scoreRuns(results), view.measured.incomplete);
   return (
     <div class="scorecard">
       <p class="claim">
@@ -64,11 +66,7 @@ function SystemScores({ view, system }: SystemScoresProps): VNode {
         {system.claim.cap !== undefined && <span class="cap">{system.claim.cap}</span>}{' '}
         <span class="statement">{system.claim.statement}</span>
       </p>
-      {caveats.map((caveat) => (
-        <p key={caveat}>
-          <b>Note:</b> {caveat}
-        </p>
-      ))}
+      <ScoreNotes score={score} />
       <dl class="scores">
         {system.claim.guarantees.map(({ name, ...terms }) => (
           <div key={name}>
@@ -76,12 +74,25 @@ function SystemScores({ view, system }: SystemScoresProps): VNode {
               {words(name)} <Terms of={terms} />
             </dt>
             <dd>
-              <Score score={guarantees.find((score) => score.name === name)} />
+              <Score score={score.guarantees.find((known) => known.name === name)} />
             </dd>
           </div>
         ))}
       </dl>
     </div>
+  );
+}
+
+/** The faults that were skipped, and the caveats. */
+export function ScoreNotes({ score: { skippedFaults, caveats = [] } }: { readonly score: RunsScore }): VNode {
+  return (
+    <>
+      {[...describeSkipped(skippedFaults), ...caveats].map((note) => (
+        <p key={note}>
+          <b>Note:</b> {note}
+        </p>
+      ))}
+    </>
   );
 }
 

@@ -1,8 +1,7 @@
 import type { VNode } from 'preact';
 import { findGuarantee } from '../../claims/guarantees.ts';
-import { scoreRuns } from '../../claims/scorecard.ts';
+import { partialScore, type Score, scoreRuns } from '../../claims/scorecard.ts';
 import type { Claim } from '../../claims/vocabulary.ts';
-import type { RunResult } from '../../search/run-result.ts';
 import { ExercisedList, RunCounts, ScrollTable, Terms, VerdictMark } from '../document.tsx';
 import { documentText } from '../page-html.ts';
 import { groupRuns, type ReportView, type SystemFacts } from '../report-view.ts';
@@ -11,12 +10,14 @@ import { CoverageTable } from './coverage.tsx';
 import { expectedPastContract, ExpectedTable, expectedVariants } from './expected-table.tsx';
 import { FailureList, HeatMap } from './failures.tsx';
 import { CostSection } from './availability-cost.tsx';
+import { ScoreNotes } from './scorecard.tsx';
 import { TradeoffTable } from './tradeoffs.tsx';
 
 /** The page of one system as HTML. */
 export function systemPage(report: ReportView, name: string): string {
   const view = onlyOf(report, name);
   const system = view.factsOf(name);
+  const { incomplete } = view.measured;
   const variants = expectedVariants(view, false);
   const steps = expectedPastContract(view, false);
   return documentText(
@@ -32,7 +33,8 @@ export function systemPage(report: ReportView, name: string): string {
         </h1>
         {system !== undefined && <p class="lead">{system.claim.statement}</p>}
       </header>
-      <GuaranteeTable results={view.groups.correct} system={system} />
+      <GuaranteeTable score={partialScore(scoreRuns(view.groups.correct), incomplete)} system={system} />
+      <ScoreNotes score={partialScore(scoreRuns(view.results), incomplete)} />
       <FailureList view={view} />
       {system !== undefined && <ContractFacts claim={system.claim} />}
       <CostSection view={view} />
@@ -62,14 +64,13 @@ function onlyOf(view: ReportView, name: string): ReportView {
 }
 
 interface GuaranteeTableProps {
-  /** Runs of the correct system within its fault model. */
-  readonly results: readonly RunResult[];
+  /** Of the correct system within its fault model. */
+  readonly score: Score;
   readonly system: SystemFacts | undefined;
 }
 
 /** Each guarantee of a system with its meaning, its overall verdict, and how often it was exercised. */
-function GuaranteeTable({ results, system }: GuaranteeTableProps): VNode {
-  const { guarantees } = scoreRuns(results);
+function GuaranteeTable({ score: { guarantees }, system }: GuaranteeTableProps): VNode {
   const promised = system === undefined ? [] : system.claim.guarantees;
   const names = [...new Set([...promised, ...guarantees].map(({ name }) => name))];
   return (

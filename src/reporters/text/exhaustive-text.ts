@@ -1,5 +1,5 @@
 import type { DeviationKind, ObservedDeviation } from '../../simulation/deviations.ts';
-import { type ExhaustiveTally, type SmallScope, verdictOf } from '../../search/exhaustive.ts';
+import type { ExhaustiveTally, SmallScope } from '../../search/exhaustive.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
 
@@ -31,7 +31,7 @@ export function describeExploration(exploration: Exploration): string {
   const { servers, operations, deviations } = scope;
   const size = [count(servers, 'server'), count(operations, 'operation'), `at most ${count(deviations, 'fault')}`];
   const rows = [...tally.guarantees].map(([guarantee, { runs, exercised }]) => {
-    return [guarantee, paintVerdict(verdictOf(runs)), describeExercised(exercised)];
+    return [guarantee, paintVerdict(tally.verdictOf(runs)), describeExercised(exercised)];
   });
   const parts = tally.byDeviations.map((times, faults) => `${times} with ${faults === 0 ? 'none' : faults}`);
   const ran = `${count(tally.schedules, 'schedule')} of ${count(tally.workloads, 'workload')}: ${parts.join(', ')}`;

@@ -1,5 +1,5 @@
 import type { VerdictKind } from '../../checkers/verdict.ts';
-import { type AvailabilityCost, minorityText, rateText } from '../../claims/claim-result.ts';
+import { type AvailabilityCost, describeSkipped, minorityText, rateText } from '../../claims/claim-result.ts';
 import type { GuaranteeScore, Score } from '../../claims/scorecard.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
@@ -37,7 +37,7 @@ export function statisticsOf({ tradeoffs }: Score): readonly string[] {
 /** Lines about what the runs could not test, and about processes that exited. */
 export function notesOf(score: Score): readonly string[] {
   const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
-  return [...new Set([...reasons, ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);
+  return [...new Set([...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);
 }
 
 function describeRuns({ runs }: GuaranteeScore): string {

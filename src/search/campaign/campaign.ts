@@ -64,4 +64,10 @@ export class RunNumbers {
     const row = Math.floor(number / this.#settings.length);
     return (row + column) % shard.of === shard.index - 1;
   }
+
+  countInShard(shard: Shard | null): number {
+    let runs = 0;
+    for (let number = 0; number < this.total; number++) if (this.isInShard(number, shard)) runs++;
+    return runs;
+  }
 }

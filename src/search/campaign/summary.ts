@@ -7,12 +7,33 @@ import type { RunResult } from '../run-result.ts';
 import type { SeedRange, Setting } from '../setting.ts';
 import type { DiagnosedGroup } from './failure-groups.ts';
 import type { CapChoice } from '../../claims/vocabulary.ts';
+import { partOf } from '../../text/plain-text.ts';
 
 /**
  * The reason for the end of a campaign: all runs done, ended by the user, time limit, or maximum number of failures.
  * Merged results are `incomplete` if a run has no result.
  */
 export type StopReason = 'complete' | 'interrupted' | 'time-limit' | 'bail' | 'incomplete';
+
+/**
+ * Why the finished runs are no proof that a guarantee holds; undefined if they are. A time limit is not a reason, since
+ * it asks for as many runs as fit.
+ */
+export function whyIncomplete(runs: {
+  readonly ended: StopReason;
+  readonly planned: number;
+  readonly finished: number;
+  /** Number of finished runs without a verdict. */
+  readonly broken: number;
+}): string | undefined {
+  const { ended, planned, finished, broken } = runs;
+  const missing = `${ended === 'interrupted' ? 'interrupted after' : 'results for only'} ${partOf(finished, planned, 'run')}`;
+  const reasons = [
+    ...(ended === 'interrupted' || ended === 'incomplete' ? [missing] : []),
+    ...(broken > 0 ? [`${partOf(broken, finished, 'run')} ended in an error and could not be checked`] : []),
+  ];
+  return reasons.length === 0 ? undefined : reasons.join('; ');
+}
 
 /** A failing run, with the command that reproduces it. */
 export interface FailingSeed {
@@ -70,6 +91,10 @@ export interface CampaignSummary {
   /** Verdict on all runs except the canary's. */
   readonly verdict: VerdictKind;
   readonly ended: StopReason;
+  /** Why the runs do not prove that anything holds, such as an interruption or errors; null if they do. */
+  readonly incomplete: string | null;
+  /** A sentence for each test whose verdict is the opposite of its `expect`. */
+  readonly unexpected: readonly string[];
   /** Number of runs in the campaign, or in this shard of it. */
   readonly planned: number;
   readonly finished: number;
@@ -90,7 +115,7 @@ export interface ReportedGroup extends Omit<KeptGroup, 'fastest'> {
 /** The part of a summary that CI servers show. Simulated and live runs both have it. */
 export interface CiSummary extends Pick<
   CampaignSummary,
-  'verdict' | 'planned' | 'finished' | 'settings' | 'broken' | 'canary'
+  'verdict' | 'incomplete' | 'unexpected' | 'planned' | 'finished' | 'settings' | 'broken' | 'canary'
 > {
   readonly failures: readonly ReportedGroup[];
 }

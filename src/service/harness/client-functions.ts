@@ -1,6 +1,7 @@
-import { isRejection, isUnsent } from '../../live/client-errors.ts';
+import { isAbandoned, isRejection } from '../../live/client-errors.ts';
 import { UnknownNameError } from '../../unknown-name-error.ts';
 import type { Completion } from '../../workloads/planned-operation.ts';
+import type { SocketCounts } from '../node-definition.ts';
 import { ServiceError } from '../service-error.ts';
 import { type ClientContext, functionNameOf, hostsOf, type Test } from './test-definition.ts';
 
@@ -15,9 +16,13 @@ export class ClientContract {
   readonly #test: Test;
   /** An error in the test file. It is kept, since the user's code may catch what `pick` throws. */
   #problem: string | undefined;
+  readonly #sockets: Readonly<SocketCounts>;
+  #writesBeforeCall = 0;
 
-  constructor(test: Test) {
+  /** @param sockets the counts of this client, which its runner keeps up to date */
+  constructor(test: Test, sockets: Readonly<SocketCounts>) {
     this.#test = test;
+    this.#sockets = sockets;
   }
 
   context(index: number, randomBelow: (bound: number) => number): ClientContext {
@@ -54,6 +59,7 @@ export class ClientContract {
     const name = functionNameOf(f);
     if (typeof functions[name] !== 'function')
       throw this.invalid(`"client" returns no function ${name} for the operation "${f}".`);
+    this.#writesBeforeCall = this.#sockets.writes;
     return () => functions[name]!(structuredClone(value));
   }
 
@@ -63,17 +69,24 @@ export class ClientContract {
     return outcome === undefined || (outcome.status === 'rejected' && !isRejection(outcome.reason));
   }
 
-  /** @throws ServiceError for a result that is missing or not JSON data */
+  /**
+   * The completion of the latest call.
+   *
+   * @throws ServiceError for a result that is missing or not JSON data
+   */
   completionOf(f: string, value: unknown, outcome: Outcome, isFinal: boolean): Completion {
     this.assertValid();
-    if (outcome === undefined) return { type: 'info', value, error: 'timeout' };
+    const sent = this.#sockets.writes > this.#writesBeforeCall;
+    // A function that has timed out is still running, and may yet send its request.
+    if (outcome === undefined) return { type: 'info', value, error: 'timeout', ...(sent && { extra: { sent } }) };
     if (outcome.status === 'fulfilled') return { type: 'ok', value: this.#resultOf(f, value, outcome.value) };
     const error: unknown = outcome.reason;
     if (error instanceof Error && error.name === 'Refused') return { type: 'fail', value, error: error.message };
-    const text = textOf(error);
+    // A client that has never tried to connect works by other means, such as an embedded database or a native driver.
+    if (this.#sockets.connects === 0) return { type: 'info', value, error: textOf(error) };
     // A final `fail` could pass for an answer.
-    const hadNoEffect = this.#test.singleRequests === true && !isFinal && isUnsent(text);
-    return { type: hadNoEffect ? 'fail' : 'info', value, error: text };
+    const hadNoEffect = this.#test.singleRequests === true && !isFinal && !sent && isAbandoned(error);
+    return { type: hadNoEffect ? 'fail' : 'info', value, error: textOf(error), extra: { sent } };
   }
 
   invalid(problem: string): ServiceError {
@@ -100,9 +113,11 @@ export class ClientContract {
   }
 }
 
-/** The `error` of an operation whose client could not be created. */
-export function setupErrorOf(setup: PromiseRejectedResult | undefined): string {
-  return `client setup: ${setup === undefined ? 'timeout' : textOf(setup.reason)}`;
+/** The completion of an operation whose client could not be created, so that its function was never called. */
+export function setupFailureOf(value: unknown, setup: PromiseRejectedResult | undefined, isFinal: boolean): Completion {
+  const error = `client setup: ${setup === undefined ? 'timeout' : textOf(setup.reason)}`;
+  // A final `fail` could pass for an answer.
+  return { type: isFinal ? 'info' : 'fail', value, error, extra: { sent: false } };
 }
 
 /**

@@ -5,7 +5,7 @@ import type { Client } from '../../workloads/client-program.ts';
 import type { Completion, PlannedOperation } from '../../workloads/planned-operation.ts';
 import type { Machine, SimulatedProcess } from '../node-definition.ts';
 import { describeError } from '../process/call-stack.ts';
-import { ClientContract, type Functions, setupErrorOf } from './client-functions.ts';
+import { ClientContract, type Functions, setupFailureOf } from './client-functions.ts';
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/liveness/recovery.ts';
 import { functionNameOf, type Test, type TestDefinition } from './test-definition.ts';
 
@@ -23,7 +23,6 @@ export class ServiceClient implements Client {
   constructor(machine: Machine, test: Test, sharedModules: Readonly<Record<string, unknown>>) {
     this.#machine = machine;
     this.#test = test;
-    this.#contract = new ClientContract(test);
     this.#process = machine.spawn({
       cwd: dirname(test.file),
       sharedModules,
@@ -33,6 +32,7 @@ export class ServiceClient implements Client {
         throw this.#contract.invalid(`a client process ${cause}`);
       },
     });
+    this.#contract = new ClientContract(test, this.#process.sockets);
   }
 
   *perform({ f, value, phase }: PlannedOperation): Task<Completion> {
@@ -47,7 +47,7 @@ export class ServiceClient implements Client {
     if (setup?.status !== 'fulfilled') {
       // A fault may have kept the client from connecting, so the next operation tries again.
       this.#setup = undefined;
-      return { type: 'info', value, error: setupErrorOf(setup) };
+      return setupFailureOf(value, setup, phase === 'final');
     }
     const functions = setup.value;
     const call = this.#process.call(this.#contract.callOf(functions, f, value));

@@ -1,5 +1,5 @@
 import { isLiveOnly } from '../../live/fault-kinds.ts';
-import { definitionOf, type FaultKind } from '../../nemesis/faults/catalogue.ts';
+import { definitionOf, type FaultKind, whyOnlyForModels } from '../../nemesis/faults/catalogue.ts';
 import { drawPlan } from '../../search/draw-plan.ts';
 import type { HostedSystem } from '../../search/simulate.ts';
 import { buildTopology, type Topology, zonePlace } from '../../simulation/topology.ts';
@@ -38,9 +38,7 @@ export function describeSystem(test: Test): System {
   const topology = topologyOf(test);
   const targets = test.targets.flatMap((role) => hostsOf(test, role));
   const hosts = topology.servers.map(({ name }) => name);
-  const faults = test.faults.filter(
-    (kind): kind is FaultKind => !isLiveOnly(kind) && (isOfNetwork(kind) || targets.length > 0),
-  );
+  const kinds = test.faults.filter((kind): kind is FaultKind => !isLiveOnly(kind));
   const recoveryMicros = test.recoveryMillis * 1000;
   const finalOperationsMicros = MAX_FINAL_OPERATIONS * (test.timeoutMillis * 1000 + RETRY_MICROS);
   const system = defineSystem({
@@ -48,7 +46,7 @@ export function describeSystem(test: Test): System {
     title: `${Object.keys(test.nodes).join(', ')} under the workload ${workload.name}`,
     workload: { ...workload, guarantees: guaranteesOf(test) },
     claim: {
-      contract: { faults, clockOffsetMicros: 500_000, clockDriftPpm: 10_000 },
+      contract: { faults: kinds, clockOffsetMicros: 500_000, clockDriftPpm: 10_000 },
       recoveryMicros,
     },
     phases: phasesOf({ loadAfterHealMicros: LOAD_AFTER_HEAL_MICROS, recoveryMicros, finalOperationsMicros }),
@@ -56,13 +54,16 @@ export function describeSystem(test: Test): System {
       {
         name: PRESET,
         description: "a random mix of the test's faults, each on one node",
-        kinds: faults,
+        kinds,
+        liveOnlyKinds: test.faults.filter(isLiveOnly),
         shapes: ['random-node', 'random-node', 'halves', 'one-way'],
         isSwarm: true,
       },
     ],
-    defaults: { preset: faults.length === 0 ? 'none' : PRESET, operations: test.operations },
+    defaults: { preset: test.faults.length === 0 ? 'none' : PRESET, operations: test.operations },
     faultTargets: (kind) => (isOfNetwork(kind) ? hosts : targets),
+    whyImmune: whyOnlyForModels,
+    ...(test.expect && { expectedVerdict: test.expect }),
     drawTopology: () => topology,
     build(_simulation, plan) {
       const planned = plan.topology.servers.map(({ name }) => name);

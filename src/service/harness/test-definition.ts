@@ -1,4 +1,5 @@
 import type { Guarantee } from '../../checkers/guarantee.ts';
+import type { ExpectedVerdict } from '../../claims/expected-verdict.ts';
 import type { LiveOnlyKind } from '../../live/fault-kinds.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
 import type { UntypedCalls, Workload } from '../../workloads/workload.ts';
@@ -47,8 +48,8 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
   readonly name?: string;
   /** One line about this setting, for a file that exports several. */
   readonly description?: string;
-  /** The verdict that the documentation of the system implies. `capcheck live` points out a different one. */
-  readonly expect?: 'holds' | 'violated';
+  /** The verdict that the documentation of the system implies. With the opposite one, no command exits with 0. */
+  readonly expect?: ExpectedVerdict;
   /** The servers by role. A role with one node is also its host name; several are numbered: `api1`, `api2`. */
   readonly nodes: Readonly<Record<Role, NodeDefinition>>;
   readonly workload: Workload<Calls>;
@@ -61,13 +62,13 @@ export interface TestDefinition<Role extends string = string, Calls = UntypedCal
     context: ClientContext<NoInfer<Role>>,
   ): ClientFunctions<NoInfer<Calls>> | Promise<ClientFunctions<NoInfer<Calls>>>;
   /**
-   * Whether each client function sends only one request, without retries or redirects. If so, a `fetch` that cannot
-   * connect is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
+   * Whether each client function has no effect but one request. If so, one that cannot connect and has written nothing
+   * to any socket is recorded as `fail`. Default: not known, so a verdict that depends on it is `unknown`.
    */
   readonly singleRequests?: boolean;
   /** Checked in addition to the workload's guarantees. */
   readonly guarantees?: readonly Guarantee[];
-  /** The kinds of faults to inject. Default: `DEFAULT_FAULTS`. `sync-error` and `fail-over` occur only in live runs. */
+  /** The kinds of faults to inject. Default: `DEFAULT_FAULTS`. `sync-error` and `fail-over` occur only in live runs. Results name the kinds that did not occur. */
   readonly faults?: readonly (FaultKind | LiveOnlyKind)[];
   /** The roles that faults other than network faults may hit. Default: all but stores. */
   readonly targets?: readonly NoInfer<Role>[];

@@ -1,15 +1,15 @@
-// An operation whose connection was refused has an unknown outcome, since its function may have sent other requests
-// before. One crash causes hundreds of them, and each can excuse a lost item of a queue or a surplus in a counter.
+// An operation that threw before it sent anything may still have an unknown outcome: its function may have other effects,
+// and some libraries send a queued request later. One crash causes hundreds of such operations, and each can excuse a lost
+// item of a queue or a surplus in a counter.
 import type { Guarantee } from '../../checkers/guarantee.ts';
 import type { Verdict } from '../../checkers/verdict.ts';
 import { History } from '../../history/history.ts';
-import { isUnsent } from '../../live/client-errors.ts';
 
-/** The history as `singleRequests` would have recorded it; undefined if that makes no difference. */
+/** The history in which operations that sent nothing have failed; undefined if that makes no difference. */
 function withUnsentFailed({ operations, invocations, hasRealTime }: History): History | undefined {
   const unsent = new Set(
     invocations.flatMap(({ invoke, completion, outcome }) =>
-      outcome === 'info' && invoke['final?'] !== true && isUnsent(completion?.error) ? [completion] : [],
+      outcome === 'info' && invoke['final?'] !== true && completion?.['sent'] === false ? [completion] : [],
     ),
   );
   if (unsent.size === 0) return undefined;
@@ -17,8 +17,17 @@ function withUnsentFailed({ operations, invocations, hasRealTime }: History): Hi
   return new History(entries, { hasRealTime, approximateTime: true });
 }
 
-/** The same guarantee, but `unknown` if it holds only because operations that could not connect took effect. */
-export function withoutUnsentEffects(guarantee: Guarantee): Guarantee {
+/**
+ * The same guarantee, but `unknown` if it holds only because operations that sent nothing took effect.
+ *
+ * @param singleRequests the test's option; false says that such operations can take effect
+ */
+export function withoutUnsentEffects(guarantee: Guarantee, singleRequests: boolean | undefined): Guarantee {
+  if (singleRequests === false) return guarantee;
+  const advice =
+    singleRequests === true
+      ? "throw the connection's error, or make it the cause of yours; set singleRequests to false if requests are queued"
+      : 'set singleRequests to true if each client function sends only one request, otherwise to false';
   return {
     ...guarantee,
     check(history): Verdict {
@@ -26,9 +35,7 @@ export function withoutUnsentEffects(guarantee: Guarantee): Guarantee {
       const strict = verdict.verdict === 'holds' ? history.view(withUnsentFailed) : undefined;
       const strictVerdict = strict && guarantee.check(strict);
       if (strictVerdict?.verdict !== 'violated') return verdict;
-      const reason =
-        `violated (${strictVerdict.anomalies[0].kind}), unless operations took effect although they could not connect; ` +
-        'set singleRequests to true if each client function sends only one request, otherwise to false';
+      const reason = `violated (${strictVerdict.anomalies[0].kind}), unless operations took effect although they had sent nothing; ${advice}`;
       return { verdict: 'unknown', exercised: verdict.exercised, reason };
     },
   };

@@ -87,6 +87,7 @@ export class Socket extends Duplex {
     if (listener) this.once('connect', listener);
     if (timeout) this.setTimeout(timeout);
     this.connecting = true;
+    this.#process.sockets.connects++;
     this.#host = host || 'localhost';
     if (this.#process.isAlive)
       this.#attach(this.#process.machine.tcp.connect(this.#host, Number(port), this.#handler()));
@@ -144,6 +145,7 @@ export class Socket extends Duplex {
     if (this.#endpoint === undefined)
       return done(Object.assign(new Error('Socket is closed'), { code: 'ERR_SOCKET_CLOSED' }));
     stepForWrite(chunk.length);
+    this.#process.sockets.writes++;
     this.bytesWritten += chunk.length;
     this.#restartIdleTimer();
     this.#endpoint.write(chunk, this.#process.machine.isTraced ? currentSource() : undefined);

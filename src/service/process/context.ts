@@ -1,5 +1,5 @@
 import type { Disk } from '../../simulation/disk.ts';
-import type { Machine, OutputStream, ProcessOptions } from '../node-definition.ts';
+import type { Machine, OutputStream, ProcessOptions, SocketCounts } from '../node-definition.ts';
 import type { TcpStack } from '../tcp/stack.ts';
 
 export interface Cancellable {
@@ -25,6 +25,7 @@ export interface ProcessContext {
   readonly isAlive: boolean;
   /** The global variables that differ from the real ones. */
   readonly globals: Record<PropertyKey, unknown>;
+  readonly sockets: SocketCounts;
   cwd: string;
   /** Time since the start of the process, on the monotonic clock. */
   uptimeMicros(): number;

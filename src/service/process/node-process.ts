@@ -21,6 +21,7 @@ export class NodeProcess implements ProcessContext, SimulatedProcess {
   readonly options: ProcessOptions;
   readonly pid: number;
   readonly globals: Record<PropertyKey, unknown>;
+  readonly sockets = { connects: 0, writes: 0 };
   cwd: string;
   isAlive = true;
   readonly #startMicros: number;
