@@ -12,7 +12,7 @@ export type { Operation } from '../history/operation.generated.ts';
 export { countOf, durationText, listText, stampText } from '../text/plain-text.ts';
 export type { Part } from '../text/part.ts';
 export { cite, type Sentence, sentence, sentenceOf } from '../text/sentence.ts';
-export { type Fields, found, isFields, phrase, plainValue, shown } from '../text/values.ts';
+export { type Fields, found, isFields, phrase, plainValue, shown, type Units } from '../text/values.ts';
 export type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from '../text/vocabulary.ts';
 export {
   type Access,

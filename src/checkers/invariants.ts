@@ -20,6 +20,11 @@ export const INVARIANTS: Guarantee = {
   ...checkedOnline('nothing', startCheck),
 };
 
+/** The kind of an anomaly as it is shown beside its message. That of an invariant would only repeat the message. */
+export function shownKind(guarantee: string, kind: string): string {
+  return guarantee === INVARIANTS.name ? BROKEN_INVARIANT : kind;
+}
+
 /** The guarantees to check in a history: the claimed ones, and `INVARIANTS` if one was broken. */
 export function withInvariants(claimed: readonly Guarantee[], { operations }: History): readonly Guarantee[] {
   return operations.some(isBrokenInvariant) && !claimed.includes(INVARIANTS) ? [...claimed, INVARIANTS] : claimed;
@@ -57,7 +62,7 @@ function anomalyOf(entry: Operation): Anomaly {
         .toLowerCase()
         .match(/[a-z0-9]+/g)
         ?.join('-') ?? BROKEN_INVARIANT,
-    headline: sentence`An invariant was broken: ${invariant}.`,
+    headline: sentence`An invariant was broken.`,
     ...sentence`At ${cite.time(entry.time)}, ${node} broke the invariant "${invariant}"${state}${cite.entries(entry)}.`,
   };
 }

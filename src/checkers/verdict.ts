@@ -22,6 +22,8 @@ export interface Anomaly extends Sentence {
   readonly kind: string;
   /** The consequence for a user, if the guarantee's description of `kind` is not specific enough or not true of this case. */
   readonly headline?: Sentence;
+  /** For a broken invariant: the file and line of its assertion. Histories and case files do not have it. */
+  readonly source?: string;
   /** The argument step by step, if one sentence is not enough. */
   readonly steps?: readonly Sentence[];
   /** Number of anomalies of this kind in the history, if more were found than are listed. */

@@ -74,6 +74,8 @@ function labelPart(part: Part, source: LabelSource): Part {
   if (part.kind === 'client') return { ...part, name: source.wording.client(part.process) };
   // Without recorded times, an entry's time is its index.
   if (part.kind === 'time' && !source.hasTimes) return { kind: 'name', name: `entry ${part.nanos}` };
+  if (part.kind === 'value' && typeof part.value === 'object' && source.wording.units !== undefined)
+    return { ...part, units: source.wording.units };
   if (part.kind !== 'operation') return part;
   const invoke = source.invokeOf(part.index);
   // Keep a description that the checker chose.

@@ -12,6 +12,7 @@ import { Wording } from '../text/wording.ts';
 import type { Check, Finding } from './check-types.ts';
 import { type FaultInterval, faultIntervals } from '../history/fault-intervals.ts';
 import type { RecentEntries } from './online/recent-entries.ts';
+import { shownKind } from '../checkers/invariants.ts';
 
 /** The first two lines about a violation: the anomaly, then its time, clients and active faults. */
 export interface Headline {
@@ -80,7 +81,7 @@ function headlineOf(
   const what = isQuoted ? anomaly.message : violationSentence({ guarantee: name, verdict, anomaly }, claim);
   const isCutShort = (verdict.exercised['searchedKeys'] ?? 0) > 0;
   return {
-    what: `${anomaly.kind}: ${what}`,
+    what: `${shownKind(name, anomaly.kind)}: ${what}`,
     circumstances: [
       ...circumstancesOf(anomaly, verdict, found, wording),
       ...(isCutShort ? ['there may be more: a search stops at its first violation'] : []),

@@ -69,7 +69,7 @@ export function dependencyText(kinds: readonly string[]): string {
   if (kinds.length === 0) return 'this seed also shows it without faults';
   // Some of several kinds may only shift the timing of the run.
   return kinds.length === 1
-    ? `this seed does not show it without ${faults}`
+    ? `this seed needs ${faults}`
     : `this seed still shows it with only ${faults}`;
 }
 

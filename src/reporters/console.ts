@@ -7,6 +7,7 @@ import { describeGroup } from './text/group-text.ts';
 import { nameSetting } from './text/reproduce.ts';
 import { formatScore, notesOf, statisticsOf } from './text/scorecard.ts';
 import { count, paintVerdict, withCap } from './text/words.ts';
+import { shownKind } from '../checkers/invariants.ts';
 
 /**
  * Human-readable output. Without failures, a scorecard for each system. With failures, a summary and one failing run of
@@ -77,7 +78,7 @@ function describeExamples({ systems, failures, report }: CampaignSummary): reado
   const others = failures.length - examples.length;
   return [
     ...examples.flatMap((group) => [
-      ...runLines(group, [`${group.signature.anomaly}: ${group.message}`]),
+      ...runLines(group, [`${shownKind(group.signature.guarantee, group.signature.anomaly)}: ${group.message}`]),
       ...(report === null || group.caseFile === null
         ? []
         : [`page: ${join(dirname(report), casePageName(group.fastest))}`]),

@@ -7,6 +7,7 @@ import { describeGroup } from './text/group-text.ts';
 import { nameSetting, replayCommand } from './text/reproduce.ts';
 import { count, describeExercised } from './text/words.ts';
 import { escapeXmlAttribute, escapeXmlText } from './text/xml.ts';
+import { shownKind } from '../checkers/invariants.ts';
 
 /** The JUnit outcomes other than passed. */
 type JunitResult = 'failure' | 'error' | 'skipped';
@@ -97,7 +98,7 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
     ...own.flatMap((group) => ['', describeGroup(group), `reproduce: ${group.reproduce}`]),
   ];
   const kind = anomalies[0]?.kind ?? 'violated';
-  return { name, outcome: 'failure', title: `${name} violated, ${kind}`, text: text.join('\n') };
+  return { name, outcome: 'failure', title: `${name} violated, ${shownKind(name, kind)}`, text: text.join('\n') };
 }
 
 function isOf(setting: Setting, signature: ReportedGroup['signature']): boolean {

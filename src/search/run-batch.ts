@@ -81,7 +81,7 @@ function shortenVerdict(verdict: Verdict): Verdict {
 function describeFirst(ofOneKind: readonly Anomaly[]): readonly Anomaly[] {
   const [first] = ofOneKind;
   if (first === undefined) return [];
-  const { kind, parts, message, operations } = first;
+  const { kind, parts, message, operations, source } = first;
   const found = ofOneKind.reduce((sum, { count = 1 }) => sum + count, 0);
-  return [{ kind, parts, message, operations, ...(found > 1 ? { count: found } : {}) }];
+  return [{ kind, parts, message, operations, ...(source !== undefined && { source }), ...(found > 1 ? { count: found } : {}) }];
 }

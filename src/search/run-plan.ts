@@ -1,4 +1,5 @@
 import { checkClaim } from '../claims/check-claim.ts';
+import { withSources } from './invariant-sources.ts';
 import type { Plan } from './plan.ts';
 import type { RunResult } from './run-result.ts';
 import { type Run, simulate, type SimulateOptions } from './simulate.ts';
@@ -23,7 +24,7 @@ export function runPlan(system: System, plan: Plan, options: ObserverOptions = {
   const { variant, preset, pastContract, seed, scenario } = plan;
   const { digest, checkpoints, events, coverage } = run;
   const faults = [...new Set(plan.faults.map(({ kind }) => kind))].sort();
-  const claimResult = checkClaim(run.history, system.claim);
+  const claimResult = withSources(checkClaim(run.history, system.claim), run);
   return {
     run,
     result: {

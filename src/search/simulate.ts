@@ -34,6 +34,8 @@ export interface Run {
    * missing.
    */
   readonly invokedAt: ReadonlyMap<number, number>;
+  /** The stack trace of each broken invariant, by its index in the history. */
+  readonly stacks?: ReadonlyMap<number, string>;
   /** Possible deviations after the plan's last one; empty for a plan without `deviations`. */
   readonly choices: readonly Deviation[];
 }
@@ -162,6 +164,7 @@ export function runPhases(
     maxima: kernel.coverage.maxima(),
     trace: kernel.trace && { messages: kernel.trace.messages, annotations: kernel.trace.annotations },
     invokedAt: recorder.invokedAt,
+    ...(recorder.stacks.size > 0 && { stacks: recorder.stacks }),
     choices: deviations?.choices ?? [],
   };
 }

@@ -201,12 +201,15 @@ export class Host<in P extends Message = never> {
    * violates the guarantee `invariants`. The program continues. While the condition holds, the call doesn't influence the run.
    *
    * @param invariant a constant statement, such as `the commit index never decreases`; it identifies the failure
-   * @param details plain data for the report, computed only on failure
+   * @param details the values for the report, computed only on failure. The report also has the file and line of the call,
+   *   or of the call of a helper that is itself named `always`.
    */
   always(condition: boolean, invariant: string, details?: () => object): void {
     if (condition || this.#broken.has(invariant)) return;
     this.#broken.add(invariant);
-    const value: BrokenInvariant = { invariant, ...(details && { details: structuredClone(details()) }) };
+    const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details()) }) };
+    const { operations, stacks } = this.#simulation.recorder;
+    stacks.set(operations.length, new Error().stack ?? '');
     this.observe(BROKEN_INVARIANT, value);
   }
 
@@ -222,4 +225,14 @@ export class Host<in P extends Message = never> {
   recordMax(name: string, value: number): void {
     this.#simulation.kernel.coverage.recordMax(name, value);
   }
+}
+
+/** A copy that a history can hold. A report must not fail because a value was missing or infinite, or is a set. */
+function asPlainData(details: object): object {
+  const text = JSON.stringify(details, (_, value: unknown) => {
+    if (value instanceof Set || value instanceof Map) return [...value];
+    if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value))) return String(value);
+    return value ?? null;
+  });
+  return JSON.parse(text) as object;
 }

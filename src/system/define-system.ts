@@ -88,6 +88,7 @@ function withWorkload(claim: Partial<ClaimDefinition>, workload: Workload): Clai
     guarantees: [...new Set([...workload.guarantees, ...(claim.guarantees ?? [])])],
     operations: { ...workload.operations, ...claim.operations },
     observations: { ...workload.observations, ...claim.observations },
+    ...((workload.units ?? claim.units) && { units: { ...workload.units, ...claim.units } }),
   };
 }
 

@@ -1,5 +1,5 @@
 import { clipped, countOf, durationText, instantText, listText, stampText } from './plain-text.ts';
-import { found, isFields, plainValue, shown } from './values.ts';
+import { found, isFields, shown, type Units, valueText } from './values.ts';
 
 /** One piece of a sentence: fixed text, or a typed fact from the history. Plain data. */
 export type Part =
@@ -20,7 +20,8 @@ export type Part =
   | { readonly kind: 'client'; readonly process: number | string; readonly name: string }
   | { readonly kind: 'node' | 'name'; readonly name: string }
   | { readonly kind: 'key'; readonly key: unknown }
-  | { readonly kind: 'value'; readonly value: unknown }
+  /** `units` are those that the system declares, if the value has fields. */
+  | { readonly kind: 'value'; readonly value: unknown; readonly units?: Units }
   /** A value whose exact form matters. A long list is shortened to the elements around position `focus`, or to its end. */
   | { readonly kind: 'literal'; readonly value: unknown; readonly focus?: number }
   | { readonly kind: 'count'; readonly count: number; readonly noun: string }
@@ -28,21 +29,28 @@ export type Part =
   | { readonly kind: 'duration' | 'timestamp'; readonly micros: number };
 
 const MAX_VALUE_LENGTH = 80;
+/** Two objects that a sentence compares often differ only in a late field. */
+const MAX_OBJECT_LENGTH = 300;
 const MAX_ELEMENTS = 10;
 const ELEMENTS_AFTER_FOCUS = 2;
 
 /** Renders parts as plain text, in which history entries are cited by their index. */
 export function formatParts(parts: readonly Part[]): string {
-  return parts.map(formatPart).join('');
+  return parts.map((part) => formatPart(part)).join('');
 }
 
 /** Like {@link formatParts}, for a simulated run: timestamps of servers are shown as times of the run. */
-export function formatSimulated(parts: readonly Part[]): string {
-  return parts.map((part) => (part.kind === 'timestamp' ? stampText(part.micros) : formatPart(part))).join('');
+function formatSimulated(parts: readonly Part[]): string {
+  return parts.map((part) => formatPart(part, true)).join('');
 }
 
-/** Renders one part as plain text. Long values are truncated. */
-export function formatPart(part: Part): string {
+/** An anomaly of a simulated run as text, with the file and line of a broken invariant. */
+export function formatWitness({ parts, source }: { readonly parts: readonly Part[]; readonly source?: string }): string {
+  return `${formatSimulated(parts)}${source === undefined ? '' : ` Asserted at ${source}`}`;
+}
+
+/** Renders one part as plain text. Long values are truncated. For `isSimulated`, see {@link formatSimulated}. */
+export function formatPart(part: Part, isSimulated = false): string {
   switch (part.kind) {
     case 'text':
       return part.text;
@@ -61,7 +69,9 @@ export function formatPart(part: Part): string {
     case 'key':
       return Array.isArray(part.key) ? part.key.map(shown).join('/') : shown(part.key);
     case 'value':
-      return clipped(isFields(part.value) ? plainValue(part.value) : found(part.value), MAX_VALUE_LENGTH);
+      return [part.value].flat().some(isFields)
+        ? objectText(valueText(part.value, { units: part.units, ...(isSimulated && { timestampText: stampText }) }))
+        : clipped(found(part.value), MAX_VALUE_LENGTH);
     case 'count':
       return countOf(part.count, part.noun);
     case 'time':
@@ -69,8 +79,14 @@ export function formatPart(part: Part): string {
     case 'duration':
       return durationText(Math.round(part.micros));
     case 'timestamp':
-      return `${part.micros} µs`;
+      return isSimulated ? stampText(part.micros) : `${part.micros} µs`;
   }
+}
+
+/** A long object keeps its closing bracket. */
+function objectText(text: string): string {
+  const short = clipped(text, MAX_OBJECT_LENGTH);
+  return short === text ? text : short + text.slice(-1);
 }
 
 function literalText(value: unknown, focus?: number): string {

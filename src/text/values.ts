@@ -1,4 +1,4 @@
-import { listText } from './plain-text.ts';
+import { durationText, listText } from './plain-text.ts';
 
 /** An object with named fields. */
 export type Fields = Readonly<Record<string, unknown>>;
@@ -23,9 +23,9 @@ export function shownKey(key: unknown): string {
   return typeof key === 'number' ? `key ${key}` : shown(key);
 }
 
-/** Template tag for descriptions: shows each interpolated value as {@link found} does, or an object by its fields. */
+/** Template tag for descriptions: shows each interpolated value as {@link found} does. */
 export function phrase(fixed: TemplateStringsArray, ...values: readonly unknown[]): string {
-  return String.raw({ raw: fixed }, ...values.map((value) => (isFields(value) ? plainValue(value) : found(value))));
+  return String.raw({ raw: fixed }, ...values.map((value) => found(value)));
 }
 
 /** Like `shown`, for the result of a read. A list of plain names or numbers has no brackets. */
@@ -46,36 +46,67 @@ function wordsText(list: readonly string[]): string {
 }
 
 /**
- * A value of unknown meaning in a sentence, without brackets and quotes: `trip t12, cell stadium`; `n1: n2, n3; n2:
- * n1`.
+ * The fields that hold microseconds, by name: a `duration`, or a `timestamp` from a clock of the system. The unit also
+ * applies to the numbers in a list or object in that field. Default: `micros`, and names that end in `Micros`, are
+ * durations.
  */
-export function plainValue(value: unknown): string {
+export type Units = Readonly<Record<string, 'duration' | 'timestamp'>>;
+
+/** How the numbers in a value are shown. */
+export interface Notation {
+  readonly units?: Units | undefined;
+  /** Default: in microseconds. */
+  readonly timestampText?: (micros: number) => string;
+}
+
+/**
+ * A value after a word that introduces it: `trip t12, cell stadium`. Only its outermost brackets and quotes are omitted,
+ * so never use it where a sentence expects one thing.
+ */
+export function plainValue(value: unknown, notation: Notation = {}): string {
   if (value === null || value === undefined) return '';
-  if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map(plainValue).join(', ');
-  if (typeof value === 'string') return value;
-  if (!isFields(value)) return valueText(value);
-  const entries = Object.entries(value).filter(([, item]) => item !== null);
-  const isDeep = entries.some(([, item]) => typeof item === 'object' && item !== null);
-  return entries
-    .map(([name, item]) =>
-      `${name}${isDeep && typeof item === 'object' ? ':' : NUMBER.test(name) ? ' =' : ''} ${plainValue(item)}`.trim(),
-    )
-    .join(isDeep ? '; ' : ', ');
+  const inner = (item: unknown, field?: string): string =>
+    typeof item === 'string' ? item : nestedText(item, notation, unitOf(field, notation), 1);
+  if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map((item) => inner(item)).join(', ');
+  if (!isFields(value)) return inner(value);
+  return Object.entries(value)
+    .filter(([, item]) => item !== null && item !== undefined)
+    .map(([name, item]) => `${name}${NUMBER.test(name) ? ' =' : ''} ${inner(item, name)}`.trim())
+    .join(', ');
 }
 
 const MAX_DEPTH = 16;
 const PLAIN_KEY = /^[A-Za-z_][\w-]*$/;
 
-/** A value on one line: JSON with spaces, and without quotes around plain keys. Levels deeper than 16 become `…`. */
-export function valueText(value: unknown, depth = 0): string {
+/**
+ * A value on one line: JSON with spaces, without quotes around plain keys, and with the units of times. Levels deeper
+ * than 16 become `…`.
+ */
+export function valueText(value: unknown, notation: Notation = {}): string {
+  return nestedText(value, notation, undefined, 0);
+}
+
+function nestedText(value: unknown, notation: Notation, unit: Units[string] | undefined, depth: number): string {
   if (value === null || value === undefined) return 'nil';
   if (typeof value === 'string') return JSON.stringify(value);
+  if (typeof value === 'number' && unit === 'duration') return durationText(value);
+  // Zero stands for no time at all, not for a reading of a clock.
+  if (typeof value === 'number' && unit === 'timestamp' && value !== 0)
+    return notation.timestampText?.(value) ?? `${value} µs`;
   if (typeof value === 'number' || typeof value === 'bigint' || typeof value === 'boolean') return String(value);
   if (typeof value !== 'object') return typeof value;
   if (depth >= MAX_DEPTH) return '…';
-  if (Array.isArray(value)) return `[${value.map((item) => valueText(item, depth + 1)).join(' ')}]`;
-  const fields = Object.entries(value).map(([key, item]) => `${keyText(key)} ${valueText(item, depth + 1)}`);
+  if (Array.isArray(value)) return `[${value.map((item) => nestedText(item, notation, unit, depth + 1)).join(' ')}]`;
+  const fields = Object.entries(value).map(
+    ([key, item]) => `${keyText(key)} ${nestedText(item, notation, unitOf(key, notation) ?? unit, depth + 1)}`,
+  );
   return `{${fields.join(', ')}}`;
+}
+
+function unitOf(field: string | undefined, { units = {} }: Notation): Units[string] | undefined {
+  if (field === undefined) return undefined;
+  if (Object.hasOwn(units, field)) return units[field];
+  return field === 'micros' || field.endsWith('Micros') ? 'duration' : undefined;
 }
 
 function keyText(key: string): string {

@@ -1,4 +1,5 @@
 import type { OperationClass } from '../history/declarations.ts';
+import type { Units } from './values.ts';
 
 /** One kind of client operation: its class, for checkers, and its wording, for reports. */
 export interface OperationDeclaration extends OperationClass {
@@ -36,4 +37,6 @@ export interface ObservationDeclaration {
 export interface Vocabulary {
   readonly operations: Readonly<Record<string, OperationDeclaration>>;
   readonly observations?: Readonly<Record<string, ObservationDeclaration>>;
+  /** The fields that hold times, in the values of operations, observations and broken invariants: `{ until: 'timestamp' }`. */
+  readonly units?: Units;
 }

@@ -10,7 +10,7 @@ import {
   stepsText,
 } from './operation-sentence.ts';
 import { clipped, durationText, words } from './plain-text.ts';
-import { isFields, plainValue, valueText } from './values.ts';
+import { isFields, plainValue, type Units, valueText } from './values.ts';
 import type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from './vocabulary.ts';
 import { NANOS_PER_MICRO } from '../units.ts';
 
@@ -19,6 +19,7 @@ const MAX_RESULT_LENGTH = 260;
 
 /** How the clients, operations and observations of one history are named, in every output. */
 export class Wording {
+  readonly units: Units | undefined;
   readonly #operations: ReadonlyMap<string, OperationDeclaration>;
   readonly #observations: ReadonlyMap<string, ObservationDeclaration>;
   readonly #plannedClients: readonly string[];
@@ -26,7 +27,8 @@ export class Wording {
   readonly #hasPairs: boolean;
 
   /** @param entries the history, or an excerpt with the nemesis's events and the entries that will be described */
-  constructor(entries: readonly Operation[], { operations = {}, observations = {} }: Partial<Vocabulary> = {}) {
+  constructor(entries: readonly Operation[], { operations = {}, observations = {}, units }: Partial<Vocabulary> = {}) {
+    this.units = units;
     this.#operations = new Map(Object.entries(operations));
     this.#observations = new Map(Object.entries(observations));
     const topology = entries.find(({ process, f }) => process === 'nemesis' && f === 'topology')?.value;
@@ -47,7 +49,7 @@ export class Wording {
   /** The request as a noun phrase: `read of x`. */
   noun(invoke: Operation): string {
     const declared = this.#operations.get(invoke.f);
-    return attempt(() => declared?.describe?.(invoke.value)) ?? operationNoun({ invoke }, this.#hasPairs);
+    return attempt(() => declared?.describe?.(invoke.value)) ?? operationNoun({ invoke }, this.#hasPairs, this.units);
   }
 
   /** The request with the steps of a transaction: `transaction (read x → 1, write 2 to y)`. */
@@ -78,7 +80,7 @@ export class Wording {
     // A system that describes the request also decides which parts of the response to show.
     const result =
       declared?.describe === undefined && declared?.describeResult === undefined
-        ? operationResult(invoke, completion, this.#hasPairs)
+        ? operationResult(invoke, completion, this.#hasPairs, this.units)
         : attempt(() => declared.describeResult?.(completion.value));
     if (result !== undefined) return `${request} returned ${clipped(result, MAX_RESULT_LENGTH)}${after}`;
     return declared?.access === 'local' ? request : `${request} succeeded${after}`;
@@ -88,7 +90,7 @@ export class Wording {
   observation({ f, value }: Operation, isCited: IsCited): string {
     const described = attempt(() => this.#observations.get(f)?.describe?.(value, isCited));
     if (described !== undefined) return described;
-    const text = plainValue(citedPart(value, isCited) ?? value);
+    const text = plainValue(citedPart(value, isCited) ?? value, { units: this.units });
     return `reports ${words(f)}${text === '' ? '' : `: ${text}`}`;
   }
 

@@ -177,7 +177,7 @@ export function checkRealtimeOrder(
       operation.kind === 'read-write' ? timestamp < operation.timestamp : timestamp <= operation.timestamp;
     if (inOrder) return;
     findings.add('stale-order', () => {
-      const order = sentence`${introduce(by)} completed${describeGap(by.completion!, operation.invoke)} before ${introduce(operation)} began${cite.entries(by.completion!, operation.invoke)}`;
+      const order = sentence`${introduce(by)} completed${describeGap(by.completion!, operation.invoke)} before ${introduce(operation)} began`;
       const seen =
         by.kind === 'read-write' ? sentence`` : sentence`, and had seen a commit at ${by.scale.cite(timestamp)}`;
       const relation = operation.timestamp === timestamp ? sentence`equals` : sentence`is below`;

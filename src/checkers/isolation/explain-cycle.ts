@@ -1,8 +1,8 @@
 import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import type { Anomaly } from '../verdict.ts';
 import type { Cycle, CyclesOfKind } from './cycle-search.ts';
-import { citedIndex, nameOf } from './describe.ts';
-import { headlineOf } from './headlines.ts';
+import { citedIndex, describeWrite, nameOf } from './describe.ts';
+import { headlineOf, lossIn } from './headlines.ts';
 import { edgeOf, type ExplainDependency, type Link, linkOf } from './links.ts';
 import type { Transactions } from './transactions.ts';
 
@@ -49,9 +49,12 @@ export function describeCycle(transactions: Transactions, kind: string, links: r
         ];
   const last = sentence`but ${claims.pop()!}: a contradiction`;
   const others = count > 1 ? sentence` (one of ${cite.count(count, `${kind} cycle`)} found)` : sentence``;
+  // The headline is then about the loss, so the message must lead from there to the cycle.
+  const lost = lossIn(links);
+  const cause = lost === undefined ? sentence`` : sentence`${describeWrite(transactions, lost.second)} was lost, so `;
   return {
     kind,
-    ...sentence`${cite.join([...claims, last], '; ')}${others}`,
+    ...sentence`${cause}${cite.join([...claims, last], '; ')}${others}`,
     headline: headlineOf(transactions, links),
     operations: links.map(({ from }) => citedIndex(transactions, from)),
     steps: links.map(({ from, to, because }) => sentence`${name(from)} < ${name(to)}: ${because}`),

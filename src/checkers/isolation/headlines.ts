@@ -14,8 +14,7 @@ const MAX_NAMED = 4;
  */
 export function headlineOf(transactions: Transactions, cycle: readonly Link[]): Sentence {
   const misses = cycle.filter(({ label }) => label === RW);
-  // A cycle with several missed writes does not rest on the loss of one.
-  const loss = misses.length > 1 ? undefined : cycle.find((link) => link.loss !== undefined)?.loss;
+  const loss = lossIn(cycle)?.loss;
   if (loss !== undefined) return loss;
   const start = misses.length === 0 ? cycle.findIndex((link) => !isOrder(link)) : cycle.indexOf(misses[0]!);
   const links = [...cycle.slice(start), ...cycle.slice(0, start)];
@@ -24,6 +23,11 @@ export function headlineOf(transactions: Transactions, cycle: readonly Link[]): 
     (misses.length === 0 ? asWrongOrder : misses.length === 1 ? asMissedWrite : asSkew)(transactions, links) ??
     asContradiction(transactions, links)
   );
+}
+
+/** The link to a lost write that explains a cycle. A cycle with several missed writes does not rest on the loss of one. */
+export function lossIn(cycle: readonly Link[]): Link | undefined {
+  return cycle.filter(({ label }) => label === RW).length > 1 ? undefined : cycle.find(({ loss }) => loss !== undefined);
 }
 
 /** Transactions that all update one key, one of them without having seen another's update. */

@@ -47,7 +47,7 @@ function describeTime(transactions: Transactions, from: number, to: number): Sen
   const completion = { index: completeIndex[from]!, time: completeTime[from]!, process: process[from]! };
   const invoke = { index: invokeIndex[to]!, time: invokeTime[to]!, process: process[to]! };
   const gap = describeGap(completion, invoke);
-  return sentence`${nameOf(transactions, from)} completed${gap} before ${nameOf(transactions, to)} began${cite.entries(completion, invoke)}`;
+  return sentence`${nameOf(transactions, from)} completed${gap} before ${nameOf(transactions, to)} began`;
 }
 
 const TYPES: Readonly<Record<number, CycleEdge['type']>> = {

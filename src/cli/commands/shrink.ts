@@ -24,6 +24,7 @@ import { type FailingCaseOptions, openFailingCase, loadFailureCase, requireFlags
 import { EXIT_INTERRUPTED, exitCodeOf, type Terminal } from '../terminal.ts';
 import type { Catalog, LoadCatalog } from '../../search/catalog.ts';
 import type { System } from '../../system/system.ts';
+import { shownKind } from '../../checkers/invariants.ts';
 
 interface ShrinkOptions extends FailingCaseOptions {
   readonly budget: string;
@@ -229,7 +230,7 @@ class ShrinkFiles {
   /** Writes the events as text and the history. Returns the text. */
   async keepStory(view: CaseView): Promise<readonly string[]> {
     const { guarantee, kind } = this.#signature;
-    const story = [...scenarioText(view), `So ${guarantee} is violated (${kind}): ${witnessText(view)}`];
+    const story = [...scenarioText(view), `So ${guarantee} is violated (${shownKind(guarantee, kind)}): ${witnessText(view)}`];
     writeAtomically(this.scenarioFile, `${story.join('\n')}\n`);
     await writeHistory(this.historyFile, view.history);
     return story;

@@ -300,7 +300,8 @@ class Primary {
       this.#sendFrom = sharedLength(wal.ends(), reply.ends);
       host.always(
         !this.isOpen || !this.#isCurrent || reply.promised > this.token || this.#sendFrom >= this.#replicated,
-        'a standby keeps the records that it has acknowledged',
+        'a standby has the records that the primary counts as replicated',
+        () => ({ replicated: this.#replicated, onStandby: this.#sendFrom }),
       );
       this.#replicated = Math.min(this.#replicated, this.#sendFrom);
       if (reply.promised > this.token) yield* host.sleep(PAUSE_MICROS);

@@ -6,6 +6,7 @@ import { faultGroupOf, faultText } from '../faults.ts';
 import { countOf, durationText, words } from '../../text/plain-text.ts';
 import { type CaseView, momentText } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
+import { shownKind } from '../../checkers/invariants.ts';
 
 /** The facts of a run as a list of names and values. */
 export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
@@ -31,7 +32,7 @@ export function CaseFacts({ view }: { readonly view: CaseView }): VNode | null {
             {words(witness.guarantee)} <span class="quiet">{promise}</span>
           </Fact>
         )}
-        {witness !== undefined && <Fact name="Anomaly">{witness.anomaly.kind}</Fact>}
+        {witness !== undefined && <Fact name="Anomaly">{shownKind(witness.guarantee, witness.anomaly.kind)}</Fact>}
         {result.scenario === undefined && <Fact name="Preset">{result.preset}</Fact>}
         {result.scenario !== undefined && <Fact name="Scenario">{result.scenario.name}</Fact>}
         {result.pastContract !== null && <Fact name="Outside the fault model">{result.pastContract}</Fact>}

@@ -9,6 +9,7 @@ import { asSentence, caseCommand, countOf, durationText, listText, printable, wo
 import type { CaseView } from './case-view.ts';
 import { CitedSentence } from './cited-sentence.tsx';
 import { failureHeadline, violationSentence } from './headline.ts';
+import { shownKind } from '../../checkers/invariants.ts';
 
 interface CaseHeaderProps {
   readonly view: CaseView;
@@ -58,7 +59,9 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
             </dd>
           )}
           {witness !== undefined && <dt>Anomaly</dt>}
-          {witness !== undefined && <dd>{witness.anomaly.kind}</dd>}
+          {witness !== undefined && <dd>{shownKind(witness.guarantee, witness.anomaly.kind)}</dd>}
+{witness?.anomaly.source !== undefined && <dt>Asserted at</dt>}
+{witness?.anomaly.source !== undefined && <dd>{witness.anomaly.source}</dd>}
           <dt>Faults</dt>
           <dd>{faultsName(result)}</dd>
           <dt>Seed</dt>

@@ -1,6 +1,6 @@
 import type { Anomaly } from '../../checkers/verdict.ts';
 import { formatPart, type Part } from '../../text/part.ts';
-import { clipped, stampText } from '../../text/plain-text.ts';
+import { clipped } from '../../text/plain-text.ts';
 import { valueText } from '../../text/values.ts';
 import type { IsCited } from '../../text/vocabulary.ts';
 
@@ -23,7 +23,7 @@ function spansOf(parts: readonly Part[], isSimulated: boolean): readonly Span[] 
       return { text: `${part.client}’s ${clipped(part.description, MAX_DESCRIPTION_LENGTH)}`, indices: [part.index] };
     if (part.kind === 'transaction') return { text: formatPart(part), indices: [part.index] };
     if (part.kind === 'entries') return { text: '', indices: part.indices };
-    return { text: part.kind === 'timestamp' && isSimulated ? stampText(part.micros) : formatPart(part), indices: [] };
+    return { text: formatPart(part, isSimulated), indices: [] };
   });
 }
 

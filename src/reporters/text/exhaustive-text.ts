@@ -2,6 +2,8 @@ import type { DeviationKind, ObservedDeviation } from '../../simulation/deviatio
 import type { ExhaustiveTally, SmallScope } from '../../search/exhaustive.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
+import { shownKind } from '../../checkers/invariants.ts';
+import { formatWitness } from '../../text/part.ts';
 
 /** The result of an exhaustive search. */
 export interface Exploration {
@@ -53,7 +55,7 @@ function describeFaults({ deviable }: ExhaustiveTally): string {
 function describeViolation({ violation }: ExhaustiveTally, { faults }: KeptViolation, ran: string): readonly string[] {
   const witnesses = (violation?.claimResult.guarantees ?? []).flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated'
-      ? [`  ${name} violated, ${verdict.anomalies[0].kind}: ${verdict.anomalies[0].message}`]
+      ? [`  ${name} violated, ${shownKind(name, verdict.anomalies[0].kind)}: ${formatWitness(verdict.anomalies[0])}`]
       : [],
   );
   const min = faults.length === 0 ? 'no fault is required' : 'no schedule with fewer faults fails';

@@ -1,18 +1,22 @@
 import type { Anomaly } from '../../checkers/verdict.ts';
-import type { ReportedFailure } from '../../report/case/case-view.ts';
+import { type ReportedFailure, witnessOf } from '../../report/case/case-view.ts';
 import { failureHeadline } from '../../report/case/headline.ts';
 import type { RunResult } from '../../search/run-result.ts';
 import { nameSetting } from './reproduce.ts';
-import { formatSimulated } from '../../text/part.ts';
+import { formatWitness } from '../../text/part.ts';
 import type { System } from '../../system/system.ts';
+import { shownKind } from '../../checkers/invariants.ts';
 
-/** Describes a failing run: the headline of its page, then each violated guarantee with one witness. */
+/** Describes a failing run: the headline of its page, then each violated guarantee with one witness, that of the headline first. */
 export function describeFailure(failure: ReportedFailure, system: System): string {
   const { result } = failure;
   const lines = [`${nameSetting(result)}, seed ${result.seed}:`, `  ${failureHeadline(failure, system)}`];
-  for (const { name, anomalies } of brokenGuarantees(result)) {
+  const witness = witnessOf(failure, system);
+  const isHeadline = ({ name }: { readonly name: string }): number => Number(name === witness?.guarantee);
+  for (const { name, anomalies } of brokenGuarantees(result).toSorted((a, b) => isHeadline(b) - isHeadline(a))) {
+    const anomaly = name === witness?.guarantee ? witness.anomaly : anomalies[0];
     const more = anomalies.length > 1 ? ` (and ${anomalies.length - 1} more)` : '';
-    lines.push(`  ${name} violated, ${anomalies[0].kind}${more}: ${formatSimulated(anomalies[0].parts)}`);
+    lines.push(`  ${name} violated, ${shownKind(name, anomaly.kind)}${more}: ${formatWitness(anomaly)}`);
   }
   return lines.join('\n');
 }

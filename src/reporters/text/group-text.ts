@@ -1,6 +1,7 @@
 import { dependencyText } from '../../report/faults.ts';
 import type { ReportedGroup } from '../../search/campaign/summary.ts';
 import { count } from './words.ts';
+import { shownKind } from '../../checkers/invariants.ts';
 
 /** Describes a kind of failure: the violated guarantee, the number of runs, their faults, and one witness. */
 export function describeGroup({ signature, necessary, runs, message }: ReportedGroup): string {
@@ -10,7 +11,7 @@ export function describeGroup({ signature, necessary, runs, message }: ReportedG
 
 /** Such as `external-consistency violated, stale-order`. */
 export function titleOf({ guarantee, anomaly }: ReportedGroup['signature']): string {
-  return `${guarantee} violated, ${anomaly}`;
+  return `${guarantee} violated, ${shownKind(guarantee, anomaly)}`;
 }
 
 function describeFaults({ faults }: ReportedGroup['signature'], runs: number): string {

@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import type { Anomaly } from '../../checkers/verdict.ts';
 import { groupBy } from '../../group-by.ts';
 import type { FaultKind } from '../../nemesis/faults/catalogue.ts';
-import { formatSimulated } from '../../text/part.ts';
+import { formatWitness } from '../../text/part.ts';
 import { drawPlan } from '../draw-plan.ts';
 import { type Plan, requestOf } from '../plan.ts';
 import type { SeedResult } from '../run-batch.ts';
@@ -58,13 +58,13 @@ function addTo(alike: Map<string, Cluster>, violation: Violation, result: SeedRe
   const faults = result.faults.join();
   const cluster = alike.get(faults);
   if (cluster === undefined) {
-    alike.set(faults, { violation, runs: 1, fastest: result, message: formatSimulated(violation.anomaly.parts) });
+    alike.set(faults, { violation, runs: 1, fastest: result, message: formatWitness(violation.anomaly) });
     return;
   }
   cluster.runs++;
   if (result.events >= cluster.fastest.events) return;
   cluster.fastest = result;
-  cluster.message = formatSimulated(violation.anomaly.parts);
+  cluster.message = formatWitness(violation.anomaly);
 }
 
 /** A mutable group. */

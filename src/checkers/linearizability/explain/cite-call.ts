@@ -3,7 +3,7 @@ import type { Columns } from '../../../history/columns.ts';
 import { stringifyJson } from '../../../history/json/exact-json.ts';
 import { clipped } from '../../../text/plain-text.ts';
 import { cite, type Sentence, sentence } from '../../../text/sentence.ts';
-import { type Fields, isFields, plainValue } from '../../../text/values.ts';
+import { type Fields, isFields, valueText } from '../../../text/values.ts';
 import type { Call, Spec } from '../spec.ts';
 
 const SHOWN_ENDS = 28;
@@ -15,7 +15,7 @@ const MAX_STATES = 5;
 /** Formats a value on one line. Long strings and lists keep both ends, because growing values differ at the end. */
 function showEnds(value: unknown): string {
   if (value instanceof Map || value instanceof Set) return clipped(stringifyJson([...value]), MAX_LENGTH);
-  if (isFields(value)) return clipped(plainValue(value) || 'empty', MAX_LENGTH);
+  if (isFields(value)) return clipped(valueText(value), MAX_LENGTH);
   if (Array.isArray(value)) {
     const list = `[${value.map(showEnds).join(',')}]`;
     const half = MAX_LIST_LENGTH / 2;

@@ -38,10 +38,10 @@ function checkPunctualTimers(history: History, grace: Grace): Verdict {
     const { read, readAt, isOverdue } = reading;
     const report = (kind: string, found: Sentence): void => findings.add(kind, () => sentence`${read} found ${found}.`);
     const { fired, waiting } = timersOf(reading);
-    for (const { due, at } of fired) {
-      if (due === undefined) report('unasked-timer', sentence`a timer that fired although nothing was waiting for it`);
-      else if (at < due) report('early-timer', sentence`a timer that fired ${cite.duration(due - at)} early`);
-      else if (isOverdue(due, at)) report('late-timer', sentence`a timer that fired ${cite.duration(at - due)} late`);
+    for (const { name, due, at } of fired) {
+      if (due === undefined) report('unasked-timer', sentence`that ${name} fired although nothing was waiting for it`);
+      else if (at < due) report('early-timer', sentence`that ${name} fired ${cite.duration(due - at)} early`);
+      else if (isOverdue(due, at)) report('late-timer', sentence`that ${name} fired ${cite.duration(at - due)} late`);
     }
     for (const due of waiting)
       if (isOverdue(due, readAt))
@@ -53,6 +53,8 @@ function checkPunctualTimers(history: History, grace: Grace): Verdict {
 }
 
 interface FiredTimer {
+  /** Each run numbers its timers anew, so the name has both numbers. */
+  readonly name: Sentence;
   /** Undefined if the workflow did not wait for the timer. */
   readonly due: number | undefined;
   readonly at: number;
@@ -65,14 +67,16 @@ function timersOf({ events }: WorkflowReading): {
 } {
   const fired: FiredTimer[] = [];
   const waiting = new Map<unknown, number>();
+  let run = 0;
   for (const event of events) {
     const { type, number, at } = event;
+    if (type === 'workflow-started') run++;
     for (const command of commandsOf(event))
       if (command.type === 'start-timer') waiting.set(command.number, at + (command.micros ?? 0));
     // The end of a run cancels its timers.
     if (endsRun(event)) waiting.clear();
     if (type !== 'timer-fired') continue;
-    fired.push({ due: waiting.get(number), at });
+    fired.push({ name: sentence`timer ${cite.value(number)} of run ${run}`, due: waiting.get(number), at });
     waiting.delete(number);
   }
   return { fired, waiting: [...waiting.values()] };
