@@ -91,10 +91,7 @@ export type { Monitor } from './online/monitor.ts';
 export { noPhantomValues } from './phantoms/no-phantom-values.ts';
 export { acknowledgedAt, countPreceding, isAcknowledgedBefore, mayPrecede } from './precedence.ts';
 export { checkPredicateG2 } from './predicate-g2/check-predicate-g2.ts';
-export {
-  operationsSucceed,
-  type SuccessOptions,
-} from './progress/check-progress.ts';
+export { operationsSucceed, type SuccessOptions } from './progress/check-progress.ts';
 export { type RecoveryOptions, timelyRecovery } from './progress/timely-recovery.ts';
 export type { ProgressOptions } from './progress/fault-windows.ts';
 export { measureProgress, type Progress } from './progress/measure-progress.ts';

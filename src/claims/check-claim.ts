@@ -54,7 +54,8 @@ export function caveatsOf(history: History): readonly string[] {
 }
 
 /** The part of a claim that decides verdicts. `operations` may be omitted if the history or no guarantee needs them. */
-export type CheckedClaim = Pick<Claim, 'guarantees'> & Partial<Pick<Claim, 'cap' | 'operations' | 'observations' | 'units'>>;
+export type CheckedClaim = Pick<Claim, 'guarantees'> &
+  Partial<Pick<Claim, 'cap' | 'operations' | 'observations' | 'units'>>;
 
 /** The history with the claim's declarations of operations, where it lacks its own. */
 export function declared(history: History, { cap = 'CP', operations }: CheckedClaim): History {

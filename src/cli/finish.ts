@@ -15,7 +15,14 @@ import {
   necessaryFaults,
 } from '../search/campaign/failure-groups.ts';
 import type { ResultsFile } from '../search/campaign/results-file.ts';
-import { type CampaignSummary, type CanaryReport, type StopReason, type KeptGroup, type SettingScore, whyIncomplete } from '../search/campaign/summary.ts';
+import {
+  type CampaignSummary,
+  type CanaryReport,
+  type StopReason,
+  type KeptGroup,
+  type SettingScore,
+  whyIncomplete,
+} from '../search/campaign/summary.ts';
 import { caseOf, writeCase } from '../search/case-file.ts';
 import { codeVersion } from '../search/code-version.ts';
 import { drawPlan } from '../search/draw-plan.ts';
@@ -90,7 +97,9 @@ export async function summarize(finished: Finished, signal: AbortSignal): Promis
     directory !== null && finished.results !== undefined && (finished.isReportWanted === true || groups.length > 0);
   if (isReported) writeResults(join(directory, RESULTS_FILE), finished.results ?? [], incomplete);
   const reported = [...(finished.results ?? []), ...injected.map(({ result }) => result)];
-  const report = isReported ? await writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete) : null;
+  const report = isReported
+    ? await writePages(directory, systems, reported, [...kept.shown, ...injected], incomplete)
+    : null;
   const settings = tally.settings.map(({ setting, tally: own }) => scoreSetting(setting, own, kept.groups, incomplete));
   const scores = tally.systems.map(({ of: { system, variant, pastContract }, presets, tally: own }) => {
     const { cap } = systemNamed(systems, system).claim;
@@ -121,7 +130,12 @@ function undiagnosed(group: FailureGroup): DiagnosedGroup {
   return { ...group, necessary: null };
 }
 
-function scoreSetting(setting: Setting, tally: SettingTally, kept: readonly KeptGroup[], incomplete: string | undefined): SettingScore {
+function scoreSetting(
+  setting: Setting,
+  tally: SettingTally,
+  kept: readonly KeptGroup[],
+  incomplete: string | undefined,
+): SettingScore {
   return {
     setting,
     seeds: tally.seeds,
@@ -245,7 +259,8 @@ function withDiagnosis(system: System, failure: FailureCase, groups: readonly Di
 /** Repeats a run to get its history, which engines don't return, and to confirm its digest. */
 function runAgain(system: System, result: SeedResult, caseFile: string): FailureCase {
   const kept = isRealTime(system) ? keptRun(system, result) : undefined;
-  const checked = kept ?? withSkippedFaults(system, runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
+  const checked =
+    kept ?? withSkippedFaults(system, runPlan(system, drawPlan(system, requestOf(result)), { trace: true }));
   makeFolderFor(caseFile);
   writeCase(caseFile, caseOf(checked));
   return { caseFile, codeVersion: codeVersion(), result: checked.result, run: checked.run };

@@ -35,7 +35,9 @@ export async function progressGuarantees(
 
 /** The option with which a history must be read for `--max-recovery`. */
 export function outageOption({ maxRecovery }: CheckOptions): { readonly outageNanos?: number } {
-  return maxRecovery === undefined ? {} : { outageNanos: parseDuration('--max-recovery', maxRecovery) * NANOS_PER_MILLI };
+  return maxRecovery === undefined
+    ? {}
+    : { outageNanos: parseDuration('--max-recovery', maxRecovery) * NANOS_PER_MILLI };
 }
 
 /** The notes on a lack of progress and, if `isFull`, the tables. */

@@ -87,7 +87,15 @@ export class OutcomeLog {
   }
 
   /** `push` for an operation of a client that is not an object. `type` is the code of a type. */
-  pushRow(index: number, time: number, process: number, type: number, f: string, error?: unknown, node?: unknown): void {
+  pushRow(
+    index: number,
+    time: number,
+    process: number,
+    type: number,
+    f: string,
+    error?: unknown,
+    node?: unknown,
+  ): void {
     this.#advance(index, time);
     const pending = (this.#pending[process] ??= { f: undefined, node: undefined, index, from: 0, fromNanos: time });
     if (typeof node === 'string' || typeof node === 'number') pending.node = String(node);
@@ -161,6 +169,19 @@ export class OutcomeLog {
   #attemptOf(pending: Pending, process: number, type: number, toNanos: number, errors: readonly string[]): Attempt {
     const { f, node, index, from, fromNanos } = pending;
     const outcome = type === OK ? 'ok' : type === FAIL ? 'fail' : 'info';
-    return { f: f!, index, process, node, outcome, errors, from, to: this.entries.length, fromNanos, toNanos, count: 1, lastNanos: toNanos };
+    return {
+      f: f!,
+      index,
+      process,
+      node,
+      outcome,
+      errors,
+      from,
+      to: this.entries.length,
+      fromNanos,
+      toNanos,
+      count: 1,
+      lastNanos: toNanos,
+    };
   }
 }

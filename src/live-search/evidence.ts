@@ -117,7 +117,11 @@ async function writeFiles(directory: string, run: CheckedLiveRun): Promise<Evide
     claim: claimOf(test, ending),
     command: liveCaseCommand('replay', caseFile, test),
     live: {
-      notes: [...notesOn([{ ...verdict, ending }], test.expect ?? null), ...describeSkipped(verdict.skippedFaults), ...(verdict.caveats ?? [])],
+      notes: [
+        ...notesOn([{ ...verdict, ending }], test.expect ?? null),
+        ...describeSkipped(verdict.skippedFaults),
+        ...(verdict.caveats ?? []),
+      ],
       output: excerptOf(run),
       outputLines: logs.length,
     },

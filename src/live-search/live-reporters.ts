@@ -43,5 +43,15 @@ function summaryOf(result: LiveResult): CiSummary {
   const settings = [{ setting, seeds, score, marks: [], failures }];
   const incomplete = whyUnfinished(result) ?? null;
   const unexpected = [describeUnexpected(expected, verdict) ?? []].flat();
-  return { verdict, incomplete, unexpected, planned, finished: runs.length, settings, failures: groups, broken: [], canary: null };
+  return {
+    verdict,
+    incomplete,
+    unexpected,
+    planned,
+    finished: runs.length,
+    settings,
+    failures: groups,
+    broken: [],
+    canary: null,
+  };
 }

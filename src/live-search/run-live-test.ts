@@ -117,7 +117,10 @@ export function plannerOf(
   return planOf;
 }
 
-function chooseFaults(session: LiveSession, requested: LiveOptions['faults']): { readonly faults: readonly LiveKind[]; readonly skipped: readonly SkippedFault[] } {
+function chooseFaults(
+  session: LiveSession,
+  requested: LiveOptions['faults'],
+): { readonly faults: readonly LiveKind[]; readonly skipped: readonly SkippedFault[] } {
   const { test } = session;
   const unknown = requested?.find((kind) => !LIVE_KINDS.includes(kind));
   if (unknown !== undefined) throw new UnknownNameError('fault', unknown, LIVE_KINDS);

@@ -68,7 +68,8 @@ function drawWithin(
   field: FaultField,
   forced: readonly FaultKind[] = [],
 ): readonly Fault[] {
-  const isAllowed = (kind: FaultKind): boolean => field.contract.faults.includes(kind) && field.targetsOf(kind).length > 0;
+  const isAllowed = (kind: FaultKind): boolean =>
+    field.contract.faults.includes(kind) && field.targetsOf(kind).length > 0;
   const common = preset.kinds.filter(isAllowed);
   const swarm = preset.isSwarm ? drawSwarm(random.stream('swarm'), common) : common;
   const drawn = common.filter((kind) => swarm.includes(kind) || forced.includes(kind));

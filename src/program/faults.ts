@@ -43,9 +43,7 @@ const ALIASES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** The values of `--nemesis`. */
-export const NEMESIS_NAMES: readonly string[] = [
-  ...new Set([...Object.keys(ALIASES), ...NEMESIS_KINDS, ...SHAPES]),
-];
+export const NEMESIS_NAMES: readonly string[] = [...new Set([...Object.keys(ALIASES), ...NEMESIS_KINDS, ...SHAPES])];
 
 /**
  * The preset of `--nemesis`. As in Maelstrom, faults of each kind alternate with quiet periods, and both last up to twice

@@ -108,7 +108,9 @@ function describeSystem(test: ProgramTest): System {
       isExact: programs.every(({ engine }) => engine.isExact),
     },
     whyImmune: (kind) =>
-      isWithoutLinks(test, kind) ? 'a single node has no links' : (whyEngineIgnores(test, kind) ?? whyOnlyForModels(kind)),
+      isWithoutLinks(test, kind)
+        ? 'a single node has no links'
+        : (whyEngineIgnores(test, kind) ?? whyOnlyForModels(kind)),
     // Every node gets a client, for the final reads.
     drawTopology: () => buildTopology(servers, { clients: Math.max(concurrency, nodes.length) }),
     build(_simulation, { topology }) {

@@ -68,9 +68,7 @@ export function dependencyText(kinds: readonly string[]): string {
   const faults = listText(kinds.map((kind) => nounsOfFault(kind)[1]));
   if (kinds.length === 0) return 'this seed also shows it without faults';
   // Some of several kinds may only shift the timing of the run.
-  return kinds.length === 1
-    ? `this seed needs ${faults}`
-    : `this seed still shows it with only ${faults}`;
+  return kinds.length === 1 ? `this seed needs ${faults}` : `this seed still shows it with only ${faults}`;
 }
 
 /** Singular and plural, such as `crash` and `crashes`. For kinds of other tools, both are the kind itself. */

@@ -49,9 +49,11 @@ function annotateGroup(group: ReportedGroup): Annotation {
 }
 
 function annotateDoubts({ setting, score }: SettingScore): readonly Annotation[] {
-  const skipped = describeSkipped(score.skippedFaults).map(
-    (message): Annotation => ({ level: 'warning', title: `${nameSetting(setting)}: skipped faults`, message }),
-  );
+  const skipped = describeSkipped(score.skippedFaults).map((message): Annotation => ({
+    level: 'warning',
+    title: `${nameSetting(setting)}: skipped faults`,
+    message,
+  }));
   const doubts = score.guarantees.flatMap(({ name, verdict, reason = '' }): readonly Annotation[] =>
     verdict === 'unknown' || verdict === 'vacuous'
       ? [{ level: 'warning', title: `${nameSetting(setting)}: ${name} is ${verdict}`, message: reason }]

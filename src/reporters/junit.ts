@@ -50,9 +50,11 @@ function composeSuites(summary: CiSummary): readonly Suite[] {
     const own = brokenRuns.get(settingKey(scored.setting)) ?? [];
     brokenRuns.delete(settingKey(scored.setting));
     const guarantees = scored.score.guarantees.map((guarantee) => composeCase(guarantee, scored, failures));
-    const skipped = (scored.score.skippedFaults ?? []).map(
-      ({ kind, reason }): Case => ({ name: `fault ${kind}`, outcome: 'skipped', title: reason }),
-    );
+    const skipped = (scored.score.skippedFaults ?? []).map(({ kind, reason }): Case => ({
+      name: `fault ${kind}`,
+      outcome: 'skipped',
+      title: reason,
+    }));
     return { name: nameSetting(scored.setting), cases: [...guarantees, ...skipped, ...own.map(composeBroken)] };
   });
   const unchecked = [...brokenRuns.values()].map((runs): Suite => ({

@@ -83,5 +83,14 @@ function describeFirst(ofOneKind: readonly Anomaly[]): readonly Anomaly[] {
   if (first === undefined) return [];
   const { kind, parts, message, operations, source } = first;
   const found = ofOneKind.reduce((sum, { count = 1 }) => sum + count, 0);
-  return [{ kind, parts, message, operations, ...(source !== undefined && { source }), ...(found > 1 ? { count: found } : {}) }];
+  return [
+    {
+      kind,
+      parts,
+      message,
+      operations,
+      ...(source !== undefined && { source }),
+      ...(found > 1 ? { count: found } : {}),
+    },
+  ];
 }

@@ -99,7 +99,12 @@ function sendNoun(steps: readonly Step[]): string {
 }
 
 /** The result of a successful operation, as a noun phrase; undefined if the completion only repeats the request. */
-export function operationResult(invoke: Operation, { value }: Operation, hasPairs = true, units?: Units): string | undefined {
+export function operationResult(
+  invoke: Operation,
+  { value }: Operation,
+  hasPairs = true,
+  units?: Units,
+): string | undefined {
   if (isSteps(value) && isSteps(invoke.value)) return isLogCall(invoke) ? logResult(value) : undefined;
   const request = invoke.value;
   if (isFields(request) && isFields(value)) {

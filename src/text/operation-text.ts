@@ -58,7 +58,9 @@ const COUNTER = /^(?:attempts|retries|throttled)$/;
  */
 export function extraText(fields: Readonly<Record<string, unknown>>, isSimulated: boolean): string {
   return Object.entries(fields)
-    .filter(([name, value]) => name !== 'client' && name !== 'key' && (name === 'sent' ? value === false : value !== false))
+    .filter(
+      ([name, value]) => name !== 'client' && name !== 'key' && (name === 'sent' ? value === false : value !== false),
+    )
     .filter(([, value]) => !Array.isArray(value) || value.length > 0)
     .map(([name, value]) => {
       if (name === 'unasked' || name === 'sent') return 'no request was sent';

@@ -45,7 +45,13 @@ function formatSimulated(parts: readonly Part[]): string {
 }
 
 /** An anomaly of a simulated run as text, with the file and line of a broken invariant. */
-export function formatWitness({ parts, source }: { readonly parts: readonly Part[]; readonly source?: string }): string {
+export function formatWitness({
+  parts,
+  source,
+}: {
+  readonly parts: readonly Part[];
+  readonly source?: string;
+}): string {
   return `${formatSimulated(parts)}${source === undefined ? '' : ` Asserted at ${source}`}`;
 }
 

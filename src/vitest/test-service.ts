@@ -55,5 +55,7 @@ async function checkService(path: string, [first, last]: readonly [number, numbe
   const unexpected = describeUnexpected(system!.expectedVerdict, verdict);
   if (verdict === 'holds' && unexpected === undefined) return [...skipped, ...caveats];
   const reasons = guarantees.flatMap(({ name, reason }) => (reason === undefined ? [] : [`${name}: ${reason}`]));
-  throw new Error([unexpected ?? `the verdict of ${runs.length} runs is ${verdict}`, ...reasons, ...skipped].join('\n  '));
+  throw new Error(
+    [unexpected ?? `the verdict of ${runs.length} runs is ${verdict}`, ...reasons, ...skipped].join('\n  '),
+  );
 }

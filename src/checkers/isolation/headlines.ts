@@ -27,7 +27,9 @@ export function headlineOf(transactions: Transactions, cycle: readonly Link[]): 
 
 /** The link to a lost write that explains a cycle. A cycle with several missed writes does not rest on the loss of one. */
 export function lossIn(cycle: readonly Link[]): Link | undefined {
-  return cycle.filter(({ label }) => label === RW).length > 1 ? undefined : cycle.find(({ loss }) => loss !== undefined);
+  return cycle.filter(({ label }) => label === RW).length > 1
+    ? undefined
+    : cycle.find(({ loss }) => loss !== undefined);
 }
 
 /** Transactions that all update one key, one of them without having seen another's update. */

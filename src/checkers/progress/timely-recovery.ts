@@ -5,7 +5,15 @@ import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { NANOS_PER_MICRO } from '../../units.ts';
 import { type Anomaly, type Verdict, verdictOf } from '../verdict.ts';
 import { citeAttempt, citeFault, type ProgressGuarantee, whyNoFault } from './check-progress.ts';
-import { byOperation, type FaultWindows, firstAnswerNanos, type ProgressOptions, type Window, type Windows, windowsOf } from './fault-windows.ts';
+import {
+  byOperation,
+  type FaultWindows,
+  firstAnswerNanos,
+  type ProgressOptions,
+  type Window,
+  type Windows,
+  windowsOf,
+} from './fault-windows.ts';
 import { findOutage } from './outages.ts';
 
 /** Options of {@link timelyRecovery}. */
@@ -110,7 +118,9 @@ function findLateness(
     if (late.length > 0) return late;
     return [...groupBy(attempts, ({ node, process }) => node ?? process)].flatMap(([where, some]) =>
       outageOf(
-        typeof where === 'string' ? sentence`operation on ${cite.node(where)}` : sentence`operation of ${cite.client(where)}`,
+        typeof where === 'string'
+          ? sentence`operation on ${cite.node(where)}`
+          : sentence`operation of ${cite.client(where)}`,
         some,
       ),
     );
@@ -120,7 +130,10 @@ function findLateness(
   const isExplained = ({ outcome, errors }: Attempt): boolean => outcome !== 'fail' || errors.length > 0;
   const proven = ofParts(after.attempts.filter(isExplained));
   if (proven.length > 0) return { proven, doubtful: [] };
-  return { proven, doubtful: ofParts(after.attempts.filter((one) => isExplained(one) || !windows.hasRejections(one.f))) };
+  return {
+    proven,
+    doubtful: ofParts(after.attempts.filter((one) => isExplained(one) || !windows.hasRejections(one.f))),
+  };
 }
 
 /** The anomaly, if some attempt proves that the operations of a window did not recover in time. */

@@ -200,7 +200,11 @@ function fromSeed(catalog: Catalog, name: string, seed: string, options: ReplayO
     throw new UsageError('replaying a seed requires --faults PRESET (see `capcheck list`) or --past-contract.');
   const system = systemNamed(catalog.systems, setting.system);
   const plan = drawPlan(system, { ...setting, seed: parseSeed('--seed', seed) });
-  return { system, run: (how) => withSkippedFaults(system, runPlan(system, plan, how)), expected: runPlan(system, plan).run };
+  return {
+    system,
+    run: (how) => withSkippedFaults(system, runPlan(system, plan, how)),
+    expected: runPlan(system, plan).run,
+  };
 }
 
 function writeTrace(path: string, { run }: CheckedRun): void {

@@ -230,7 +230,10 @@ class ShrinkFiles {
   /** Writes the events as text and the history. Returns the text. */
   async keepStory(view: CaseView): Promise<readonly string[]> {
     const { guarantee, kind } = this.#signature;
-    const story = [...scenarioText(view), `So ${guarantee} is violated (${shownKind(guarantee, kind)}): ${witnessText(view)}`];
+    const story = [
+      ...scenarioText(view),
+      `So ${guarantee} is violated (${shownKind(guarantee, kind)}): ${witnessText(view)}`,
+    ];
     writeAtomically(this.scenarioFile, `${story.join('\n')}\n`);
     await writeHistory(this.historyFile, view.history);
     return story;

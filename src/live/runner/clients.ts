@@ -1,6 +1,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setImmediate as yieldTurn, setTimeout as sleep } from 'node:timers/promises';
-import { ClientContract, type Functions, type Outcome, setupFailureOf } from '../../service/harness/client-functions.ts';
+import {
+  ClientContract,
+  type Functions,
+  type Outcome,
+  setupFailureOf,
+} from '../../service/harness/client-functions.ts';
 import { FINAL_ATTEMPTS, isAnswer, RETRY_MICROS } from '../../checkers/liveness/recovery.ts';
 import type { ClientContext } from '../../service/harness/test-definition.ts';
 import type { Completion, DrawnOperation } from '../../workloads/planned-operation.ts';

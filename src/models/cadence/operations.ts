@@ -1,7 +1,8 @@
 import { countOf, type Fields, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE } from 'capcheck/parts';
+import { LEASE, LEASE_UNITS } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
+  units: { ...LEASE_UNITS, at: 'timestamp', since: 'timestamp' },
   operations: {
     'start-workflow': {
       access: 'write',

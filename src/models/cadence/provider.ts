@@ -37,7 +37,10 @@ export class PaymentProvider implements Program {
       return known.onResolved(() => request.reply(true));
     }
     const { workflow } = message;
-    this.#host.always((this.#payers.get(token) ?? workflow) === workflow, 'a token belongs to one workflow');
+    this.#host.always((this.#payers.get(token) ?? workflow) === workflow, 'a token belongs to one workflow', () => ({
+      token,
+      workflow,
+    }));
     this.#payers.set(token, workflow);
     if (isWalletEmpty(workflow)) {
       // Retrying a refused charge gets a different response, which the workers do not recognize.

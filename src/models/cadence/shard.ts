@@ -68,7 +68,10 @@ export class Shard {
 
   /** Compares this shard, just acquired, with the state that this host had under an earlier range id. */
   assertSucceeds(previous: Shard): void {
-    this.#host.always(this.#range > previous.#range, 'the range id of a shard grows with each acquisition');
+    this.#host.always(this.#range > previous.#range, 'the range id of a shard grows with each acquisition', () => ({
+      ownRange: this.#range,
+      previousRange: previous.#range,
+    }));
     for (const [workflow, { events }] of previous.#executions)
       this.#host.always(
         events.length <= (this.#executions.get(workflow)?.events.length ?? 0),
@@ -93,7 +96,10 @@ export class Shard {
     const events = 'refused' in change ? [] : change;
     const from = execution.events.length;
     const status = yield* this.#append(workflow, from, events);
-    this.#host.always(execution.events.length === from, 'a workflow has one change in progress at a time');
+    this.#host.always(execution.events.length === from, 'a workflow has one change in progress at a time', () => ({
+      eventsLength: execution.events.length,
+      from,
+    }));
     if (status === 'fenced') return { status: 'not-leading', leader: null };
     if (status !== 'appended') return { status: 'unavailable' };
     for (const event of events) execution.add(event);
@@ -168,7 +174,7 @@ export class Shard {
   }
 
   #offer(task: TaskOffer): TaskOffer {
-    this.#host.always(this.isOpen, 'a released shard offers no tasks');
+    this.#host.always(this.isOpen, 'a released shard offers no tasks', () => ({ task }));
     return task;
   }
 

@@ -63,10 +63,16 @@ export class Worker implements Program {
     if (offer.kind === 'activity') return yield* this.#act(offer, assigner);
     const { workflow, run, events } = offer;
     const lastStart = events.findLastIndex(({ type }) => type === 'workflow-started');
-    this.#host.always(lastStart === 0, 'a decision task has the events of exactly one run');
+    this.#host.always(lastStart === 0, 'a decision task has the events of exactly one run', () => ({
+      lastStart,
+      assigner,
+    }));
     const seen = events.findLast((event) => event.type === 'decision-completed')?.seen ?? 0;
     const hasNews = events.slice(seen).some(({ type }) => type !== 'decision-completed');
-    this.#host.always(hasNews, 'a decision task has an event that no decision has seen');
+    this.#host.always(hasNews, 'a decision task has an event that no decision has seen', () => ({
+      events: events.length,
+      seen,
+    }));
     const { decisions, commands } = replay(this.#codeOf(events), events, () => this.#host.now());
     if (decisions.length > 0) this.#host.observe('replayed', { workflow, run, decisions });
     // Without commands, the workflow is stuck and retried until its code is fixed.
@@ -93,7 +99,7 @@ export class Worker implements Program {
     assigner: string,
   ): Task<string | undefined> {
     const begun = typeof details === 'number' ? details : 0;
-    this.#host.always(begun <= SEARCH_STEPS, 'a heartbeat reports a step of the search');
+    this.#host.always(begun <= SEARCH_STEPS, 'a heartbeat reports a step of the search', () => ({ begun, workflow }));
     this.#host.sometimes("cadence: an activity resumed from another worker's progress", begun > 0);
     for (let step = begun; step < SEARCH_STEPS; step++) {
       yield* this.#host.sleep(1 + this.#host.randomBelow(SEARCH_STEP_MICROS));

@@ -60,7 +60,10 @@ export class AntiEntropy {
       const theirs = yield* this.#host.call(peer, question, this.#config.replicaTimeoutMicros);
       if (theirs === undefined) return this.#membership.detector.missed(peer);
       const mine = this.#treeWith(peer).hashes(level, nodes);
-      this.#host.always(theirs.length === mine.length, 'a peer returns a hash for each node');
+      this.#host.always(theirs.length === mine.length, 'a peer returns a hash for each node', () => ({
+        theirsLength: theirs.length,
+        mineLength: mine.length,
+      }));
       const differing = nodes.filter((_, i) => theirs[i] !== mine[i]);
       if (differing.length === 0) return;
       nodes = level === LEAF_LEVEL ? differing : differing.flatMap((node) => childrenOf(node));
@@ -80,6 +83,7 @@ export class AntiEntropy {
           siblings.length > 0 && this.#membership.owns(key) && this.#membership.owners(key).includes(peer),
       ),
       'anti-entropy sends only stored keys that both servers own',
+      () => ({ entries, peer }),
     );
     return entries;
   }

@@ -63,10 +63,12 @@ export class WriteCoordinator {
     host.always(
       siblings.every((version) => !hasDot(seen, version.dot)),
       'a new version is not in its own context',
+      () => ({ siblings, seen, key }),
     );
     host.always(
       standIns.every((name) => !owners.includes(name)),
       'no owner of a key is its stand-in',
+      () => ({ standIns, owners, key }),
     );
     const holders = new Set<string>();
     const decided = host.future<true>();
@@ -87,8 +89,12 @@ export class WriteCoordinator {
     host.always(
       holders.size >= this.#config.writeQuorum || open === 0,
       'a write is acknowledged with fewer than W copies only after every copy was placed',
+      () => ({ holdersSize: holders.size, writeQuorum: this.#config.writeQuorum, open, key }),
     );
-    host.always(holders.size > 0, 'an acknowledged write is on at least one disk');
+    host.always(holders.size > 0, 'an acknowledged write is on at least one disk', () => ({
+      holdersSize: holders.size,
+      key,
+    }));
     host.sometimes('a write was acknowledged by fewer than W servers', holders.size < this.#config.writeQuorum);
     return { durableOn: [...holders].sort() };
   }
@@ -213,10 +219,12 @@ export class ReadCoordinator {
     host.always(
       merged.every(({ dot }) => hasDot(context, dot)),
       'the context of a read covers every version that it returns',
+      () => ({ merged, context, key }),
     );
     host.always(
       answers.every(({ siblings }) => this.#mechanisms.merge(merged, siblings) === merged),
       'a read includes the versions of every answer',
+      () => ({ answers, merged, key }),
     );
     return { values, context, readFrom: answers.map(({ from }) => from).sort() };
   }

@@ -63,7 +63,9 @@ export class HandOff {
       for (const owner of owners) if ((yield* this.#send(owner, [entry])) === true) takers.add(owner);
       if (this.#membership.revision !== revision) return;
       if (takers.size < owners.length || store.get(entry.key) !== entry.siblings) continue;
-      this.#host.always(!this.#membership.owns(entry.key), 'a server never drops a key that it owns');
+      this.#host.always(!this.#membership.owns(entry.key), 'a server never drops a key that it owns', () => ({
+        key: entry.key,
+      }));
       this.#host.reachable('a key moved to its new owners');
       this.#replica.releaseKey(entry.key, owners);
     }
@@ -88,7 +90,9 @@ export class HandOff {
   }
 
   *#depart(): Task<void> {
-    this.#host.always(this.#replica.store.keys().length === 0, 'a server leaves the ring without keys');
+    this.#host.always(this.#replica.store.keys().length === 0, 'a server leaves the ring without keys', () => ({
+      keys: this.#replica.store.keys(),
+    }));
     this.#membership.become('outside');
     yield* this.#host.sync(MEMBERS);
     this.#host.reachable('a server left the ring');

@@ -113,6 +113,7 @@ export class Membership {
     this.#host.always(
       new Set(list).size === list.length && list.length >= Math.min(this.#config.replicas, this.#seeds.length),
       'a preference list has at least N servers, each once',
+      () => ({ list, replicas: this.#config.replicas, seedsLength: this.#seeds.length, key }),
     );
     this.#preferences.set(key, list);
     return list;
@@ -149,10 +150,13 @@ export class Membership {
       this.#restate(own);
     }
     for (const { member, before } of this.#table.merge(members)) {
-      this.#host.always(member.name !== this.#host.name, 'only a server itself changes its entry');
+      this.#host.always(member.name !== this.#host.name, 'only a server itself changes its entry', () => ({
+        name: member.name,
+      }));
       this.#host.always(
         before === undefined || !hasLaterStatus(before, member),
         'gossip never restores an older status',
+        () => ({ before, member }),
       );
       this.detector.heardOf(member.name);
       if (before?.status !== member.status || hasLaterStatus(member, before)) this.#remember(member);
@@ -179,7 +183,10 @@ export class Membership {
     const heartbeat = own.generation === generation ? own.heartbeat + 1 : 1;
     const restated = { name, order, changes, generation, heartbeat, status };
     this.#table.merge([restated]);
-    this.#host.always(this.#own === restated, 'a new entry of a server supersedes its previous one');
+    this.#host.always(this.#own === restated, 'a new entry of a server supersedes its previous one', () => ({
+      own: this.#own,
+      restated,
+    }));
     this.#remember(restated);
   }
 

@@ -29,7 +29,11 @@ export class Replica {
     if (hintFor === null) this.store.absorb([{ key, siblings }]);
     else this.hints.hold(hintFor, key, siblings);
     const held = hintFor === null ? this.store.get(key) : (this.hints.heldFor(hintFor).get(key) ?? NONE);
-    this.#host.always(this.#mechanisms.merge(held, siblings) === held, 'a server has what it acknowledges');
+    this.#host.always(this.#mechanisms.merge(held, siblings) === held, 'a server has what it acknowledges', () => ({
+      held,
+      siblings,
+      key,
+    }));
     yield* this.#host.sync(hintFor === null ? STORE : HINTS);
     return true;
   }
@@ -110,6 +114,7 @@ export class ReplicaStore {
       this.#host.always(
         siblings.every((a) => stored.every((b) => compareVersions(a, b) !== 'equal' || sameValue(a.value, b.value))),
         'a dot names one value',
+        () => ({ siblings, stored }),
       );
       this.#change(key, this.#mechanisms.merge(stored, siblings));
     }

@@ -39,7 +39,10 @@ export class RingChange {
    */
   *order({ kind, number }: RingChangeOrder): Task<true | undefined> {
     if (number > this.#membership.order) this.#membership.become(this.#statusAfter(kind), number);
-    this.#host.always(this.#membership.order >= number, 'an acknowledged order is recorded');
+    this.#host.always(this.#membership.order >= number, 'an acknowledged order is recorded', () => ({
+      order: this.#membership.order,
+      number,
+    }));
     return yield* this.#announce();
   }
 

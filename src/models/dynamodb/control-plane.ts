@@ -79,7 +79,10 @@ export class ControlPlane implements Program {
     const isOutdated = plan < this.#active;
     this.#host.sometimes('dynamodb: a stale DNS plan arrives late', isOutdated);
     if (!this.#plans.has(this.#active) || (isOutdated && this.#mechanisms.isWorkCheckedAgain)) return;
-    this.#host.always(plan <= this.#newest, 'only a plan that was made becomes active');
+    this.#host.always(plan <= this.#newest, 'only a plan that was made becomes active', () => ({
+      plan,
+      newest: this.#newest,
+    }));
     this.#active = plan;
     this.#noticeOutage();
   }
@@ -92,7 +95,7 @@ export class ControlPlane implements Program {
   }
 
   #noticeOutage(): void {
-    this.#host.always(this.#plans.has(this.#active), 'the active plan exists');
+    this.#host.always(this.#plans.has(this.#active), 'the active plan exists', () => ({ active: this.#active }));
     if (this.#resolved.length === 0) this.#host.spawn('repair', this.#repair());
   }
 

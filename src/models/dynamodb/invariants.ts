@@ -36,6 +36,7 @@ function applyWrite(host: Host, table: Table, command: Extract<Command, { type: 
       (Object.entries(table.sent).every(([follower, position]) => position <= (sent[follower] ?? 0)) &&
         Object.values(sent).every((position) => position <= streamed)),
     'the position of a follower only advances, and stays within the stream',
+    () => ({ sent, tableSent: table.sent, streamed }),
   );
   if (write.type === 'merge' && indexedKeyOf(key) === undefined)
     host.always(write.item.stamp.region !== host.region, 'a region never receives its own writes', details);

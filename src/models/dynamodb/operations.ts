@@ -1,7 +1,8 @@
 import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE, REPLICA_STATE } from 'capcheck/parts';
+import { LEASE, LEASE_UNITS, REPLICA_STATE } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
+  units: { ...LEASE_UNITS, at: 'timestamp', expiresAt: 'timestamp' },
   operations: {
     get: { access: 'read' },
     query: {

@@ -186,7 +186,7 @@ export class PartitionReplica implements LogOwner {
     const command: Command = { type: 'write', id, at, write, sent: this.#replicator.sent };
     if (!(yield* this.log.propose(command))) return undefined;
     const outcome = this.#table.outcomeOf(id);
-    this.#host.always(outcome !== undefined, 'a write is answered only after it was applied');
+    this.#host.always(outcome !== undefined, 'a write is answered only after it was applied', () => ({ outcome, id }));
     return outcome;
   }
 
@@ -202,6 +202,7 @@ export class PartitionReplica implements LogOwner {
     this.#host.always(
       !adopted.isLast || range?.low === adopted.range.low,
       'a new partition has the keys that it acknowledges',
+      () => ({ low: range?.low, adoptedLow: adopted.range.low }),
     );
     return { status: 'adopted' };
   }

@@ -52,7 +52,11 @@ export class Sdk {
     let spent = REFUND;
     let throttled = 0;
     for (let attempts = 1; ; attempts++) {
-      this.#host.always(isRepeatable || !isRepeated, 'a write that may have taken effect is not repeated blindly');
+      this.#host.always(
+        isRepeatable || !isRepeated,
+        'a write that may have taken effect is not repeated blindly',
+        () => ({ action }),
+      );
       const addresses = yield* resolve();
       const reply = yield* this.sendOnce(action, addresses[(attempts - 1) % addresses.length], { isRepeatable });
       if (reply.status === 'throttled') throttled++;
@@ -67,7 +71,10 @@ export class Sdk {
       if (this.#tokens < spent) return answer;
       isRepeated ||= reply.status === 'unknown';
       this.#tokens -= spent;
-      this.#host.always(this.#tokens >= 0 && this.#tokens < this.#quota, 'every retry is paid from the quota');
+      this.#host.always(this.#tokens >= 0 && this.#tokens < this.#quota, 'every retry is paid from the quota', () => ({
+        tokens: this.#tokens,
+        quota: this.#quota,
+      }));
       yield* this.#host.sleep(backOffMicros(this.#host, attempts - 1, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     }
   }

@@ -111,7 +111,7 @@ export class DynamodbServer implements Program {
   }
 
   #open(partition: string): void {
-    this.#host.always(!this.#replicas.has(partition), 'a server has one replica of a partition');
+    this.#host.always(!this.#replicas.has(partition), 'a server has one replica of a partition', () => ({ partition }));
     const replica = new PartitionReplica(this.#host, partition, this.#copy, this.#options);
     this.#replicas.set(partition, replica);
     replica.log.start();

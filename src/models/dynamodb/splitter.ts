@@ -123,6 +123,7 @@ function splitPoint(host: Host, requests: ReadonlyMap<string, number>, splitAfte
   host.always(
     median > 0 && percentOf(keys.slice(0, median - 1)) <= 50 && percentOf(keys.slice(median + 1)) <= 50,
     'a hot partition is split next to the median of its requests',
+    () => ({ median, keys }),
   );
   return keys[median]?.[0];
 }

@@ -79,13 +79,16 @@ export class Cache {
 
   #insert(entry: Entry): void {
     const host = this.#host;
-    host.always(!this.#entries.has(entry.key), 'a new entry goes to the end of the order of use');
-    host.always(entry.isLost !== true, 'an entry without its value is never served');
+    host.always(!this.#entries.has(entry.key), 'a new entry goes to the end of the order of use', () => ({
+      key: entry.key,
+    }));
+    host.always(entry.isLost !== true, 'an entry without its value is never served', () => ({ entry }));
     this.#entries.set(entry.key, entry);
     if (this.#entries.size > this.#config.capacity) this.#evict();
     host.always(
       this.#entries.size <= this.#config.capacity && this.#entries.has(entry.key),
       'an eviction makes room for the new entry',
+      () => ({ entriesSize: this.#entries.size, capacity: this.#config.capacity, key: entry.key }),
     );
   }
 
@@ -97,7 +100,9 @@ export class Cache {
     for (const entry of copies.flatMap(({ entries }) => entries))
       if (this.#mechanisms.hasVersions || !this.#entries.has(entry.key)) this.put(entry);
     for (const entry of this.#postponed.splice(0)) this.put(entry);
-    this.#host.always(this.#postponed.length === 0, 'a warm cache postpones nothing');
+    this.#host.always(this.#postponed.length === 0, 'a warm cache postpones nothing', () => ({
+      postponedLength: this.#postponed.length,
+    }));
   }
 
   #evict(): void {

@@ -69,7 +69,7 @@ export class CacheClient implements Client {
       if (entry === undefined) continue;
       isMissing = true;
       if (entry === null) continue;
-      this.#host.always(entry.key === key, 'a read returns the entry of its key');
+      this.#host.always(entry.key === key, 'a read returns the entry of its key', () => ({ entryKey: entry.key, key }));
       this.#host.sometimes('evcache: a local miss is a hit in another zone', i > 0);
       this.#lastAt = Math.max(this.#lastAt, entry.version.at);
       if (i > 0 && this.#mechanisms.fillsOwnZone) {
@@ -94,6 +94,7 @@ export class CacheClient implements Client {
     this.#host.always(
       need >= JOURNAL_COPIES && need <= owners.length,
       'a write waits for at least two zones and at most all',
+      () => ({ need, ownersLength: owners.length, key }),
     );
     const message: Put = { kind: 'put', entry };
     const pending = owners.map((server) => [server, this.#host.ask(server, message)] as const);

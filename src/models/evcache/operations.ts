@@ -1,6 +1,7 @@
 import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/checkers';
 
 export const VOCABULARY: Vocabulary = {
+  units: { at: 'timestamp', entryAt: 'timestamp' },
   operations: {
     get: { access: 'read' },
     put: { access: 'write' },

@@ -108,6 +108,7 @@ export class CacheServer implements Program {
     this.#host.always(
       this.#region.ownersOf(entry.key).includes(this.#host.name),
       'a server receives only the keys that it owns',
+      () => ({ key: entry.key }),
     );
     this.#cache.put(entry);
   }
@@ -132,11 +133,13 @@ export class CacheServer implements Program {
       host.always(
         target !== host.name && target !== host.region,
         'a server holds nothing for itself or its own region',
+        () => ({ target, key }),
       );
       const held = this.#journal.heldFor(target).get(key);
       host.always(
         held !== undefined && held.version.at >= version.at,
         'the journal has the newest entry for each target',
+        () => ({ held, at: version.at, key }),
       );
     }
     const { length } = this.#disk.entries;
@@ -144,6 +147,7 @@ export class CacheServer implements Program {
     host.always(
       this.#disk.durable >= length || !this.#mechanisms.hasJournal,
       'an entry is in the journal on disk before it is acknowledged',
+      () => ({ durable: this.#disk.durable, length, key }),
     );
     return true;
   }
@@ -168,7 +172,11 @@ export class CacheServer implements Program {
 
   /** Releases the hints for an entry. Only its first servers notify other regions. */
   #confirm({ key, version, servers }: Confirm): void {
-    this.#host.always(servers.includes(this.#host.name), 'only servers that stored an entry get its confirmation');
+    this.#host.always(
+      servers.includes(this.#host.name),
+      'only servers that stored an entry get its confirmation',
+      () => ({ servers, key }),
+    );
     const isRelaying = servers.indexOf(this.#host.name) < JOURNAL_COPIES;
     for (const target of isRelaying ? servers : [...servers, ...this.#otherRegions.keys()]) {
       const held = this.#journal.heldFor(target).get(key);
@@ -216,7 +224,11 @@ export class CacheServer implements Program {
     const isOnlyCopy = entry.isEcho !== true && this.#isOnlyHere(entry);
     const message: Relay = { kind: 'relay', key, version, isOnlyCopy };
     const targets = owners.filter((_, i) => (i + turn) % owners.length < JOURNAL_COPIES);
-    this.#host.always(targets.length === Math.min(JOURNAL_COPIES, owners.length), 'a change is announced to two zones');
+    this.#host.always(
+      targets.length === Math.min(JOURNAL_COPIES, owners.length),
+      'a change is announced to two zones',
+      () => ({ targetsLength: targets.length, ownersLength: owners.length }),
+    );
     const votes = yield* this.#host.quorum(targets, message, targets.length, RELAY_MICROS, (isDone) => isDone);
     if (votes.isReached) this.#journal.release(name, key, entry);
   }
@@ -232,6 +244,7 @@ export class CacheServer implements Program {
     this.#host.always(
       entry.key === key && entry.version.at >= version.at,
       'a fetched entry is at least the announced one',
+      () => ({ entryKey: entry.key, key, entryAt: entry.version.at, at: version.at }),
     );
     const echo: Entry | undefined = isOnlyCopy ? { ...entry, isEcho: true } : undefined;
     return yield* this.#accept(this.#mechanisms.stampRelayed(entry, this.#host), echo);

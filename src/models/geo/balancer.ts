@@ -61,6 +61,7 @@ export class Balancer {
     this.#host.always(
       this.#shard.isOwnershipDurable(message.quarter, message.epoch),
       'a release is durable before it is sent',
+      () => ({ quarter: message.quarter, epoch: message.epoch }),
     );
     while ((yield* this.#host.call(message.owner, message, SERVER_MICROS)) === undefined)
       this.#host.reachable('geo: a handover was repeated');

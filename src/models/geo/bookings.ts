@@ -65,7 +65,12 @@ export class Bookings {
   learn(bookings: readonly Booking[]): void {
     for (const booking of bookings) {
       const { from, to } = this.#known.get(booking.trip) ?? booking;
-      this.#host.always(from === booking.from && to === booking.to, 'all bookings of a trip are equal');
+      this.#host.always(from === booking.from && to === booking.to, 'all bookings of a trip are equal', () => ({
+        from,
+        bookingFrom: booking.from,
+        to,
+        bookingTo: booking.to,
+      }));
       this.#known.set(booking.trip, booking);
     }
   }
@@ -81,12 +86,18 @@ export class Bookings {
     const earlier = this.#refusals.entries.find(isSameTrip);
     const why = earlier?.why ?? (this.#known.has(booking.trip) ? undefined : yield* this.#whyRefused(booking));
     if (why === undefined) {
-      this.#host.always(!this.#refusals.entries.some(isSameTrip), 'a server never books a trip that it refused');
+      this.#host.always(
+        !this.#refusals.entries.some(isSameTrip),
+        'a server never books a trip that it refused',
+        () => ({ trip: booking.trip }),
+      );
       yield* this.#log.add(booking);
       this.learn([booking]);
       return { status: 'booked' };
     }
-    this.#host.always(!this.#log.entries.some(isSameTrip), 'a server never refuses a trip that it booked');
+    this.#host.always(!this.#log.entries.some(isSameTrip), 'a server never refuses a trip that it booked', () => ({
+      trip: booking.trip,
+    }));
     if (earlier === undefined) this.#refusals.append({ trip: booking.trip, why });
     yield* this.#refusals.settle();
     return { status: 'refused', why };

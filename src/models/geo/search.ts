@@ -80,7 +80,16 @@ export class Search {
     for (const listing of listings) {
       const other = newest.get(listing.driver);
       const isTie = listing.version === other?.version;
-      this.#host.always(!isTie || listing.at === null || other.at === null, 'a report is listed in only one quarter');
+      this.#host.always(
+        !isTie || listing.at === null || other.at === null,
+        'a report is listed in only one quarter',
+        () => ({
+          listingVersion: listing.version,
+          otherVersion: other?.version,
+          listingAt: listing.at,
+          otherAt: other?.at,
+        }),
+      );
       if (other === undefined || listing.version > other.version || (isTie && listing.at !== null))
         newest.set(listing.driver, listing);
     }

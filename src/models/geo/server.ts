@@ -131,7 +131,10 @@ export class GeoServer implements Configurable {
     yield* this.#processor.work(WRITE_MICROS);
     this.#map.adopt({ version, streets });
     const durable = yield* this.#map.read();
-    this.#host.always((durable?.version ?? 0) >= version, 'an acknowledged map, or a newer one, is on disk');
+    this.#host.always((durable?.version ?? 0) >= version, 'an acknowledged map, or a newer one, is on disk', () => ({
+      durableVersion: durable?.version,
+      version,
+    }));
     return true;
   }
 }

@@ -71,10 +71,17 @@ export class Shard {
 
   /** Ignores a repeated handover: the quarter may have changed or moved on since. */
   *adopt({ quarter, owner, epoch, listings }: Handover): Task<true> {
-    this.#host.always(owner === this.#host.name, 'a quarter goes to the owner that its release named');
+    this.#host.always(owner === this.#host.name, 'a quarter goes to the owner that its release named', () => ({
+      owner,
+      quarter,
+    }));
     if (epoch > this.#stateOf(quarter).epoch) this.#record({ type: 'adopt', quarter, epoch, listings });
     yield* this.onceDurable(true);
-    this.#host.always(this.isOwnershipDurable(quarter, epoch), 'a handover is durable before it is acknowledged');
+    this.#host.always(
+      this.isOwnershipDurable(quarter, epoch),
+      'a handover is durable before it is acknowledged',
+      () => ({ quarter, epoch }),
+    );
     return true;
   }
 
@@ -87,7 +94,10 @@ export class Shard {
   *onceDurable<const T>(result: T): Task<T> {
     const { length } = this.#log.entries;
     yield* this.#log.settle();
-    this.#host.always(this.#log.durable >= length, 'a shard reveals only durable state');
+    this.#host.always(this.#log.durable >= length, 'a shard reveals only durable state', () => ({
+      durable: this.#log.durable,
+      length,
+    }));
     return result;
   }
 
@@ -148,8 +158,18 @@ export class Shard {
     host.always(
       isAtDistrict === (after.epoch % 2 === 0),
       "every second handover returns a quarter to its district's server",
+      () => ({ owner: after.owner, quarter: record.quarter, epoch: after.epoch }),
     );
-    host.always((after.owner !== before.owner) === after.epoch > before.epoch, 'each new owner has a higher epoch');
+    host.always(
+      (after.owner !== before.owner) === after.epoch > before.epoch,
+      'each new owner has a higher epoch',
+      () => ({
+        afterOwner: after.owner,
+        beforeOwner: before.owner,
+        afterEpoch: after.epoch,
+        beforeEpoch: before.epoch,
+      }),
+    );
     this.#quarters.set(record.quarter, after);
   }
 

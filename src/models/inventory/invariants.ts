@@ -37,19 +37,31 @@ export function verifyChanges(host: Host, table: StockTable, changes: readonly S
         'a reservation keeps its item and units',
         details,
       );
-      host.always(madeAt !== null && (before?.madeAt ?? madeAt) === madeAt, 'a reservation keeps its creation time');
-      host.always(table.holding.has(reservation) === isHolding(after), 'exactly the held reservations can expire');
+      host.always(
+        madeAt !== null && (before?.madeAt ?? madeAt) === madeAt,
+        'a reservation keeps its creation time',
+        () => ({ madeAt, beforeMadeAt: before?.madeAt }),
+      );
+      host.always(
+        table.holding.has(reservation) === isHolding(after),
+        'exactly the held reservations can expire',
+        () => ({ reservation, after }),
+      );
       const { stock, available, reserved, sold } = table.read(item);
       const total = [...reserved, ...sold].reduce((sum, [, units]) => sum + units, available);
       host.always(total === stock, 'a change conserves the units of its item', () => ({ item, total, stock }));
     }
-    for (const { free } of changes) for (const [, units] of free) host.always(units >= 0, 'no counter is negative');
+    for (const { free } of changes)
+      for (const [, units] of free) host.always(units >= 0, 'no counter is negative', () => ({ units }));
     for (const { stripe, token } of changes)
       host.always(token === table.tokenOf(stripe), 'a change holds the lock of each of its stripes', () => ({
         stripe,
         token,
       }));
     const stripes = new Set(changes.map(({ stripe }) => stripe));
-    host.always(stripes.size === changes.length, 'a command changes each stripe once');
+    host.always(stripes.size === changes.length, 'a command changes each stripe once', () => ({
+      stripesSize: stripes.size,
+      changesLength: changes.length,
+    }));
   };
 }

@@ -48,7 +48,10 @@ export class LockReplica implements LogOwner {
   apply(slot: number, command: unknown): void {
     const change = command as LockCommand | null;
     if (change?.type === 'grant') {
-      this.#host.always(slot > (this.#locks.get(change.stripe)?.token ?? 0), 'fencing tokens ascend');
+      this.#host.always(slot > (this.#locks.get(change.stripe)?.token ?? 0), 'fencing tokens ascend', () => ({
+        slot,
+        stripe: change.stripe,
+      }));
       this.#locks.set(change.stripe, { holder: change.holder, token: slot });
       this.#extend(change.stripe);
     } else if (change?.type === 'release' && this.#locks.get(change.stripe)?.token === change.token)
@@ -69,7 +72,10 @@ export class LockReplica implements LogOwner {
     const { stripe } = message;
     if (message.kind === 'release-lock') {
       const isDone = yield* this.log.propose({ type: 'release', stripe, token: message.token } satisfies LockCommand);
-      this.#host.always(!isDone || this.#locks.get(stripe)?.token !== message.token, 'a released lock is free');
+      this.#host.always(!isDone || this.#locks.get(stripe)?.token !== message.token, 'a released lock is free', () => ({
+        stripe,
+        token: message.token,
+      }));
       return { status: isDone ? 'released' : 'unknown' };
     }
     const next = this.#undecided.get(stripe);
@@ -78,7 +84,11 @@ export class LockReplica implements LogOwner {
     const isBound = lock !== undefined && lock.holder !== from && this.#host.now() < (this.#until.get(stripe) ?? 0);
     if (isBound) return { status: 'held', holder: lock.holder };
     this.#host.sometimes('inventory: a lock expired while it was held', lock !== undefined && lock.holder !== from);
-    this.#host.always(lock === undefined || this.#until.has(stripe), 'the leader knows the lease of every lock');
+    this.#host.always(
+      lock === undefined || this.#until.has(stripe),
+      'the leader knows the lease of every lock',
+      () => ({ lock, stripe }),
+    );
     this.#undecided.set(stripe, from);
     const isGranted = yield* this.log.propose({ type: 'grant', stripe, holder: from } satisfies LockCommand);
     this.#undecided.delete(stripe);

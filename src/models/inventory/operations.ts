@@ -1,5 +1,5 @@
 import { countOf, type Fields, type IsCited, phrase, shown, type Vocabulary } from 'capcheck/checkers';
-import { LEASE } from 'capcheck/parts';
+import { LEASE, LEASE_UNITS } from 'capcheck/parts';
 
 const REFUSALS = [
   'no such reservation',
@@ -13,6 +13,7 @@ const REFUSALS = [
 ];
 
 export const VOCABULARY: Vocabulary = {
+  units: { ...LEASE_UNITS, at: 'timestamp', madeAt: 'timestamp', beforeMadeAt: 'timestamp' },
   operations: {
     reserve: {
       access: 'write',

@@ -121,8 +121,15 @@ export class ShopServer implements Program {
     if (reply?.status === 'changed')
       for (const row of draft.reservations) {
         const isInTime = reply.at < endOf(row);
-        this.#host.always(row.status !== 'sold' || isInTime, 'a reservation is sold only before its expiry');
-        this.#host.always(row.status !== 'expired' || !isInTime, 'a reservation expires only after its lifetime');
+        this.#host.always(row.status !== 'sold' || isInTime, 'a reservation is sold only before its expiry', () => ({
+          at: reply.at,
+          row,
+        }));
+        this.#host.always(
+          row.status !== 'expired' || !isInTime,
+          'a reservation expires only after its lifetime',
+          () => ({ at: reply.at, row }),
+        );
       }
     if (reply?.status === 'too-late') return yield* this.#close(held, order);
     return reply?.status === 'changed' ? replyOf(answer, reply.at) : UNSURE;

@@ -131,7 +131,7 @@ export class StockReplica implements LogOwner {
     const isDecided = yield* this.log.propose(command);
     const outcome = this.#outcomes.get(command.id);
     this.#outcomes.delete(command.id);
-    this.#host.always(!isDecided || outcome !== undefined, 'a chosen command has been applied');
+    this.#host.always(!isDecided || outcome !== undefined, 'a chosen command has been applied', () => ({ command }));
     return isDecided ? outcome : undefined;
   }
 

@@ -94,7 +94,7 @@ export class Stripes {
   /** Acquires a stripe's lock. Returns the stripe, or the lock's current holder, or undefined if neither is known. */
   *hold(stripe: number): Task<HeldStripe | { readonly holder: string } | undefined> {
     const known = this.#held.get(stripe);
-    this.#host.always(known === undefined || this.#isRenewing, 'held locks are being renewed');
+    this.#host.always(known === undefined || this.#isRenewing, 'held locks are being renewed', () => ({ stripe }));
     if (known !== undefined && !this.#isInDoubt) return known;
     if (known !== undefined) return yield* this.#holdOn(known);
     return yield* this.#acquire(stripe);
@@ -120,11 +120,15 @@ export class Stripes {
     if (opened?.status !== 'opened') return this.#lastKnown(stripe);
     const held = new HeldStripe(stripe, token, opened.contents, this.#host.now());
     const earlier = this.#known.get(stripe);
-    this.#host.always(token > (earlier?.token ?? 0), 'a stripe is opened under a new token');
+    this.#host.always(token > (earlier?.token ?? 0), 'a stripe is opened under a new token', () => ({
+      token,
+      earlierToken: earlier?.token,
+    }));
     for (const row of earlier?.reservations.values() ?? [])
       this.#host.always(
         isSuccessor(row, held.reservations.get(row.reservation)),
         'the store keeps acknowledged changes',
+        () => ({ row }),
       );
     this.#held.set(stripe, held);
     this.#known.set(stripe, held);
@@ -135,7 +139,9 @@ export class Stripes {
   /** Changes stripes atomically. After an unknown outcome, they must be opened again. */
   *change(drafts: readonly (readonly [HeldStripe, Draft])[], window: TimeWindow): Task<Served<StoreReply> | undefined> {
     for (const [{ stripe }] of drafts)
-      this.#host.always(this.#mutexes[stripe]?.isLocked === true, 'one task at a time changes a stripe');
+      this.#host.always(this.#mutexes[stripe]?.isLocked === true, 'one task at a time changes a stripe', () => ({
+        stripe,
+      }));
     const changes = drafts.map(([held, draft]) => held.sign(draft));
     const answered = yield* this.askStore({ kind: 'change-stripes', changes, ...window });
     const reply = answered ?? this.#assume();

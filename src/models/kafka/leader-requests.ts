@@ -68,7 +68,11 @@ export function* replicate(
   const divergence = mechanisms.divergence(log, offset, lastEpoch);
   if (divergence !== undefined) return { status: 'diverging', ...divergence };
   const isPrefix = offset <= log.end && log.epochBefore(offset) === lastEpoch;
-  context.host.always(isPrefix, "a follower's offset counts only if its log is a prefix of the leader's");
+  context.host.always(isPrefix, "a follower's offset counts only if its log is a prefix of the leader's", () => ({
+    offset,
+    end: log.end,
+    lastEpoch,
+  }));
   leadership.fetched(follower, brokerEpoch, offset);
   replica.advance();
   if (offset >= log.end) yield* replica.changed.wait(config.fetchWaitMicros);
@@ -87,7 +91,11 @@ export function read({ host, config }: BrokerContext, replica: Replica, { offset
   const from = Math.max(offset, log.start.offset);
   host.sometimes('kafka: a consumer fetches records that retention has removed', from > offset);
   const next = Math.max(from, Math.min(lastStableOffset, from + config.fetchRecords));
-  host.always(next === from || next <= highWatermark, 'consumers read only committed records');
+  host.always(next === from || next <= highWatermark, 'consumers read only committed records', () => ({
+    next,
+    from,
+    highWatermark,
+  }));
   const records: (readonly [number, unknown])[] = [];
   log.slice(from, next).forEach(({ type, value }, i) => {
     if (type === 'data' && !producers.isAborted(from + i)) records.push([from + i, value]);

@@ -1,8 +1,9 @@
 import { type Fields, type IsCited, listText, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE } from 'capcheck/parts';
+import { LEASE, LEASE_UNITS } from 'capcheck/parts';
 import { recordText } from './checks/record-text.ts';
 
 export const VOCABULARY: Vocabulary = {
+  units: LEASE_UNITS,
   operations: {
     send: { access: 'write' },
     txn: { access: 'write' },

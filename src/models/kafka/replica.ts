@@ -125,7 +125,10 @@ export class Replica {
   removeBefore(offset: number): void {
     const { log } = this;
     if (offset <= log.start.offset) return;
-    this.#context.host.always(offset <= this.#highWatermark, 'retention removes only committed records');
+    this.#context.host.always(offset <= this.#highWatermark, 'retention removes only committed records', () => ({
+      offset,
+      highWatermark: this.#highWatermark,
+    }));
     const before = new ProducerStates();
     before.rebuild(log.start, log.slice(log.start.offset, offset));
     log.beginAt({ type: 'start', offset, lastEpoch: log.epochBefore(offset), producers: before.snapshot() });
@@ -134,7 +137,10 @@ export class Replica {
   /** Removes all records, and starts at the beginning of the leader's log. */
   beginAgain(start: LogStart): void {
     this.#context.host.reachable("kafka: a follower restarts its log at the leader's start offset");
-    this.#context.host.always(start.offset > this.log.end, 'a follower discards its log only for a later one');
+    this.#context.host.always(start.offset > this.log.end, 'a follower discards its log only for a later one', () => ({
+      offset: start.offset,
+      end: this.log.end,
+    }));
     this.log.beginAgain(start);
     this.producers.rebuild(start, []);
     this.#highWatermark = start.offset;
@@ -150,9 +156,16 @@ export class Replica {
     const highWatermark = this.#leadership?.highWatermark(this.#highWatermark) ?? this.#highWatermark;
     if (highWatermark === this.#highWatermark) return;
     const isInLog = highWatermark > this.#highWatermark && highWatermark <= this.log.end;
-    this.#context.host.always(isInLog, "a leader's high watermark only rises, and stays within its log");
+    this.#context.host.always(isInLog, "a leader's high watermark only rises, and stays within its log", () => ({
+      highWatermark,
+      ownHighWatermark: this.#highWatermark,
+      end: this.log.end,
+    }));
     const isSeparate = highWatermark <= this.producers.firstOverlap;
-    this.#context.host.always(isSeparate, 'a committed transaction has its marker before the next one writes');
+    this.#context.host.always(isSeparate, 'a committed transaction has its marker before the next one writes', () => ({
+      highWatermark,
+      firstOverlap: this.producers.firstOverlap,
+    }));
     this.#highWatermark = highWatermark;
     this.changed.notify();
   }
@@ -172,8 +185,14 @@ export class Replica {
 
   #change(leader: string | null, leaderEpoch: number): void {
     const { host, mechanisms } = this.#context;
-    host.always(leaderEpoch > this.#epoch, 'a replica never returns to an earlier leader epoch');
-    host.always(this.#highWatermark <= this.log.end, 'a replica has the records that it knows to be committed');
+    host.always(leaderEpoch > this.#epoch, 'a replica never returns to an earlier leader epoch', () => ({
+      leaderEpoch,
+      epoch: this.#epoch,
+    }));
+    host.always(this.#highWatermark <= this.log.end, 'a replica has the records that it knows to be committed', () => ({
+      highWatermark: this.#highWatermark,
+      end: this.log.end,
+    }));
     this.#epoch = leaderEpoch;
     this.#leadership = undefined;
     if (leader === null) return;
@@ -216,7 +235,10 @@ class Follower {
       const question = this.#question();
       const reply = yield* host.call(this.#leader, question, config.fetchTimeoutMicros);
       if (!this.#isCurrent()) return;
-      host.always(log.end === question.offset, "a follower's log does not change during its fetch");
+      host.always(log.end === question.offset, "a follower's log does not change during its fetch", () => ({
+        end: log.end,
+        offset: question.offset,
+      }));
       if (reply === undefined || reply.status === 'fenced') yield* host.sleep(PAUSE_MICROS);
       else this.#take(reply);
     }

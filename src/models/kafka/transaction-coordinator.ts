@@ -127,7 +127,11 @@ export class TransactionCoordinator {
     if (state.status === 'open' && this.#states.get(state.id)?.status !== 'open')
       this.#openSince.set(state.id, this.#context.host.now());
     this.#remember(state);
-    this.#context.host.always(this.#state.isLoaded, 'only a coordinator that has loaded its log changes a transaction');
+    this.#context.host.always(
+      this.#state.isLoaded,
+      'only a coordinator that has loaded its log changes a transaction',
+      () => ({ state }),
+    );
     return yield* this.#state.write(state);
   }
 

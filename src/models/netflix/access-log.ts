@@ -28,13 +28,17 @@ export class AccessLog {
     const observe = (what: string): void => host.observe('dependency-call', { ...identity, what, at: host.now() });
     let outcome = 'rejected';
     const result = yield* call(function* (instance, timeoutMicros) {
-      host.always(outcome !== 'answered', 'an answered call is not retried');
+      host.always(outcome !== 'answered', 'an answered call is not retried', () => ({ outcome }));
       observe('sent');
       const reply = yield* host.call(instance, message, timeoutMicros);
       outcome = reply === undefined ? 'unanswered' : 'answered';
       return reply;
     });
-    host.always((result !== undefined) === (outcome === 'answered'), 'a call succeeds if an instance has answered');
+    host.always(
+      (result !== undefined) === (outcome === 'answered'),
+      'a call succeeds if an instance has answered',
+      () => ({ outcome }),
+    );
     observe(outcome);
     return result;
   }

@@ -40,7 +40,10 @@ export class Bus<Event> {
     this.#log.append(event);
     const { length } = this.#log.entries;
     yield* this.#log.settle();
-    this.#host.always(this.#log.durable >= length, 'an event is durable before it is acknowledged');
+    this.#host.always(this.#log.durable >= length, 'an event is durable before it is acknowledged', () => ({
+      durable: this.#log.durable,
+      length,
+    }));
   }
 
   /** Keeps the event in memory first, like a batching producer. */
@@ -69,7 +72,11 @@ export class Bus<Event> {
     for (;;) {
       while (offset >= this.#log.durable) yield* this.#log.progress.wait(IDLE_WAIT_MICROS);
       const events = this.#log.entries.slice(offset, Math.min(this.#log.durable, offset + BATCH));
-      this.#host.always(offset + events.length <= this.#log.durable, 'only durable events are delivered');
+      this.#host.always(offset + events.length <= this.#log.durable, 'only durable events are delivered', () => ({
+        offset,
+        eventsLength: events.length,
+        durable: this.#log.durable,
+      }));
       if ((yield* this.#deliver(consumer, events, TRY_MICROS, this.#log.entries[offset - 1] ?? null)) !== true)
         continue;
       offset += events.length;

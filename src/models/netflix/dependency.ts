@@ -62,7 +62,11 @@ export class Dependency {
     let previous: string | undefined;
     for (let attempts = 1; ; attempts++) {
       const instance = instances[(first + attempts - 1) % instances.length] ?? '';
-      this.#host.always(instance !== previous || instances.length === 1, 'a retry goes to another instance');
+      this.#host.always(instance !== previous || instances.length === 1, 'a retry goes to another instance', () => ({
+        instance,
+        previous,
+        instancesLength: instances.length,
+      }));
       const reply = yield* send(instance, INSTANCE_TRY_MICROS);
       if (reply !== undefined || !this.#mayRetry(attempts)) return reply;
       previous = instance;

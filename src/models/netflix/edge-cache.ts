@@ -33,7 +33,10 @@ export class EdgeCache<Value> {
     if (record.value === undefined && record.fill !== undefined)
       yield* this.#host.wait(record.fill, MISS_MICROS, 'a record to be filled');
     const { value, isFailed, freshUntil } = record;
-    this.#host.always((value !== undefined) === freshUntil > 0, 'a record has a value from its first fill on');
+    this.#host.always((value !== undefined) === freshUntil > 0, 'a record has a value from its first fill on', () => ({
+      freshUntil,
+      key,
+    }));
     this.#host.sometimes(
       'netflix: a stale record is served while its service is down',
       isFailed && value !== undefined,

@@ -44,7 +44,11 @@ export class LoadShedder {
     this.#host.sometimes('netflix: a gateway sheds load', isShed);
     if (isShed && this.#mechanisms.isLoadShed) return false;
     const waitMicros = this.#requests * this.#workMicros;
-    this.#host.always(waitMicros < GATEWAY_TRY_MICROS, 'an admitted request starts before its device times out');
+    this.#host.always(
+      waitMicros < GATEWAY_TRY_MICROS,
+      'an admitted request starts before its device times out',
+      () => ({ waitMicros, kind }),
+    );
     this.#requests++;
     yield* this.#processor.lock();
     yield* this.#host.sleep(this.#workMicros);

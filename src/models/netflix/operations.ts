@@ -2,6 +2,7 @@ import { type Fields, found, listText, phrase, type Vocabulary } from 'capcheck/
 import { BACKLOG } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
+  units: { at: 'timestamp', freshUntil: 'timestamp' },
   operations: {
     browse: {
       access: 'read',

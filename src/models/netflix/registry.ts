@@ -37,7 +37,10 @@ export class Registry {
     this.#host.sometimes('netflix: an instance is left out of the registry', !isPreserved && live.length < all.length);
     this.#host.sometimes('netflix: a registry keeps silent instances', isPreserved);
     const listed = isPreserved ? all : live;
-    this.#host.always(listed.length * 2 >= all.length, 'a registry lists at least half of the instances');
+    this.#host.always(listed.length * 2 >= all.length, 'a registry lists at least half of the instances', () => ({
+      listedLength: listed.length,
+      allLength: all.length,
+    }));
     return listed;
   }
 }

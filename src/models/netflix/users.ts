@@ -41,7 +41,11 @@ export class UserService {
       () => true,
     );
     if (!isReached) return { status: 'unavailable' };
-    this.#host.always(2 * accepted.length > this.#near.length, 'a majority of the region acknowledges a write');
+    this.#host.always(2 * accepted.length > this.#near.length, 'a majority of the region acknowledges a write', () => ({
+      acceptedLength: accepted.length,
+      nearLength: this.#near.length,
+      user,
+    }));
     return { status: 'user', version };
   }
 
@@ -54,7 +58,10 @@ export class UserService {
       () => true,
     );
     if (!isReached) return { status: 'unavailable' };
-    this.#host.always(2 * accepted.length > this.#near.length, 'a majority of the region answers a read');
+    this.#host.always(2 * accepted.length > this.#near.length, 'a majority of the region answers a read', () => ({
+      acceptedLength: accepted.length,
+      nearLength: this.#near.length,
+    }));
     return { status: 'user', version: Math.max(...accepted.map(({ reply }) => reply)) };
   }
 }

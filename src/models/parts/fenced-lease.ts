@@ -134,6 +134,7 @@ export class FencedLease {
         this.#host.always(
           this.#options.members[message.token % MAX_SERVERS] === request.from,
           'no two servers share a token',
+          () => ({ members: this.#options.members, token: message.token, from: request.from }),
         );
         return this.#host.serve(request, this.voter.grant(message.token, request.from));
       case 'lease-renewal':
@@ -189,7 +190,7 @@ export class FencedLease {
     for (const { reply } of votes.accepted)
       if (reply.isOk && reply.kept !== undefined && isNewer(reply.kept, kept)) kept = reply.kept;
     this.#host.sometimes('lease: holder changed', this.voter.promised > 0 && kept !== undefined);
-    this.#host.always(2 * votes.accepted.length > members.length, 'a lease is granted by a majority');
+    this.#host.always(2 * votes.accepted.length > members.length, 'a lease is granted by a majority', () => votes);
     this.#token = token;
     this.#version = 0;
     this.#extend(sentAt + lengthMicros, true);
@@ -246,7 +247,7 @@ export class FencedLease {
   /** Extends the lease in steps of a quarter, because each extension is recorded in the history. */
   #extend(until: number, isFirst: boolean): void {
     if (!isFirst && until - this.#claimedUntil < this.#options.lengthMicros >> 2) return;
-    this.#host.always(isFirst || until > this.#until, 'a renewal never shortens a lease');
+    this.#host.always(isFirst || until > this.#until, 'a renewal never shortens a lease', () => ({ until }));
     this.#until = until;
     this.#claimedUntil = until;
     this.#host.observe('lease', this.#claim(this.#host.now()));
@@ -367,7 +368,7 @@ class LeaseVoter {
 
   *store(kept: StoredValue): Task<VoterReply> {
     if (kept.token < this.promised) return { isOk: false, promised: this.promised };
-    this.#host.always(kept.token >= this.#synced, 'a voter stores no value of a fenced holder');
+    this.#host.always(kept.token >= this.#synced, 'a voter stores no value of a fenced holder', () => kept);
     this.promised = kept.token;
     this.#host.append(FILE, { type: 'lease-kept', ...kept } satisfies VoterRecord);
     this.#remember(kept);
@@ -376,7 +377,11 @@ class LeaseVoter {
   }
 
   #verify(token: number): void {
-    this.#host.always(token <= this.#synced && this.#synced <= this.promised, 'a vote is durable before it is sent');
+    this.#host.always(
+      token <= this.#synced && this.#synced <= this.promised,
+      'a vote is durable before it is sent',
+      () => ({ token, synced: this.#synced, promised: this.promised }),
+    );
   }
 
   #bind(lengthMicros: number): void {

@@ -56,4 +56,4 @@ export {
   type TimeRequest,
   TrueTime,
 } from './true-time.ts';
-export { BACKLOG, LEASE, REPLICA_STATE } from './observations.ts';
+export { BACKLOG, LEASE, LEASE_UNITS, REPLICA_STATE } from './observations.ts';

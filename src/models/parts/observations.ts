@@ -7,6 +7,7 @@ import {
   phrase,
   shown,
   stampText,
+  type Units,
 } from 'capcheck/checkers';
 
 /** `{ group, ballot, from, until, released? }`, as recorded by the replicated log and the fenced lease. */
@@ -40,4 +41,13 @@ export const REPLICA_STATE: ObservationDeclaration = {
     );
     return held.length === 0 ? undefined : `holds ${listText(held)}`;
   },
+};
+
+/** The units of the times that leases and the other parts report. Add them to the `units` of a system that uses them. */
+export const LEASE_UNITS: Units = {
+  now: 'timestamp',
+  until: 'timestamp',
+  leaseUntil: 'timestamp',
+  votedUntil: 'timestamp',
+  polled: 'timestamp',
 };

@@ -131,7 +131,10 @@ export class PrimaryBackupLog implements LeaseOwner {
 
   #verifyCommitted(): void {
     const { token, end } = this.lastCommitted;
-    this.host.always(this.wal.tokenBefore(end) === token, 'a committed record is never truncated');
+    this.host.always(this.wal.tokenBefore(end) === token, 'a committed record is never truncated', () => ({
+      end,
+      token,
+    }));
   }
 
   *#write({ token, from, previousToken, records }: Replicate): Task<ReplicateReply> {
@@ -140,7 +143,10 @@ export class PrimaryBackupLog implements LeaseOwner {
     yield* voter.promise(token);
     if (token < voter.promised) return this.#refuse();
     if (from > this.wal.length || this.wal.tokenBefore(from) !== previousToken) return this.#refuse();
-    this.host.always(voter.promised === token, 'a standby writes only for the primary that it has promised');
+    this.host.always(voter.promised === token, 'a standby writes only for the primary that it has promised', () => ({
+      promised: voter.promised,
+      token,
+    }));
     this.wal.write(from, records);
     this.#verifyCommitted();
     yield* this.wal.sync();
@@ -155,7 +161,10 @@ export class PrimaryBackupLog implements LeaseOwner {
     const { voter } = this.lease;
     if (token < voter.promised) return { isOk: false };
     yield* voter.promise(token);
-    this.host.always(voter.promised >= token, 'earlier primaries are fenced off before a log is handed over');
+    this.host.always(voter.promised >= token, 'earlier primaries are fenced off before a log is handed over', () => ({
+      promised: voter.promised,
+      token,
+    }));
     const from = sharedLength(this.wal.ends(), ends);
     return { isOk: true, from, records: this.wal.records.slice(from) };
   }
@@ -201,7 +210,7 @@ class Primary {
 
   /** Appends a record, and returns the position after it. It takes effect once committed. */
   append(type: string, change: unknown): number {
-    this.#log.host.always(this.isOpen && this.#isCurrent, 'only the open primary appends');
+    this.#log.host.always(this.isOpen && this.#isCurrent, 'only the open primary appends', () => ({ type }));
     this.#log.wal.append({ type, token: this.token, change });
     if (!this.#isSyncing) this.#log.host.spawn('sync the log', this.#sync());
     this.#log.progress.notify();
@@ -256,7 +265,7 @@ class Primary {
       const isOk = yield* this.#send(standby);
       if (!isOk) misses++;
       if (!isOk || this.#replicated < this.#log.wal.length) continue;
-      this.#log.host.always(standby !== this.#log.host.name, 'a pair consists of two servers');
+      this.#log.host.always(standby !== this.#log.host.name, 'a pair consists of two servers', () => ({ standby }));
       const pair: Pair = { leader: this.#log.host.name, standby };
       if (!(yield* this.#log.lease.store(this.token, pair)) || !this.#isCurrent) return false;
       this.#isPaired = true;
@@ -332,7 +341,10 @@ class Primary {
     this.#committed = onBoth;
     if (this.isOpen && this.#isCurrent) {
       const { host, wal } = this.#log;
-      host.always(onBoth <= wal.length, 'only written records are committed');
+      host.always(onBoth <= wal.length, 'only written records are committed', () => ({
+        onBoth,
+        walLength: wal.length,
+      }));
       this.#log.lastCommitted = { token: wal.tokenBefore(onBoth), end: onBoth };
     }
     this.#log.progress.notify();

@@ -132,7 +132,10 @@ export class ReplicatedRowStore implements PrimaryBackupLogOwner {
     const term = this.log.serving;
     if (term === undefined) return false;
     const { host, lease } = this.log;
-    host.always(host.now() < lease.until, 'a transaction runs only under a valid lease');
+    host.always(host.now() < lease.until, 'a transaction runs only under a valid lease', () => ({
+      now: host.now(),
+      until: lease.until,
+    }));
     procedure(this.#rows);
     const writes = this.#rows.takeWrites();
     const position = writes.length > 0 ? term.append(type, writes) : this.log.wal.length;

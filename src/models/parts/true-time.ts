@@ -87,7 +87,11 @@ export class TrueTime implements IntervalClock {
     const agreed = agreeOnInterval(offsets.map((offset) => widen(offset, drift)));
     if (agreed === undefined) return;
     const polled = { earliest: at + agreed.earliest, latest: at + agreed.latest };
-    this.#host.always(!this.isReady || !isApart(polled, this.now()), 'a poll agrees with the interval before it');
+    this.#host.always(
+      !this.isReady || !isApart(polled, this.now()),
+      'a poll agrees with the interval before it',
+      () => ({ polled, now: this.now() }),
+    );
     this.#synced = { ...polled, at };
     this.#host.annotate('clock', () => agreed);
     this.#host.sometimes(

@@ -41,7 +41,10 @@ export class WriteAheadLog {
   }
 
   append(record: LogRecord): void {
-    this.#host.always(record.token >= this.tokenBefore(this.length), 'the tokens in a log never decrease');
+    this.#host.always(record.token >= this.tokenBefore(this.length), 'the tokens in a log never decrease', () => ({
+      token: record.token,
+      length: this.length,
+    }));
     this.#host.append(FILE, record);
   }
 
@@ -54,11 +57,14 @@ export class WriteAheadLog {
    * Writes records from a position on. Existing equal records stay; the first one with another token truncates the log.
    */
   write(from: number, records: readonly LogRecord[]): void {
-    this.#host.always(from <= this.length, 'a log has no gaps');
+    this.#host.always(from <= this.length, 'a log has no gaps', () => ({ from, length: this.length }));
     records.forEach((record, i) => {
       const there = this.records[from + i];
       if (there?.token === record.token)
-        return this.#host.always(there.type === record.type, 'a token and a position identify a record');
+        return this.#host.always(there.type === record.type, 'a token and a position identify a record', () => ({
+          thereType: there.type,
+          recordType: record.type,
+        }));
       if (there !== undefined) this.truncate(from + i);
       this.append(record);
     });

@@ -45,7 +45,7 @@ export class Healer {
   }
 
   *#heal(target: string): Task<void> {
-    this.#host.always(target !== this.#host.name, 'a node never considers itself lost');
+    this.#host.always(target !== this.#host.name, 'a node never considers itself lost', () => ({ target }));
     const message: Join = { kind: 'join' };
     const timeout = this.#config.pingRequestTimeoutMicros;
     const theirs = yield* this.#host.call(target, message, timeout);
@@ -58,7 +58,7 @@ export class Healer {
       const living = this.#members.pingable();
       this.#swim.hear(theirs);
       const hasDied = ({ name }: Member): boolean => this.#members.get(name)?.status === 'faulty';
-      this.#host.always(!living.some(hasDied), 'merging two rings declares no member dead');
+      this.#host.always(!living.some(hasDied), 'merging two rings declares no member dead', () => ({ living, target }));
       yield* this.#swim.ping(target, ours);
       return;
     }

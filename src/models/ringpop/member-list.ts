@@ -86,7 +86,7 @@ export class MemberList {
   ownerOf(key: string): string {
     const owner = this.#currentRing().preferenceList(key, 1)[0] ?? this.#host.name;
     const isInRing = isPingable(this.#members.get(owner) ?? this.own) || this.pingable().length === 0;
-    this.#host.always(isInRing, 'the owner of a key is alive or suspected');
+    this.#host.always(isInRing, 'the owner of a key is alive or suspected', () => ({ owner, own: this.own, key }));
     return owner;
   }
 
@@ -107,10 +107,13 @@ export class MemberList {
   /** Recomputes both checksums, which are cached. */
   audit(): void {
     const members = this.ringMembers();
-    this.#host.always(this.checksum === checksumOf(this.all()), 'the checksum is that of the member list');
+    this.#host.always(this.checksum === checksumOf(this.all()), 'the checksum is that of the member list', () => ({
+      checksum: this.checksum,
+    }));
     this.#host.always(
       members.length === 0 || this.ringChecksum === hashText(members.join('\n')),
       'the ring has the members that are alive or suspected',
+      () => ({ ringChecksum: this.ringChecksum, members }),
     );
   }
 

@@ -1,7 +1,8 @@
 import { type Fields, found, type IsCited, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE } from 'capcheck/parts';
+import { LEASE, LEASE_UNITS } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
+  units: { ...LEASE_UNITS, heardAt: 'timestamp' },
   operations: {
     locate: {
       access: 'write',

@@ -54,6 +54,7 @@ export class Router {
     this.#host.always(
       this.#members.ownerOf(request.cell) === this.#host.name,
       'equal rings give a cell the same owner',
+      () => ({ cell: request.cell, ringChecksum }),
     );
     return this.#serve(request);
   }

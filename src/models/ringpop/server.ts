@@ -112,7 +112,11 @@ export class RingpopServer implements Program {
   *#transact(message: Transact): Task<TripReply> {
     const decided = yield* this.#trips.ask(message, STORE_TRY_MICROS, STORE_TIMEOUT_MICROS);
     const trip = decided?.status === 'decided' ? decided.trip : null;
-    this.#host.always(trip === null || trip.trip === message.trip, 'the store answers about the requested trip');
+    this.#host.always(
+      trip === null || trip.trip === message.trip,
+      'the store answers about the requested trip',
+      () => ({ trip, messageTrip: message.trip }),
+    );
     return decided ?? { status: 'unknown', why: 'no leader of the trip store answered' };
   }
 }

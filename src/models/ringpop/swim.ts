@@ -88,7 +88,7 @@ export class Swim {
 
   /** Pings a member. Returns whether it answered. */
   *ping(name: string, changes: readonly Member[] = []): Task<boolean> {
-    this.#host.always(name !== this.#host.name, 'a node never pings itself, not even for another');
+    this.#host.always(name !== this.#host.name, 'a node never pings itself, not even for another', () => ({ name }));
     const carried = [...changes, ...this.#takeChanges([])];
     const message: Ping = { kind: 'ping', changes: carried, checksum: this.#members.checksum };
     const reply = yield* this.#host.call(name, message, this.#config.pingTimeoutMicros);
@@ -110,7 +110,10 @@ export class Swim {
   }
 
   *#probe({ name }: Member): Task<void> {
-    this.#host.always(this.#members.own.status === 'alive', 'only members of the ring probe');
+    this.#host.always(this.#members.own.status === 'alive', 'only members of the ring probe', () => ({
+      status: this.#members.own.status,
+      name,
+    }));
     if (yield* this.ping(name)) return;
     this.#members.audit();
     const others = this.#members.pingable().map((member) => member.name);
@@ -118,7 +121,9 @@ export class Swim {
       others.filter((other) => other !== name),
       this.#config.helpers,
     );
-    this.#host.always(new Set(helpers).size === helpers.length, 'the helpers of a probe are distinct');
+    this.#host.always(new Set(helpers).size === helpers.length, 'the helpers of a probe are distinct', () => ({
+      helpers,
+    }));
     const message: PingRequest = { kind: 'ping-request', target: name };
     const timeout = this.#config.pingRequestTimeoutMicros;
     const isReached = ({ isReached: hasAnswered }: PingRequestReply): boolean => hasAnswered;
@@ -130,6 +135,7 @@ export class Swim {
     this.#host.always(
       [...answers.accepted, ...answers.rejected].every(({ reply }) => !reply.isReached),
       'a member that a helper reached is not accused',
+      () => ({ accepted: answers.accepted, rejected: answers.rejected }),
     );
     const member = this.#members.get(name);
     const status = this.#mechanisms.hasSuspicion ? 'suspect' : 'faulty';
@@ -152,7 +158,10 @@ export class Swim {
     this.hear(changes);
     const isKnown = (change: Member): boolean =>
       change.name === this.#host.name || !overrides(change, this.#members.get(change.name));
-    this.#host.always(changes.every(isKnown), 'a node that answers a ping knows its changes');
+    this.#host.always(changes.every(isKnown), 'a node that answers a ping knows its changes', () => ({
+      changes,
+      from,
+    }));
     const news = this.#takeChanges(changes);
     if (news.length > 0 || checksum === this.#members.checksum) return { changes: news };
     // The lists differ, but neither node has changes to send. Each gets the whole list of the other.
@@ -179,7 +188,10 @@ export class Swim {
     const reported = new Map(known.map((change) => [change.name, change]));
     const taken: Member[] = [];
     for (const [name, entry] of this.#changes) {
-      this.#host.always(isSame(entry.change, this.#members.get(name)), 'only current entries are gossiped');
+      this.#host.always(isSame(entry.change, this.#members.get(name)), 'only current entries are gossiped', () => ({
+        change: entry.change,
+        name,
+      }));
       if (isSame(entry.change, reported.get(name))) continue;
       taken.push(entry.change);
       if (++entry.sent >= max) this.#changes.delete(name);

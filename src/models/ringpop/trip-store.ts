@@ -63,6 +63,7 @@ export function tripStore(
       host.always(
         current === undefined || rows.get<Trip>(TRIPS, current)?.driver === name,
         "a busy driver's trip names that driver",
+        () => ({ current, name }),
       );
     }
     const assigned: Trip = { trip, driver, status: driver === null ? 'unmatched' : 'under-way' };

@@ -62,6 +62,7 @@ export class WriteBuffer {
     this.#host.always(
       reply.done.every((request) => cells.some((cell) => cell.request === request)),
       'a leader releases only copies that it was sent',
+      () => ({ done: reply.done, cells }),
     );
     this.#log.append({ type: 'replayed', requests: reply.done });
     yield* this.#log.settle();

@@ -88,7 +88,10 @@ export class Election {
   *accept(leader: string, term: number): Task<boolean> {
     yield* this.advance(term);
     if (term < this.term) return false;
-    this.#host.always(this.#durableTerm >= term, 'a follower stores a term before its records');
+    this.#host.always(this.#durableTerm >= term, 'a follower stores a term before its records', () => ({
+      durableTerm: this.#durableTerm,
+      term,
+    }));
     const known = this.leader ?? leader;
     this.#host.always(known === leader, 'a term has one leader', () => ({ term, leaders: [known, leader] }));
     this.leader = leader;
@@ -114,7 +117,10 @@ export class Election {
     if (isGranted) {
       this.#contacts++;
       yield* this.advance(term);
-      this.#host.always(this.#durableTerm >= term, 'a vote is durable before it is sent');
+      this.#host.always(this.#durableTerm >= term, 'a vote is durable before it is sent', () => ({
+        durableTerm: this.#durableTerm,
+        term,
+      }));
     }
     return { isGranted, term: this.term, end: own };
   }

@@ -33,11 +33,15 @@ export class IndexRelay {
 
   *run(): Task<void> {
     const { log } = this.#replication;
-    this.#host.always(log.indexed <= log.entries.length, 'a leader has every record that was indexed');
+    this.#host.always(log.indexed <= log.entries.length, 'a leader has every record that was indexed', () => ({
+      indexed: log.indexed,
+      entriesLength: log.entries.length,
+    }));
     while (this.#mechanisms.isIndexRepaired) {
       yield* this.#replication.until(() => log.indexed < this.#replication.committed);
       const record = log.entries[log.indexed];
-      if (record === undefined) return this.#host.always(false, 'a leader has every committed record');
+      if (record === undefined)
+        return this.#host.always(false, 'a leader has every committed record', () => ({ indexed: log.indexed }));
       for (const cell of cellsOf(record)) yield* this.#enter(cell);
       log.markIndexed(log.indexed + 1);
     }

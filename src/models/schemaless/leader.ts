@@ -72,7 +72,11 @@ export class Leader {
         this.#host.reachable('schemaless: a cell was replayed from a buffer');
         yield* this.put(cell);
       } else if (stored.end <= this.replication.everywhere) {
-        this.#host.always(stored.end <= this.replication.committed, 'a buffered copy outlives an uncommitted cell');
+        this.#host.always(
+          stored.end <= this.replication.committed,
+          'a buffered copy outlives an uncommitted cell',
+          () => ({ end: stored.end, committed: this.replication.committed }),
+        );
         done.push(cell.request);
       }
     }

@@ -59,7 +59,11 @@ export class ShardMover {
     const placement: Placement = { shard, cluster: to, epoch: epoch + 1 };
     const { cells, entries } = this.#log.table.shard(shard);
     const message: TakeShard = { kind: 'take-shard', placement, cells: [...cells, ...entries] };
-    this.#host.always(this.#replication.committed >= length, 'a shard is copied only after its freeze is committed');
+    this.#host.always(
+      this.#replication.committed >= length,
+      'a shard is copied only after its freeze is committed',
+      () => ({ committed: this.#replication.committed, length }),
+    );
     for (let i = 0; (yield* this.#map.ask(to, message)) !== true; i++)
       yield* this.#host.sleep(backOffMicros(this.#host, i, FIRST_BACK_OFF_MICROS, MAX_BACK_OFF_MICROS));
     yield* this.#replication.write({ type: 'give', placement });

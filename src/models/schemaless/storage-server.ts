@@ -119,7 +119,7 @@ export class StorageServer implements Program {
     const log = this.#log;
     const term = terms.at(-1)?.term ?? 0;
     if (yield* this.#election.accept(leader, term)) {
-      this.#host.always(this.#leader === undefined, 'a leader accepts no records');
+      this.#host.always(this.#leader === undefined, 'a leader accepts no records', () => ({ from, indexed }));
       log.alignWith(terms);
       const { length } = log.entries;
       if (from <= length) for (const record of records.slice(length - from)) log.append(record);
@@ -139,7 +139,10 @@ export class StorageServer implements Program {
     const cells = this.#log.table.read(row, latestOf);
     const { length } = this.#log.entries;
     if (this.#mechanisms.areReadsDurable) yield* this.#log.settle();
-    this.#host.always(this.#log.durable >= length, 'a follower answers only from durable records');
+    this.#host.always(this.#log.durable >= length, 'a follower answers only from durable records', () => ({
+      durable: this.#log.durable,
+      length,
+    }));
     this.#log.committed = Math.max(this.#log.committed, length);
     return { status: 'found', cells, source: 'follower' };
   }

@@ -97,6 +97,7 @@ export class Coordinator {
           own.writes,
         ),
       'a coordinator holds its own locks when it decides',
+      () => ({ id: transaction.id, reads: own.reads, writes: own.writes }),
     );
     const floors = replica.environment.mechanisms.arePreparesRespected ? prepared : [];
     const timestamp = Math.max(this.#manager.nextTimestamp(), ...floors);
@@ -176,7 +177,10 @@ export class Coordinator {
   /** Asserts that others may learn of a commit. */
   #revealed(timestamp: number): number {
     const { host, clock } = this.#manager.replica.environment;
-    host.always(timestamp < clock.now().earliest, 'a commit is revealed only after its timestamp has passed');
+    host.always(timestamp < clock.now().earliest, 'a commit is revealed only after its timestamp has passed', () => ({
+      timestamp,
+      now: clock.now(),
+    }));
     return timestamp;
   }
 

@@ -70,6 +70,7 @@ export class LockTable {
       this.#host.always(
         elders.every(([id]) => this.#holders.has(id)),
         'a request never aborts an older or protected transaction',
+        () => ({ key, mode }),
       );
       if (isClear) {
         own.locks.set(key, mode);
@@ -140,7 +141,11 @@ export class LockTable {
 
   #verifyExclusion(key: string): void {
     const modes = [...this.#holders.values()].flatMap(({ locks }) => locks.get(key) ?? []);
-    this.#host.always(modes.length <= 1 || !modes.includes('exclusive'), 'an exclusive lock has no other holder');
+    this.#host.always(
+      modes.length <= 1 || !modes.includes('exclusive'),
+      'an exclusive lock has no other holder',
+      () => ({ modes, key }),
+    );
   }
 
   /** Waits form no cycle if they lead only to older transactions, or to those that need no more locks here. */
@@ -152,6 +157,7 @@ export class LockTable {
     this.#host.always(
       blockers.length > 0 && blockers.every(([, other]) => other.isProtected || other.priority <= priority),
       'a transaction waits only for older or protected ones',
+      () => ({ blockersLength: blockers.length, priority, id, key }),
     );
   }
 

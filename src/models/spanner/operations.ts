@@ -1,7 +1,18 @@
 import { type Fields, phrase, type Vocabulary } from 'capcheck/checkers';
-import { LEASE } from 'capcheck/parts';
+import { LEASE, LEASE_UNITS } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
+  units: {
+    ...LEASE_UNITS,
+    timestamp: 'timestamp',
+    at: 'timestamp',
+    floor: 'timestamp',
+    closed: 'timestamp',
+    moved: 'timestamp',
+    latest: 'timestamp',
+    handoverFloor: 'timestamp',
+    nextFloor: 'timestamp',
+  },
   operations: {
     read: { access: 'read' },
     write: { access: 'write' },

@@ -73,6 +73,7 @@ export class Resharder {
     environment.host.always(
       !isChosen || (!next.includes(from) && new Set(next).size === voters.length),
       'a move replaces exactly one replica',
+      () => ({ next, from, votersLength: voters.length }),
     );
     return isChosen ? { status: 'ok' } : { status: 'not-leading', leader: null };
   }
@@ -114,7 +115,7 @@ export class Resharder {
     const { replica, host } = this.#manager;
     const { environment, group: from } = replica;
     const handover = replica.tablet.handover();
-    host.always(replica.tablet.isFrozen, 'only a frozen group hands over its keys');
+    host.always(replica.tablet.isFrozen, 'only a frozen group hands over its keys', () => ({ group: from }));
     while (replica.manager === this.#manager) {
       const group = environment.heirOf(from, handover.range.low);
       const request: AbsorbRequest | undefined =

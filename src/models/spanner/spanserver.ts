@@ -184,6 +184,7 @@ export class Spanserver implements Program {
       this.#host.always(
         [...replica.tablet.prepared.values()].every((prepared) => prepared.timestamp > timestamp),
         'a snapshot is below every undecided transaction',
+        () => ({ timestamp, at }),
       );
       values.push(replica.tablet.valueAt(key, timestamp));
     }

@@ -166,6 +166,12 @@ export class TabletReplica implements LogOwner {
         prepared.size === installed.prepared.length &&
         outcomes.size === installed.handover.outcomes.length,
       'a snapshot replaces the whole state of a tablet',
+      () => ({
+        floor,
+        handoverFloor: installed.handover.floor,
+        preparedSize: prepared.size,
+        preparedLength: installed.prepared.length,
+      }),
     );
     for (const offspring of installed.offspring) this.environment.createGroup(offspring);
     this.#safer.notify();
@@ -213,7 +219,11 @@ export class TabletReplica implements LogOwner {
     const { floor } = this.tablet;
     yield* mechanisms.commitWait(host, clock, floor);
     if (leadership === undefined || this.log.leadership !== leadership) return;
-    host.always(floor < clock.now().earliest, 'a new leader serves only after the timestamps in its log have passed');
+    host.always(
+      floor < clock.now().earliest,
+      'a new leader serves only after the timestamps in its log have passed',
+      () => ({ floor, now: clock.now() }),
+    );
     this.manager = new TransactionManager(this, leadership.ballot);
     this.manager.start();
     this.announcePlacement();
@@ -227,7 +237,10 @@ export class TabletReplica implements LogOwner {
 
   timestampClosed(timestamp: number): void {
     const { host, clock } = this.environment;
-    host.always(timestamp <= clock.now().latest, 'only a past timestamp is closed');
+    host.always(timestamp <= clock.now().latest, 'only a past timestamp is closed', () => ({
+      timestamp,
+      now: clock.now(),
+    }));
     this.#closedTimestamp = Math.max(this.#closedTimestamp, timestamp);
     this.#safer.notify();
   }

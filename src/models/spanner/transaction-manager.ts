@@ -67,7 +67,9 @@ export class TransactionManager implements Leader {
   /** A commit or prepare timestamp: above all assigned and closed ones, and not before the current time. */
   nextTimestamp(): number {
     const { clock, mechanisms } = this.replica.environment;
-    this.host.always(this.isServing, 'only the holder of the lease assigns timestamps');
+    this.host.always(this.isServing, 'only the holder of the lease assigns timestamps', () => ({
+      group: this.replica.group,
+    }));
     const min = mechanisms.minCommitTimestamp(clock.now());
     this.#lastAssigned = Math.max(min, this.#lastAssigned + 1, this.replica.timestampFloor + 1);
     return this.#lastAssigned;
@@ -131,6 +133,7 @@ export class TransactionManager implements Leader {
       this.host.always(
         prepared === undefined ? isKnown : this.locks.holdsAll(id, prepared.reads, prepared.writes),
         'a transaction commits only where it is prepared and still holds its locks',
+        () => ({ prepared, id }),
       );
     if (prepared === undefined) {
       if (isKnown || timestamp !== null) return { status: 'ok' };

@@ -55,7 +55,7 @@ export class ApiServer implements Program {
     this.#running++;
     this.#host.spawn(request.kind, task).onResolved((reply) => {
       this.#running--;
-      this.#host.always(this.#running >= 0, 'only admitted requests end');
+      this.#host.always(this.#running >= 0, 'only admitted requests end', () => ({ running: this.#running, merchant }));
       request.reply(reply);
     });
   }

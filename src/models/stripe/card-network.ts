@@ -88,6 +88,7 @@ export class CardNetwork implements Program {
       known === undefined ||
         this.#ledger.entries.every((entry) => entry.token !== token || entry.reference === order.key),
       'a token identifies one payment',
+      () => ({ token, key: order.key }),
     );
     this.#host.sometimes('stripe: card network request retried', known !== undefined);
     const moved = known ?? this.#host.spawn('write an entry', this.#ledger.append([entryOf(token, order, now)]));

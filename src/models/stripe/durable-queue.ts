@@ -40,7 +40,7 @@ export class DurableQueue<Item> {
 
   /** Delivers items in batches, retrying each until it is acknowledged. Never returns. */
   *run(): Task<void> {
-    this.#host.always(this.backlog >= 0, 'delivered items survive a restart');
+    this.#host.always(this.backlog >= 0, 'delivered items survive a restart', () => ({ backlog: this.backlog }));
     this.#cursor = Math.min(this.#cursor, this.items.length);
     yield* this.#settle();
     for (;;) {
@@ -48,7 +48,10 @@ export class DurableQueue<Item> {
       const batch = this.items.slice(this.#cursor, Math.min(this.#durable, this.#cursor + BATCH));
       if (!(yield* this.#handOn(batch))) continue;
       this.#cursor += batch.length;
-      this.#host.always(this.#cursor <= this.#durable, 'only durable items are delivered');
+      this.#host.always(this.#cursor <= this.#durable, 'only durable items are delivered', () => ({
+        cursor: this.#cursor,
+        durable: this.#durable,
+      }));
       this.#host.append(`${this.#name}-cursor`, this.#cursor);
     }
   }

@@ -28,14 +28,23 @@ export const verifyTables: Verifier = (host, rows, changes) => {
     if (table === CHARGES) verifyCharge(host, before as ChargeRow | undefined, row as ChargeRow);
     if (table === KEYS) verifyKey(host, rows, before as KeyRow | undefined, row as KeyRow | null);
   }
-  host.always(moved === 0, 'a transaction leaves the sum of the balances unchanged');
+  host.always(moved === 0, 'a transaction leaves the sum of the balances unchanged', () => ({ moved }));
 };
 
 function verifyCharge(host: Host, before: ChargeRow | undefined, after: ChargeRow): void {
   if (before === undefined) return;
-  host.always(after.charge === before.charge, 'an order has one charge');
-  host.always(after.events === before.events + 1, 'the events of a charge are numbered consecutively');
-  host.always(before.captured === 0 || after.captured === before.captured, 'a charge is captured once');
+  host.always(after.charge === before.charge, 'an order has one charge', () => ({
+    afterCharge: after.charge,
+    beforeCharge: before.charge,
+  }));
+  host.always(after.events === before.events + 1, 'the events of a charge are numbered consecutively', () => ({
+    afterEvents: after.events,
+    beforeEvents: before.events,
+  }));
+  host.always(before.captured === 0 || after.captured === before.captured, 'a charge is captured once', () => ({
+    beforeCaptured: before.captured,
+    afterCaptured: after.captured,
+  }));
 }
 
 function verifyKey(host: Host, rows: RowStore, before: KeyRow | undefined, after: KeyRow | null): void {
@@ -44,18 +53,32 @@ function verifyKey(host: Host, rows: RowStore, before: KeyRow | undefined, after
     host.always(
       before.answer !== null && host.now() - before.createdAt >= RETRY_WINDOW_MICROS,
       'a key is kept until it is answered and no client retries',
+      () => ({ answer: before.answer, now: host.now(), createdAt: before.createdAt }),
     );
   if (after === null) return;
   const { id, order, point, answer } = after;
-  host.always((point === 'finished') === (answer !== null), 'exactly the finished keys have an answer');
-  host.always(point !== 'declined' || 'card' in order, 'only a card is declined');
-  host.always(point !== 'reversing' || order.type === 'authorize', 'only an authorization is reversed');
+  host.always((point === 'finished') === (answer !== null), 'exactly the finished keys have an answer', () => ({
+    point,
+    answer,
+  }));
+  host.always(point !== 'declined' || 'card' in order, 'only a card is declined', () => ({ point, order }));
+  host.always(point !== 'reversing' || order.type === 'authorize', 'only an authorization is reversed', () => ({
+    point,
+    type: order.type,
+  }));
   const isBooked = answer?.error === null && order.type !== 'authorize' && order.type !== 'void';
-  host.always(isBooked === (rows.get(JOURNAL, id) !== undefined), 'a payment is booked together with its answer');
+  host.always(
+    isBooked === (rows.get(JOURNAL, id) !== undefined),
+    'a payment is booked together with its answer',
+    () => ({ error: answer?.error, type: order.type, id }),
+  );
   if (order.type !== 'refund') return;
   const refunded = rows.rows<number>(refundsOf(order)).reduce((sum, amount) => sum + amount, 0);
   const captured = rows.get<ChargeRow>(CHARGES, order.order)?.captured ?? 0;
-  host.always(refunded <= captured, 'refunds in progress stay within the captured amount');
+  host.always(refunded <= captured, 'refunds in progress stay within the captured amount', () => ({
+    refunded,
+    captured,
+  }));
 }
 
 /** Asserts a change of a key within one payment. */
@@ -65,10 +88,17 @@ function verifyStep(host: Host, before: KeyRow, after: KeyRow): void {
   host.always(
     after.attempt === before.attempt || after.lockedUntil - before.lockedUntil >= KEY_LEASE_MICROS,
     'an attempt takes over a key only after its lease',
+    () => ({
+      afterAttempt: after.attempt,
+      beforeAttempt: before.attempt,
+      afterLockedUntil: after.lockedUntil,
+      beforeLockedUntil: before.lockedUntil,
+    }),
   );
   const isExpired = after.issuedAt - before.issuedAt >= TOKEN_MICROS - CLOCK_MARGIN_MICROS;
   host.always(
     after.token === before.token || (after.point === 'started' && isExpired),
     'only an expired token of unknown outcome is replaced',
+    () => ({ afterToken: after.token, beforeToken: before.token, point: after.point, issuedAt: after.issuedAt }),
   );
 }

@@ -1,7 +1,16 @@
 import { countOf, type Fields, listText, type OperationDeclaration, phrase, type Vocabulary } from 'capcheck/checkers';
-import { BACKLOG, LEASE } from 'capcheck/parts';
+import { BACKLOG, LEASE, LEASE_UNITS } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
+  units: {
+    ...LEASE_UNITS,
+    at: 'timestamp',
+    issuedAt: 'timestamp',
+    createdAt: 'timestamp',
+    lockedUntil: 'timestamp',
+    afterLockedUntil: 'timestamp',
+    beforeLockedUntil: 'timestamp',
+  },
   operations: {
     charge: {
       access: 'write',

@@ -69,7 +69,11 @@ export class PaymentFlow {
     if (claim.status === 'answered') return replyOf(claim.answer);
     if (claim.status === 'busy') return { status: 'conflict', isOwn: claim.isOwn };
     if (claim.status !== 'claimed') return { status: 'mismatch' };
-    this.#host.always(claim.row.attempt === attempt, 'an attempt works only on a key that it has claimed');
+    this.#host.always(claim.row.attempt === attempt, 'an attempt works only on a key that it has claimed', () => ({
+      rowAttempt: claim.row.attempt,
+      attempt,
+      key,
+    }));
     this.#host.sometimes('stripe: payment resumed', !claim.row.id.endsWith(`_${attempt}`));
     this.#host.sometimes('stripe: payment resumed after the money had moved', claim.row.point === 'accepted');
     return yield* this.#work(claim.row);

@@ -139,7 +139,11 @@ export class TransactionManager {
   }
 
   #firstVersionAfter(item: string, commit: number): OldVersion | undefined {
-    this.host.always(commit >= this.#horizon, 'the versions of a snapshot are kept while it is in use');
+    this.host.always(commit >= this.#horizon, 'the versions of a snapshot are kept while it is in use', () => ({
+      commit,
+      horizon: this.#horizon,
+      item,
+    }));
     if (commit === this.#commits) return undefined;
     return this.#oldVersions.find((old) => old.replacedBy > commit && old.item === item);
   }
@@ -163,9 +167,14 @@ export class TransactionManager {
       this.host.always(
         this.locks.get(item) === transaction,
         'a transaction holds the locks of the rows that it commits',
+        () => ({ item }),
       );
       const isFirst = level === 'read committed' || !this.isChangedSince(item, snapshot);
-      this.host.always(isFirst, 'of two concurrent snapshots, only one changes a row');
+      this.host.always(isFirst, 'of two concurrent snapshots, only one changes a row', () => ({
+        level,
+        item,
+        snapshot,
+      }));
     }
     const changed = [...changes.values()].map((change) => ({ ...change, before: rows.get(change.table, change.id) }));
     const verifySnapshots = this.#watchSnapshots(transaction);
@@ -192,9 +201,11 @@ export class TransactionManager {
     return () => {
       for (const [reader, before] of views) {
         const isSame = viewOf(reader).every((seen, i) => seen === before[i]);
-        this.host.always(isSame, 'a commit is invisible to older snapshots');
+        this.host.always(isSame, 'a commit is invisible to older snapshots', () => ({ before }));
         const isConflicting = [...writer.changes.keys()].every((item) => this.isChangedSince(item, reader.snapshot));
-        this.host.always(isConflicting, 'older snapshots cannot overwrite the rows of a commit');
+        this.host.always(isConflicting, 'older snapshots cannot overwrite the rows of a commit', () => ({
+          snapshot: reader.snapshot,
+        }));
       }
     };
   }
@@ -202,7 +213,10 @@ export class TransactionManager {
   #end(transaction: Transaction): void {
     if (!this.#running.delete(transaction)) return;
     for (const item of transaction.locked) this.locks.delete(item);
-    this.host.always(this.#running.size > 0 || this.locks.size === 0, 'no lock outlasts its transaction');
+    this.host.always(this.#running.size > 0 || this.locks.size === 0, 'no lock outlasts its transaction', () => ({
+      runningSize: this.#running.size,
+      locksSize: this.locks.size,
+    }));
     this.#forget();
     if (transaction.locked.length > 0) this.released.notify();
   }

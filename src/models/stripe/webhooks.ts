@@ -86,7 +86,11 @@ export class MerchantEndpoint implements Program {
 /** Adds events to the known ones, and returns those that were new. */
 function noteEvents(host: Host, seen: Set<string>, events: readonly ChargeEvent[]): readonly ChargeEvent[] {
   return events.filter(({ event, charge, sequence }) => {
-    host.always(sequence === 1 || seen.has(`${charge}/${sequence - 1}`), 'an event arrives after its predecessor');
+    host.always(
+      sequence === 1 || seen.has(`${charge}/${sequence - 1}`),
+      'an event arrives after its predecessor',
+      () => ({ sequence, seen, charge }),
+    );
     const isNew = !seen.has(event);
     seen.add(event);
     return isNew;

@@ -100,7 +100,10 @@ export class UserClient implements Client {
     const reply = yield* this.#ask(message);
     if (reply === undefined) return { type: 'fail', value, error: NO_ANSWER };
     const isAsked = (id: string): boolean => message.cached.includes(id);
-    this.#host.always(reply.gone.every(isAsked), 'a timeline reports only removals of tweets that the app has');
+    this.#host.always(reply.gone.every(isAsked), 'a timeline reports only removals of tweets that the app has', () => ({
+      gone: reply.gone,
+      cached: message.cached,
+    }));
     const tweets = app.refresh(reply).map(({ tag, id, author, text }) => [tag, id, author, text]);
     return { type: 'ok', value: { ...value, tweets }, extra: { node: this.#servers.preferred } };
   }

@@ -50,9 +50,20 @@ export class IdWorker {
     const millis = BigInt(START_MILLIS + (tick * TICK_MICROS) / MILLI_MICROS);
     const id = (((millis << WORKER_BITS) | BigInt(worker)) << SEQUENCE_BITS) | this.#sequence;
     const fits = BigInt(worker) >> WORKER_BITS === 0n && this.#sequence >> SEQUENCE_BITS === 0n;
-    this.#host.always(fits, 'the worker id and the sequence number fit their bits');
-    this.#host.always(this.#last?.worker !== worker || id > this.#last.id, 'the ids of a worker increase');
-    this.#host.always(tickOf(String(id)) === tick + 1, 'the tick of an id can be recovered from it');
+    this.#host.always(fits, 'the worker id and the sequence number fit their bits', () => ({
+      worker,
+      sequence: this.#sequence,
+    }));
+    this.#host.always(this.#last?.worker !== worker || id > this.#last.id, 'the ids of a worker increase', () => ({
+      lastWorker: this.#last?.worker,
+      worker,
+      id,
+      lastId: this.#last?.id,
+    }));
+    this.#host.always(tickOf(String(id)) === tick + 1, 'the tick of an id can be recovered from it', () => ({
+      id,
+      tick,
+    }));
     this.#last = { id, worker };
     return String(id);
   }

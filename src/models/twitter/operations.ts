@@ -4,6 +4,7 @@ import { type Fields, found, phrase, type Vocabulary } from 'capcheck/checkers';
 export const UNKNOWN_TWEET = 'unknown tweet';
 
 export const VOCABULARY: Vocabulary = {
+  units: { until: 'timestamp', granted: 'timestamp', grants: 'timestamp', renews: 'timestamp' },
   operations: {
     tweet: { access: 'write', describe: describeTweet, keyFields: ['user', 'tag'] },
     'delete-tweet': {

@@ -153,11 +153,18 @@ export class TwitterServer implements Program {
     this.#copyingMicros += micros;
     this.#batches++;
     const maxMicros = this.#mechanisms.isFanOutAdaptive ? COPYING_MICROS : Infinity;
-    this.#host.always(this.#copyingMicros <= maxMicros, 'the fan-out backlog stays within its limit');
+    this.#host.always(this.#copyingMicros <= maxMicros, 'the fan-out backlog stays within its limit', () => ({
+      copyingMicros: this.#copyingMicros,
+      maxMicros,
+    }));
     yield* this.#processor.work(micros);
     this.#copyingMicros -= micros;
     this.#batches--;
-    this.#host.always(this.#batches > 0 || this.#copyingMicros === 0, 'the fan-out backlog ends with its last batch');
+    this.#host.always(
+      this.#batches > 0 || this.#copyingMicros === 0,
+      'the fan-out backlog ends with its last batch',
+      () => ({ batches: this.#batches, copyingMicros: this.#copyingMicros }),
+    );
     for (const tweet of tweets) this.#timelines.copy(tweet);
   }
 }

@@ -39,6 +39,7 @@ export class ChatServer implements Program {
         return this.#host.always(
           message.session === null || this.#tree.sessionOf(message.session) === undefined,
           'a session does not outlive a malformed frame',
+          () => ({ session: message.session }),
         );
       case 'ping':
         this.#tree.inSession(message.session, (session) => session.pinged(message.nextMicros));
@@ -172,9 +173,14 @@ class ActorTree {
 
   #makeSession(self: Child, options: SessionOptions): Actor {
     const session = new Session(this.#host, self, options);
-    this.#host.always(this.sessionOfUser(options.user) === undefined, 'a user has one session on a server');
+    this.#host.always(this.sessionOfUser(options.user) === undefined, 'a user has one session on a server', () => ({
+      user: options.user,
+    }));
     this.#open.set(self.id, { self, session });
-    this.#host.always(this.#open.size <= this.#limits.sessionsAtOnce, 'a server keeps its limit on sessions');
+    this.#host.always(this.#open.size <= this.#limits.sessionsAtOnce, 'a server keeps its limit on sessions', () => ({
+      openSize: this.#open.size,
+      sessionsAtOnce: this.#limits.sessionsAtOnce,
+    }));
     return {
       start: () => session.start(),
       ended: (ending) => {

@@ -80,7 +80,10 @@ class Delivery {
       if (this.#isOver) return;
       for (const item of next) {
         const hasRoom = this.#inProgress.size < DELIVERY_WINDOW && !this.#inProgress.has(rowIdOf(item));
-        this.#host.always(hasRoom, 'only a few items are in flight to a device, each once');
+        this.#host.always(hasRoom, 'only a few items are in flight to a device, each once', () => ({
+          inProgress: this.#inProgress,
+          item,
+        }));
         this.#inProgress.add(rowIdOf(item));
         this.#host.spawn(`deliver ${rowIdOf(item)}`, this.#deliver(item));
       }
@@ -141,7 +144,7 @@ export class SessionRegistry {
       // Of two sessions of one connection, one has ended, and the order of their requests does not show which.
       if (connection < attachment.connection) this.#host.send(server, { kind: 'close', session });
     }
-    this.#host.always(known?.isOver !== false, 'a user has one delivery at a time');
+    this.#host.always(known?.isOver !== false, 'a user has one delivery at a time', () => ({ user }));
     const inbox = this.#inboxOf(user);
     this.#host.sometimes('whatsapp: device connected with items queued', inbox.rows().length > 0);
     const delivery = new Delivery(this.#host, attachment, inbox);

@@ -78,7 +78,7 @@ export class Device implements Client {
     }
     const { connection, item } = message;
     if (connection !== this.#link.connection) return request.reply(false);
-    this.#host.always(item.to === this.#host.name, 'a device receives only its own items');
+    this.#host.always(item.to === this.#host.name, 'a device receives only its own items', () => ({ to: item.to }));
     this.#link.used();
     if (item.type === 'receipt') {
       for (const id of item.ids) this.#ticks.set(id, item.state);

@@ -139,7 +139,11 @@ export class Link {
     if (reply?.status === 'connected') {
       // The app went to sleep meanwhile.
       if (connection !== this.#connections) return this.#sayBye({ server, session: reply.session, connection });
-      this.#host.always(this.#isAwake && this.#open === undefined, 'only an app that is awake connects, and only once');
+      this.#host.always(
+        this.#isAwake && this.#open === undefined,
+        'only an app that is awake connects, and only once',
+        () => ({ open: this.#open }),
+      );
       this.#attempt = 0;
       this.#open = { server, session: reply.session, connection };
       this.#host.sometimes('whatsapp: device reconnected', connection > 1);

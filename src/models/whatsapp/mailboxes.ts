@@ -30,7 +30,9 @@ export class Mailboxes {
 
   /** Queues an item of a user of this shard. A message gets the next sequence number of its conversation. */
   accept(rows: RowStore, submission: Submission): void {
-    this.#host.always(this.#isOwn(submission.from), 'a shard accepts items only from its own users');
+    this.#host.always(this.#isOwn(submission.from), 'a shard accepts items only from its own users', () => ({
+      from: submission.from,
+    }));
     if (submission.type === 'receipt') return this.#route(rows, submission);
     const row = counterOf(submission);
     const sequence = (rows.get<number>(SEQUENCES, row) ?? 0) + 1;
@@ -40,7 +42,7 @@ export class Mailboxes {
 
   /** Queues an item from another shard. Returns false for a duplicate. */
   take(rows: RowStore, item: Item): boolean {
-    this.#host.always(this.#isOwn(item.to), "an item is forwarded to its recipient's shard");
+    this.#host.always(this.#isOwn(item.to), "an item is forwarded to its recipient's shard", () => ({ to: item.to }));
     if (item.type === 'message') {
       const row = counterOf(item);
       const taken = rows.get<number>(TAKEN, row) ?? 0;
@@ -74,7 +76,7 @@ export class Mailboxes {
     const shard = this.#directory.shardOf(item.to);
     const table = shard === this.#shard ? inboxOf(item.to) : outboxOf(shard);
     const isNew = item.type === 'receipt' || rows.get(table, rowIdOf(item)) === undefined;
-    this.#host.always(isNew, 'a message never replaces a queued one');
+    this.#host.always(isNew, 'a message never replaces a queued one', () => ({ table, item }));
     rows.put(table, rowIdOf(item), item);
   }
 }

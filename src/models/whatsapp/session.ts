@@ -80,7 +80,10 @@ export class Session implements Actor {
 
   /** Submits an item from the device to the shard of its user. */
   *submit(item: Submission): Task<SubmitReply> {
-    this.#host.always(item.from === this.user, 'a session submits only the items of its user');
+    this.#host.always(item.from === this.user, 'a session submits only the items of its user', () => ({
+      from: item.from,
+      user: this.user,
+    }));
     const message: Accept = { kind: 'accept', item };
     const storing = this.#shard.ask(message, SHARD_TRY_MICROS, SHARD_TIMEOUT_MICROS);
     if (this.#mechanisms.acceptedWhen === 'received') {
@@ -96,6 +99,7 @@ export class Session implements Actor {
     this.#host.always(
       item.to === this.user && this.#self.isAlive,
       'only a live session of the recipient delivers an item',
+      () => ({ to: item.to, user: this.user }),
     );
     const message: Show = { kind: 'show', connection: this.connection, item };
     if (this.#mechanisms.acknowledgedWhen === 'written-to-socket') {

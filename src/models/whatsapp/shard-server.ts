@@ -101,7 +101,9 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
 
   opened(isAfterAnother: boolean): void {
     this.#host.sometimes('whatsapp: shard leader changed', isAfterAnother);
-    this.#host.always(this.#relays.size === 0, 'the relays of an earlier term have stopped');
+    this.#host.always(this.#relays.size === 0, 'the relays of an earlier term have stopped', () => ({
+      relaysSize: this.#relays.size,
+    }));
     for (const shard of this.#directory.shards) if (shard !== this.#shard) this.#startRelay(shard);
     for (const user of this.#directory.usersOf(this.#shard)) this.#callIfAwaited(user);
   }
@@ -144,7 +146,12 @@ export class ShardServer implements Program, ReplicatedRowStoreOwner {
     }
     const isAttached = this.#registry.attach(user, { server, session, connection });
     const isCurrent = this.#registry.attachmentOf(user)?.session === session;
-    this.#host.always(isCurrent || !isAttached, 'new items for a user go to the session that is attached');
+    this.#host.always(isCurrent || !isAttached, 'new items for a user go to the session that is attached', () => ({
+      user,
+      session,
+      server,
+      connection,
+    }));
     return { status: isAttached ? 'attached' : 'replaced' };
   }
 

@@ -60,8 +60,8 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
           )}
           {witness !== undefined && <dt>Anomaly</dt>}
           {witness !== undefined && <dd>{shownKind(witness.guarantee, witness.anomaly.kind)}</dd>}
-{witness?.anomaly.source !== undefined && <dt>Asserted at</dt>}
-{witness?.anomaly.source !== undefined && <dd>{witness.anomaly.source}</dd>}
+          {witness?.anomaly.source !== undefined && <dt>Asserted at</dt>}
+          {witness?.anomaly.source !== undefined && <dd>{witness.anomaly.source}</dd>}
           <dt>Faults</dt>
           <dd>{faultsName(result)}</dd>
           <dt>Seed</dt>

@@ -18,7 +18,8 @@ export function indexPage(view: ReportView): string {
   const { groups, names, measured } = view;
   // A violation or a missing run matters more than the comparison.
   const { incomplete } = measured;
-  const comparison = incomplete !== undefined || groups.correct.some(isViolated) ? undefined : costSentence(costsOf(view));
+  const comparison =
+    incomplete !== undefined || groups.correct.some(isViolated) ? undefined : costSentence(costsOf(view));
   const verdict = `${incomplete === undefined ? '' : `Incomplete: ${incomplete}. `}${verdictSentence(groups)}`;
   return documentText(
     'capcheck report',

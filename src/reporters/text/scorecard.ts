@@ -37,7 +37,9 @@ export function statisticsOf({ tradeoffs }: Score): readonly string[] {
 /** Lines about what the runs could not test, and about processes that exited. */
 export function notesOf(score: Score): readonly string[] {
   const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
-  return [...new Set([...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);
+  return [...new Set([...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])])].map(
+    (note) => `  note: ${note}`,
+  );
 }
 
 function describeRuns({ runs }: GuaranteeScore): string {

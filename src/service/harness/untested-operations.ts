@@ -27,7 +27,10 @@ export function guaranteesOf({ workload, guarantees, singleRequests }: Test): re
  *   or if a client function returned a value that the guarantees cannot read
  */
 export function checkTrialRun(test: Test, { history, trace }: Pick<Run, 'history' | 'trace'>): void {
-  const problems = describeKindsWithout(history, ({ outcome, completion }) => outcome !== 'info' && completion?.['sent'] !== false);
+  const problems = describeKindsWithout(
+    history,
+    ({ outcome, completion }) => outcome !== 'info' && completion?.['sent'] !== false,
+  );
   if (problems.length === 0) return checkResults(test, history);
   const output = (trace === undefined ? [] : outputOf(trace)).map(({ node, text }) => `  ${node} | ${text}`);
   const distinct = [...new Set(output)].slice(0, LOG_LINES_SHOWN);

@@ -11,6 +11,8 @@ export function sampleSummary(given: Partial<CampaignSummary> = {}): CampaignSum
   return {
     codeVersion: '1.0.0+code',
     verdict: 'holds',
+    incomplete: null,
+    unexpected: [],
     ended: 'complete',
     planned: 2,
     finished: 2,

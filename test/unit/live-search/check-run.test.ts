@@ -72,10 +72,9 @@ describe('a run that ends early', () => {
 });
 
 describe('an item that is missing after a dequeue of unknown outcome', () => {
-  const REFUSED = 'fetch failed: connect ECONNREFUSED 10.0.0.1:80';
   const ending = { type: 'completed' } as const;
 
-  function notesAfter(error: string, options: { readonly singleRequests?: boolean }): string {
+  function notesAfter(sent: boolean, options: { readonly singleRequests?: boolean }): string {
     const entries = operationsOf(
       [0, 'invoke', 'enqueue', 1],
       [0, 'ok', 'enqueue', 1],
@@ -87,21 +86,21 @@ describe('an item that is missing after a dequeue of unknown outcome', () => {
       [1, 'info', 'dequeue'],
       [0, 'invoke', 'drain'],
       [0, 'ok', 'drain', []],
-    ).map((entry) => (entry.type === 'info' ? { ...entry, error } : entry));
+    ).map((entry) => (entry.type === 'info' ? { ...entry, sent } : entry));
     const tested = { ...COUNTER_TEST, workload: queue(), ...options };
     const run = { history: new History(entries), logs: [], ending };
     const checked = checkLiveRun(tested, planLive(tested, { seed: 1, faults: [] }), run);
     return [JSON.stringify(checked.guarantees[0]!.verdict), ...notesOn([{ ...checked, ending }], null)].join('\n');
   }
 
-  test('does not pass if that dequeue could not connect', () => {
-    expect(notesAfter(REFUSED, {})).toMatch(/"unknown".*violated \(lost\).*singleRequests/);
+  test.each([{}, { singleRequests: true }])('does not pass if that dequeue sent nothing, with %j', (options) => {
+    expect(notesAfter(false, options)).toMatch(/"unknown".*violated \(lost\).*singleRequests/);
   });
 
   test.each([
-    ['timeout', {}],
-    [REFUSED, { singleRequests: false }],
-  ])('passes with a note after "%s", with %j', (error, options) => {
-    expect(notesAfter(error, options)).toMatch(/"holds".*total-queue assumes no loss among 1 acknowledged item/s);
+    [true, {}],
+    [false, { singleRequests: false }],
+  ])('passes with a note if sent is %s, with %j', (sent, options) => {
+    expect(notesAfter(sent, options)).toMatch(/"holds".*total-queue assumes no loss among 1 acknowledged item/s);
   });
 });

@@ -75,7 +75,10 @@ export class Acceptor {
 
   /** Replaces all entries below the snapshot's slot. Atomic: the disk always has either the entries or the snapshot. */
   truncate(snapshot: LogSnapshot): void {
-    this.#host.always(snapshot.slot >= (this.#snapshot?.slot ?? 0), 'a snapshot never replaces a later one');
+    this.#host.always(snapshot.slot >= (this.#snapshot?.slot ?? 0), 'a snapshot never replaces a later one', () => ({
+      slot: snapshot.slot,
+      previousSlot: this.#snapshot?.slot,
+    }));
     this.#snapshot = snapshot;
     for (const slot of [...this.#accepted.keys()]) if (slot < snapshot.slot) this.#accepted.delete(slot);
     const kept = [...this.#accepted.values()].map((entry): AcceptorRecord => ({ type: 'accept', ...entry }));
@@ -88,7 +91,10 @@ export class Acceptor {
   }
 
   #promise(ballot: Ballot): void {
-    this.#host.always(ballot >= this.promised, 'a promise is never lowered');
+    this.#host.always(ballot >= this.promised, 'a promise is never lowered', () => ({
+      ballot,
+      promised: this.promised,
+    }));
     this.promised = ballot;
   }
 
@@ -101,13 +107,21 @@ export class Acceptor {
     for (const record of host.read<AcceptorRecord>(this.#file)) {
       if (record.type !== 'accept') promised = Math.max(promised, record.ballot);
       else ballots.set(record.slot, Math.max(ballots.get(record.slot) ?? NO_BALLOT, record.ballot));
-      if (record.type === 'snapshot') host.always(record.slot === truncatedBelow, 'an acceptor knows its snapshot');
+      if (record.type === 'snapshot')
+        host.always(record.slot === truncatedBelow, 'an acceptor knows its snapshot', () => ({
+          slot: record.slot,
+          truncatedBelow,
+        }));
     }
-    host.always(promised === this.promised, "an acceptor's promise is the highest one on its disk");
+    host.always(promised === this.promised, "an acceptor's promise is the highest one on its disk", () => ({
+      promised,
+      ownPromised: this.promised,
+    }));
     host.always(
       ballots.size === this.#accepted.size &&
         [...ballots].every(([slot, ballot]) => this.#accepted.get(slot)?.ballot === ballot),
       "an acceptor's entries are those on its disk",
+      () => ({ ballotsSize: ballots.size, acceptedSize: this.#accepted.size }),
     );
   }
 

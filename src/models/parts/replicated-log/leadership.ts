@@ -56,7 +56,9 @@ export class Leadership {
 
   start(): void {
     const { host, options, configuration } = this.#log;
-    host.always(configuration.voters.includes(host.name), 'only a voter leads');
+    host.always(configuration.voters.includes(host.name), 'only a voter leads', () => ({
+      voters: configuration.voters,
+    }));
     if (options.firstVoters !== undefined) host.observe('voters', { group: options.group, ...configuration });
     if (!this.#isEnding) this.#claimLease();
     host.spawn(`take over ${options.group}`, this.#takeOver());
@@ -111,15 +113,24 @@ export class Leadership {
   *#append(command: unknown): Task<boolean> {
     const slot = this.#nextSlot++;
     const { host, chosenUpTo } = this.#log;
-    host.always(!this.isCurrent || slot >= chosenUpTo, 'a leader never proposes in a chosen slot');
-    host.always(!isReconfiguration(this.#proposed.get(slot - 1)), "a reconfiguration is its leader's last command");
+    host.always(!this.isCurrent || slot >= chosenUpTo, 'a leader never proposes in a chosen slot', () => ({
+      slot,
+      chosenUpTo,
+    }));
+    host.always(
+      !isReconfiguration(this.#proposed.get(slot - 1)),
+      "a reconfiguration is its leader's last command",
+      () => ({ slot }),
+    );
     host.always(
       !this.isCurrent || this.#log.configuration === this.#configuration,
       'a leadership ends with its voters',
+      () => ({ logConfiguration: this.#log.configuration, ownConfiguration: this.#configuration }),
     );
     host.always(
       !this.isCurrent || !isBarrier(command) || command.barrier !== this.ballot || slot === chosenUpTo,
       'a leader proposes its barrier after all earlier slots are chosen',
+      () => ({ command, ballot: this.ballot, slot, chosenUpTo }),
     );
     this.#proposed.set(slot, command);
     yield* this.#replicate(slot, command);
@@ -143,7 +154,9 @@ export class Leadership {
     for (const result of pending) yield* this.#log.host.wait(result, Infinity, 'the log to be taken over');
     const isDone = !this.#isEnding && (yield* this.#append({ barrier: this.ballot } satisfies Barrier));
     if (!isDone || !this.isCurrent) return;
-    this.#log.host.always(this.#hasTakenOver, 'a leader serves only after its barrier is applied');
+    this.#log.host.always(this.#hasTakenOver, 'a leader serves only after its barrier is applied', () => ({
+      ballot: this.ballot,
+    }));
     this.#log.owner.elected();
   }
 
@@ -177,7 +190,11 @@ export class Leadership {
   }
 
   #learn(slot: number, votes: number): void {
-    this.#log.host.always(isMajority(votes, this.#configuration), 'a command is chosen by a majority');
+    this.#log.host.always(isMajority(votes, this.#configuration), 'a command is chosen by a majority', () => ({
+      votes,
+      configuration: this.#configuration,
+      slot,
+    }));
     this.#chosen.add(slot);
     if (!this.isCurrent) return;
     while (this.#chosen.has(this.#log.chosenUpTo)) this.#log.choose(this.#proposed.get(this.#log.chosenUpTo));
@@ -230,7 +247,10 @@ export class Leadership {
     for (const [, answer] of pending) if (!answer.isDone) answer.onResolved((reply) => this.#checkBallots([{ reply }]));
     if (!this.isCurrent) return;
     if (!votes.isReached) return this.#resignIfUnanswered();
-    host.always(isMajority(votes.accepted.length + 1, this.#configuration), 'a lease is granted by a majority');
+    host.always(isMajority(votes.accepted.length + 1, this.#configuration), 'a lease is granted by a majority', () => ({
+      acceptedLength: votes.accepted.length,
+      configuration: this.#configuration,
+    }));
     this.#answeredAt = host.now();
     if (idleMicros === undefined && !this.#isEnding) this.#extendLease(sentAt.earliest + options.leaseMicros);
   }
@@ -253,7 +273,11 @@ export class Leadership {
   }
 
   #claimLease(): void {
-    this.#log.host.always(this.#leaseUntil <= this.#log.votedUntil, "a lease ends before its leader's own vote");
+    this.#log.host.always(
+      this.#leaseUntil <= this.#log.votedUntil,
+      "a lease ends before its leader's own vote",
+      () => ({ leaseUntil: this.#leaseUntil, votedUntil: this.#log.votedUntil }),
+    );
     this.#log.host.observe('lease', this.#claim(this.#leaseUntil));
   }
 
@@ -323,7 +347,10 @@ export function* campaign(log: LogReplica, highestSeen: Ballot): Task<Leadership
       yield* log.catchUpFrom(from, ballot);
       return undefined;
     }
-  host.always(isMajority(votes.accepted.length + 1, configuration), 'a leader is elected by a majority');
+  host.always(isMajority(votes.accepted.length + 1, configuration), 'a leader is elected by a majority', () => ({
+    acceptedLength: votes.accepted.length,
+    configuration,
+  }));
   const reported = votes.accepted.flatMap(({ reply }) => (reply.isOk ? reply.accepted : []));
   return new Leadership(log, ballot, leaseUntil, [...own.accepted, ...reported]);
 }

@@ -145,7 +145,11 @@ export class ReplicatedLog {
   /** Applies the command of the next slot, which must be chosen. */
   choose(command: unknown): void {
     const slot = this.chosenUpTo;
-    this.host.always(this.#truncatedBelow === (this.acceptor.snapshot?.slot ?? 0), 'the log begins at its snapshot');
+    this.host.always(
+      this.#truncatedBelow === (this.acceptor.snapshot?.slot ?? 0),
+      'the log begins at its snapshot',
+      () => ({ truncatedBelow: this.#truncatedBelow, slot: this.acceptor.snapshot?.slot }),
+    );
     this.#chosen.push(command);
     if (isReconfiguration(command)) return this.#reconfigure(command);
     if (isBarrier(command)) this.barrier = Math.max(this.barrier, command.barrier);
@@ -191,11 +195,15 @@ export class ReplicatedLog {
   }
 
   #install({ slot, state, configuration, barrier = NO_BALLOT }: LogSnapshot): void {
-    this.host.always(slot >= this.chosenUpTo, 'a snapshot never undoes applied commands');
-    this.host.always(barrier >= this.barrier, 'a snapshot includes every earlier barrier');
+    this.host.always(slot >= this.chosenUpTo, 'a snapshot never undoes applied commands', () => ({
+      slot,
+      chosenUpTo: this.chosenUpTo,
+    }));
+    this.host.always(barrier >= this.barrier, 'a snapshot includes every earlier barrier', () => ({ barrier, slot }));
     this.host.always(
       (configuration?.fromSlot ?? 0) >= this.#configuration.fromSlot,
       'a snapshot includes every earlier reconfiguration',
+      () => ({ fromSlot: configuration?.fromSlot, ownFromSlot: this.#configuration.fromSlot, slot }),
     );
     this.barrier = barrier;
     this.#configuration = configuration ?? this.#configuration;
@@ -240,7 +248,7 @@ export class ReplicatedLog {
   #onPrepare(message: Prepare, request: Request<Prepare>): void {
     if (!this.#votes.isFreeFor(request.from)) return request.reply({ isOk: false, promised: 0 });
     const isOwn = request.from === this.host.name;
-    this.host.always(isOwn || !this.holdsLease, 'a leader votes for no rival during its lease');
+    this.host.always(isOwn || !this.holdsLease, 'a leader votes for no rival during its lease', () => message);
     if (message.ballot > this.acceptor.promised && !isOwn) this.stepDown();
     if (message.ballot >= this.acceptor.promised) this.#votes.give(request.from);
     this.#replyWith(request, 'promise', this.acceptor.prepare(message.ballot, message.fromSlot));
@@ -255,7 +263,11 @@ export class ReplicatedLog {
   /** Votes on a heartbeat, which may be that of this replica's own leadership. */
   answerHeartbeat(message: Heartbeat, leader: string): AcceptReply {
     const { promised } = this.acceptor;
-    this.host.always(message.chosenUpTo <= message.closedBeforeSlot, 'a leader reports only proposed slots as chosen');
+    this.host.always(
+      message.chosenUpTo <= message.closedBeforeSlot,
+      'a leader reports only proposed slots as chosen',
+      () => ({ chosenUpTo: message.chosenUpTo, closedBeforeSlot: message.closedBeforeSlot }),
+    );
     this.#hear(message.ballot, leader, message.idleMicros);
     if (message.closedTimestamp !== null)
       this.#pendingClosed = { timestamp: message.closedTimestamp, slot: message.closedBeforeSlot };
@@ -265,7 +277,11 @@ export class ReplicatedLog {
 
   /** @param idleMicros extra time until the next heartbeat of an idle leader */
   #hear(ballot: Ballot, leader: string, idleMicros = 0): void {
-    this.host.always(this.options.members[replicaOf(ballot)] === leader, 'no two replicas share a ballot');
+    this.host.always(this.options.members[replicaOf(ballot)] === leader, 'no two replicas share a ballot', () => ({
+      members: this.options.members,
+      ballot,
+      leader,
+    }));
     if (ballot < this.acceptor.promised) return;
     if (leader !== this.host.name) this.stepDown();
     this.#leaderHint = leader;
@@ -319,8 +335,9 @@ export class ReplicatedLog {
       this.host.always(
         !isKnown || isSameCommand(this.#chosen[slot - this.#truncatedBelow], command),
         'all replicas choose the same command in a slot',
+        () => ({ slot, command, chosen: this.#chosen[slot - this.#truncatedBelow] }),
       );
-      this.host.always(slot <= this.chosenUpTo, 'fetched commands leave no gap');
+      this.host.always(slot <= this.chosenUpTo, 'fetched commands leave no gap', () => ({ slot }));
       if (slot !== this.chosenUpTo) return;
       this.acceptor.store({ slot, ballot, command });
       this.choose(command);
@@ -367,7 +384,10 @@ export class ReplicatedLog {
     this.#isCampaigning = false;
     // A loser withdraws the lease vote that it gave itself. Otherwise, a split vote would block all for a lease.
     if (leadership === undefined) return this.#votes.withdraw(this.host.name, votedUntil);
-    this.host.always(this.acceptor.promised === leadership.ballot, 'a new leader has promised its own ballot');
+    this.host.always(this.acceptor.promised === leadership.ballot, 'a new leader has promised its own ballot', () => ({
+      promised: this.acceptor.promised,
+      ballot: leadership.ballot,
+    }));
     this.host.sometimes('log: leader changed', this.#leaderHint !== undefined);
     this.#leaderHint = this.host.name;
     this.#leadership = leadership;

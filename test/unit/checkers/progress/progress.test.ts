@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { operationsSucceed, timelyRecovery } from '../../../../src/checkers/progress/check-progress.ts';
+import { operationsSucceed } from '../../../../src/checkers/progress/check-progress.ts';
 import { measureProgress } from '../../../../src/checkers/progress/measure-progress.ts';
 import { progressNotes } from '../../../../src/checkers/progress/progress-text.ts';
+import { timelyRecovery } from '../../../../src/checkers/progress/timely-recovery.ts';
 import type { Verdict } from '../../../../src/checkers/verdict.ts';
 import { historyFrom } from '../../../../src/history/read.ts';
 import { Random } from '../../../helpers/linearizability/random.ts';
@@ -101,7 +102,7 @@ describe('timelyRecovery within 50 ms of a partition that ends at 200 ms', () =>
     ['a request that is never answered', ['read 201 0 pending', 'final 300'], 'not-recovered'],
     ['only reads recover', ['read 201 210', 'write 220 270 info'], 'not-recovered'],
     ['failures after the recovery', ['read 201 210', 'read 260 270 fail'], 'holds'],
-    ['a cas that fails beside reads', ['read 201 210', 'cas 260 270 fail'], 'holds'],
+    ['a failure without an error beside reads', ['read 201 210', 'cas 260 270 fail'], 'unknown'],
     ['a cas that fails alone', ['cas 260 270 fail'], 'not-recovered'],
     ['an expected error', ['pay 201 210 fail declined', 'pay 260 270 fail declined'], 'holds'],
     ['a request at the end of the history', ['read 201 210', 'write 300 0 pending'], 'holds'],

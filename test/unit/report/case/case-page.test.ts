@@ -151,7 +151,7 @@ test('the headline of an incident says what happened, until the necessary faults
   const run = { plan: drawPlan({ system: 'spanner', seed: 1, preset: 'split-brain' }) };
   const diagnosed = (neededKinds: readonly string[]) => failureHeadline({ ...failure, run, neededKinds }, system);
   expect(diagnosed([])).toBe(`${what}; this seed also shows it without faults.`);
-  expect(diagnosed(['partition'])).toBe(`${what}; this seed does not show it without partitions.`);
+  expect(diagnosed(['partition'])).toBe(`${what}; this seed needs partitions.`);
   expect(failureHeadline({ ...failure, neededKinds: ['crash', 'partition'] }, system)).toBe(
     failureHeadline(failure, system),
   );

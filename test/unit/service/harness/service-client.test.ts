@@ -61,7 +61,7 @@ test.each([
 test('a failed setup is repeated, and a successful one is not', async () => {
   const body = "if (++calls === 1) throw new Error('no connection'); return { read: () => calls };";
   expect(await perform(body, 'read', 'read', 'read')).toEqual([
-    { type: 'info', value: 7, error: 'client setup: no connection' },
+    { type: 'fail', value: 7, error: 'client setup: no connection', extra: { sent: false } },
     { type: 'ok', value: 2 },
     { type: 'ok', value: 2 },
   ]);

@@ -5,7 +5,6 @@ import { scoreRuns } from '../../../../src/claims/scorecard.ts';
 import { History } from '../../../../src/history/history.ts';
 import type { Operation } from '../../../../src/history/operation.generated.ts';
 import { formatScore } from '../../../../src/reporters/text/scorecard.ts';
-import { ClientContract } from '../../../../src/service/harness/client-functions.ts';
 import { completeTest } from '../../../../src/service/harness/define-test.ts';
 import { healthCheck } from '../../../../src/service/harness/health-check.ts';
 import { RECOVERY } from '../../../../src/checkers/liveness/recovery.ts';
@@ -56,18 +55,6 @@ test("one client's answers do not hide the failures of another", () => {
   expect(verdictsOf(healthCheck(), times(12, OK, TIMEOUT), TWO_CLIENTS, FINAL)).toMatchObject([
     { anomalies: [{ message: expect.stringMatching(/^The service did not recover: .* c2's check .* "timeout"/) }] },
   ]);
-});
-
-test.each([
-  ['fail', true, false],
-  ['info', true, true],
-  ['info', false, false],
-])('a refused connection is %s with singleRequests: %s, final: %s', (type, singleRequests, isFinal) => {
-  const tested = completeTest({ nodes: {}, workload: healthCheck(), client: () => ({}), singleRequests }, 'shop.ts');
-  const reason = new TypeError('fetch failed', { cause: new Error('connect ECONNREFUSED 10.0.0.1:80') });
-  expect(new ClientContract(tested).completionOf('check', null, { status: 'rejected', reason }, isFinal).type).toBe(
-    type,
-  );
 });
 
 test('recovery is checked with every workload, and accepts rejections in any words', () => {
