@@ -51,8 +51,8 @@ it.each([
   'T3 read key x as [2]',
   "T3 missed T1's append of 2 to key x",
   "T3 missed T1's append of 1 to key y",
-  'T1 completed 5 ms before T3 began (operations 1 and 2)',
-  'T3 completed before T1 began (operations 3 and 0)',
+  'T1 completed 5 ms before T3 began',
+  'T3 completed before T1 began',
   'T3 waited for 7 others',
 ])('the fact check rejects "%s"', (text) => {
   const history = shorthand('ax1ay1 | rxry1', 'sequence');

@@ -51,7 +51,10 @@ export function describeCycle(transactions: Transactions, kind: string, links: r
   const others = count > 1 ? sentence` (one of ${cite.count(count, `${kind} cycle`)} found)` : sentence``;
   // The headline is then about the loss, so the message must lead from there to the cycle.
   const lost = lossIn(links);
-  const cause = lost === undefined ? sentence`` : sentence`${describeWrite(transactions, lost.second)} was lost, so `;
+  const cause =
+    lost === undefined
+      ? sentence``
+      : sentence`${describeWrite(transactions, lost.second)} was lost, which leaves a cycle: `;
   return {
     kind,
     ...sentence`${cause}${cite.join([...claims, last], '; ')}${others}`,

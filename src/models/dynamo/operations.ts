@@ -2,6 +2,7 @@ import { type Fields, found, phrase, type Vocabulary } from 'capcheck/checkers';
 import { BACKLOG, REPLICA_STATE } from 'capcheck/parts';
 
 export const VOCABULARY: Vocabulary = {
+  units: { writtenMicros: 'timestamp' },
   operations: {
     get: { access: 'read' },
     put: { access: 'write' },

@@ -5,12 +5,13 @@ export const VOCABULARY: Vocabulary = {
   units: {
     ...LEASE_UNITS,
     timestamp: 'timestamp',
+    priority: 'timestamp',
     at: 'timestamp',
     floor: 'timestamp',
     closed: 'timestamp',
     moved: 'timestamp',
     latest: 'timestamp',
-    handoverFloor: 'timestamp',
+
     nextFloor: 'timestamp',
   },
   operations: {

@@ -167,10 +167,13 @@ export class TabletReplica implements LogOwner {
         outcomes.size === installed.handover.outcomes.length,
       'a snapshot replaces the whole state of a tablet',
       () => ({
-        floor,
-        handoverFloor: installed.handover.floor,
-        preparedSize: prepared.size,
-        preparedLength: installed.prepared.length,
+        own: { isFrozen, floor, prepared: prepared.size, outcomes: outcomes.size },
+        installed: {
+          isFrozen: installed.isFrozen,
+          floor: installed.handover.floor,
+          prepared: installed.prepared.length,
+          outcomes: installed.handover.outcomes.length,
+        },
       }),
     );
     for (const offspring of installed.offspring) this.environment.createGroup(offspring);

@@ -106,12 +106,12 @@ export function findFalseClaim(history: History, text: string, anomaly?: Anomaly
       (client, a, b) => precedes(a, b) && [a, b].every((t) => cited(t).operation.process === Number(client)),
     ],
     [
-      String.raw`T(\d+) completed(?: (\d+) (µs|ms))? before T(\d+) began \(operations (\d+) and (\d+)\)`,
-      (a, gap, unit, b, end, start) => {
+      String.raw`T(\d+) completed(?: (\d+) (µs|ms))? before T(\d+) began`,
+      (a, gap, unit, b) => {
         const [completion, invoke] = [cited(a).operation, history.operations[cited(b).invokedAt]!];
         const nanos = gap === undefined ? undefined : Number(gap) * (unit === 'ms' ? 1e6 : 1e3);
         const isGapRight = nanos === (history.hasTimes ? invoke.time - completion.time : undefined);
-        return precedes(a, b) && isGapRight && completion.index === Number(end) && invoke.index === Number(start);
+        return precedes(a, b) && isGapRight;
       },
     ],
     [String.raw`T(\d+) began only after T(\d+) had completed`, (b, a) => precedes(a, b)],
@@ -125,6 +125,13 @@ export function findFalseClaim(history: History, text: string, anomaly?: Anomaly
         const shown = list!.split(' ');
         return !shown.includes(value!) && shown.includes(later!) && precedes(t, String(writer.invoke.index));
       },
+    ],
+    [
+      String.raw`T(\d+)'s append of (\d+) to key (\w+) was lost, which leaves a cycle`,
+      (t, value, key) =>
+        anomaly?.headline?.message.includes(
+          `T${t}'s append of ${value} to key ${key} was acknowledged and then lost`,
+        ) === true,
     ],
     [
       String.raw`In total, (\d+) acknowledged appends`,

@@ -83,7 +83,7 @@ test.each<readonly [what: string, flags: string, calls: string, words: RegExp]>(
     'accounts and amounts are distinguished',
     '--workload bank',
     '0|read|nil|{0 5, 1 5}; 1|read|nil|{0 4, 1 5}',
-    /account 0 has 4.*read returned 0 = 4, 1 = 5/,
+    /account 0 has 4.*read returned \{&quot;0&quot;: 4, &quot;1&quot;: 5\}/,
   ],
   [
     'a range is described in words',

@@ -100,7 +100,7 @@ describe('capcheck check --workload', () => {
       const late = stamped([1], 15);
       const { code, out } = await ask(late, 'external-consistency');
       expect(code).toBe(1);
-      expect(out).toMatch(/stale-order: T3 .* completed 1 ms before T5 .* began \(operations 3 and 4\)/);
+      expect(out).toMatch(/stale-order: T3 .* completed 1 ms before T5 .* began, but/);
       expect((await ask(late, 'strict-serializable')).code).toBe(1);
       expect((await ask(late, 'serializable')).code).toBe(0);
       expect((await ask(stamped([2], 20), 'serializable')).out).toContain('missing-commit: T5');

@@ -72,6 +72,7 @@ test('one document, without the per-system scores that follow from the settings'
           "variant": null,
         },
       ],
+      "incomplete": null,
       "interrupted": false,
       "report": null,
       "results": [
@@ -125,6 +126,7 @@ test('one document, without the per-system scores that follow from the settings'
         "finished": 5,
         "planned": 10,
       },
+      "unexpected": [],
       "verdict": "violated",
     }
   `);

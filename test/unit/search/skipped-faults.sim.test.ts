@@ -47,7 +47,7 @@ function program(kind: FaultKind, engine: Engine['name'], nodes: string): Subjec
 
 /** The faults of a test of services, on nodes that do nothing. The e2e tier runs real services. */
 function service(faults: NonNullable<TestDefinition['faults']>, isStore: boolean): Subject {
-  const nodes = { api: { ...node('none.js', { count: 2 }), isStore } };
+  const nodes = { api: { ...node('none.js', { count: 2 }), ...(isStore && { isStore }) } };
   const system = describeSystem(completeTest({ nodes, workload: counter(), faults, client: () => ({}) }, 'shop.ts'));
   const holds = { ...counter().guarantees[0]!, check: () => ({ verdict: 'holds', exercised: {} }) as const };
   const build: System['build'] = (simulation, { topology }) => {
@@ -104,7 +104,7 @@ test('runs in which only some faults are skipped name them, and hold', () => {
 });
 
 test('a --nemesis whose interval is longer than the run tests nothing', () => {
-  const flags = { nemesis: 'kill', nemesisInterval: 100_000 };
+  const flags = { nemesis: 'kill', nemesisInterval: 80_000 };
   const { system } = fakeProgram((process, message) => process.reply(message), flags);
   const { score } = runAll([system, { ...system.defaults }]);
   expect(score).toMatchObject({

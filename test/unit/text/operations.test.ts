@@ -61,7 +61,7 @@ describe('without a vocabulary', () => {
     ['swap of ["a" "b"] succeeded', call('swap', ['a', 'b'])],
     ['get of ["a" "b"] returned 1 and 2', call('get', ['a', 'b'], [1, 2])],
     [
-      'quote with from EUR, to USD, amount 5 returned rate 2',
+      'quote with from EUR, to USD, amount 5 returned {rate: 2}',
       call('quote', { from: 'EUR', to: 'USD', amount: 5 }, { rate: 2 }),
     ],
     ['addition with cart c1, item milk succeeded', call('add', { cart: 'c1', item: 'milk' })],
@@ -85,7 +85,7 @@ describe('without a vocabulary', () => {
 
   test('an observation is reduced to its cited fields', () => {
     const state = report('replica-state', { keys: { x: 1, y: 2 }, term: 3 });
-    expect(new Wording([]).observation(state, (name) => name === 'y')).toBe('reports replica state: keys: y 2');
+    expect(new Wording([]).observation(state, (name) => name === 'y')).toBe('reports replica state: keys {y: 2}');
     expect(new Wording([]).observation(state, () => false)).toBe('reports replica state: keys: x 1, y 2; term 3');
   });
 

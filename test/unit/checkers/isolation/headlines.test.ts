@@ -129,6 +129,12 @@ describe('a lost append', () => {
     for (const headline of headlines(history, level)) expect(headline).toContain(lost);
   });
 
+  it('also begins the message under that headline, which names transactions in one way', () => {
+    const [{ message }] = violation(history, 'strict-serializable').anomalies;
+    expect(message).toMatch(/^T3's append of 2 to key x was lost/);
+    expect(message).not.toContain('operation');
+  });
+
   it.each<IsolationLevel>(['serializable', 'snapshot-isolation', 'read-uncommitted'])('is a warning at %s', (level) => {
     expect(check(history, level)).toMatchObject({
       verdict: 'holds',
@@ -212,7 +218,7 @@ describe('reads are quoted as they were recorded', () => {
   it('times, only if the history has them', () => {
     const message = (history: History): string => violation(history, 'strict-serializable').anomalies[0].message;
     expect(message(sequence([['append', 1, 1]], [['r', 1, []]]))).toContain(
-      'T1 completed before T3 began (operations 1 and 2)',
+      'T1 completed before T3 began: a contradiction',
     );
     expect(message(shorthand('ax1 | rx', 'sequence'))).toContain('T1 completed 1 ms before T3 began');
   });

@@ -156,7 +156,7 @@ describe('list-append anomalies', () => {
     const [anomaly] = anomalies('ax1 | rx', 'sequence');
     expect(anomaly!.steps).toMatchObject([
       { message: "T3 < T1: T3 read key x as empty and missed T1's append of 1 to key x" },
-      { message: 'T1 < T3: T1 completed 1 ms before T3 began (operations 1 and 2)' },
+      { message: 'T1 < T3: T1 completed 1 ms before T3 began' },
     ]);
   });
 

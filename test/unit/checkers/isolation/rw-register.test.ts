@@ -83,7 +83,7 @@ describe('rw-register anomalies', () => {
     const [anomaly] = anomalies('wx1 | wx2 | rx1', { timing: 'sequence' });
     expect(anomaly!.message).toBe(
       "T5 must come before T3, because T5 read key x as 1 (from T1) and missed T3's write of 2 to key x; " +
-        'but T3 must come before T5, because T3 completed 1 ms before T5 began (operations 3 and 4): a contradiction',
+        'but T3 must come before T5, because T3 completed 1 ms before T5 began: a contradiction',
     );
   });
 

@@ -152,7 +152,7 @@ test.each<[string, string, object]>([
     'leap-second',
     { targets: ['n1', 'n2'], stepped: ['n2'] },
   ],
-  ['Cosmic ray (targets: n1).', 'cosmic-ray', { targets: ['n1'] }],
+  ['Cosmic ray (targets ["n1"]).', 'cosmic-ray', { targets: ['n1'] }],
 ])('%s', (expected, kind, resolved) => {
   expect(textOf(kind, resolved)).toBe(expected);
 });

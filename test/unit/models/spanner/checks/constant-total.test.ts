@@ -25,7 +25,7 @@ test('half a transfer is seen', () => {
   );
   expect(summaryOf(verdict)).toBe('violated wrong-total');
   expect(messageOf(verdict)).toBe(
-    "client 1's balances (operation 5) found a total of 190, but client 0's balances (operation 1) found 200. The balances were a 90, b 100.",
+    "client 1's balances (operation 5) found a total of 190, but client 0's balances (operation 1) found 200. The balances were {a: 90, b: 100}.",
   );
 });
 

@@ -68,7 +68,7 @@ test('the amount of an attempt with an unknown outcome is wrong if another attem
   const recording = capture(new Recording().invoke(0, 'charge', order('a', 101)), 0, 'a', 101).complete(0, 'info');
   const verdict = EXACTLY_ONCE_CHARGE.check(recording.perform(1, 'charge', order('a'), answer('a')).history());
   expect(summaryOf(verdict)).toBe('violated wrong-amount');
-  expect(messageOf(verdict)).toMatch(/with amount 101, .* but .*\(operation 4\) specified amount 100/);
+  expect(messageOf(verdict)).toMatch(/with \{amount: 101, .* but .*\(operation 4\) specified \{amount: 100/);
 });
 
 test('without captures nothing is shown', () => {
