@@ -10,7 +10,7 @@ import type { Run } from './simulate.ts';
 export const NO_FAULT = 'none of the requested faults occurred';
 const NO_TARGET = 'no server is a possible target (in a test file, a store is one only if `targets` names it)';
 
-/** What became of the faults that were requested for a run. */
+/** The requested faults that a run lacks. */
 export interface FaultAccount {
   readonly skipped: readonly SkippedFault[];
   /** Whether faults were requested, and none occurred. */

@@ -103,13 +103,13 @@ test('runs in which only some faults are skipped name them, and hold', () => {
   expect(score).toMatchObject({ verdict: 'holds', skippedFaults: [{ kind: 'delay' }] });
 });
 
-test('a --nemesis whose interval is longer than the run tests nothing', () => {
-  const flags = { nemesis: 'kill', nemesisInterval: 80_000 };
+test('a --nemesis whose partitions cut no link tests nothing', () => {
+  const flags = { nemesis: 'bridge', nemesisInterval: 1, nodes: 'n0,n1' };
   const { system } = fakeProgram((process, message) => process.reply(message), flags);
   const { score } = runAll([system, { ...system.defaults }]);
   expect(score).toMatchObject({
     verdict: 'vacuous',
-    skippedFaults: [{ kind: 'crash', reason: expect.stringContaining('not drawn') }],
+    skippedFaults: [{ kind: 'partition', reason: expect.stringContaining('no link') }],
   });
 });
 

@@ -86,7 +86,7 @@ describe('without a vocabulary', () => {
   test('an observation is reduced to its cited fields', () => {
     const state = report('replica-state', { keys: { x: 1, y: 2 }, term: 3 });
     expect(new Wording([]).observation(state, (name) => name === 'y')).toBe('reports replica state: keys {y: 2}');
-    expect(new Wording([]).observation(state, () => false)).toBe('reports replica state: keys: x 1, y 2; term 3');
+    expect(new Wording([]).observation(state, () => false)).toBe('reports replica state: keys {x: 1, y: 2}, term 3');
   });
 
   test.each<[readonly string[], Invocation]>([
