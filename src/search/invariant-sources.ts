@@ -28,10 +28,19 @@ function callerIn(stack: string): string | undefined {
   const frames = stack.split('\n').flatMap((line) => [FRAME.exec(line) ?? []].filter(({ length }) => length > 0));
   const [, , place, line, column] = frames.slice(1).find(([, name = '']) => !/\balways\d*$/.test(name)) ?? [];
   if (place === undefined) return undefined;
-  const { relative, sep } = process.getBuiltinModule('node:path');
   const origin = originOf(pathOf(place), Number(line), Number(column));
-  const path = relative('.', origin.file);
-  return `${path.startsWith(`..${sep}`) ? origin.file : path}:${origin.line}`;
+  return `${shortPathOf(origin.file)}:${origin.line}`;
+}
+
+function shortPathOf(file: string): string {
+  const { relative, sep } = process.getBuiltinModule('node:path');
+  try {
+    const path = relative('.', file);
+    return path.startsWith(`..${sep}`) ? file : path;
+  } catch {
+    // The working directory has been deleted, which must not cost the run its verdict.
+    return file;
+  }
 }
 
 /** Follows the source map beside a built file, since Node does so only with `--enable-source-maps`. */

@@ -22,7 +22,7 @@ test('Ctrl-C keeps and reports what was finished: exit 130', async () => {
   expect(code).toBe(130);
   const document = JSON.parse(out) as RunDocument;
   const finished = document.results.reduce((sum, { runs }) => sum + runs, 0);
-  expect(document).toMatchObject({ verdict: 'holds', interrupted: true });
+  expect(document).toMatchObject({ verdict: 'unknown', interrupted: true });
   expect(finished).toBeGreaterThan(0);
   expect(err.trim().split('\n').at(-1)).toBe(`capcheck: interrupted after ${finished} of 100000 runs.`);
 });
