@@ -12,7 +12,7 @@ export type { Operation } from '../history/operation.generated.ts';
 export { countOf, durationText, listText, stampText } from '../text/plain-text.ts';
 export type { Part } from '../text/part.ts';
 export { cite, type Sentence, sentence, sentenceOf } from '../text/sentence.ts';
-export { type Fields, found, isFields, phrase, plainValue, shown } from '../text/values.ts';
+export { type Fields, found, isFields, phrase, plainValue, shown, type Units } from '../text/values.ts';
 export type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from '../text/vocabulary.ts';
 export {
   type Access,
@@ -89,12 +89,8 @@ export type { Monitor } from './online/monitor.ts';
 export { noPhantomValues } from './phantoms/no-phantom-values.ts';
 export { acknowledgedAt, countPreceding, isAcknowledgedBefore, mayPrecede } from './precedence.ts';
 export { checkPredicateG2 } from './predicate-g2/check-predicate-g2.ts';
-export {
-  operationsSucceed,
-  type RecoveryOptions,
-  type SuccessOptions,
-  timelyRecovery,
-} from './progress/check-progress.ts';
+export { operationsSucceed, type SuccessOptions } from './progress/check-progress.ts';
+export { type RecoveryOptions, timelyRecovery } from './progress/timely-recovery.ts';
 export type { ProgressOptions } from './progress/fault-windows.ts';
 export { measureProgress, type Progress } from './progress/measure-progress.ts';
 export { checkSessionGuarantees, sessionAnomalies } from './sessions/check-session-guarantees.ts';

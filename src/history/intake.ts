@@ -15,10 +15,10 @@ interface IntakeOptions {
   readonly onOtherField?: ((name: string) => void) | undefined;
 }
 
-/** The fields that all checks honour or refuse, and those that say who recorded an operation. */
+/** The fields that all checks honour or refuse, and those that say where and how an operation ran. */
 const COMMON_FIELDS: ReadonlySet<string> = new Set([
   ...['index', 'time', 'process', 'type', 'f', 'value', 'key'],
-  ...['client', 'node', 'declarations'],
+  ...['client', 'node', 'sent', 'declarations'],
 ]);
 
 /** Converts the records of a file into operations, one by one: fills in optional fields and validates the others. */

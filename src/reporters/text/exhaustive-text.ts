@@ -1,7 +1,9 @@
 import type { DeviationKind, ObservedDeviation } from '../../simulation/deviations.ts';
-import { type ExhaustiveTally, type SmallScope, verdictOf } from '../../search/exhaustive.ts';
+import type { ExhaustiveTally, SmallScope } from '../../search/exhaustive.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
+import { shownKind } from '../../checkers/invariants.ts';
+import { formatWitness } from '../../text/part.ts';
 
 /** The result of an exhaustive search. */
 export interface Exploration {
@@ -31,7 +33,7 @@ export function describeExploration(exploration: Exploration): string {
   const { servers, operations, deviations } = scope;
   const size = [count(servers, 'server'), count(operations, 'operation'), `at most ${count(deviations, 'fault')}`];
   const rows = [...tally.guarantees].map(([guarantee, { runs, exercised }]) => {
-    return [guarantee, paintVerdict(verdictOf(runs)), describeExercised(exercised)];
+    return [guarantee, paintVerdict(tally.verdictOf(runs)), describeExercised(exercised)];
   });
   const parts = tally.byDeviations.map((times, faults) => `${times} with ${faults === 0 ? 'none' : faults}`);
   const ran = `${count(tally.schedules, 'schedule')} of ${count(tally.workloads, 'workload')}: ${parts.join(', ')}`;
@@ -53,7 +55,7 @@ function describeFaults({ deviable }: ExhaustiveTally): string {
 function describeViolation({ violation }: ExhaustiveTally, { faults }: KeptViolation, ran: string): readonly string[] {
   const witnesses = (violation?.claimResult.guarantees ?? []).flatMap(({ name, verdict }) =>
     verdict.verdict === 'violated'
-      ? [`  ${name} violated, ${verdict.anomalies[0].kind}: ${verdict.anomalies[0].message}`]
+      ? [`  ${name} violated, ${shownKind(name, verdict.anomalies[0].kind)}: ${formatWitness(verdict.anomalies[0])}`]
       : [],
   );
   const min = faults.length === 0 ? 'no fault is required' : 'no schedule with fewer faults fails';
