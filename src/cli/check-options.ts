@@ -79,7 +79,7 @@ export const CHECK_OPTIONS: readonly OptionEntry[] = [
   },
   { flags: '--cache', help: 'with --sessions or --max-staleness: entries may be evicted, so misses are not checked' },
   { flags: '--negative-balances', help: 'with --workload bank: accounts may be overdrawn' },
-  { flags: '--at-least-once', help: 'with --workload queue: an item may be delivered more than once' },
+  { flags: '--at-least-once', help: 'with --workload queue or stream: an item may be delivered more than once' },
   {
     flags: '--progress',
     help: 'print the outcomes of each kind of operation, overall and under each fault, and the time to recover from each fault',

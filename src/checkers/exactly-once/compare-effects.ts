@@ -1,5 +1,5 @@
 import { groupBy } from '../../group-by.ts';
-import { identityOf } from '../../history/canonical.ts';
+import { identityOf, sameValue } from '../../history/canonical.ts';
 import type { Sentence } from '../../text/sentence.ts';
 import type { Findings } from '../findings.ts';
 import { belongsIn, groupRequests, hasContent, type Request } from './effect-requests.ts';
@@ -47,7 +47,10 @@ class Comparison {
     this.#effects = effects;
     this.#findings = findings;
     this.#requests = groupRequests(effects);
-    this.#byScope = groupBy(this.#requests.values(), (request) => identityOf(scopeOf(request)));
+    const listedIn = this.#listedScopes();
+    this.#byScope = groupBy(this.#requests.values(), (request) =>
+      identityOf(listedIn.get(request) ?? scopeOf(request)),
+    );
   }
 
   run(): EffectCounts {
@@ -64,6 +67,19 @@ class Comparison {
       }
     }
     return { ...counts, ...this.#counts };
+  }
+
+  /** If no attempt was acknowledged, the first read to list an effect shows which of their scopes it has. */
+  #listedScopes(): ReadonlyMap<Request, unknown> {
+    const scopes = new Map<Request, unknown>();
+    if (![...this.#requests.values()].some(isUndecided)) return scopes;
+    for (const { scope, ids } of (this.#effects.reads ?? []).toSorted((a, b) => endOf(a.by) - endOf(b.by)))
+      for (const id of ids) {
+        const request = this.#requests.get(identityOf(id));
+        if (request === undefined || !isUndecided(request) || scopes.has(request)) continue;
+        if (request.candidates.some((attempt) => sameValue(attempt.scope, scope))) scopes.set(request, scope);
+      }
+    return scopes;
   }
 
   #checkReads(reads: readonly Sighting[]): void {
@@ -164,7 +180,7 @@ class Comparison {
         else {
           request.foundIn = sightings;
           request.foundBy = sighting;
-          request.listedBy ??= read;
+          if (request.listedBy === undefined) [request.listedBy, request.listedContent] = [read, read?.contents?.[i]];
         }
         if (request === undefined) return this.#add('phantom', () => text.phantom(id, sighting, undefined));
         const seen = { request, sighting };
@@ -196,13 +212,47 @@ class Comparison {
       if (causes.length === 0) return candidates.some(matches);
       return causes.some(matches) && (this.#effects.isPrefix === true || candidates.some(matches));
     };
-    const isInScope = isExplained((attempt) => belongsIn(attempt, sighting.scope));
+    const { scope, scopes, contents } = sighting;
+    const isInScope = isExplained((attempt) => belongsIn(attempt, scope));
+    const named = scopes?.[position] ?? scope;
     if (!isInScope) this.#add('misplaced', () => text.misplaced(seen));
-    const { contents } = sighting;
-    const isAltered = contents !== undefined && !isExplained((attempt) => hasContent(attempt, contents[position]));
-    if (isAltered && first.operation.outcome !== 'fail')
-      this.#add('altered', () => text.altered(seen, contents[position]));
+    else if (!sameValue(named, scope)) this.#add('misplaced', () => text.mislabeled(seen, named));
+    const content = contents?.[position];
+    const matches = (attempt: Attempt): boolean =>
+      (!isInScope || belongsIn(attempt, scope)) && (contents === undefined || hasContent(attempt, content));
+    if (first.operation.outcome === 'fail') return isInScope;
+    if (contents !== undefined && !isExplained(matches))
+      this.#add('altered', () => text.altered(seen, content, matches));
+    else if (isInScope && attempts.length > 1) {
+      this.#checkRefusals(seen, matches, text);
+      if (isUndecided(request) && !text.isAboutDeliveries) this.#checkSameListing(seen, content, text);
+    }
     return isInScope;
+  }
+
+  /** A final error also rules out every other attempt with the same value. */
+  #checkRefusals(seen: Seen, matches: (attempt: Attempt) => boolean, text: EffectSentences): void {
+    const { attempts } = seen.request;
+    const { finalErrors = [] } = this.#effects;
+    const refused = attempts.filter(
+      ({ operation }) => operation.outcome === 'fail' && finalErrors.some((one) => one === operation.completion?.error),
+    );
+    if (refused.length === 0) return;
+    const refusals = attempts
+      .filter(
+        (one) => one.operation.outcome !== 'fail' && startOf(one.operation) < endOf(seen.sighting.by) && matches(one),
+      )
+      .map(({ operation }) => refused.find((other) => sameValue(other.operation.invoke.value, operation.invoke.value)));
+    if (refusals.length > 0 && !refusals.includes(undefined))
+      this.#add('failed', () => text.refused(seen, refusals[0]!));
+  }
+
+  /** Any attempt may define the effect, but all reads must show the same one. */
+  #checkSameListing(seen: Seen, content: unknown, text: EffectSentences): void {
+    const { attempts, listedBy, listedContent } = seen.request;
+    if (!attempts.some((one) => belongsIn(one, seen.sighting.scope) && belongsIn(one, listedBy!.scope)))
+      this.#add('duplicate', () => text.moved(seen, listedBy!));
+    else if (!sameValue(content, listedContent)) this.#add('altered', () => text.changed(seen, content));
   }
 
   #checkOrder(seen: Seen, earlier: readonly ReadonlyMap<unknown, Seen>[], text: EffectSentences): void {
@@ -221,6 +271,11 @@ class Comparison {
     const kind = this.#effects.kinds[anomaly];
     if (kind !== undefined) this.#findings.add(kind, describe);
   }
+}
+
+/** Whether the outcomes leave open which of several attempts defines the effect. */
+function isUndecided({ acknowledged, attempts }: Request): boolean {
+  return acknowledged === undefined && attempts.length > 1;
 }
 
 /** The scope in which the effect of a request is expected. */

@@ -21,8 +21,9 @@ export interface Request {
   /** The last sequence of sightings that had the effect, and its first sighting there. */
   foundIn: readonly Sighting[] | undefined;
   foundBy: Sighting | undefined;
-  /** The read that completed first among those that listed the effect. */
+  /** The read that completed first among those that listed the effect, and the content that it showed. */
   listedBy: Sighting | undefined;
+  listedContent: unknown;
   isLost: boolean;
 }
 
@@ -46,6 +47,7 @@ export function groupRequests({ attempts, order }: Effects): ReadonlyMap<unknown
       foundIn: undefined,
       foundBy: undefined,
       listedBy: undefined,
+      listedContent: undefined,
       isLost: false,
     });
   }

@@ -1,7 +1,7 @@
 import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { isInvocation, withEvidence } from '../evidence.ts';
 import { resultOf } from '../values.ts';
-import { belongsIn, hasContent, type Request } from './effect-requests.ts';
+import { belongsIn, type Request } from './effect-requests.ts';
 import { type Attempt, type EffectWords, endOf, type Sighting, startOf } from './effects.ts';
 
 /** An effect in a sighting. */
@@ -21,6 +21,10 @@ export class EffectSentences {
     this.#verb = about === 'reads' ? undefined : (words.verb ?? sentence`delivered`);
   }
 
+  get isAboutDeliveries(): boolean {
+    return this.#verb !== undefined;
+  }
+
   phantom(id: unknown, sighting: Sighting, request: Request | undefined): Sentence {
     const seen = this.#seen(id, [sighting]);
     return request === undefined
@@ -34,6 +38,33 @@ export class EffectSentences {
     return sentence`${this.#seen(request.id, [sighting])}, although ${cite.list(outcomes)}${retry}.`;
   }
 
+  /** Every attempt that could explain the effect repeats one that got a final error. */
+  refused({ request, sighting }: Seen, { operation }: Attempt): Sentence {
+    return sentence`${this.#seen(request.id, [sighting])}, although ${operation} ${cite.outcome(operation)}, which is final.`;
+  }
+
+  /** The effect names another scope than the one that was read or delivered to. */
+  mislabeled({ request, sighting }: Seen, named: unknown): Sentence {
+    return sentence`${this.#seen(request.id, [sighting])}, but says that it belongs to ${cite.key(named)}, not to ${cite.key(sighting.scope)}.`;
+  }
+
+  /** Two reads list the effect in different scopes. */
+  moved({ request, sighting }: Seen, earlier: Sighting): Sentence {
+    const under = (read: Sighting): Sentence =>
+      this.#seen(request.id, [read], sentence` under ${cite.key(read.scope)}`);
+    return sentence`${under(earlier)}, and ${under(sighting)}.`;
+  }
+
+  /** Two reads list the effect with different contents. */
+  changed({ request, sighting }: Seen, content: unknown): Sentence {
+    const earlier = this.#seen(
+      request.id,
+      [request.listedBy!],
+      sentence` with ${this.#content(request.listedContent)}`,
+    );
+    return sentence`${earlier}, but ${sourceOf(sighting)} lists it with ${this.#content(content)}.`;
+  }
+
   misplaced({ request, sighting }: Seen): Sentence {
     const { id } = request;
     const requested = causesOf(request, sighting, (one) => belongsIn(one, sighting.scope)).map(
@@ -43,14 +74,12 @@ export class EffectSentences {
     return sentence`${this.#seen(id, [sighting], where)}, but ${cite.list(requested)}.`;
   }
 
-  altered({ request, sighting }: Seen, content: unknown): Sentence {
-    const name = this.#words.content;
-    const show = (value: unknown): Sentence =>
-      name === undefined ? cite.value(value) : sentence`${name} ${cite.value(value)}`;
-    const requested = causesOf(request, sighting, (one) => hasContent(one, content)).map(
-      (one) => sentence`${one.operation} specified ${show(one.content)}`,
-    );
-    const seen = this.#seen(request.id, [sighting], sentence` with ${show(content)}`);
+  altered({ request, sighting }: Seen, content: unknown, matches: (attempt: Attempt) => boolean): Sentence {
+    const requested = causesOf(request, sighting, matches).map((one) => {
+      const where = belongsIn(one, sighting.scope) ? sentence`` : sentence` for ${cite.key(one.scope)}`;
+      return sentence`${one.operation} specified ${this.#content(one.content)}${where}`;
+    });
+    const seen = this.#seen(request.id, [sighting], sentence` with ${this.#content(content)}`);
     return withAttempts(sentence`${seen}, but ${cite.list(requested)}.`, request);
   }
 
@@ -101,8 +130,13 @@ export class EffectSentences {
     return sentence`${acknowledged(request)} before ${this.#seen(request.id, [sighting])}.`;
   }
 
+  #content(value: unknown): Sentence {
+    const name = this.#words.content;
+    return name === undefined ? cite.value(value) : sentence`${name} ${cite.value(value)}`;
+  }
+
   #name(id: unknown): Sentence {
-    return sentence`${this.#words.noun ?? sentence`item`} ${cite.value(id)}`;
+    return sentence`${this.#words.noun ?? sentence`item`} ${Array.isArray(id) ? cite.literal(id) : cite.value(id)}`;
   }
 
   #seen(id: unknown, sightings: readonly Sighting[], how = sentence``): Sentence {

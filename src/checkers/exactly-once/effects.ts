@@ -30,6 +30,8 @@ export interface Sighting {
   readonly ids: readonly unknown[];
   /** For each effect, its content. Without it, contents are not compared. */
   readonly contents?: readonly unknown[];
+  /** For each effect, the scope that it names itself, if any. */
+  readonly scopes?: readonly unknown[];
   /**
    * Whether everything that was acknowledged before `by` began is due: a read must list it, and after a delivery that
    * drained its scope it must have been delivered.
@@ -70,6 +72,8 @@ export interface Effects {
    * if it is never delivered although a later one is.
    */
   readonly order?: 'real-time' | 'per-sender';
+  /** The errors after which no attempt with the same value may take effect, nor may have. */
+  readonly finalErrors?: readonly string[];
   /** The anomalies to report, each with the kind that it gets. */
   readonly kinds: Readonly<Partial<Record<EffectAnomaly, string>>>;
   readonly words?: EffectWords;

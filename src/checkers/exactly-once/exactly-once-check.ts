@@ -3,6 +3,7 @@ import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf, listText } from '../../text/plain-text.ts';
 import { isInvocation } from '../evidence.ts';
+import { hasFinalMarks, HINT_ON_FINAL } from '../final-reads.ts';
 import { Findings } from '../findings.ts';
 import { ifViolated, type IncrementalCheck } from '../online/incremental-check.ts';
 import { resultOf } from '../values.ts';
@@ -23,13 +24,15 @@ export class ExactlyOnceCheck implements IncrementalCheck {
   readonly #options: ExactlyOnceOptions;
   readonly #kinds: Effects['kinds'];
   readonly #maxInDoubt: number;
+  readonly #complete: NonNullable<NonNullable<ExactlyOnceOptions['reads']>['complete']>;
+  #hasMarks = false;
   readonly #attempts: Attempt[] = [];
   readonly #deliveries: Sighting[] = [];
-  /** In the order of their completions: the reduced reads, and the others. */
+  /** The reduced reads, and the others in the order of their completions. */
   readonly #reduced: Sighting[] = [];
   #reads: Sighting[] = [];
-  /** The texts of the effects in the reduced reads, with scope and content. */
-  readonly #listed = new Set<string>();
+  /** For the text of each effect, with scope and content, the start of the first completed read that listed it. */
+  readonly #listed = new Map<string, number>();
   /** The counts that the reduction has removed. */
   readonly #removed = { effects: 0, duplicates: 0, expected: 0 };
   /** The deliveries without a known outcome. */
@@ -47,6 +50,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     this.#options = options;
     this.#kinds = kinds;
     this.#maxInDoubt = maxInDoubt;
+    this.#complete = options.reads?.complete ?? 'final';
   }
 
   invoke(call: Invocation): () => void {
@@ -57,8 +61,10 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     const isRead = this.#selects(reads, f, false);
     const isDelivery = this.#selects(deliveries, f, false);
     if (isDelivery) this.#inDoubt++;
+    this.#hasMarks ||= isRead && hasFinalMarks([call]);
     return () => {
       this.#news++;
+      this.#hasMarks ||= isRead && hasFinalMarks([call]);
       if (isDelivery && call.outcome !== 'info') this.#inDoubt--;
       if (call.outcome === 'ok') this.#see(call, isRead, isDelivery);
     };
@@ -68,7 +74,9 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     if (entry.process === 'nemesis') return;
     const { reads, deliveries } = this.#options;
     this.#names.add(entry.f);
-    this.#see(entry, this.#selects(reads, entry.f, true), this.#selects(deliveries, entry.f, true));
+    const isRead = this.#selects(reads, entry.f, true);
+    this.#hasMarks ||= isRead && typeof entry['final?'] === 'boolean';
+    this.#see(entry, isRead, this.#selects(deliveries, entry.f, true));
   }
 
   violation(isThorough: boolean): Violated | undefined {
@@ -86,7 +94,8 @@ export class ExactlyOnceCheck implements IncrementalCheck {
     return violation;
   }
 
-  end(): Verdict {
+  end(hasMarksElsewhere = false): Verdict {
+    this.#hasMarks ||= hasMarksElsewhere;
     const findings = new Findings();
     const counts = this.#compare(false, findings);
     const absent = this.#describeAbsent();
@@ -97,7 +106,10 @@ export class ExactlyOnceCheck implements IncrementalCheck {
           ? 'no request was acknowledged'
           : 'no acknowledged request was due; end the test by reading or draining everything';
     const verdict = verdictOf(findings.all(), counts, absent ?? untested);
-    if (verdict.verdict === 'violated' && absent !== undefined) return { ...verdict, hints: [absent] };
+    const mayLag =
+      findings.has('lost') && this.#options.deliveries === undefined && this.#complete === 'final' && !this.#hasMarks;
+    const hint = absent ?? (mayLag ? HINT_ON_FINAL : undefined);
+    if (verdict.verdict === 'violated' && hint !== undefined) return { ...verdict, hints: [hint] };
     if (verdict.verdict !== 'holds' || counts.unchecked === 0) return verdict;
     const unchecked = countOf(counts.unchecked, 'acknowledged request');
     return { ...verdict, assumed: [`no loss among ${unchecked} that no later read or delivery could confirm`] };
@@ -105,7 +117,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
 
   #addAttempt(attempt: Attempt): void {
     this.#attempts.push(attempt);
-    if (attempt.scope === undefined || (this.#options.reads?.complete ?? 'last') === 'last') return;
+    if (attempt.scope === undefined || this.#options.reads === undefined || this.#complete === 'last') return;
     const [id, scope] = [identityOf(attempt.id), identityOf(attempt.scope)];
     if (!this.#scopes.has(id)) this.#scopes.set(id, scope);
     this.#hasMovedRequest ||= this.#scopes.get(id) !== scope;
@@ -124,14 +136,15 @@ export class ExactlyOnceCheck implements IncrementalCheck {
       sightings.push(sighting);
       this.#news += sighting.ids.length + 1;
     };
-    if (isRead) add(this.#reads, sightingOf(by, reads!, 'reads', reads!.complete));
+    if (isRead) add(this.#reads, sightingOf(by, reads!, 'reads', this.#complete));
     if (isDelivery) add(this.#deliveries, sightingOf(by, deliveries!, 'deliveries', deliveries!.due));
   }
 
   #compare(isPrefix: boolean, findings: Findings): EffectCounts {
-    const { reads, deliveries, order, atLeastOnce = false } = this.#options;
+    const { requests, reads, deliveries, order, atLeastOnce = false } = this.#options;
     const { due = 'end' } = deliveries ?? {};
-    const last = isPrefix || (reads?.complete ?? 'last') !== 'last' ? new Set() : this.#lastReads();
+    const isLastComplete = this.#complete === 'last' || (this.#complete === 'final' && !this.#hasMarks);
+    const last = isLastComplete && !isPrefix ? this.#lastReads() : new Set();
     const marked = this.#reads.map((read) => ({
       ...read,
       isComplete: last.has(read) || (read.isComplete === true && !(isPrefix && this.#hasMovedRequest)),
@@ -146,6 +159,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
         ...(order && isOrderFinal && { order }),
         due: typeof due === 'string' ? due : 'drained',
         inDoubt: this.#inDoubt === 0 ? 0 : this.#inDoubt * this.#maxInDoubt,
+        ...(requests.finalErrors && { finalErrors: requests.finalErrors }),
         kinds: this.#kinds,
         isPrefix,
       },
@@ -167,14 +181,16 @@ export class ExactlyOnceCheck implements IncrementalCheck {
    */
   #reduceReads(): boolean {
     const last = this.#lastReads();
-    const superseded = this.#reads.filter((read) => !last.has(read));
-    this.#reads = this.#reads.filter((read) => last.has(read));
-    for (const { by, scope, ids, contents } of superseded) {
+    const reads = this.#reads;
+    this.#reads = reads.filter((read) => last.has(read));
+    for (const read of reads) {
+      const { by, scope, ids, contents } = read;
       const isNew = ids.map((id, i) => {
         const text = canonicalText([scope, id, contents?.[i]]);
-        return this.#listed.size < this.#listed.add(text).size;
+        if (!this.#listed.has(text)) this.#listed.set(text, startOf(by));
+        return this.#listed.get(text) === startOf(by);
       });
-      if (!isNew.includes(true)) continue;
+      if (last.has(read) || !isNew.includes(true)) continue;
       this.#reduced.push({
         by: isInvocation(by) ? { ...by, completion: { ...resultOf(by), value: null } } : { ...by, value: null },
         scope,
@@ -182,7 +198,7 @@ export class ExactlyOnceCheck implements IncrementalCheck {
         ...(contents && { contents: contents.filter((_, i) => isNew[i]) }),
       });
     }
-    return superseded.length > 0;
+    return reads.length > this.#reads.length;
   }
 
   /** Reports a source whose names match no operation, which is usually a misspelling. */

@@ -60,7 +60,7 @@ function validate({ requests, reads, deliveries, order }: ExactlyOnceOptions): v
     throw new TypeError('exactlyOnce needs `content` for the requests and for their effects, or for neither');
   for (const [option, value, ...known] of [
     ['order', order, 'real-time', 'per-sender'],
-    ['reads.complete', reads?.complete, 'last', 'every'],
+    ['reads.complete', reads?.complete, 'final', 'last', 'every'],
     ['deliveries.due', deliveries?.due, 'end', 'immediately'],
   ] as const)
     if (typeof value === 'string' && !known.some((name) => name === value))

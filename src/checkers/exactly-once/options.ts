@@ -17,7 +17,8 @@ export interface EffectSource {
   readonly content?: Accessor;
   /**
    * The account, queue or recipient, in the value of the invocation or observation. A request without a scope is
-   * expected in every scope; a read or delivery without one covers all.
+   * expected in every scope; a read or delivery without one covers all. If this is the name of a field and an effect
+   * has that field too, the two must agree.
    */
   readonly scope?: Accessor;
 }
@@ -36,14 +37,17 @@ export interface ExactlyOnceOptions {
   readonly requests: EffectSource & {
     /** For the order `per-sender`, in the value of the invocation. Default: the process. */
     readonly sender?: Accessor;
+    /** Errors that are the final result of a request, such as a declined card: no attempt with its value may take effect. */
+    readonly finalErrors?: readonly string[];
   };
   /** Operations that list the effects so far, such as `listCharges`. */
   readonly reads?: SightingSource & {
     /**
-     * The reads that must list whatever was acknowledged or listed before they began: the `last` one of each scope
-     * (default), `every` one, or those whose result entry satisfies a predicate.
+     * The reads that must list whatever was acknowledged or listed before they began: the `last` one of each scope,
+     * `every` one, or those whose result entry satisfies a predicate. The default, `final`, selects the reads that are
+     * marked `final?`, and is `last` in a history without marks.
      */
-    readonly complete?: 'last' | 'every' | ((entry: Operation) => boolean);
+    readonly complete?: 'final' | 'last' | 'every' | ((entry: Operation) => boolean);
   };
   /** Operations that each report new effects, such as `dequeue` or the calls that a payment provider received. */
   readonly deliveries?: SightingSource & {

@@ -1,7 +1,9 @@
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
+import { isFields } from '../../text/values.ts';
 import { isInvocation } from '../evidence.ts';
+import { isMarkedFinal } from '../final-reads.ts';
 import { resultOf } from '../values.ts';
 import { access } from './accessor.ts';
 import type { Attempt, Sighting } from './effects.ts';
@@ -37,12 +39,16 @@ export function sightingOf(
   const items = isSingle ? [entry.value ?? null].filter((item) => item !== null) : itemsOf(source, entry, option);
   const select = (name: 'id' | 'content'): readonly unknown[] =>
     items.map((item) => access(source[name], item, entry, `${option}.${name}`));
+  const { scope } = source;
+  const isMarked = isInvocation(by) ? isMarkedFinal(by) : by['final?'] === true;
   return {
     by,
     ids: select('id'),
     ...(source.content !== undefined && { contents: select('content') }),
-    scope: source.scope && access(source.scope, start.value, start, `${option}.scope`),
-    isComplete: typeof complete === 'function' ? complete(entry) : complete === 'every',
+    ...(typeof scope === 'string' && { scopes: items.map((item) => (isFields(item) ? item[scope] : undefined)) }),
+    scope: scope && access(scope, start.value, start, `${option}.scope`),
+    isComplete:
+      typeof complete === 'function' ? complete(entry) : complete === 'every' || (complete === 'final' && isMarked),
   };
 }
 

@@ -1,9 +1,11 @@
 import type { History, Invocation } from '../../history/history.ts';
-import { finalInvocations } from '../cluster/final-phase.ts';
+import type { Process } from '../../history/operation.generated.ts';
+import { finalInvocations, finalPhaseStart } from '../cluster/final-phase.ts';
+import { isMarkedFinal } from '../final-reads.ts';
 import type { Guarantee } from '../guarantee.ts';
 import type { Verdict } from '../verdict.ts';
 import { PartitionHistory, type RecordHistory, type ReportedOffset } from './partition-history.ts';
-import { type LogSteps, stepsOf } from './steps.ts';
+import { type LogSteps, partitionsOf, stepsOf } from './steps.ts';
 import { withStandardNames } from '../standard-names.ts';
 
 /** The ways in which a system's histories go beyond Jepsen's Kafka workload. */
@@ -43,7 +45,7 @@ export class Log {
   /** In the order of their invocations. */
   readonly operations: readonly LogOperation[];
   readonly partitions: Map<string, PartitionHistory> = new Map();
-  /** For each partition, the index at which its last successful poll in the final phase began. */
+  /** For each partition, the index at which its last successful final poll began. */
   readonly finalPolls: Map<string, number> = new Map();
   /**
    * Records that an operation of unknown outcome polled. If it committed, its consumer correctly continues after them,
@@ -54,7 +56,7 @@ export class Log {
   /**
    * Reads a history once for each dialect. O(records).
    *
-   * @throws HistoryError if a value is not a list of steps
+   * @throws HistoryError if a value is not a list of steps, or of partitions
    */
   static of(history: History, dialect: LogDialect): Log {
     const logs = history.view(logsOf);
@@ -78,6 +80,7 @@ export class Log {
         if (final.has(operation)) this.finalPolls.set(run.partition, operation.invoke.index);
       }
     }
+    this.#addMarkedPolls();
     for (const { operation } of this.operations)
       if (operation.outcome === 'info' && !aborted.includes(operation.invoke.f)) this.#addInDoubt(operation);
   }
@@ -87,7 +90,7 @@ export class Log {
     return this.dialect.floorOf?.(this.history, partition, index) ?? 0;
   }
 
-  /** Whether a poll in the final phase read the partition to its end after the operation completed. */
+  /** Whether a final poll read the partition to its end after the operation completed. */
   wasReadAfter(partition: string, { completion }: Invocation): boolean {
     return (this.finalPolls.get(partition) ?? -1) > (completion?.index ?? Infinity);
   }
@@ -95,6 +98,26 @@ export class Log {
   #partition(name: string): PartitionHistory {
     if (!this.partitions.has(name)) this.partitions.set(name, new PartitionHistory());
     return this.partitions.get(name)!;
+  }
+
+  /**
+   * In a history without a final phase, the marks say which polls are final. Such a poll also covers the partitions of
+   * its consumer for which it returned nothing: all of them, if none were assigned.
+   */
+  #addMarkedPolls(): void {
+    const hasFinalPhase = finalPhaseStart(this.history) !== undefined;
+    const assigned = new Map<Process, readonly string[]>();
+    for (const call of this.history.of('assign', 'subscribe', 'poll')) {
+      const { f, process, index } = call.invoke;
+      if (f === 'assign' || f === 'subscribe') {
+        const partitions = partitionsOf(call);
+        if (call.outcome === 'ok') assigned.set(process, partitions);
+      } else if (!hasFinalPhase && call.outcome === 'ok' && isMarkedFinal(call)) {
+        const listed = stepsOf(call).polls.map(({ partition }) => partition);
+        for (const name of [...(assigned.get(process) ?? this.partitions.keys()), ...listed])
+          this.finalPolls.set(name, index);
+      }
+    }
   }
 
   #addInDoubt(operation: Invocation): void {

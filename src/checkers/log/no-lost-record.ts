@@ -6,6 +6,7 @@ import { Findings } from '../findings.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import type { Log, LogGuarantee } from './log.ts';
 import type { ReportedOffset } from './partition-history.ts';
+import { partitionsOf, seeksToBeginning } from './steps.ts';
 
 export const NO_LOST_RECORD: LogGuarantee = {
   name: 'no-lost-record',
@@ -20,7 +21,7 @@ export const NO_LOST_RECORD: LogGuarantee = {
 
 /**
  * A record that nobody polled is lost if a later one was polled (Jepsen: lost-write). After the last polled offset, it
- * is unseen if the partition was read in the final phase. Without that phase, a history cannot distinguish a lost tail
+ * is unseen if the partition was read in the final phase or by a poll marked `final?`. Without these, a history cannot distinguish a lost tail
  * from a slow one, since an empty poll proves nothing: the verdict is `unknown` if final polls tried to reach the tail,
  * and otherwise reports how many records it leaves unchecked. O(records).
  */
@@ -69,13 +70,12 @@ function triedFinalPolls({ history, operations }: Log, partitions: ReadonlySet<s
   return history
     .of('assign')
     .some(
-      ({ invoke: { index, process, value }, completion, outcome }) =>
-        outcome === 'ok' &&
-        completion?.['seek-to-beginning?'] === true &&
-        index > lastSend &&
-        index < (lastPolls.get(process) ?? -1) &&
-        Array.isArray(value) &&
-        value.some((partition) => partitions.has(String(partition))),
+      (assign) =>
+        assign.outcome === 'ok' &&
+        seeksToBeginning(assign) &&
+        assign.invoke.index > lastSend &&
+        assign.invoke.index < (lastPolls.get(assign.invoke.process) ?? -1) &&
+        partitionsOf(assign).some((partition) => partitions.has(partition)),
     );
 }
 

@@ -6,7 +6,7 @@ import { Findings } from '../findings.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
 import type { Log, LogGuarantee, LogOperation } from './log.ts';
 import type { PartitionHistory } from './partition-history.ts';
-import type { PolledRun } from './steps.ts';
+import { type PolledRun, seeksToBeginning } from './steps.ts';
 
 export const RECORD_ORDER: LogGuarantee = {
   name: 'record-order',
@@ -107,11 +107,11 @@ class Walk {
     this.#places = new Map([...log.partitions].map(([name, partition]) => [name, placesOf(partition)]));
   }
 
-  assign({ invoke, completion }: Invocation): void {
-    const isFromStart = completion?.['seek-to-beginning?'] === true;
+  assign(assignment: Invocation): void {
+    const { invoke } = assignment;
     this.#assignments.set(invoke.process, {
       number: invoke.index,
-      isFromStart,
+      isFromStart: seeksToBeginning(assignment),
       isSubscribed: invoke.f === 'subscribe',
     });
   }

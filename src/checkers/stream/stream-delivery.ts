@@ -1,64 +1,71 @@
 import type { History } from '../../history/history.ts';
 import { countOf } from '../../text/plain-text.ts';
-import { cite, sentence } from '../../text/sentence.ts';
-import { compareEffects } from '../exactly-once/compare-effects.ts';
-import type { Effects, Sighting } from '../exactly-once/effects.ts';
+import { sentence } from '../../text/sentence.ts';
+import { HINT_ON_FAIL } from '../describe.ts';
+import { hasFinalMarks, HINT_ON_FINAL } from '../final-reads.ts';
 import { Findings } from '../findings.ts';
 import type { Guarantee } from '../guarantee.ts';
 import { type Verdict, verdictOf } from '../verdict.ts';
-import { findSkippedItems } from './skipped-items.ts';
-import { START, subscriptionsOf } from './subscriptions.ts';
+import { ItemOrder } from './order-items.ts';
+import { Readers } from './readers.ts';
+
+const HINT_ON_REPEATS = 'if the stream may redeliver items, check it with --at-least-once';
+const HINT_ON_POSITION = '`after` takes a published item, not an offset; {"from": "start"} reads from the start';
 
 /**
- * Compares what consumers fetched with what was published. Publishing an item again is a retry, which the stream must
- * deduplicate. O(publishes × subscriptions + fetched items).
+ * The guarantee that one order of the published items, consistent with real time, explains all fetches. Publishing an
+ * item again is a retry, which the stream must deduplicate. With `atLeastOnce`, a fetch may also return any items at or
+ * before the consumer's position.
+ *
+ * `check` throws a HistoryError for a publish without an item, or a fetch with an invalid position or result.
  */
-export const STREAM_DELIVERY: Guarantee = {
-  name: 'stream-delivery',
-  promise:
-    'A consumer receives every acknowledged item in the order of publication, and nothing that was not published.',
-  evidence: 'black-box',
-  anomalies: {
-    lost: 'A consumer never received an acknowledged item, although it read past that position.',
-    phantom: 'A consumer received an item that nobody had published.',
-    failed: 'A consumer received an item although its publication failed.',
-    reordered: 'An item arrived before one that had been acknowledged before it was published.',
-  },
-  check,
-};
+export function streamDelivery({ atLeastOnce = false }: { readonly atLeastOnce?: boolean } = {}): Guarantee {
+  return {
+    name: 'stream-delivery',
+    promise: `All consumers receive every acknowledged item ${atLeastOnce ? 'at least' : 'exactly'} once and in the order of publication, even when they resume after an item, and nothing that was not published.`,
+    evidence: 'black-box',
+    parameters: { atLeastOnce },
+    anomalies: {
+      lost: 'A consumer never received an acknowledged item, although it read past that position.',
+      phantom: 'The stream contained an item that nobody had published.',
+      failed: 'The stream contained an item although its publication failed.',
+      reordered: 'An item arrived after one that was published later.',
+      gap: 'A consumer skipped an item that another consumer received.',
+      ...(!atLeastOnce && { duplicate: 'A consumer received an item again.' }),
+      'divergent-order': 'Consumers disagree about the sequence of items.',
+      stalled: 'A consumer received nothing more, although the stream continues.',
+    },
+    check: (history) => check(history, atLeastOnce),
+  };
+}
 
-function check(history: History): Verdict {
-  const subscriptions = history.view(subscriptionsOf);
-  const publishes = history.of('publish');
-  const rules: Effects = {
-    attempts: publishes.map((operation) => ({ operation, id: operation.invoke.value })),
-    order: 'real-time',
-    due: 'drained',
-    kinds: { lost: 'lost', phantom: 'phantom', failed: 'failed', reordered: 'reordered' },
-  };
+function check(history: History, atLeastOnce: boolean): Verdict {
   const findings = new Findings();
-  // Subscriptions that begin elsewhere need not contain every item.
-  const reads = subscriptions
-    .filter(({ after }) => after !== START)
-    .flatMap(({ fetches }) => fetches.map(({ by, items }): Sighting => ({ by, ids: items })));
-  const { acknowledged, effects } = compareEffects({ ...rules, reads }, findings);
-  const exercised = {
-    acknowledged,
-    delivered: effects,
-    expected: findSkippedItems(publishes, subscriptions, findings),
-  };
-  let unchecked = acknowledged;
-  for (const { fetches, end } of subscriptions.filter(({ after }) => after === START)) {
-    const deliveries = fetches.map(({ by, items }): Sighting => ({ by, ids: items, isComplete: by === end }));
-    const verb = sentence`delivered to ${cite.client(fetches[0]!.by.invoke.process)}`;
-    const counts = compareEffects({ ...rules, deliveries, words: { verb } }, findings);
-    exercised.delivered += counts.effects;
-    exercised.expected += counts.expected;
-    unchecked = Math.min(unchecked, counts.unchecked);
+  const { items, all: readers, counts, hasUnknownPosition } = new Readers(history, atLeastOnce, findings);
+  const order = new ItemOrder(items, readers, atLeastOnce);
+  let restsOnFinalRead = false;
+  for (const { kind, describe, isAtEnd = false } of order.conflicts()) {
+    findings.add(kind, () => sentence`${describe()}.`);
+    restsOnFinalRead ||= isAtEnd;
   }
-  const untested = 'no consumer read a part of the stream that must contain an acknowledged item';
-  const verdict = verdictOf(findings.all(), exercised, exercised.expected === 0 ? untested : undefined);
-  if (verdict.verdict !== 'holds' || unchecked === 0) return verdict;
-  const items = countOf(unchecked, 'acknowledged item');
-  return { ...verdict, assumed: [`no loss among the last ${items}, which no consumer reached from the start`] };
+  const acknowledged = items.filter(({ isAcknowledged }) => isAcknowledged);
+  const { expected } = order;
+  const verdict = verdictOf(
+    findings.all(),
+    { acknowledged: acknowledged.length, ...counts, expected, subscriptions: readers.length },
+    expected === 0 ? 'no consumer read a part of the stream that must contain an acknowledged item' : undefined,
+  );
+  const unread = acknowledged.filter((item) => item.readers.length === 0).length;
+  if (verdict.verdict === 'holds' && unread > 0)
+    return {
+      ...verdict,
+      assumed: [`no loss among ${countOf(unread, 'acknowledged item')} that no consumer read past`],
+    };
+  const hints = [
+    ...(findings.has('failed') ? [HINT_ON_FAIL] : []),
+    ...(hasUnknownPosition ? [HINT_ON_POSITION] : []),
+    ...(findings.has('duplicate') ? [HINT_ON_REPEATS] : []),
+    ...(restsOnFinalRead && !hasFinalMarks(history.of('fetch')) ? [HINT_ON_FINAL] : []),
+  ];
+  return verdict.verdict === 'violated' && hints.length > 0 ? { ...verdict, hints } : verdict;
 }

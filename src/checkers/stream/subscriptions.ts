@@ -11,17 +11,19 @@ export const START: unique symbol = Symbol('start');
 export interface Fetch {
   readonly by: Invocation;
   readonly items: readonly unknown[];
+  /** Whether it is a final read that returned nothing, so that the consumer had reached the end. */
+  readonly isAtEnd: boolean;
 }
 
 /** Consecutive fetches of one consumer, which must return a contiguous part of the stream. */
 export interface Subscription {
-  /** `START`, or the item after which it resumed; undefined if the position is unknown. */
+  /**
+   * `START`, or the item after which it resumed. Undefined if the position is unknown, which includes the end of the
+   * stream, since a replica may lag.
+   */
   readonly after: unknown;
-  /** Whether it began at the end of the stream. */
-  readonly isFromEnd: boolean;
+  /** At least one. */
   readonly fetches: readonly Fetch[];
-  /** The last fetch, if it is a final read that returned nothing: the consumer had reached the end. */
-  readonly end: Invocation | undefined;
 }
 
 /**
@@ -31,14 +33,13 @@ export interface Subscription {
  * @throws HistoryError for a fetch with an invalid position or result
  */
 export function subscriptionsOf(history: History): readonly Subscription[] {
-  const fetches = history.of('fetch');
-  const finals = new Set(finalReads(fetches, history.of('publish')));
-  const subscriptions: Omit<Subscription, 'end'>[] = [];
+  const finals = new Set(finalReads(history.of('fetch'), history.of('publish')));
+  const subscriptions: Subscription[] = [];
   const current = new Map<Process, Fetch[]>();
   const consumers = new Set<Process>();
   let firstUnknown = Infinity;
-  const subscribe = (process: Process, after: unknown, isFromEnd = false): void => {
-    const subscription = { after, isFromEnd, fetches: [] };
+  const subscribe = (process: Process, after: unknown): void => {
+    const subscription = { after, fetches: [] };
     subscriptions.push(subscription);
     current.set(process, subscription.fetches);
   };
@@ -52,24 +53,21 @@ export function subscriptionsOf(history: History): readonly Subscription[] {
     if ((invoke.value ?? null) !== null) {
       const position = positionOf(by);
       // A client may or may not keep the requested position when the fetch fails.
-      if (outcome === 'ok') subscribe(invoke.process, position, position === undefined);
-      else subscribe(invoke.process, undefined);
+      subscribe(invoke.process, outcome === 'ok' ? position : undefined);
     }
-    if (outcome === 'ok') current.get(invoke.process)!.push({ by, items: listOf(resultOf(by)) });
+    if (outcome !== 'ok') continue;
+    const items = listOf(resultOf(by));
+    current.get(invoke.process)!.push({ by, items, isAtEnd: items.length === 0 && finals.has(by) });
   }
-  return subscriptions.flatMap((subscription) => {
-    const last = subscription.fetches.at(-1);
-    if (last === undefined) return [];
-    return { ...subscription, end: last.items.length === 0 && finals.has(last.by) ? last.by : undefined };
-  });
+  return subscriptions.filter(({ fetches }) => fetches.length > 0);
 }
 
 function positionOf({ invoke }: Invocation): unknown {
   const { value } = invoke;
-  if (isFields(value)) {
+  if (isFields(value) && Object.keys(value).length === 1) {
     if ('after' in value) return value['after'] ?? START;
     if (value['from'] === 'start') return START;
     if (value['from'] === 'end') return undefined;
   }
-  throw invalidValue(invoke, 'null, {"from": "start"}, {"from": "end"} or {"after": item}');
+  throw invalidValue(invoke, 'null, {"from": "start"}, {"from": "end"} or {"after": item}, without other fields');
 }

@@ -1,25 +1,30 @@
 import { logGuarantees } from '../../checkers/log/guarantees.ts';
-import { STREAM_DELIVERY } from '../../checkers/stream/stream-delivery.ts';
-import { STREAM_ORDER } from '../../checkers/stream/stream-order.ts';
+import { streamDelivery } from '../../checkers/stream/stream-delivery.ts';
 import { totalQueue } from '../../checkers/total-queue/check-total-queue.ts';
-import { checkOptions, type NoOptions } from '../../unknown-name-error.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
 import { mix } from '../mix.ts';
 import type { DrawnOperation } from '../planned-operation.ts';
 import { type KeyOptions, RotatingKeys } from '../rotating-keys.ts';
 import type { Workload } from '../workload.ts';
 
+/** The options of `queue` and `stream`. */
 export interface QueueOptions {
   /** Whether an item may be delivered more than once. Default: false. */
   readonly atLeastOnce?: boolean;
 }
 
 /**
- * A work queue without an order: `enqueue` of an item, `dequeue`, which returns an item or `null`, and `drain`, which
- * removes all remaining items and returns them as a list.
+ * A work queue without an order: `enqueue` of an item, `dequeue`, which returns an item, a list of items or `null`, and
+ * `drain`, which removes all remaining items and returns them as a list. With `atLeastOnce`, recorded histories may
+ * also have `ack` and `nack` of dequeued items. The generator draws neither, since it never sees results.
  */
 export function queue(
   options: QueueOptions = {},
-): Workload<{ enqueue(item: number): unknown; dequeue(): number | null; drain(): readonly number[] }> {
+): Workload<{
+  enqueue(item: number): unknown;
+  dequeue(): number | readonly number[] | null;
+  drain(): readonly number[];
+}> {
   checkOptions('queue', options, { atLeastOnce: undefined });
   return {
     name: 'queue',
@@ -27,6 +32,8 @@ export function queue(
       enqueue: { access: 'write' },
       dequeue: { access: 'write', hasResult: true },
       drain: { access: 'write', hasResult: true },
+      ack: { access: 'write' },
+      nack: { access: 'write' },
     },
     guarantees: [totalQueue(options)],
     generator: (random) => ({
@@ -42,14 +49,15 @@ const FINAL_FETCHES = 4;
 /**
  * A stream or watch that every consumer reads in full: `publish` of a unique item, and `fetch`, which returns a list of
  * the next items. A fetch of `null` continues at the consumer's position; `{ from: 'start' }`, `{ from: 'end' }` and `{
- * after: item }` move it first. The last fails with `unknown item` if the stream does not have that item.
+ * after: item }` move it first. The last fails with `unknown item` if the stream does not have that item. With
+ * `atLeastOnce`, a fetch may also return items at or before the consumer's position.
  */
-export function stream(options: NoOptions = {}): Workload {
-  checkOptions('stream', options, {});
+export function stream(options: QueueOptions = {}): Workload {
+  checkOptions('stream', options, { atLeastOnce: undefined });
   return {
     name: 'stream',
     operations: { publish: { access: 'write' }, fetch: { access: 'read', rejections: ['unknown item'] } },
-    guarantees: [STREAM_DELIVERY, STREAM_ORDER],
+    guarantees: [streamDelivery(options)],
     generator(random) {
       const published: number[] = [];
       const publish = (id: number): DrawnOperation => {

@@ -1,6 +1,10 @@
 import { found, isFields, phrase, plainValue } from '../../text/values.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
+import type { Guarantee } from '../../checkers/guarantee.ts';
+import { checkedOnline } from '../../checkers/online/incremental-check.ts';
+import { invalidValue } from '../../checkers/values.ts';
+import type { Operation } from '../../history/operation.generated.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
@@ -35,13 +39,14 @@ const RETRY_WINDOW = 4;
 /**
  * Exactly-once charging with idempotency keys. `charge` takes a {@link Charge}, and returns the same reply for every
  * retry, or fails permanently with `card declined`. `list-charges` takes `{ account }`, and returns a list with the
- * `idempotencyKey` and `amount` of each charge.
+ * `idempotencyKey` and `amount` of each charge. It may lag, unless it is a final read.
  */
 export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> {
   checkOptions('payments', options, { accounts: undefined, retryPercent: undefined, conflictPercent: undefined });
   const { accounts = 3, retryPercent = 40, conflictPercent = 0 } = options;
   const names = Array.from({ length: accounts }, (_, i) => `account-${i}`);
   const fields = { id: 'idempotencyKey', content: 'amount', scope: 'account' };
+  const charging = { f: 'charge', finalErrors: [DECLINED] };
   return {
     name: 'payments',
     operations: {
@@ -62,9 +67,9 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
       },
     },
     guarantees: [
-      exactlyOnce({ requests: { f: 'charge', ...fields }, reads: { f: 'list-charges', ...fields } }),
-      idempotentReplies({ f: 'charge', key: fields.id, finalErrors: [DECLINED] }),
-    ],
+      exactlyOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } }),
+      idempotentReplies({ ...charging, key: fields.id }),
+    ].map(withValidArguments),
     generator(random) {
       const charges: Charge[] = [];
       return {
@@ -85,6 +90,31 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
       };
     },
   };
+}
+
+/** The same online guarantee, which first validates the value of each invocation. */
+function withValidArguments(guarantee: Guarantee): Guarantee {
+  const { keeps, start } = guarantee.online!;
+  const validating = checkedOnline(keeps, () => {
+    const check = start();
+    const invoke = check.invoke.bind(check);
+    check.invoke = (call) => {
+      validateArgument(call.invoke);
+      return invoke(call);
+    };
+    return check;
+  });
+  return { ...guarantee, ...validating };
+}
+
+function validateArgument(invoke: Operation): void {
+  const { account, ...others } = isFields(invoke.value) ? invoke.value : {};
+  const isNumber = (value: unknown): boolean => typeof value === 'number' || typeof value === 'bigint';
+  const isName = (value: unknown): boolean => typeof value === 'string' || isNumber(value);
+  if (invoke.f === 'list-charges' && !(isName(account) && Object.keys(others).length === 0))
+    throw invalidValue(invoke, '{"account": string or number}, without other fields');
+  if (invoke.f === 'charge' && !(isName(account) && isName(others['idempotencyKey']) && isNumber(others['amount'])))
+    throw invalidValue(invoke, '{"idempotencyKey": string or number, "account": string or number, "amount": number}');
 }
 
 /** A reply without the fields that repeat the request. */

@@ -1,0 +1,130 @@
+import { groupBy } from '../../group-by.ts';
+import { identityOf } from '../../history/canonical.ts';
+import type { History, Invocation } from '../../history/history.ts';
+import { cite, type Sentence, sentence } from '../../text/sentence.ts';
+import { endOf, startOf } from '../exactly-once/effects.ts';
+import type { Findings } from '../findings.ts';
+import { invalidValue } from '../values.ts';
+import { START, type Subscription, subscriptionsOf } from './subscriptions.ts';
+
+/** An item that is in the stream. It was appended between the start of `publish` and the end of `proof`. */
+export interface Item {
+  readonly value: unknown;
+  /** Its first publish that did not fail. */
+  readonly publish: Invocation;
+  readonly isAcknowledged: boolean;
+  /** The first to complete among its successful publishes and the fetches that returned it or resumed after it. */
+  proof: Invocation;
+  /** The readers that received it, and those that resumed after it. */
+  readonly readers: Reader[];
+  readonly resumers: Reader[];
+}
+
+/** The first delivery of an item to a reader or, without an item, a final fetch that reached the end. */
+export interface Step {
+  readonly by: Invocation;
+  readonly item: Item | undefined;
+}
+
+/** A subscription without its repeated and invented items. */
+export interface Reader {
+  /** Undefined for a position that is only known to have existed when `first` completed. */
+  readonly after: Item | typeof START | undefined;
+  readonly first: Invocation;
+  readonly steps: readonly Step[];
+  /** The position of each received item in `steps`. */
+  readonly ranks: ReadonlyMap<Item, number>;
+}
+
+/** Whether real time places one item before another. */
+export function precedes(a: Item, b: Item): boolean {
+  return endOf(a.proof) < startOf(b.publish);
+}
+
+/** The items and readers of a stream. Reports the anomalies that do not depend on the order of items. */
+export class Readers {
+  readonly all: readonly Reader[];
+  /** The number of fetched items, and of those that their subscription had received before. */
+  readonly counts: { delivered: number; duplicates: number } = { delivered: 0, duplicates: 0 };
+  /** Whether a consumer resumed after something that was never published. */
+  hasUnknownPosition = false;
+  readonly #publishes: ReadonlyMap<unknown, readonly Invocation[]>;
+  readonly #items = new Map<unknown, Item>();
+  readonly #findings: Findings;
+
+  /** @throws HistoryError for a publish without an item, or a fetch with an invalid position or result */
+  constructor(history: History, atLeastOnce: boolean, findings: Findings) {
+    this.#findings = findings;
+    this.#publishes = groupBy(history.of('publish'), ({ invoke }) => {
+      if ((invoke.value ?? null) === null) throw invalidValue(invoke, 'an item other than null');
+      return identityOf(invoke.value);
+    });
+    for (const publishes of this.#publishes.values())
+      for (const publish of publishes) if (publish.outcome === 'ok') this.#prove(publish.invoke.value, publish);
+    this.all = subscriptionsOf(history).map((subscription) => this.#read(subscription, atLeastOnce));
+  }
+
+  get items(): readonly Item[] {
+    return [...this.#items.values()];
+  }
+
+  #read({ after: position, fetches }: Subscription, atLeastOnce: boolean): Reader {
+    const first = fetches[0]!.by;
+    const resumed = position === START || position === undefined ? undefined : this.#prove(position, first);
+    if (resumed === undefined && position !== START && position !== undefined) {
+      this.hasUnknownPosition ||= !this.#publishes.has(identityOf(position));
+      this.#reportAbsent(position, first, sentence`${first} resumed after ${cite.literal(position)}`);
+    }
+    const steps: Step[] = [];
+    const ranks = new Map<Item, number>();
+    const reader: Reader = { after: position === START ? START : resumed, first, steps, ranks };
+    resumed?.resumers.push(reader);
+    for (const { by, items, isAtEnd } of fetches) {
+      if (isAtEnd) steps.push({ by, item: undefined });
+      this.counts.delivered += items.length;
+      for (const value of items) {
+        const item = this.#prove(value, by);
+        if (item === undefined) this.#reportAbsent(value, by, sentence`${by} returned ${cite.literal(value)}`);
+        else if (item === resumed || ranks.has(item)) {
+          this.counts.duplicates++;
+          const earlier = steps[ranks.get(item) ?? -1]?.by;
+          if (!atLeastOnce) this.#findings.add('duplicate', () => describeDuplicate(value, by, earlier));
+        } else {
+          ranks.set(item, steps.push({ by, item }) - 1);
+          item.readers.push(reader);
+        }
+      }
+    }
+    return reader;
+  }
+
+  /** Records that an operation showed a value to be in the stream. Undefined if no publish explains that. */
+  #prove(value: unknown, proof: Invocation): Item | undefined {
+    const identity = identityOf(value);
+    const known = this.#items.get(identity);
+    const publish = known?.publish ?? this.#publishes.get(identity)?.find(({ outcome }) => outcome !== 'fail');
+    if (publish === undefined || startOf(publish) > endOf(proof)) return undefined;
+    const isAcknowledged = proof.invoke.f === 'publish';
+    const item = known ?? { value, publish, isAcknowledged, proof, readers: [], resumers: [] };
+    if (known === undefined) this.#items.set(identity, item);
+    if (endOf(proof) < endOf(item.proof)) item.proof = proof;
+    return item;
+  }
+
+  #reportAbsent(value: unknown, by: Invocation, seen: Sentence): void {
+    const publishes = this.#publishes.get(identityOf(value)) ?? [];
+    const failed = publishes.filter((publish) => startOf(publish) < endOf(by));
+    this.#findings.add(failed.length > 0 ? 'failed' : 'phantom', () => {
+      if (publishes.length === 0) return sentence`${seen}, which no client published.`;
+      if (failed.length === 0) return sentence`${seen} before ${publishes[0]!} began.`;
+      const retry = failed.length < publishes.length ? sentence`, and no other attempt had begun yet` : sentence``;
+      return sentence`${seen}, although ${cite.list(failed.map((one) => sentence`${one} ${cite.outcome(one)}`))}${retry}.`;
+    });
+  }
+}
+
+function describeDuplicate(value: unknown, by: Invocation, earlier: Invocation | undefined): Sentence {
+  const returned = sentence`${by} returned ${cite.literal(value)}`;
+  if (earlier === undefined) return sentence`${returned}, although the consumer had resumed after that item.`;
+  return earlier === by ? sentence`${returned} more than once.` : sentence`${returned} again, after ${earlier}.`;
+}

@@ -1,0 +1,45 @@
+import type { Invocation } from '../../history/history.ts';
+import { endOf, startOf } from '../exactly-once/effects.ts';
+import { hasFinalMarks, isMarkedFinal } from '../final-reads.ts';
+
+/** Finds the last removal that showed the queue to be empty: a drain, or a dequeue that returned nothing. */
+export class QueueEnd {
+  hasMarks = false;
+  #marked: Invocation | undefined;
+  #drain: Invocation | undefined;
+  /** The empty dequeues that began after all that completed later. */
+  readonly #empty: Invocation[] = [];
+  /** The invocation of the last enqueue or removal of an item. */
+  #lastMove = -1;
+
+  /** Takes an enqueue, or a removal that returned an item. */
+  addMove(call: Invocation): void {
+    this.#lastMove = Math.max(this.#lastMove, startOf(call));
+  }
+
+  /** Takes any dequeue or drain, at its invocation and at its completion. */
+  readMarks(removal: Invocation): void {
+    this.hasMarks ||= hasFinalMarks([removal]);
+  }
+
+  /** Takes a successful drain or an empty dequeue, in the order of completion. */
+  addEnd(removal: Invocation): void {
+    if (isMarkedFinal(removal)) this.#marked = later(this.#marked, removal);
+    else if (removal.invoke.f === 'drain') this.#drain = later(this.#drain, removal);
+    else {
+      while (this.#empty.length > 0 && startOf(this.#empty.at(-1)!) < startOf(removal)) this.#empty.pop();
+      this.#empty.push(removal);
+    }
+  }
+
+  /** An empty dequeue may be spurious, so without a mark it counts only if no item moves afterwards. */
+  last(): Invocation | undefined {
+    if (this.hasMarks) return this.#marked;
+    const empty = this.#empty.find((dequeue) => endOf(dequeue) > this.#lastMove);
+    return empty === undefined ? this.#drain : later(this.#drain, empty);
+  }
+}
+
+function later(a: Invocation | undefined, b: Invocation): Invocation {
+  return a !== undefined && startOf(a) > startOf(b) ? a : b;
+}

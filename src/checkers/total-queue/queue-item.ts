@@ -1,0 +1,92 @@
+import type { Invocation } from '../../history/history.ts';
+import { endOf, startOf } from '../exactly-once/effects.ts';
+
+/**
+ * Matches the deliveries of one value with its enqueues, each of which adds a copy. An acknowledged copy takes the
+ * first delivery that can be its own, in the order of the acknowledgements. That leaves the fewest copies missing,
+ * whenever the queue is drained.
+ */
+export class QueueItem {
+  readonly value: unknown;
+  /** The acknowledged enqueues without a delivery, in the order of their completions. */
+  readonly waiting: Invocation[] = [];
+  /** The first acknowledged enqueue to begin, and the latest one that failed. */
+  acknowledged: Invocation | undefined;
+  failed: Invocation | undefined;
+  /** The number of enqueues that have begun and not failed. */
+  copies = 0;
+  /** The index of the latest completion about the value. */
+  touched = -1;
+  readonly #mayRepeat: boolean;
+  /** The enqueues that are open or have an unknown outcome, in the order of their invocations. */
+  readonly #uncertain: Invocation[] = [];
+  /** The deliveries without an acknowledged enqueue, in the order of their completions. */
+  readonly #unmatched: Invocation[] = [];
+  #firstMatched: Invocation | undefined;
+
+  /** @param mayRepeat whether one copy can explain any number of deliveries */
+  constructor(value: unknown, mayRepeat: boolean) {
+    this.value = value;
+    this.#mayRepeat = mayRepeat;
+  }
+
+  /** An early delivery that has a copy. */
+  get firstDelivery(): Invocation | undefined {
+    return this.#firstMatched ?? this.#unmatched[0];
+  }
+
+  /** Whether no later delivery can be valid without a new enqueue. */
+  get isGone(): boolean {
+    return this.#mayRepeat ? this.copies === 0 : this.waiting.length + this.#uncertain.length === 0;
+  }
+
+  /** The numbers of deliveries that belong to an enqueue of unknown outcome, and of those that repeat another. */
+  get surplus(): { readonly recovered: number; readonly duplicates: number } {
+    const recovered = Math.min(this.#unmatched.length, this.#uncertain.length);
+    return { recovered, duplicates: this.#unmatched.length - recovered };
+  }
+
+  begin(enqueue: Invocation): void {
+    this.copies++;
+    this.#uncertain.push(enqueue);
+  }
+
+  /** Takes the outcome of an enqueue. Returns the deliveries that its failure leaves without a copy. */
+  complete(enqueue: Invocation): readonly Invocation[] {
+    if (enqueue.outcome === 'info') return [];
+    this.touched = endOf(enqueue);
+    this.#uncertain.splice(this.#uncertain.lastIndexOf(enqueue), 1);
+    const firstLater = this.#unmatched.findLastIndex((delivery) => endOf(delivery) < startOf(enqueue)) + 1;
+    if (enqueue.outcome === 'fail') {
+      this.failed = enqueue;
+      this.copies--;
+      return this.#removeImpossible(firstLater);
+    }
+    if (this.acknowledged === undefined || startOf(enqueue) < startOf(this.acknowledged)) this.acknowledged = enqueue;
+    const [delivery] = this.#unmatched.splice(firstLater, 1);
+    if (delivery === undefined) this.waiting.push(enqueue);
+    this.#firstMatched ??= delivery;
+    return [];
+  }
+
+  /** Takes a delivery. Returns false if there is no copy for it. */
+  deliver(delivery: Invocation): boolean {
+    this.touched = endOf(delivery);
+    if (this.waiting.shift() === undefined)
+      return this.#removeImpossible(this.#unmatched.push(delivery) - 1).length === 0;
+    this.#firstMatched ??= delivery;
+    return true;
+  }
+
+  #removeImpossible(from: number): readonly Invocation[] {
+    const impossible: Invocation[] = [];
+    for (const delivery of this.#unmatched.splice(from)) {
+      const sources = this.#mayRepeat
+        ? [this.acknowledged, this.#uncertain[0]]
+        : [this.#uncertain[this.#unmatched.length]];
+      const isPossible = sources.some((enqueue) => enqueue !== undefined && startOf(enqueue) < endOf(delivery));
+      (isPossible ? this.#unmatched : impossible).push(delivery);
+    }
+    return impossible;
+  }
+}
