@@ -247,12 +247,14 @@ class Comparison {
       this.#add('failed', () => text.refused(seen, refusals[0]!));
   }
 
-  /** Any attempt may define the effect, but all reads must show the same one. */
+  /** Any attempt may define the effect, but all reads must show the same one, unless there may be several. */
   #checkSameListing(seen: Seen, content: unknown, text: EffectSentences): void {
     const { attempts, listedBy, listedContent } = seen.request;
+    if (this.#effects.kinds.duplicate === undefined) return;
     if (!attempts.some((one) => belongsIn(one, seen.sighting.scope) && belongsIn(one, listedBy!.scope)))
       this.#add('duplicate', () => text.moved(seen, listedBy!));
-    else if (!sameValue(content, listedContent)) this.#add('altered', () => text.changed(seen, content));
+    else if (!sameValue(content ?? listedContent, listedContent ?? content))
+      this.#add('altered', () => text.changed(seen, content));
   }
 
   #checkOrder(seen: Seen, earlier: readonly ReadonlyMap<unknown, Seen>[], text: EffectSentences): void {

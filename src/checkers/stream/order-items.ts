@@ -48,7 +48,7 @@ export class ItemOrder {
     this.#atLeastOnce = atLeastOnce;
     this.#readers = readers;
     this.#byPublish = items.toSorted((a, b) => startOf(a.publish) - startOf(b.publish));
-    this.#byProof = items.toSorted(byProof);
+    this.#byProof = items.toSorted((a, b) => endOf(a.proof) - endOf(b.proof));
     this.#floating = readers.filter(({ after }) => after === undefined).sort((a, b) => endOf(a.first) - endOf(b.first));
   }
 
@@ -58,34 +58,34 @@ export class ItemOrder {
     let open: Item[] = [];
     let published = 0;
     for (let oldest = this.#oldest(); oldest !== undefined; oldest = this.#oldest()) {
+      const { links, isBackwards } = this.#linksTo(oldest);
+      if (isBackwards) {
+        yield describeBackwards(links);
+        for (const { reader } of links) this.#dropped.add(reader);
+        continue;
+      }
+      // The run with the oldest item usually fits, which saves listing all items that may come next.
+      if (this.#tryRun(links.length === 0 ? oldest : (previousOf(links[0]!) as Item)) === undefined) continue;
       while (published < this.#byPublish.length && !precedes(oldest, this.#byPublish[published]!))
         open.push(this.#byPublish[published++]!);
-      open = open.filter((item) => !this.#placed.has(item)).sort(byProof);
+      open = open.filter((item) => !this.#placed.has(item));
       const firsts = open.filter((item) => this.#linkTo(item) === undefined);
-      const failures = this.#tryEach(firsts);
-      if (failures === undefined) continue;
-      const backwards = this.#findBackwards(oldest);
-      if (backwards !== undefined) {
-        yield describeBackwards(backwards);
-        for (const { reader } of backwards) this.#dropped.add(reader);
-      } else if (firsts.length === 1) yield* this.#extend(firsts[0]);
+      const failures = firsts.flatMap((first) => (this.#placed.has(first) ? [] : (this.#tryRun(first) ?? [])));
+      if (failures.length < firsts.length) continue;
       // Whatever else could be reported would depend on a guess.
-      else return yield describeAlternatives(firsts, failures);
+      if (firsts.length > 1) return yield describeAlternatives(firsts, failures);
+      yield* this.#extend(firsts[0]);
     }
   }
 
-  /** Appends the first run that has no conflict. If there is none, returns the first conflict of each. */
-  #tryEach(firsts: readonly Item[]): readonly Conflict[] | undefined {
-    const failures: Conflict[] = [];
-    for (const first of firsts) {
-      const before = [this.#proven, this.#started, this.expected] as const;
-      const { value: conflict } = this.#extend(first).next();
-      if (conflict === undefined) return undefined;
-      failures.push(conflict);
-      for (const { item } of this.#run) this.#placed.delete(item);
-      [this.#proven, this.#started, this.expected] = before;
-    }
-    return failures;
+  /** Appends the run that begins with an item, unless it has a conflict. */
+  #tryRun(first: Item): Conflict | undefined {
+    const before = [this.#proven, this.#started, this.expected] as const;
+    const { value: conflict } = this.#extend(first).next();
+    if (conflict === undefined) return undefined;
+    for (const { item } of this.#run) this.#placed.delete(item);
+    [this.#proven, this.#started, this.expected] = before;
+    return conflict;
   }
 
   /** Appends the run that begins with an item, or else at the start of the stream. */
@@ -123,6 +123,12 @@ export class ItemOrder {
   }
 
   *#append(item: Item, source: Delivery | undefined, cursors: Cursors): Generator<Conflict, void> {
+    for (let missed = this.#oldest()!; precedes(missed, item); missed = this.#oldest()!) {
+      yield describeOmission(missed, source!, this.#run);
+      // Its place is unknown, so the readers that have yet to start cannot be checked against it.
+      this.#placed.add(missed);
+      for (const reader of [...missed.resumers, ...missed.readers]) if (!cursors.has(reader)) this.#dropped.add(reader);
+    }
     this.#startFloating(item, cursors);
     for (const other of yield* this.#advance(cursors)) {
       if (other.item === item) continue;
@@ -134,11 +140,6 @@ export class ItemOrder {
       yield describeDetour(deliveryOf(item, reader), source!);
       this.#dropped.add(reader);
     }
-    for (let missed = this.#oldest()!; precedes(missed, item); missed = this.#oldest()!) {
-      yield describeOmission(missed, source!, this.#run);
-      this.#placed.add(missed);
-      for (const reader of missed.resumers) this.#dropped.add(reader);
-    }
     if (item.isAcknowledged && (source !== undefined || [...cursors.keys()].some(startedBefore(item)))) this.expected++;
     this.#placed.add(item);
     this.#run.push({ item, source });
@@ -149,16 +150,10 @@ export class ItemOrder {
   #startFloating(item: Item, cursors: Cursors): void {
     const starting = this.#atLeastOnce
       ? []
-      : item.readers.filter((reader) => !cursors.has(reader) && this.#startsWith(reader, item));
+      : item.readers.filter((reader) => !cursors.has(reader) && startsWith(reader, item));
     while (this.#started < this.#floating.length && startedBefore(item)(this.#floating[this.#started]!))
       starting.push(this.#floating[this.#started++]!);
     for (const reader of starting) if (!cursors.has(reader)) cursors.set(reader, 0);
-  }
-
-  #startsWith(reader: Reader, item: Item): boolean {
-    if (reader.after !== undefined) return false;
-    const previous = previousOf(deliveryOf(item, reader));
-    return previous === undefined || (previous !== START && this.#placed.has(previous));
   }
 
   /** The item that is not in the log yet and was first known to exist. */
@@ -170,26 +165,31 @@ export class ItemOrder {
   /** A delivery that places an item after another one that is not in the log yet. */
   #linkTo(item: Item): Delivery | undefined {
     if (this.#atLeastOnce) return undefined;
-    const reader = item.readers.find((one) => !this.#dropped.has(one) && !this.#startsWith(one, item));
+    const reader = item.readers.find((one) => !this.#dropped.has(one) && !startsWith(one, item));
     return reader && deliveryOf(item, reader);
   }
 
-  /** Deliveries that lead to an item from one that was published later, or else a cycle of deliveries. */
-  #findBackwards(oldest: Item): readonly Delivery[] | undefined {
+  /**
+   * The consecutive deliveries that lead to an item. They go backwards if they form a cycle, or begin after an item
+   * that was published later.
+   */
+  #linksTo(item: Item): { readonly links: readonly Delivery[]; readonly isBackwards: boolean } {
     const links: Delivery[] = [];
-    const positions = new Map<unknown, number>();
-    for (let link = this.#linkTo(oldest); link !== undefined; link = this.#linkTo(previousOf(link) as Item)) {
+    const positions = new Map<Item, number>();
+    for (let link = this.#linkTo(item); link !== undefined;) {
+      const previous = previousOf(link) as Item;
       positions.set(link.item, links.push(link) - 1);
-      const cycleStart = positions.get(previousOf(link));
-      if (cycleStart !== undefined) return links.slice(cycleStart).reverse();
+      if (positions.has(previous) || precedes(item, previous))
+        return { links: links.slice(positions.get(previous)).reverse(), isBackwards: true };
+      link = this.#linkTo(previous);
     }
-    const later = links.findIndex((link) => precedes(oldest, previousOf(link) as Item));
-    return later < 0 ? undefined : links.slice(0, later + 1).reverse();
+    return { links: links.reverse(), isBackwards: false };
   }
 }
 
-function byProof(a: Item, b: Item): number {
-  return endOf(a.proof) - endOf(b.proof);
+/** Whether an item is the first that a reader with an unknown position received. */
+function startsWith(reader: Reader, item: Item): boolean {
+  return reader.after === undefined && previousOf(deliveryOf(item, reader)) === undefined;
 }
 
 function startedBefore({ publish }: Item): (reader: Reader) => boolean {

@@ -8,8 +8,6 @@ import { endOf, startOf } from '../exactly-once/effects.ts';
  */
 export class QueueItem {
   readonly value: unknown;
-  /** The acknowledged enqueues without a delivery, in the order of their completions. */
-  readonly waiting: Invocation[] = [];
   /** The first acknowledged enqueue to begin, and the latest one that failed. */
   acknowledged: Invocation | undefined;
   failed: Invocation | undefined;
@@ -18,6 +16,9 @@ export class QueueItem {
   /** The index of the latest completion about the value. */
   touched = -1;
   readonly #mayRepeat: boolean;
+  /** Acknowledged enqueues in the order of their completions. The first `#taken` have a delivery. */
+  readonly #queued: Invocation[] = [];
+  #taken = 0;
   /** The enqueues that are open or have an unknown outcome, in the order of their invocations. */
   readonly #uncertain: Invocation[] = [];
   /** The deliveries without an acknowledged enqueue, in the order of their completions. */
@@ -30,6 +31,11 @@ export class QueueItem {
     this.#mayRepeat = mayRepeat;
   }
 
+  /** The acknowledged enqueues without a delivery. */
+  get waiting(): readonly Invocation[] {
+    return this.#queued.slice(this.#taken);
+  }
+
   /** An early delivery that has a copy. */
   get firstDelivery(): Invocation | undefined {
     return this.#firstMatched ?? this.#unmatched[0];
@@ -37,7 +43,7 @@ export class QueueItem {
 
   /** Whether no later delivery can be valid without a new enqueue. */
   get isGone(): boolean {
-    return this.#mayRepeat ? this.copies === 0 : this.waiting.length + this.#uncertain.length === 0;
+    return this.#mayRepeat ? this.copies === 0 : this.#taken === this.#queued.length && this.#uncertain.length === 0;
   }
 
   /** The numbers of deliveries that belong to an enqueue of unknown outcome, and of those that repeat another. */
@@ -64,7 +70,7 @@ export class QueueItem {
     }
     if (this.acknowledged === undefined || startOf(enqueue) < startOf(this.acknowledged)) this.acknowledged = enqueue;
     const [delivery] = this.#unmatched.splice(firstLater, 1);
-    if (delivery === undefined) this.waiting.push(enqueue);
+    if (delivery === undefined) this.#queued.push(enqueue);
     this.#firstMatched ??= delivery;
     return [];
   }
@@ -72,9 +78,11 @@ export class QueueItem {
   /** Takes a delivery. Returns false if there is no copy for it. */
   deliver(delivery: Invocation): boolean {
     this.touched = endOf(delivery);
-    if (this.waiting.shift() === undefined)
+    if (this.#taken === this.#queued.length)
       return this.#removeImpossible(this.#unmatched.push(delivery) - 1).length === 0;
     this.#firstMatched ??= delivery;
+    // Removing each enqueue at once would take quadratic time in a long queue of equal items.
+    if (2 * ++this.#taken >= this.#queued.length) this.#taken -= this.#queued.splice(0, this.#taken).length;
     return true;
   }
 

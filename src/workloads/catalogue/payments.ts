@@ -2,8 +2,8 @@ import { found, isFields, phrase, plainValue } from '../../text/values.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
 import type { Guarantee } from '../../checkers/guarantee.ts';
-import { checkedOnline } from '../../checkers/online/incremental-check.ts';
-import { invalidValue } from '../../checkers/values.ts';
+import { checkedOnline, type IncrementalCheck } from '../../checkers/online/incremental-check.ts';
+import { invalidValue, listOf, resultOf } from '../../checkers/values.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
@@ -69,7 +69,7 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
     guarantees: [
       exactlyOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } }),
       idempotentReplies({ ...charging, key: fields.id }),
-    ].map(withValidArguments),
+    ].map(withValidation),
     generator(random) {
       const charges: Charge[] = [];
       return {
@@ -92,19 +92,30 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
   };
 }
 
-/** The same online guarantee, which first validates the value of each invocation. */
-function withValidArguments(guarantee: Guarantee): Guarantee {
+/** The same online guarantee, which first checks the shape of each value. */
+function withValidation(guarantee: Guarantee): Guarantee {
   const { keeps, start } = guarantee.online!;
-  const validating = checkedOnline(keeps, () => {
+  const startValidating = (): IncrementalCheck => {
     const check = start();
-    const invoke = check.invoke.bind(check);
-    check.invoke = (call) => {
-      validateArgument(call.invoke);
-      return invoke(call);
+    return {
+      invoke(call) {
+        validateArgument(call.invoke);
+        const complete = check.invoke(call);
+        return () => {
+          if (call.invoke.f === 'list-charges' && call.outcome === 'ok') validateCharges(resultOf(call));
+          complete?.();
+        };
+      },
+      violation: (isThorough) => check.violation(isThorough),
+      end: (hasFinalMarks) => check.end(hasFinalMarks),
     };
-    return check;
-  });
-  return { ...guarantee, ...validating };
+  };
+  return { ...guarantee, ...checkedOnline(keeps, startValidating) };
+}
+
+function validateCharges(result: Operation): void {
+  if (!listOf(result).every((charge) => isFields(charge) && 'idempotencyKey' in charge && 'amount' in charge))
+    throw invalidValue(result, 'a list of charges, each with "idempotencyKey" and "amount"');
 }
 
 function validateArgument(invoke: Operation): void {

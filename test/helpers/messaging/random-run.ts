@@ -9,8 +9,8 @@ export type Reply = { readonly value: unknown } | { readonly error: string };
 export interface Store {
   /** The operations that may be marked final. */
   readonly reads: readonly string[];
-  /** The client's next request, with the function that performs it. `isLate` near the end of the run. */
-  request(client: number, isLate: boolean): readonly [f: string, value: unknown, perform: () => Reply];
+  /** The next request of a process, with the function that performs it. `isLate` near the end of the run. */
+  request(process: number, isLate: boolean): readonly [f: string, value: unknown, perform: () => Reply];
   /** Takes each completion. */
   recorded?(entry: Operation): void;
 }
@@ -50,7 +50,7 @@ export function randomRun(store: Store, shape: RunShape, random: Random): Histor
   function* client(first: number): Generator<undefined, void> {
     for (let process = first; started < shape.operations; yield) {
       const isLate = ++started > shape.operations * 0.6;
-      const [f, value, perform] = store.request(first, isLate);
+      const [f, value, perform] = store.request(process, isLate);
       const isMarked =
         shape.marked !== undefined && store.reads.includes(f) && random.chance(isLate ? shape.marked : 5);
       const marks = [{}, {}].with(random.below(2), isMarked ? { 'final?': true } : {});

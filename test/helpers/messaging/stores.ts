@@ -2,7 +2,7 @@ import type { Charge } from '../../../src/workloads/catalogue/payments.ts';
 import type { Random } from '../linearizability/random.ts';
 import type { Reply, Store } from './random-run.ts';
 
-// Each store is correct if `bugs` is 0. Otherwise it corrupts that percentage of its results.
+// `bugs` is the percentage of results that a store corrupts. Queues and ledgers may also lag in their final reads.
 
 function corrupt<Item>(items: readonly Item[], random: Random, other: () => Item): readonly Item[] {
   const position = random.below(items.length + 1);
@@ -17,32 +17,39 @@ function corrupt<Item>(items: readonly Item[], random: Random, other: () => Item
 
 export function streamStore(random: Random, bugs: number, atLeastOnce: boolean): Store {
   const log: number[] = [];
+  const ranks = new Map<unknown, number>();
   const positions = new Map<number, number>();
   const resuming = random.pick([0, 40, 90]);
+  /** Such a store returns arbitrary items of its log, so that only their order can be wrong. */
+  const isArbitrary = bugs > 0 && random.chance(40);
   let published = 0;
   const recent = (): number => Math.max(1, published - random.below(5));
-  function fetch(client: number, seek: { after?: number; from?: string } | null, isLate: boolean): Reply {
-    if (seek?.after !== undefined && !log.includes(seek.after) && !random.chance(bugs / 4))
+  function fetch(process: number, seek: { after?: number; from?: string } | null): Reply {
+    if (seek?.after !== undefined && !ranks.has(seek.after) && !random.chance(bugs / 4))
       return { error: 'unknown item' };
-    const sought = seek?.from === 'end' ? log.length : log.lastIndexOf(seek?.after ?? 0) + 1;
-    let start = seek === null ? (positions.get(client) ?? 0) : sought;
+    if (isArbitrary) {
+      const others = log.filter((item) => item !== seek?.after && random.chance(35));
+      return { value: random.chance(50) ? others : others.toReversed() };
+    }
+    const sought = seek?.from === 'end' ? log.length : (ranks.get(seek?.after) ?? 0);
+    let start = seek === null ? (positions.get(process) ?? 0) : sought;
     if (random.chance(bugs / 2)) start = random.below(log.length + 1);
-    let items: readonly number[] = log.slice(start, start + (isLate ? 1 : 0) + random.below(4));
-    positions.set(client, start + items.length);
+    let items: readonly number[] = log.slice(start, start + 1 + random.below(3));
+    positions.set(process, start + items.length);
     while (atLeastOnce && start > 0 && random.chance(30))
       items = items.toSpliced(random.below(items.length + 1), 0, log[Math.max(0, start - 1 - random.below(4))]!);
     return { value: random.chance(bugs) ? corrupt(items, random, recent) : items };
   }
   return {
     reads: ['fetch'],
-    request(client, isLate) {
+    request(process, isLate) {
       if (random.chance(isLate ? 10 : 70)) {
         const item = random.chance(10) ? Math.max(1, published) : ++published;
-        return ['publish', item, () => ({ value: log.includes(item) || log.push(item) })];
+        return ['publish', item, () => ({ value: ranks.get(item) ?? ranks.set(item, log.push(item)).size })];
       }
       const seeks = [{ after: recent() }, { after: recent() }, { after: recent() }, { from: 'end' }];
       const seek = random.chance(resuming) ? random.pick(seeks) : random.chance(5) ? { from: 'start' } : null;
-      return ['fetch', seek, () => fetch(client, seek, isLate)];
+      return ['fetch', seek, () => fetch(process, seek)];
     },
   };
 }

@@ -53,7 +53,25 @@ export function effectAnomalies(sent: readonly Sent[], all: readonly Received[],
   const begun = ({ id, by }: Effect): Sent[] => attempts(id).filter(({ start }) => start < by.end);
 
   const ids = [...new Set(sent.map(({ id }) => id))];
-  const scopeOf = (id: string): string => (acknowledgement(id) ?? first(id)).scope;
+  const listings = (id: string): Effect[] =>
+    isRead ? effects.filter((effect) => effect.id === id).sort((a, b) => a.by.end - b.by.end) : [];
+  const listedScope = (id: string): string | undefined =>
+    listings(id).find(({ by }) => candidates(id).some(({ scope }) => scope === by.scope))?.by.scope;
+  const scopeOf = (id: string): string => acknowledgement(id)?.scope ?? listedScope(id) ?? first(id).scope;
+  const isAltered = (effect: Effect): boolean =>
+    possible(effect.id).length > 0 &&
+    !isExplained(
+      effect,
+      ({ amount, scope }) => amount === effect.amount && (scope === effect.by.scope || !isInScope(effect)),
+    );
+  /** The first listing of a retried request without an acknowledgement, with each listing that some attempt explains. */
+  const relistings = ids
+    .filter(
+      (id) =>
+        !rules.atLeastOnce && acknowledgement(id) === undefined && attempts(id).length > 1 && possible(id).length > 0,
+    )
+    .flatMap((id) => listings(id).map((later) => [listings(id)[0]!, later] as const))
+    .filter(([, later]) => isInScope(later) && !isAltered(later));
   const inScope = (id: string): Received[] => received.filter(({ scope }) => scope === scopeOf(id));
   const has = (id: string) => (by: Received) => by.items.some((item) => item.id === id);
   const isUnlisted = (id: string): boolean =>
@@ -76,13 +94,13 @@ export function effectAnomalies(sent: readonly Sent[], all: readonly Received[],
     lost: isRead
       ? ids.some(isUnlisted)
       : undelivered.length > inDoubt || (rules.mode === 'immediately' && acknowledged.some(isLate)),
-    duplicate: !rules.atLeastOnce && effects.some((effect) => copies(effect).length > 1),
+    duplicate:
+      (!rules.atLeastOnce && effects.some((effect) => copies(effect).length > 1)) ||
+      relistings.some(([a, b]) => a.by.scope !== b.by.scope),
     phantom: effects.some((effect) => begun(effect).length === 0),
     failed: effects.some((effect) => begun(effect).length > 0 && begun(effect).every((one) => one.outcome === 'fail')),
     misplaced: effects.some((effect) => attempts(effect.id).length > 0 && !isInScope(effect)),
-    altered: effects.some(
-      (effect) => possible(effect.id).length > 0 && !isExplained(effect, ({ amount }) => amount === effect.amount),
-    ),
+    altered: effects.some(isAltered) || relistings.some(([a, b]) => a.by.scope === b.by.scope && a.amount !== b.amount),
     reordered: effects
       .filter((a) => isInScope(a) && copies(a)[0] === a)
       .some((a) => effects.some((b) => isInScope(b) && together(a, b) && seenBefore(b, a) && mustPrecede(a.id, b.id))),

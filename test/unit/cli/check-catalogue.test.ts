@@ -29,12 +29,8 @@ test.each<readonly [what: string, flags: string, history: string, kind: string |
   ['a resumption stalls', '--workload stream', whole + fetch(2, [], { after: 1 }), 'stalled'],
   ['consumers disagree', '--workload stream', whole + fetch(2, [1, 3, 2]), 'divergent-order'],
   ['every consumer misses an item', '--workload stream', published + fetch(1, [1, 3]) + fetch(2, [1, 3]), 'lost'],
-  [
-    'a cycle',
-    '--workload stream',
-    published + fetch(1, [2], { after: 1 }) + fetch(2, [1], { after: 2 }),
-    'divergent-order',
-  ],
+  ['a resumption goes back', '--workload stream', published + fetch(2, [1], { after: 2 }), 'reordered'],
+  ['an allowed repetition', '--workload stream --at-least-once', whole + fetch(2, [1, 2], { after: 1 }), undefined],
 ])('%s (%s)', async (_, flags, history, kind) => {
   const { code, out } = await checkContent('h.jsonl', history, ...flags.split(' '));
   expect(code).toBe(kind === undefined ? 0 : 1);

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { HINT_ON_FINAL } from '../../../src/checkers/final-reads.ts';
+import { payments } from '../../../src/workloads/catalogue/payments.ts';
+import { script, summaryOf, verdictsOn } from '../../helpers/messaging/script.ts';
+import { monitorAll } from '../../helpers/online.ts';
+
+const charge = (account = 'a', amount = 5): string =>
+  `{'idempotencyKey':'k','account':'${account}','amount':${amount}}`;
+const list = (account: string, ...charges: string[]): string =>
+  `9 list-charges {'account':'${account}'} [${charges.join()}]`;
+const PAID = `0 charge ${charge()}`;
+const OMITS_FIRST = `${PAID}; ${list('a')} final; ${list('a', charge())} final`;
+const TWO_ACCOUNTS = `0 charge ${charge('a')} info; 1 charge ${charge('b')} info`;
+
+// prettier-ignore
+test.each([
+  ['a marked read lacks a charge that a later one has', OMITS_FIRST, 'lost'],
+  ['an unmarked read lags behind a marked one', `${PAID}; ${list('a', charge())} final; ${list('a')}`, 'holds'],
+  ['without marks, only the last read is final', `${PAID}; ${list('a')}; ${list('a', charge())}`, 'holds'],
+  ['a listed charge names another account', `${PAID}; ${list('a', charge('b'))}`, 'misplaced'],
+  ['other fields of a listed charge are free', `${PAID}; ${list('a', "{'idempotencyKey':'k','amount':5,'id':1}")}`, 'holds'],
+  ['a declined charge is listed', `${PAID} info; 1 charge ${charge()} fail card declined; ${list('a', charge())}`, 'failed'],
+  ['either attempt of unknown outcome may win', `${TWO_ACCOUNTS}; ${list('b', charge('b'))}; ${list('a')}; ${list('b', charge('b'))}`, 'holds'],
+  ['but not both', `${TWO_ACCOUNTS}; ${list('b', charge('b'))}; ${list('a', charge('a'))}`, 'duplicate'],
+  ['nor one after the other', `${PAID} info; 1 charge ${charge('a', 6)} info; ${list('a', charge())}; ${list('a', charge('a', 6))}`, 'altered'],
+])('%s', (_, text, expected) => {
+  expect(summaryOf(verdictsOn(payments(), text))).toBe(expected);
+});
+
+test('online, a marked read that lacks a charge is reported at once', () => {
+  const { operations } = script(OMITS_FIRST);
+  expect(monitorAll(payments().guarantees[0]!, operations, { checkEvery: 1 }).reportedAfter).toBe(4);
+});
+
+test('the hint on marks is given only for a history without them', () => {
+  expect(verdictsOn(payments(), `${PAID}; ${list('a')}`)[0]).toHaveProperty('hints', [HINT_ON_FINAL]);
+  expect(verdictsOn(payments(), OMITS_FIRST)[0]).not.toHaveProperty('hints');
+});
+
+test.each([
+  "9 list-charges {'account':'a','limit':1} []",
+  '9 list-charges null fail',
+  "9 list-charges {'account':'a'} {}",
+  list('a', "'k'"),
+  list('a', "{'idempotencyKey':'k'}"),
+  "0 charge {'idempotencyKey':null,'account':'a','amount':5}",
+  "0 charge {'idempotencyKey':'k','account':'a','amount':'5'}",
+])('%s is refused', (text) => {
+  expect(() => verdictsOn(payments(), text)).toThrow(/^operation \d, field "value": invalid value .*; expected /);
+});
