@@ -20,16 +20,18 @@ const turns = fc.array(
 /** Leaders report their in-sync replicas while clients send. */
 const histories = turns.map((drawn) => {
   const recording = new Recording().planned({ minInsyncReplicas: 2 });
-  const open = new Set<number>();
+  const open = new Map<number, number>();
   drawn.forEach(({ kind, client, server, inSync, outcome }, value) => {
     if (kind === 'state') {
       const names = ['s1', 's2', 's3'].slice(0, inSync);
       recording.observe(server, 'in-sync-replicas', { partition: 'p', inSync: names });
     } else if (kind === 'begin' && !open.has(client)) {
-      open.add(client);
+      open.set(client, value);
       recording.invoke(client, 'send', [['send', 'p', value]]);
-    } else if (kind === 'end' && open.delete(client))
-      recording.complete(client, outcome, [['send', 'p', [value, value]]], { acknowledgedBy: server });
+    } else if (kind === 'end' && open.has(client)) {
+      recording.complete(client, outcome, [['send', 'p', [value, open.get(client)]]], { acknowledgedBy: server });
+      open.delete(client);
+    }
   });
   return recording.history();
 });

@@ -13,7 +13,7 @@ test.each([
   ['a loss across a resumption', `${RACING}; 1 fetch null [2]; 1 fetch {'after':2} [3]`, 'lost', 'lost'],
   ['a loss between two consumers', `${RACING}; 1 fetch null [2]; 2 fetch {'after':2} [3]`, 'lost', 'lost'],
   ['a concurrent item may lie before a resumption', `${RACING}; 1 fetch {'after':2} [3]`, 'holds', 'holds'],
-  ['but not before both', `${RACING}; 1 fetch {'after':2} [3]; 2 fetch {'after':1} [3]`, 'divergent-order', 'lost'],
+  ['but not before both', `${RACING}; 1 fetch {'after':2} [3]; 2 fetch {'after':1} [3]`, 'lost', 'lost'],
   ['going back', `${IN_ORDER}; 1 fetch null [1]; 2 fetch {'after':3} [2]`, 'reordered', 'holds'],
   ['going back and on', `${IN_ORDER}; 0 publish 4; 1 fetch {'after':3} [2,4]`, 'reordered', 'holds'],
   ['a cycle', `${RACING}; 1 fetch {'after':1} [2]; 2 fetch {'after':2} [1]`, 'divergent-order', 'holds'],
