@@ -225,7 +225,7 @@ class Comparison {
       this.#add('altered', () => text.altered(seen, content, matches));
     else if (isInScope && attempts.length > 1) {
       this.#checkRefusals(seen, matches, text);
-      if (isUndecided(request) && !text.isAboutDeliveries) this.#checkSameListing(seen, content, text);
+      if (!text.isAboutDeliveries) this.#checkSameListing(seen, content, text);
     }
     return isInScope;
   }
@@ -247,7 +247,7 @@ class Comparison {
       this.#add('failed', () => text.refused(seen, refusals[0]!));
   }
 
-  /** Any attempt may define the effect, but all reads must show the same one, unless there may be several. */
+  /** Several attempts may explain the effect, but all reads must show the same one, unless duplicates are allowed. */
   #checkSameListing(seen: Seen, content: unknown, text: EffectSentences): void {
     const { attempts, listedBy, listedContent } = seen.request;
     if (this.#effects.kinds.duplicate === undefined) return;

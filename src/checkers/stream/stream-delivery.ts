@@ -59,7 +59,7 @@ function check(history: History, atLeastOnce: boolean): Verdict {
   if (verdict.verdict === 'holds' && unread > 0)
     return {
       ...verdict,
-      assumed: [`no loss among ${countOf(unread, 'acknowledged item')} that no consumer read past`],
+      assumed: [`no loss among ${countOf(unread, 'acknowledged item')} that no consumer had to receive`],
     };
   const hints = [
     ...(findings.has('failed') ? [HINT_ON_FAIL] : []),

@@ -64,12 +64,9 @@ export function effectAnomalies(sent: readonly Sent[], all: readonly Received[],
       effect,
       ({ amount, scope }) => amount === effect.amount && (scope === effect.by.scope || !isInScope(effect)),
     );
-  /** The first listing of a retried request without an acknowledgement, with each listing that some attempt explains. */
+  /** The first listing of a retried request, with each listing that some attempt explains. */
   const relistings = ids
-    .filter(
-      (id) =>
-        !rules.atLeastOnce && acknowledgement(id) === undefined && attempts(id).length > 1 && possible(id).length > 0,
-    )
+    .filter((id) => !rules.atLeastOnce && attempts(id).length > 1 && possible(id).length > 0)
     .flatMap((id) => listings(id).map((later) => [listings(id)[0]!, later] as const))
     .filter(([, later]) => isInScope(later) && !isAltered(later));
   const inScope = (id: string): Received[] => received.filter(({ scope }) => scope === scopeOf(id));

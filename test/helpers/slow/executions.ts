@@ -5,8 +5,10 @@ export interface Model<State> {
   readonly initial: State;
   /** The state after an entry was recorded, for models in which it matters what clients know. */
   recorded?(state: State, call: Invocation, entry: 'invocation' | 'completion'): State;
-  /** The states in which the operation can leave the system, if it returns what was recorded. */
-  apply(state: State, call: Invocation): readonly State[];
+  /** The parts of an operation that is not atomic. Each takes effect by itself, in any order. */
+  partsOf?(call: Invocation): readonly unknown[];
+  /** The states in which the operation, or a part of it, can leave the system, if it returns what was recorded. */
+  apply(state: State, call: Invocation, part: unknown): readonly State[];
   /** Whether the system may be in this state when everything is over. */
   accepts?(state: State): boolean;
 }
@@ -22,31 +24,32 @@ export function hasExecution<State>(
   model: Model<State>,
   isAnswer: (call: Invocation) => boolean = () => false,
 ): boolean {
-  const outcomes = invocations.map((call) => (isAnswer(call) ? 'ok' : call.outcome));
+  const steps = invocations
+    .filter((call) => call.outcome !== 'fail' || isAnswer(call))
+    .flatMap((call) => (model.partsOf?.(call) ?? [undefined]).map((part) => ({ call, part })));
   const visited = new Set<string>();
-  const explore = (position: number, applied: number, state: State): boolean => {
-    const key = JSON.stringify([position, applied, state]);
+  /** @param pending the indices of the steps that have not taken effect */
+  const explore = (position: number, pending: readonly number[], state: State): boolean => {
+    const key = JSON.stringify([position, pending, state]);
     if (visited.has(key)) return false;
     visited.add(key);
     const entry = operations[position];
     if (entry === undefined) {
       if (model.accepts?.(state) ?? true) return true;
     } else {
-      const i = invocations.findIndex(({ invoke, completion }) => invoke === entry || completion === entry);
+      const call = invocations.find(({ invoke, completion }) => invoke === entry || completion === entry)!;
       const kind = entry.type === 'invoke' ? 'invocation' : 'completion';
-      const mayRecord = kind === 'invocation' || outcomes[i] !== 'ok' || (applied & (1 << i)) !== 0;
-      if (mayRecord && explore(position + 1, applied, model.recorded?.(state, invocations[i]!, kind) ?? state))
-        return true;
+      const mustBeDone = kind === 'completion' && (call.outcome === 'ok' || isAnswer(call));
+      const mayRecord = !mustBeDone || pending.every((i) => steps[i]!.call !== call);
+      if (mayRecord && explore(position + 1, pending, model.recorded?.(state, call, kind) ?? state)) return true;
     }
-    return invocations.some(
-      (call, i) =>
-        call.invoke.index < position &&
-        outcomes[i] !== 'fail' &&
-        (applied & (1 << i)) === 0 &&
-        model.apply(state, call).some((next) => explore(position, applied | (1 << i), next)),
-    );
+    return pending.some((i, at) => {
+      const { call, part } = steps[i]!;
+      if (call.invoke.index >= position) return false;
+      return model.apply(state, call, part).some((next) => explore(position, pending.toSpliced(at, 1), next));
+    });
   };
-  return explore(0, 0, model.initial);
+  return explore(0, [...steps.keys()], model.initial);
 }
 
 export function isMarked({ invoke, completion }: Invocation): boolean {

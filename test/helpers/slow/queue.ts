@@ -29,27 +29,25 @@ export function isValidQueue(history: History, atLeastOnce: boolean): boolean {
     return isDrain || moves.every(({ invoke }) => invoke.index < removal.completion!.index);
   });
 
-  /** The bags after a removal has taken the copy at a position. */
+  /** The bag after a removal has taken the copy at a position. */
   const take = (bag: readonly Copy[], i: number, { invoke }: Invocation): readonly Copy[] =>
     atLeastOnce
       ? bag.with(i, { value: bag[i]!.value, enqueue: bag[i]!.enqueue, delivery: invoke.index })
       : bag.toSpliced(i, 1);
 
-  function apply(bag: readonly Copy[], call: Invocation): readonly (readonly Copy[])[] {
-    const { f, value, index, process } = call.invoke;
-    const named = [value].flat();
+  /** A queue collects or acknowledges the items of a batch one at a time. */
+  const partsOf = (call: Invocation): readonly unknown[] =>
+    removals.includes(call) ? received(call) : [call.invoke.value].flat();
+
+  function apply(bag: readonly Copy[], call: Invocation, item: unknown): readonly (readonly Copy[])[] {
+    const { f, index, process } = call.invoke;
     if (f === 'enqueue')
-      return [[...bag, { value: value as number, enqueue: index }].sort((a, b) => a.enqueue - b.enqueue)];
-    if (f === 'ack') return [bag.filter((copy) => !named.includes(copy.value))];
-    const isHolder = ({ delivery }: Copy): boolean =>
-      delivery !== undefined && callAt(delivery).invoke.process === process;
-    if (f === 'nack')
-      return [bag.map((copy) => (named.includes(copy.value) && isHolder(copy) ? { nack: index, ...copy } : copy))];
-    return received(call).reduce<readonly (readonly Copy[])[]>(
-      (bags, item) =>
-        bags.flatMap((one) => one.flatMap((copy, i) => (copy.value === item ? [take(one, i, call)] : []))),
-      [bag],
-    );
+      return [[...bag, { value: item as number, enqueue: index }].sort((a, b) => a.enqueue - b.enqueue)];
+    if (f === 'ack') return [bag.filter(({ value }) => value !== item)];
+    const isHeld = ({ value, delivery }: Copy): boolean =>
+      value === item && delivery !== undefined && callAt(delivery).invoke.process === process;
+    if (f === 'nack') return [bag.map((copy) => (isHeld(copy) ? { nack: index, ...copy } : copy))];
+    return bag.flatMap(({ value }, i) => (value === item ? [take(bag, i, call)] : []));
   }
 
   function isOverlooked({ enqueue, delivery, nack }: Copy, end: Invocation): boolean {
@@ -72,5 +70,5 @@ export function isValidQueue(history: History, atLeastOnce: boolean): boolean {
   }
 
   const isPartialDrain = (call: Invocation): boolean => call.invoke.f === 'drain' && received(call).length > 0;
-  return hasExecution(history, { initial: [], apply, accepts }, isPartialDrain);
+  return hasExecution(history, { initial: [], partsOf, apply, accepts }, isPartialDrain);
 }
