@@ -18,9 +18,7 @@ export interface QueueOptions {
  * `drain`, which removes all remaining items and returns them as a list. With `atLeastOnce`, recorded histories may
  * also have `ack` and `nack` of dequeued items. The generator draws neither, since it never sees results.
  */
-export function queue(
-  options: QueueOptions = {},
-): Workload<{
+export function queue(options: QueueOptions = {}): Workload<{
   enqueue(item: number): unknown;
   dequeue(): number | readonly number[] | null;
   drain(): readonly number[];
