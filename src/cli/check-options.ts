@@ -79,7 +79,7 @@ export const CHECK_OPTIONS: readonly OptionEntry[] = [
   },
   { flags: '--cache', help: 'with --sessions or --max-staleness: entries may be evicted, so misses are not checked' },
   { flags: '--negative-balances', help: 'with --workload bank: accounts may be overdrawn' },
-  { flags: '--at-least-once', help: 'with --workload queue: an item may be delivered more than once' },
+  { flags: '--at-least-once', help: 'with --workload queue or stream: an item may be delivered more than once' },
   { flags: '--unordered', help: 'with --workload convergence: lists are sets, so their order does not matter' },
   {
     flags: '--settle <time>',

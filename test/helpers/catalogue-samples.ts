@@ -78,6 +78,36 @@ export const WORKLOAD_SAMPLES: Readonly<Record<string, Sample>> = {
   convergence: sample("insert {'at':0}", "read → 'b'", "read final → {'text':['a']}", "1: get final → {'text':['a']}"),
   echo: sample("echo 'a'", "echo 'b'"),
   'unique-ids': uniqueIds,
+  queue: {
+    options: { atLeastOnce: true },
+    history: calls(
+      'enqueue 1',
+      'enqueue 2',
+      'dequeue → [1,2]',
+      'ack 1',
+      'nack [2]',
+      'dequeue → 2',
+      'ack [2]',
+      'enqueue 3',
+      'drain final → [3]',
+    ),
+  },
+  stream: sample(
+    'publish 1',
+    'publish 2',
+    '1: fetch → [1]',
+    "1: fetch {'after':1} → [2]",
+    "2: fetch final {'from':'start'} → [1,2]",
+    '2: fetch final → []',
+  ),
+  kafka: sample(
+    ...["assign ['p']", "send [['send','p',1]] → [['send','p',[0,1]]]", "txn [['send','p',2]] → [['send','p',[1,2]]]"],
+    "poll final [['poll']] → [['poll',{'p':[[0,1],[1,2]]}]]",
+  ),
+  payments: sample(
+    ...Array<string>(2).fill("charge {'idempotencyKey':'k','account':'a','amount':5} → {'id':1}"),
+    "list-charges final {'account':'a'} → [{'idempotencyKey':'k','account':'a','amount':5}]",
+  ),
   'list-append': transactions("txn [['append','x',1],['append','x',2]]", "txn [['r','x',null]] → [['r','x',[1,2]]]"),
   'rw-register': transactions(
     ...["txn [['w','x',1]]", "txn [['r','x',null]] → [['r','x',1]]"],

@@ -46,14 +46,14 @@ const ANNOTATIONS: Readonly<Record<string, (place: Place) => boolean>> = {
   'the arguments and results of updates in `convergence`': ({ check, invoke }) =>
     check.endsWith('convergence') && invoke.f === 'insert',
   'further fields of a transfer': ({ invoke, isAdded }) => invoke.f === 'transfer' && isAdded,
+  'further fields of a listed charge': ({ invoke, path }) => invoke.f === 'list-charges' && path[1] === 'extra',
+  'assignments of partitions': ({ invoke }) => invoke.f === 'assign',
   'the ids of an insertion': ({ check, path }) => check.endsWith('g2') && path[0] === 1,
 };
 
 const checks: readonly (readonly [check: string, sample: Sample, options: CheckOptions])[] = [
   ...specNames.map((spec) => [`--spec ${spec}`, SPEC_SAMPLES[spec], { spec }] as const),
-  ...CATALOGUE.filter(({ name }) => name in WORKLOAD_SAMPLES).map(
-    ({ name }) => [`--workload ${name}`, WORKLOAD_SAMPLES[name]!, { workload: name }] as const,
-  ),
+  ...CATALOGUE.map(({ name }) => [`--workload ${name}`, WORKLOAD_SAMPLES[name]!, { workload: name }] as const),
 ];
 
 function valueAt(value: unknown, path: Path): unknown {

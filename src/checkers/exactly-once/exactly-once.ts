@@ -43,6 +43,7 @@ export function exactlyOnce(options: ExactlyOnceOptions): Guarantee {
   return {
     name: options.name ?? (atLeastOnce ? 'at-least-once' : 'exactly-once'),
     promise: `Every acknowledged request takes effect ${atLeastOnce ? 'at least' : 'exactly'} once${inOrder}, and nothing takes effect that was not requested or that failed.`,
+    ...(reads !== undefined && (reads.complete ?? 'final') === 'final' && { fields: ['final?'] }),
     evidence: reads?.observed === true || deliveries?.observed === true ? 'white-box' : 'black-box',
     ...(deliveries !== undefined && deliveries.observed !== true && { parameters: { maxInDoubt } }),
     anomalies: Object.fromEntries(anomalies),
@@ -60,7 +61,7 @@ function validate({ requests, reads, deliveries, order }: ExactlyOnceOptions): v
     throw new TypeError('exactlyOnce needs `content` for the requests and for their effects, or for neither');
   for (const [option, value, ...known] of [
     ['order', order, 'real-time', 'per-sender'],
-    ['reads.complete', reads?.complete, 'last', 'every'],
+    ['reads.complete', reads?.complete, 'final', 'last', 'every'],
     ['deliveries.due', deliveries?.due, 'end', 'immediately'],
   ] as const)
     if (typeof value === 'string' && !known.some((name) => name === value))

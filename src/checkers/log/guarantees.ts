@@ -21,6 +21,7 @@ export function logGuarantees(dialect: LogDialect = {}): readonly Guarantee[] {
   return all.map(({ usesRetention, check, ...described }) => ({
     ...described,
     evidence: usesRetention && dialect.floorOf !== undefined ? 'white-box' : 'black-box',
+    fields: ['final?', 'seek-to-beginning?'],
     check: (history) => check(Log.of(history, dialect)),
   }));
 }

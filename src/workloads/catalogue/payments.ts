@@ -1,6 +1,7 @@
 import { found, isFields, phrase, plainValue } from '../../text/values.ts';
 import { exactlyOnce } from '../../checkers/exactly-once/exactly-once.ts';
 import { idempotentReplies } from '../../checkers/exactly-once/idempotent-replies.ts';
+import { type CallRules, validated } from '../../checkers/validated.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
@@ -32,16 +33,46 @@ const MAX_CENTS = 10_000;
 /** Retries repeat one of this many latest charges. */
 const RETRY_WINDOW = 4;
 
+const isNumber = (value: unknown): boolean => typeof value === 'number' || typeof value === 'bigint';
+const isName = (value: unknown): boolean => typeof value === 'string' || isNumber(value);
+
+const RULES: CallRules = {
+  insteadOfKey: 'a payment names its account in the value',
+  shapes: {
+    charge: {
+      argument: {
+        expected: '{"idempotencyKey": string or number, "account": string or number, "amount": number}',
+        fits: (value) =>
+          isFields(value) && isName(value['idempotencyKey']) && isName(value['account']) && isNumber(value['amount']),
+      },
+    },
+    'list-charges': {
+      argument: {
+        expected: '{"account": string or number}, without other fields',
+        fits: (value) => isFields(value) && isName(value['account']) && Object.keys(value).length === 1,
+      },
+      result: {
+        expected: 'a list of charges, each with "idempotencyKey" and "amount"',
+        fits: (value) =>
+          value === null ||
+          (Array.isArray(value) &&
+            value.every((charge) => isFields(charge) && 'idempotencyKey' in charge && 'amount' in charge)),
+      },
+    },
+  },
+};
+
 /**
  * Exactly-once charging with idempotency keys. `charge` takes a {@link Charge}, and returns the same reply for every
  * retry, or fails permanently with `card declined`. `list-charges` takes `{ account }`, and returns a list with the
- * `idempotencyKey` and `amount` of each charge.
+ * `idempotencyKey` and `amount` of each charge. It may lag, unless it is a final read.
  */
 export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> {
   checkOptions('payments', options, { accounts: undefined, retryPercent: undefined, conflictPercent: undefined });
   const { accounts = 3, retryPercent = 40, conflictPercent = 0 } = options;
   const names = Array.from({ length: accounts }, (_, i) => `account-${i}`);
   const fields = { id: 'idempotencyKey', content: 'amount', scope: 'account' };
+  const charging = { f: 'charge', finalErrors: [DECLINED] };
   return {
     name: 'payments',
     operations: {
@@ -62,9 +93,9 @@ export function payments(options: PaymentsOptions = {}): Workload<PaymentCalls> 
       },
     },
     guarantees: [
-      exactlyOnce({ requests: { f: 'charge', ...fields }, reads: { f: 'list-charges', ...fields } }),
-      idempotentReplies({ f: 'charge', key: fields.id, finalErrors: [DECLINED] }),
-    ],
+      exactlyOnce({ requests: { ...charging, ...fields }, reads: { f: 'list-charges', ...fields } }),
+      idempotentReplies({ ...charging, key: fields.id }),
+    ].map((guarantee) => validated(guarantee, RULES)),
     generator(random) {
       const charges: Charge[] = [];
       return {

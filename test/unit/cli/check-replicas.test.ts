@@ -1,5 +1,5 @@
 import { describe } from 'vitest';
-import { calls } from '../../helpers/calls.ts';
+import { calls, concurrently } from '../../helpers/calls.ts';
 import { type Case, HOLDS, testCases, VACUOUS, VIOLATED } from '../../helpers/check-cases.ts';
 
 describe('convergence', () => {
@@ -79,6 +79,61 @@ describe('values that nobody wrote', () => {
       calls(...later),
       VACUOUS,
       'no other guarantee was tested',
+    ],
+  ]);
+});
+
+describe('messages and payments', () => {
+  const published = calls('publish 1', 'publish 2', 'publish 3');
+  const charge = "charge {'idempotencyKey':'k','account':'a','amount':5} → {'id':1}";
+  const listed = "[{'idempotencyKey':'k','account':'a','amount':5}]";
+  const list = (process: number, mark: string, found: string): string =>
+    `${process}: list-charges${mark} {'account':'a'} → ${found}`;
+  testCases([
+    [
+      'a watch goes backwards',
+      '--workload stream',
+      [...published, ...calls('2: fetch → [1]', "1: fetch {'after':3} → [2]")],
+      VIOLATED,
+      'reordered',
+    ],
+    [
+      'an item is lost across a resumption',
+      '--workload stream',
+      [
+        ...concurrently('publish 1', '3: publish 2'),
+        ...calls('publish 3', '1: fetch → [2]', "1: fetch {'after':2} → [3]"),
+      ],
+      VIOLATED,
+      /lost: .* 1 is missing before 3/,
+    ],
+    [
+      'a stream redelivers',
+      '--workload stream --at-least-once',
+      [...published, ...calls('1: fetch → [1,2]', '1: fetch → [2,3]')],
+      HOLDS,
+      '1 duplicate',
+    ],
+    [
+      'a batch of items',
+      '--workload queue --at-least-once',
+      calls('enqueue 1', 'enqueue 2', '1: dequeue → [1,2]', '1: dequeue → []'),
+      HOLDS,
+      '2 dequeued',
+    ],
+    [
+      'a final read lacks a charge',
+      '--workload payments',
+      calls(charge, list(1, ' final', '[]'), list(2, ' final', listed)),
+      VIOLATED,
+      'lost',
+    ],
+    [
+      'a later read without a mark lags',
+      '--workload payments',
+      calls(charge, list(1, ' final', listed), list(2, '', '[]')),
+      HOLDS,
+      'exactly-once: holds',
     ],
   ]);
 });
