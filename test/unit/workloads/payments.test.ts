@@ -39,12 +39,12 @@ test('the hint on marks is given only for a history without them', () => {
 
 test.each([
   "9 list-charges {'account':'a','limit':1} []",
-  '9 list-charges null fail',
+  '9 list-charges null []',
   "9 list-charges {'account':'a'} {}",
   list('a', "'k'"),
   list('a', "{'idempotencyKey':'k'}"),
   "0 charge {'idempotencyKey':null,'account':'a','amount':5}",
   "0 charge {'idempotencyKey':'k','account':'a','amount':'5'}",
 ])('%s is refused', (text) => {
-  expect(() => verdictsOn(payments(), text)).toThrow(/^operation \d, field "value": invalid value .*; expected /);
+  expect(() => verdictsOn(payments(), text)).toThrow(/^operation \d, field "value": invalid value .*: [\w-]+ (takes|returns) /);
 });

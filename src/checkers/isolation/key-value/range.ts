@@ -1,7 +1,7 @@
 import { isPlainObject } from '../../../history/canonical.ts';
 import { areComparable, compare } from './values.ts';
 
-export const RANGE_FORM =
+export const RANGE_FORM: string =
   '["range", from, to, [[key, value], …], limit] with from ≤ to; bounds and keys are all numbers, strings or lists, and ' +
   'null means unbounded. The limit is optional: a positive integer, or {"limit": n, "reverse": true} for a descending scan';
 

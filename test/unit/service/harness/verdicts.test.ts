@@ -88,7 +88,7 @@ test('the trial run names a client function whose result has the wrong shape, an
   const tryOut = (result: unknown) => () =>
     checkTrialRun(shop, { history: historyOf([['read', result, 'ok']]), trace: undefined });
   expect(tryOut({ count: 5 })).toThrow(
-    /shop.ts: client function read returned an invalid result: .*expected an integer/,
+    /shop.ts: client function read returned an invalid result: .*read returns an integer/,
   );
   expect(tryOut(5)).not.toThrow();
 });
