@@ -3,6 +3,7 @@ import { copyFileSync, readFileSync, symlinkSync, mkdirSync, writeFileSync } fro
 import { join, resolve } from 'node:path';
 import { WebSocket } from 'undici';
 import { expect, test } from 'vitest';
+import type { JsonTestResults } from 'vitest/reporters';
 import type { CaseFile } from '../../src/search/case-file.ts';
 import { type Finished, runBuiltCli } from '../helpers/run-built-cli.ts';
 import { temporaryFolder } from '../helpers/temporary-folder.ts';
@@ -151,17 +152,49 @@ test('replay --inspect stops at the chosen time, and breakpoints in the service 
   expect(seen[0]).toBeGreaterThan(1);
 });
 
-test('testService fails for a bug, with a command, and passes for its fix', () => {
-  const cwd = temporaryFolder();
+/** Runs these lines as a test file in a project of its own, and returns the status and the message of each test. */
+function runInVitest(cwd: string, lines: readonly string[]): readonly (readonly [string, string | undefined])[] {
   mkdirSync(join(cwd, 'node_modules'));
   symlinkSync(resolve('node_modules/vitest'), join(cwd, 'node_modules/vitest'));
-  const calls = ['ids', 'ids-fixed'].map((name) => `testService('${FIXTURES}/${name}.ts', { seeds: [1, 3] });`);
-  const source = [`import { testService } from '${resolve('dist/vitest/index.js')}';`, ...calls].join('\n');
+  const source = [`import { simulate, testService } from '${resolve('dist/vitest/index.js')}';`, ...lines].join('\n');
   writeFileSync(join(cwd, 'ids.test.mjs'), source);
   const vitest = [resolve('node_modules/vitest/vitest.mjs'), 'run', '--reporter=json'];
   const { stdout } = spawnSync(process.execPath, vitest, { cwd, encoding: 'utf8' });
-  const failureMessages = [expect.stringMatching(/repeated-id.*reproduce: npx capcheck run \S+ids.ts --seed \d/s)];
-  expect(JSON.parse(stdout)).toMatchObject({
-    testResults: [{ assertionResults: [{ status: 'failed', failureMessages }, { status: 'passed' }] }],
-  });
+  const { testResults } = JSON.parse(stdout) as JsonTestResults;
+  return testResults[0]!.assertionResults.map(({ status, failureMessages }) => [status, failureMessages?.[0]]);
+}
+
+test('testService fails for a bug, with a command, and passes for its fix', () => {
+  const calls = ['ids', 'ids-fixed'].map((name) => `testService('${FIXTURES}/${name}.ts', { seeds: [1, 3] });`);
+  expect(runInVitest(temporaryFolder(), calls)).toEqual([
+    ['failed', expect.stringMatching(/repeated-id.*reproduce: npx capcheck run \S+ids.ts --seed \d/s)],
+    ['passed', undefined],
+  ]);
+});
+
+test('testService and simulate honour `expect`, and fail if no requested fault occurred', () => {
+  const cwd = temporaryFolder();
+  const declare = (name: string, env: string, fields: string): string => {
+    const source = `import { defineTest, node, post, uniqueIds } from 'capcheck/service';
+      export default defineTest({
+        nodes: { api: node('${FIXTURES}/ids.js', { env: ${env} }) }, workload: uniqueIds(), clients: 2, operations: 12,
+        client: () => ({ generate: () => post('http://api:3000/ids') }), ${fields}
+      });`;
+    writeFileSync(join(cwd, name), source);
+    return `testService('${name}', { seeds: [1, 3] });`;
+  };
+  const lines = [
+    `import { systems } from '${resolve('dist/models/index.js')}';`,
+    declare('found.ts', '{}', "faults: ['crash'], expect: 'violated'"),
+    declare('missed.ts', "{ SAFE: '1' }", "faults: ['crash'], expect: 'violated'"),
+    declare('skipped.ts', "{ SAFE: '1' }", "faults: ['sync-error']"),
+    "const system = { ...systems.find(({ name }) => name === 'dynamo'), whyImmune: () => 'it is immune' };",
+    "simulate('immune', { system, preset: 'split-brain', seeds: [1, 1] }, () => undefined);",
+  ];
+  expect(runInVitest(cwd, lines)).toEqual([
+    ['passed', undefined],
+    ['failed', expect.stringContaining('the test expects')],
+    ['failed', expect.stringContaining('skipped sync-error')],
+    ['failed', expect.stringContaining('none of the requested faults occurred')],
+  ]);
 });
