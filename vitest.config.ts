@@ -32,7 +32,8 @@ function tier(name: string, test: NonNullable<TestProjectInlineConfiguration['te
       ...test,
       exclude: [...defaultExclude, ...(test.exclude ?? [])],
       // Some environments ask for colours, and texts are compared as they are.
-      env: { NO_COLOR: '1', ...test.env },
+      // By default, the engine of a store would depend on what is installed.
+      env: { NO_COLOR: '1', CAPCHECK_REDIS: 'embedded', ...test.env },
     },
   };
 }

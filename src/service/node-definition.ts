@@ -25,7 +25,7 @@ export interface PreparedNode {
   reset?(seed: number): void;
   /** Called when the thread has finished its runs. */
   close?(): void;
-  /** Limits of a pass with this node, as sentences. Printed with the verdict. */
+  /** Limits of a verdict with this node, as sentences. Printed with the verdict. */
   readonly caveats?: readonly string[];
   /** Makes the traffic of connections to this node readable on pages. Default: HTTP. */
   readonly decoder?: Decoder;

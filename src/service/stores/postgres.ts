@@ -1,5 +1,6 @@
-import { checkOptions, UnknownNameError } from '../../unknown-name-error.ts';
+import { checkOptions } from '../../unknown-name-error.ts';
 import type { NodeDefinition } from '../node-definition.ts';
+import { ENGINES, standInCaveat, usesServer } from './choose-engine.ts';
 import { decodePostgres } from './postgres/decoder.ts';
 import type { Query } from './postgres/engine.ts';
 import { livePostgres } from './postgres/live.ts';
@@ -10,10 +11,11 @@ import { Startup } from './postgres/startup.ts';
 import { handlerFor } from './session.ts';
 
 const PORT = 5432;
-const ENGINES = ['server', 'embedded'];
-const ENGINE_VARIABLE = 'CAPCHECK_POSTGRES';
 /** A client that loses power in a transaction would otherwise keep PGlite's only session, and block all others forever. */
 const PGLITE_KEEP_ALIVE_MICROS = 3_000_000;
+const NO_RACES =
+  'Races between transactions were not tested: PGlite runs one transaction at a time. ' +
+  'To test them, install PostgreSQL (apt-get install postgresql gcc).';
 
 export interface PostgresOptions {
   /**
@@ -47,11 +49,11 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
         applySchema(files, query);
         for (const [name] of query('select rolname from pg_roles')) roles.add(String(name));
       };
-      const isReal = (options.engine ?? defaultEngine()) === 'server';
+      const isReal = usesServer(options.engine, 'CAPCHECK_POSTGRES', hasRealPostgres);
       const engine = isReal ? realPostgres(setUp) : await embeddedPostgres(directory, setUp);
       return {
         engine: engine.name,
-        caveats: engine.caveats,
+        caveats: isReal ? [] : [standInCaveat(engine.name, 'postgres'), NO_RACES],
         decoder: decodePostgres,
         reset: () => engine.reset(),
         boot(machine) {
@@ -65,10 +67,4 @@ export function postgres(options: PostgresOptions = {}): NodeDefinition {
       };
     },
   };
-}
-
-function defaultEngine(): string {
-  const name = process.env[ENGINE_VARIABLE] || (hasRealPostgres() ? 'server' : 'embedded');
-  if (!ENGINES.includes(name)) throw new UnknownNameError(`engine in ${ENGINE_VARIABLE}`, name, ENGINES);
-  return name;
 }

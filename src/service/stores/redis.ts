@@ -1,19 +1,23 @@
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { Machine, NodeDefinition } from '../node-definition.ts';
+import { ENGINES, standInCaveat, usesServer } from './choose-engine.ts';
 import { AppendOnlyFile } from './redis/append-only-file.ts';
 import { decodeRedis } from './redis/decoder.ts';
 import { embeddedRedis } from './redis/embedded.ts';
 import type { RedisEngine } from './redis/engine.ts';
 import { LIVE_REPLICA, liveRedis } from './redis/live.ts';
 import { bootReplica, decodeReplication, ReplicaLink } from './redis/replication.ts';
-import { realRedis } from './redis/server.ts';
+import { hasRealRedis, realRedis } from './redis/server.ts';
 import { handlerFor } from './session.ts';
 
 const PORT = 6379;
 
 export interface RedisOptions {
-  /** `embedded` (the default) is the package js-redis-server. `server` is the installed `redis-server`, on Linux. */
-  readonly engine?: 'embedded' | 'server';
+  /**
+   * `server` is the installed Redis, version 7 or later, on Linux. `embedded` is the package js-redis-server, which lacks
+   * some commands. Default: the variable `CAPCHECK_REDIS`, or `server` if it is available.
+   */
+  readonly engine?: 'server' | 'embedded';
   /** The setting `requirepass`. By default, clients need no password. */
   readonly password?: string;
   /**
@@ -35,7 +39,7 @@ export interface RedisOptions {
  */
 export function redis(options: RedisOptions = {}): NodeDefinition {
   checkOptions('redis', options, {
-    engine: ['embedded', 'server'],
+    engine: ENGINES,
     password: undefined,
     persistence: ['none', 'everysec', 'always'],
     replica: undefined,
@@ -47,9 +51,11 @@ export function redis(options: RedisOptions = {}): NodeDefinition {
     isStore: true,
     live: liveRedis(options),
     async prepare({ directory }) {
-      const engine = options.engine === 'server' ? realRedis() : await embeddedRedis(directory);
+      const isReal = usesServer(options.engine, 'CAPCHECK_REDIS', hasRealRedis);
+      const engine = isReal ? realRedis() : await embeddedRedis(directory);
       return {
         engine: engine.name,
+        caveats: isReal ? [] : [standInCaveat(engine.name, 'redis')],
         decoder: decodeRedis,
         boot: (machine) => boot(machine, engine, options),
         close: () => engine.close?.(),

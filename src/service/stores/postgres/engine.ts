@@ -12,7 +12,6 @@ export type Query = (sql: string) => Rows;
 export interface PostgresEngine {
   /** With its version. */
   readonly name: string;
-  readonly caveats: readonly string[];
   /** Returns to the initial state. */
   reset(): void;
   /** Starts a server that lives until the machine stops. It has the data that earlier ones have committed. */

@@ -19,10 +19,6 @@ const PGLITE: EmbeddedPackage = {
     'transactions:\n  npm install --save-dev --save-exact @electric-sql/pglite@0.6.4',
 };
 
-const CAVEAT =
-  'Races between transactions were not tested: PGlite runs one transaction at a time. ' +
-  'To test them, install PostgreSQL (apt-get install postgresql gcc).';
-
 /** The extensions that a schema may create, by the names of their modules and libraries. */
 const EXTENSIONS = {
   btree_gist: 'btree_gist',
@@ -132,7 +128,6 @@ export async function embeddedPostgres(directory: string, setUp: (query: Query) 
 
   return {
     name: `PGlite ${PGLITE.version}`,
-    caveats: [CAVEAT],
     reset() {
       environment.hasRefusedLibrary = false;
       restore();

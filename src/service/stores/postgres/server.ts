@@ -71,7 +71,6 @@ export function realPostgres(setUp: (query: Query) => void): PostgresEngine {
 
   return {
     name: `PostgreSQL ${version}`,
-    caveats: [],
     reset: () => restoreFolder(initial, data),
     start(machine) {
       const server = new LockstepServer(workspace, machine, { ...options, seed: machine.host.randomBelow(2 ** 30) });

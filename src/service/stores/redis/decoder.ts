@@ -3,7 +3,7 @@ import type { Decoder } from '../../node-definition.ts';
 import { abbreviate, MAX_LINE_LENGTH, quote } from '../abbreviate.ts';
 
 /** A value of RESP2 or RESP3. */
-interface Value {
+export interface Value {
   readonly type: string;
   /** The bytes of a scalar; undefined for a null or an aggregate. */
   readonly bytes?: Buffer;
@@ -18,7 +18,7 @@ export const decodeRedis: Decoder = (isFromServer) => {
   return (bytes) => {
     rest = Buffer.concat([rest, bytes]);
     const lines: string[] = [];
-    for (let value = parse(rest, 0); value !== undefined; value = parse(rest, 0)) {
+    for (let value = parseValue(rest, 0); value !== undefined; value = parseValue(rest, 0)) {
       const text = isFromServer ? showReply(value) : showCommand(value, rest);
       lines.push(abbreviate(text, MAX_LINE_LENGTH));
       rest = rest.subarray(value.end);
@@ -28,7 +28,7 @@ export const decodeRedis: Decoder = (isFromServer) => {
 };
 
 /** Returns undefined if the value is incomplete. */
-function parse(input: Buffer, start: number): Value | undefined {
+export function parseValue(input: Buffer, start: number): Value | undefined {
   const lineEnd = input.indexOf('\r\n', start);
   if (lineEnd < 0) return undefined;
   const type = input.toString('latin1', start, start + 1);
@@ -43,7 +43,7 @@ function parse(input: Buffer, start: number): Value | undefined {
   if (!'*~>%'.includes(type)) return { type, bytes: line, end };
   const items: Value[] = [];
   while (items.length < (type === '%' ? 2 * length : length)) {
-    const item = parse(input, end);
+    const item = parseValue(input, end);
     if (item === undefined) return undefined;
     items.push(item);
     end = item.end;

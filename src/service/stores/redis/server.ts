@@ -3,7 +3,7 @@ import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } f
 import { join } from 'node:path';
 import { ServiceError } from '../../service-error.ts';
 import { LockstepServer } from '../lockstep/lockstep-server.ts';
-import { type Program, Workspace } from '../lockstep/workspace.ts';
+import { obstacleTo, type Program, Workspace } from '../lockstep/workspace.ts';
 import type { RedisEngine } from './engine.ts';
 
 export const REDIS_SERVER: Program = ['redis-server', 'redis-server'];
@@ -11,12 +11,21 @@ export const REDIS_SERVER: Program = ['redis-server', 'redis-server'];
 /** The files of persistence have this layout since Redis 7. */
 const MIN_MAJOR_VERSION = 7;
 
+/** The output of `--version`, and the version in it. That is 0 for other software under this name, such as Valkey. */
+function identify(): { readonly banner: string; readonly version: string } {
+  const banner = execFileSync(REDIS_SERVER[0], ['--version'], { encoding: 'utf8' }).trim();
+  return { banner, version: /^Redis server v=(\S+)/.exec(banner)?.[1] ?? '0' };
+}
+
+export function hasRealRedis(): boolean {
+  return obstacleTo(REDIS_SERVER) === undefined && Number.parseInt(identify().version) >= MIN_MAJOR_VERSION;
+}
+
 /** The installed Redis in lockstep. Each boot starts a new process, and records are pieces of its append-only file. */
 export function realRedis(): RedisEngine {
   const [program] = REDIS_SERVER;
   const workspace = new Workspace(REDIS_SERVER);
-  const banner = execFileSync(program, ['--version'], { encoding: 'utf8' }).trim();
-  const version = /^Redis server v=(\S+)/.exec(banner)?.[1] ?? '0';
+  const { banner, version } = identify();
   if (Number.parseInt(version) < MIN_MAJOR_VERSION)
     throw new ServiceError(`redis({ engine: 'server' }) needs Redis ${MIN_MAJOR_VERSION} or later, not ${banner}`);
   const data = workspace.path('data');

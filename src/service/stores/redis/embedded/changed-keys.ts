@@ -1,9 +1,9 @@
 import type { createAuthPolicy, RedisDataValue, RedisServerState } from 'js-redis-server/core';
 
-/** The new state of a key, which is deleted if it has no value. Without a key, the database was flushed. */
+/** The new state of a key, which is deleted if it has no value. */
 interface Change {
   readonly database: number;
-  readonly key?: Buffer;
+  readonly key: Buffer;
   readonly value?: RedisDataValue | undefined;
   readonly expiresAt?: number | undefined;
 }
@@ -27,7 +27,7 @@ export class ChangedKeys {
     this.#state = state;
     this.#onRecord = onRecord;
     for (const database of state.databases)
-      database.subscribe((event) => this.#add({ database: database.id, ...('key' in event && { key: event.key }) }));
+      database.subscribe((event) => 'key' in event && this.#add({ database: database.id, key: event.key }));
   }
 
   /** Emits a record if keys have changed since the last one. */
@@ -39,14 +39,10 @@ export class ChangedKeys {
   }
 
   #add(change: Change): void {
-    const id = `${change.database} ${change.key?.toString('hex') ?? 'all'}`;
-    // The order matters around a flush.
-    this.#changed.delete(id);
-    this.#changed.set(id, change);
+    this.#changed.set(`${change.database} ${change.key.toString('hex')}`, change);
   }
 
   #read(change: Change): Change {
-    if (change.key === undefined) return change;
     const database = this.#state.getDatabase(change.database);
     const expiration = database.getExpiration(change.key);
     const expiresAt = expiration.kind === 'expires' ? expiration.expiresAt : undefined;
@@ -58,8 +54,7 @@ export class ChangedKeys {
 export function restoreRecords(state: RedisServerState, records: readonly string[]): void {
   for (const { database, key, value, expiresAt } of records.flatMap((text) => JSON.parse(text, decode) as Change[])) {
     const target = state.getDatabase(database);
-    if (key === undefined) target.flush();
-    else if (value === undefined) target.delete(key);
+    if (value === undefined) target.delete(key);
     else target.set(key, value, expiresAt === undefined ? {} : { expiresAt });
   }
 }

@@ -1,0 +1,52 @@
+import type * as Library from 'js-redis-server/core';
+
+/** One execution of a command. Texts have one character for each byte, so that binary data is unchanged. */
+export interface Call {
+  readonly library: typeof Library;
+  readonly context: Library.RedisExecutionContext;
+  /** In lower case. */
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly nowMillis: number;
+  /** Executes the command as js-redis-server does. Only this can block or run a script. */
+  readonly proceed: () => Library.CommandExecutionResult;
+  /** Executes any command as js-redis-server does, and throws its error. */
+  readonly run: (name: string, ...args: readonly string[]) => Library.RedisValue;
+  /** Ends the run, because the embedded engine lacks a feature. */
+  readonly refuse: (feature: string) => never;
+}
+
+/** By the name of a command: how to execute it as Redis does. A thrown `RedisCommandError` becomes the reply. */
+export type Corrections = Readonly<Record<string, (call: Call) => Library.RedisValue | Library.CommandExecutionResult>>;
+
+export function bytesOf(text: string): Buffer {
+  return Buffer.from(text, 'latin1');
+}
+
+export function bulk(text: string): Library.RedisValue {
+  return { kind: 'bulk-string', value: bytesOf(text) };
+}
+
+export function array(items: readonly Library.RedisValue[]): Library.RedisValue {
+  return { kind: 'array', items: [...items] };
+}
+
+export function integer(value: number): Library.RedisValue {
+  return { kind: 'integer', value };
+}
+
+/** The items of an array; none for a null. */
+export function itemsOf(value: Library.RedisValue | undefined): readonly Library.RedisValue[] {
+  return value !== undefined && 'items' in value ? value.items : [];
+}
+
+/** The text of a string or a number; undefined for a null. */
+export function textOf(value: Library.RedisValue | undefined): string | undefined {
+  if (value?.kind === 'bulk-string') return value.value?.toString('latin1');
+  return value?.kind === 'integer' ? String(value.value) : undefined;
+}
+
+/** The position of a keyword in any case, at or after `from`; -1 if it is absent. */
+export function indexOfKeyword(args: readonly string[], keyword: string, from = 0): number {
+  return args.findIndex((word, i) => i >= from && word.toLowerCase() === keyword);
+}

@@ -1,0 +1,37 @@
+// Corrections of commands on strings, lists, sets and sorted sets.
+import type { CommandExecutionResult, RedisValue } from 'js-redis-server/core';
+import { bytesOf, type Call, type Corrections, textOf } from './call.ts';
+
+/** A stored result replaces its destination, whatever type and time to live that had. */
+function store({ name, args: [destination = '', ...rest], context: { db }, run }: Call): RedisValue {
+  // The destination can also be a source, so the result is computed elsewhere.
+  const scratch = '\0result';
+  const size = run(name, scratch, ...rest);
+  const value = db.get(bytesOf(scratch));
+  db.delete(bytesOf(scratch));
+  if (value === null) db.delete(bytesOf(destination));
+  else db.set(bytesOf(destination), value);
+  return size;
+}
+
+/** A list that is rotated never becomes empty, so it keeps its time to live. */
+function move({ args: [source = '', destination], context: { db }, proceed }: Call): CommandExecutionResult {
+  const expiration = db.getExpiration(bytesOf(source));
+  const result = proceed();
+  if (source === destination && expiration.kind === 'expires') db.expire(bytesOf(source), expiration.expiresAt);
+  return result;
+}
+
+/** An end before the start of the string stands for its first byte. */
+function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): RedisValue {
+  const part = run(name, key, start, end);
+  const isEmpty = Number(start) < 0 && Number(start) > Number(end);
+  return !isEmpty && Number(end) < -Number(textOf(run('strlen', key))) ? run(name, key, start, '0') : part;
+}
+
+export const DATA_CORRECTIONS: Corrections = {
+  ...{ sunionstore: store, sinterstore: store, sdiffstore: store },
+  ...{ zunionstore: store, zinterstore: store, zdiffstore: store, zrangestore: store },
+  ...{ rpoplpush: move, lmove: move, blmove: move },
+  ...{ getrange: getRange, substr: getRange },
+};

@@ -1,0 +1,72 @@
+import { createHash } from 'node:crypto';
+import type { LuaReplyValue } from 'js-redis-server/core';
+import type { Machine } from '../../../node-definition.ts';
+import { refuseFeature } from './event-loop.ts';
+
+/** The part of lua-redis-wasm that is used here. */
+export interface LuaPackage {
+  load(options: object): Promise<{ create(host: LuaHost): LuaEngine }>;
+}
+interface LuaHost {
+  redisCall(args: Buffer[]): unknown;
+  redisPcall(args: Buffer[]): unknown;
+  log(): void;
+  onSetResp?(version: number): void;
+}
+interface LuaEngine {
+  evalWithArgs(script: Buffer | string, keys?: Buffer[], args?: Buffer[]): LuaReplyValue;
+}
+
+/** Members of the table `redis` that the interpreter lacks. */
+const REDIS_PROPS = { replicate_commands: { returns: true } };
+
+/**
+ * Precedes each script, on its first line. Redis passes a number to a command with 17 digits. The interpreter would keep
+ * 14, which is too few for times in microseconds.
+ */
+const PROLOGUE = Buffer.from(
+  `local redis = (function(original)
+    local function exact(send)
+      return function(...)
+        local args, count = {...}, select('#', ...)
+        for i = 1, count do
+          if type(args[i]) == 'number' then args[i] = string.format('%.17g', args[i]) end
+        end
+        return send(unpack(args, 1, count))
+      end
+    end
+    return setmetatable({call = exact(original.call), pcall = exact(original.pcall)}, {__index = original})
+  end)(redis)
+  local server = redis; `.replaceAll(/\s+/g, ' '),
+);
+
+/**
+ * Loads the Lua interpreter, which needs the real event loop, and returns a replacement of its package for each boot.
+ * Scripts cannot set globals, so the only state that the interpreter keeps is that of `math.random`.
+ */
+export async function preloadLua(lua: LuaPackage): Promise<(machine: Machine) => LuaPackage> {
+  let current: { readonly host: LuaHost; readonly machine: Machine };
+  const engine = (await lua.load({ profile: 'redis-8.0', redisProps: REDIS_PROPS })).create({
+    redisCall: (args) => current.host.redisCall(args),
+    redisPcall: (args) => current.host.redisPcall(args),
+    log: () => undefined,
+    onSetResp: (version) => version === 3 && refuseFeature(current.machine, 'redis.setresp(3)'),
+  });
+
+  function evalWithArgs(script: Buffer, keys: Buffer[], args: Buffer[]): LuaReplyValue {
+    if (script.toString('latin1', 0, 2) === '#!') refuseFeature(current.machine, 'a script that begins with "#!"');
+    const reply = engine.evalWithArgs(Buffer.concat([PROLOGUE, script]), keys, args);
+    if (reply === null || typeof reply !== 'object' || !('meta' in reply) || reply.meta === undefined) return reply;
+    // An error names the script by its hash.
+    return { ...reply, meta: { ...reply.meta, sha: createHash('sha1').update(script).digest('hex') } };
+  }
+
+  return (machine) => {
+    const create = (host: LuaHost): LuaEngine => {
+      current = { host, machine };
+      engine.evalWithArgs(`math.randomseed(${machine.host.randomBelow(2 ** 30)})`);
+      return { evalWithArgs };
+    };
+    return { load: () => Promise.resolve({ create }) };
+  };
+}
