@@ -5,7 +5,7 @@ import { defineTest, healthCheck, node, post, redis } from 'capcheck/service';
 const shop = `${process.env['PROTOTYPE']}/subjects/shop.mjs`;
 
 export default defineTest({
-  nodes: { redis: redis(), shop: node(shop, { count: 3 }) },
+  nodes: { redis: redis({ engine: 'embedded' }), shop: node(shop, { count: 3 }) },
   workload: healthCheck(),
   clients: 3,
   operations: 15,

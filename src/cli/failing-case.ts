@@ -48,6 +48,9 @@ export function requireFlagsFor(
   }
 }
 
+const HOW_TO_SELECT =
+  " (set the store's option `engine`, or CAPCHECK_REDIS or CAPCHECK_POSTGRES, to `server` or `embedded`)";
+
 /**
  * Runs a recorded case again.
  *
@@ -62,7 +65,7 @@ export function runCase(system: System, path: string, recorded: CaseFile, option
   throw new CaseError(
     path,
     `${other.role} was recorded with ${other.before}, but is now ${other.now}, on which the same plan gives another run. ` +
-      'Select the recorded engine, or delete the field "engines" to run the plan anyway.',
+      `Select the recorded engine${recorded.plan.program === undefined ? HOW_TO_SELECT : ''}, or delete the field "engines" to run the plan anyway.`,
   );
 }
 

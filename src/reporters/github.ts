@@ -16,7 +16,7 @@ const SHOWN_PER_LEVEL = 10;
 
 /**
  * Workflow commands for GitHub Actions: an error for each kind of failure and each broken run, and a warning for each
- * unknown or vacuous guarantee.
+ * unknown or vacuous guarantee. After a failure, each caveat is a warning too.
  */
 export function reportToGithub(summary: CiSummary): string {
   const { failures, broken, settings, canary } = summary;
@@ -34,7 +34,11 @@ export function reportToGithub(summary: CiSummary): string {
       message: `${canary.guarantee} was not violated in ${count(canary.runs, 'run')}.`,
     });
   const closing: Annotation = { level: 'notice', title: 'capcheck', message: describeCampaign(summary) };
-  return [...limit(errors), ...limit(settings.flatMap(annotateDoubts)), closing].map(formatCommand).join('');
+  const caveats = new Set(failures.length === 0 ? [] : settings.flatMap(({ score }) => score.caveats ?? []));
+  const notes = [...caveats].map((message): Annotation => ({ level: 'warning', title: 'note', message }));
+  return [...limit(errors), ...limit([...notes, ...settings.flatMap(annotateDoubts)]), closing]
+    .map(formatCommand)
+    .join('');
 }
 
 function annotateGroup(group: ReportedGroup): Annotation {

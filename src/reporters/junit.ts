@@ -5,6 +5,7 @@ import type { BrokenRun } from '../search/run-batch.ts';
 import { type Setting, settingKey, settingOf } from '../search/setting.ts';
 import { describeGroup } from './text/group-text.ts';
 import { nameSetting, replayCommand } from './text/reproduce.ts';
+import { noteLines } from './text/scorecard.ts';
 import { count, describeExercised } from './text/words.ts';
 import { escapeXmlAttribute, escapeXmlText } from './text/xml.ts';
 
@@ -79,6 +80,7 @@ function composeFailure(guarantee: GuaranteeScore, scored: SettingScore, groups:
   const text = [
     ...anomalies.slice(0, 1).map(({ message }) => message),
     `violated in ${count(runs.violated, 'run')}, seeds ${seeds.join(', ')}${more}`,
+    ...noteLines(scored.score.caveats),
     ...(first === undefined ? [] : [`reproduce: ${first.reproduce}`]),
     ...own.flatMap((group) => ['', describeGroup(group), `reproduce: ${group.reproduce}`]),
   ];

@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { test } from 'vitest';
 import { describeVerdict } from '../claims/assert-holds.ts';
 import { type ScoredRun, scoreRuns } from '../claims/scorecard.ts';
+import { noteLines } from '../reporters/text/scorecard.ts';
 import { loadCatalog } from '../search/catalog.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { runPlan } from '../search/run-plan.ts';
@@ -40,8 +41,11 @@ async function checkService(path: string, [first, last]: readonly [number, numbe
     const violated = result.claimResult.guarantees.find(({ verdict }) => verdict.verdict === 'violated');
     if (violated !== undefined)
       throw new Error(
-        `seed ${seed}: ${violated.name} ${describeVerdict(violated.verdict)}\n` +
+        [
+          `seed ${seed}: ${violated.name} ${describeVerdict(violated.verdict)}`,
+          ...noteLines(result.claimResult.caveats),
           `reproduce: npx capcheck run ${shellWord(path)} --seed ${seed}`,
+        ].join('\n'),
       );
     runs.push(result);
   }

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import type { CaseFile } from '../../src/search/case-file.ts';
@@ -21,8 +21,25 @@ test('a case records the engine of each store, and a replay on another is refuse
   };
   const refused = await replayAs('Redis 7.0.15');
   expect(refused.err).toContain('cache was recorded with Redis 7.0.15, but is now js-redis-server 0.3.0');
+  expect(refused.err).toContain('CAPCHECK_REDIS');
   expect(refused.code).toBe(254);
   const flagged = await replayAs('js-redis-server 0.2.0');
   expect(flagged.err).toContain('cache was recorded with js-redis-server 0.2.0, but is now js-redis-server 0.3.0');
   expect(flagged.code).toBe(1);
+});
+
+test('every report of a violation names the substitute, and advises the real server', async () => {
+  const cwd = temporaryFolder();
+  const advice = /js-redis-server 0\.3\.0, a substitute.*engine: (.{1,6})server\1/;
+  const outputOf = async (...args: readonly string[]): Promise<string> =>
+    (await runBuiltCli([...args, '--module', TEST], { cwd })).out;
+  const search = ['campaign', '--seeds', '1..4', '--workers', '1'];
+  for (const reporter of ['console', 'json', 'junit', 'github'])
+    expect(await outputOf(...search, '--reporter', reporter, '--out', reporter), reporter).toMatch(advice);
+  const caseFile = join('json', 'cases', readdirSync(join(cwd, 'json', 'cases'))[0]!);
+  expect(await outputOf('replay', caseFile)).toMatch(advice);
+  const shrunk = await outputOf('shrink', caseFile, '--budget', '1', '--workers', '1');
+  expect(shrunk).toMatch(advice);
+  const page = readFileSync(resolve(cwd, /^page: (.*)/m.exec(shrunk)![1]!), 'utf8');
+  expect(/<header>.*?<\/header>/s.exec(page)?.[0]).toMatch(advice);
 });

@@ -11,6 +11,7 @@ import {
 import { failureHeadline } from '../../report/case/headline.ts';
 import { clipped, instantText } from '../../text/plain-text.ts';
 import { writeCasePage } from '../../report/write-report.ts';
+import { noteLines } from '../../reporters/text/scorecard.ts';
 import { count } from '../../reporters/text/words.ts';
 import { DEFAULT_LIKELIHOOD, explainPlan } from '../../search/explain/explain-plan.ts';
 import { type Explanation, explanationPath, type NearestPassing } from '../../search/explain/explanation.ts';
@@ -98,7 +99,7 @@ async function explain(
   writeAtomically(file, text);
   const reported = { ...loadFailureCase(system, path, failing.recorded), explanation };
   const page = writeCasePage(file, reported, system);
-  const headline = failureHeadline(reported, system);
+  const headline = [failureHeadline(reported, system), ...noteLines(reported.result.claimResult.caveats)].join('\n');
   const view = caseViewOf(reported, system);
   const words = `${headline}\n${formatExplanation(explanation, view)}explanation: ${file}\npage: ${page}\n`;
   terminal.out(options.json === true ? text : words);

@@ -8,6 +8,7 @@ import { type CaseView, caseViewOf, witnessText } from '../../report/case/case-v
 import { scenarioText } from '../../report/case/scenario-text.ts';
 import { writeCasePage } from '../../report/write-report.ts';
 import { caseCommand } from '../../text/plain-text.ts';
+import { noteLines } from '../../reporters/text/scorecard.ts';
 import { count } from '../../reporters/text/words.ts';
 import { caseOf, readLiveCase, writeCase } from '../../search/case-file.ts';
 import { codeVersion } from '../../search/code-version.ts';
@@ -92,12 +93,18 @@ async function shrink(catalog: Catalog, path: string, options: ShrinkOptions, te
   const { caseFile, scenarioFile, historyFile } = files;
   const reported = loadFailureCase(system, caseFile, { ...caseOf(checked), shrunk: how });
   const scenario = await files.keepStory(caseViewOf(reported, system));
-  const { verdict } = checked.result.claimResult;
+  const { verdict, caveats } = checked.result.claimResult;
   const reproduce = caseCommand('replay', caseFile);
   const headline = failureHeadline(reported, system);
   const page = writeCasePage(caseFile, reported, system);
   const written = { caseFile, scenarioFile, historyFile, headline, scenario, page, reproduce };
-  const document: ShrinkDocument = { verdict, codeVersion: codeVersion(), ...how, ...written };
+  const document: ShrinkDocument = {
+    verdict,
+    codeVersion: codeVersion(),
+    ...how,
+    ...written,
+    ...(caveats && { caveats }),
+  };
   terminal.out(options.json === true ? `${JSON.stringify(document, undefined, 2)}\n` : formatShrunk(document));
   if (shrunk.end !== 'interrupted') return exitCodeOf(verdict);
   terminal.err(`capcheck: interrupted after ${shrunk.runs} runs; run the same command to resume.\n`);
@@ -157,6 +164,8 @@ export interface ShrinkDocument extends ShrunkFrom {
   /** The events of the shrunk case, one sentence each. The last one describes the violation. */
   readonly scenario: readonly string[];
   readonly reproduce: string;
+  /** Limits of the verdict, such as a substitute for a store. */
+  readonly caveats?: readonly string[];
 }
 
 const ENDS: Readonly<Record<ShrunkFrom['end'], string>> = {
@@ -177,6 +186,7 @@ function formatShrunk(document: ShrinkDocument): string {
     '',
     document.headline,
     ...scenario.map((sentence) => `  ${sentence}`),
+    ...noteLines(document.caveats),
     '',
     `page: ${document.page}`,
     `case: ${document.caseFile}`,

@@ -45,6 +45,7 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
           <p class={`standing ${standing.kind}`}>
             <strong>{standing.title}.</strong> {standing.text}
           </p>
+          <Notes notes={result.claimResult.caveats} />
         </div>
         <dl class="card">
           <dt>System</dt>
@@ -71,6 +72,17 @@ export function CaseHeader({ view, failure, isAlone }: CaseHeaderProps): VNode {
         <span>Reproduce:</span> <code>{failure.command ?? caseCommand('replay', failure.caseFile)}</code>
       </p>
     </header>
+  );
+}
+
+function Notes({ notes }: { readonly notes: readonly string[] | undefined }): VNode | null {
+  if (notes === undefined) return null;
+  return (
+    <ul class="notes quiet">
+      {notes.map((note) => (
+        <li key={note}>{note.split('\n').map(printable).join('\n')}</li>
+      ))}
+    </ul>
   );
 }
 
@@ -138,13 +150,7 @@ export function HistoryHeader({ checked, view }: HeaderProps): VNode {
               <CitedSentence view={view} parts={witness.anomaly.parts} />
             </p>
           )}
-          {checked.live !== undefined && (
-            <ul class="notes quiet">
-              {checked.live.notes.map((note) => (
-                <li key={note}>{note.split('\n').map(printable).join('\n')}</li>
-              ))}
-            </ul>
-          )}
+          <Notes notes={checked.live?.notes} />
         </div>
         <dl class="card">
           <dt>Verdict</dt>

@@ -37,7 +37,11 @@ export function statisticsOf({ tradeoffs }: Score): readonly string[] {
 /** Lines about what the runs could not test, and about processes that exited. */
 export function notesOf(score: Score): readonly string[] {
   const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
-  return [...new Set([...reasons, ...(score.caveats ?? [])])].map((note) => `  note: ${note}`);
+  return noteLines([...new Set([...reasons, ...(score.caveats ?? [])])]);
+}
+
+export function noteLines(notes: readonly string[] = []): readonly string[] {
+  return notes.map((note) => `  note: ${note}`);
 }
 
 function describeRuns({ runs }: GuaranteeScore): string {

@@ -34,7 +34,9 @@ export async function compareRedis(
   if (at < 0) return undefined;
   const steps = sequence.steps.slice(0, at + 1).map(describeStep);
   if (at >= sequence.steps.length) steps.push('(dump)');
-  return [`RESP${sequence.protocol}`, ...steps, `${embedded.name}: ${found[at]}`, `${real.name}: ${expected[at]}`].join('\n');
+  return [`RESP${sequence.protocol}`, ...steps, `${embedded.name}: ${found[at]}`, `${real.name}: ${expected[at]}`].join(
+    '\n',
+  );
 }
 
 function describeStep(step: Step): string {
@@ -86,7 +88,8 @@ function normalize(text: string, isMalformed: boolean): string {
   if (code !== undefined) return isMalformed && /WRONGTYPE|NOGROUP/.test(code) ? '-ERR' : code;
   // Redis 7.0 prints a score with 17 digits, and later versions with the fewest that identify it.
   const [, mark = '', digits = ''] = /^(,?)(-?\d+(?:\.\d+)?(?:e[+-]\d+)?)$/.exec(text) ?? [];
-  const isScore = digits.includes('e') || (digits.includes('.') && digits === Number(digits).toPrecision(17).replace(/0+$/, ''));
+  const isScore =
+    digits.includes('e') || (digits.includes('.') && digits === Number(digits).toPrecision(17).replace(/0+$/, ''));
   return isScore ? mark + String(Number(digits)) : text;
 }
 

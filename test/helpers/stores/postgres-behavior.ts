@@ -28,6 +28,10 @@ export async function connectPostgres(load: Load, url = 'postgres://shop:secret@
   return Object.assign(sql, { client });
 }
 
+function pidOf({ client }: Sql): unknown {
+  return Reflect.get(client, 'processID');
+}
+
 /** Three clients each add 1 three times, by a read and a write. Returns the balance and the results of the writes. */
 export async function increment(load: Load, begin: string, lock = ''): Promise<[unknown, unknown[]]> {
   const clients = [await connectPostgres(load), await connectPostgres(load), await connectPostgres(load)];
@@ -58,10 +62,7 @@ export function testPostgres(db: () => PreparedNode): void {
           for (const value of ['random()', 'gen_random_uuid()', 'uuid_generate_v4()', 'gen_random_bytes(8)'])
             results.push(await sql(`select ${value}::text`));
           await sql('create table orders (id serial); insert into orders default values');
-          return [
-            ...results,
-            await sql("select concat_ws(' ', txid_current(), 'orders'::regclass::oid, pg_backend_pid())"),
-          ];
+          return [...results, await sql("select concat_ws(' ', txid_current(), 'orders'::regclass::oid)"), pidOf(sql)];
         },
         { seed },
       );
@@ -132,6 +133,20 @@ export function testPostgres(db: () => PreparedNode): void {
       return heard;
     });
     expect(result).toEqual([['committed'], [], []]);
+  });
+
+  it('gives each connection a process id of its own, which its notifications carry', async () => {
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const [listener, sender] = [await connectPostgres(load), await connectPostgres(load)];
+      const heard: number[] = [];
+      listener.client.on('notification', ({ processId }) => heard.push(processId));
+      await listener('listen jobs');
+      for (const sql of [sender, listener]) await sql('notify jobs');
+      await until(1000);
+      return { heard, pids: [sender, listener].map(pidOf) };
+    });
+    expect(result.heard).toEqual(result.pids);
+    expect(new Set(result.pids).size).toBe(2);
   });
 
   it('keeps settings, roles and prepared statements apart for each connection', async () => {

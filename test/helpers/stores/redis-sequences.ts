@@ -19,10 +19,22 @@ export interface Sequence {
 
 /** For each scan, the commands that add and remove an element. */
 export const SCANS: Readonly<Record<'scan' | 'sscan' | 'hscan' | 'zscan', (element: string) => string[][]>> = {
-  scan: (element) => [['set', element, '1'], ['del', element]],
-  sscan: (element) => [['sadd', 'big', element], ['srem', 'big', element]],
-  hscan: (element) => [['hset', 'big', element, '1'], ['hdel', 'big', element]],
-  zscan: (element) => [['zadd', 'big', '1', element], ['zrem', 'big', element]],
+  scan: (element) => [
+    ['set', element, '1'],
+    ['del', element],
+  ],
+  sscan: (element) => [
+    ['sadd', 'big', element],
+    ['srem', 'big', element],
+  ],
+  hscan: (element) => [
+    ['hset', 'big', element, '1'],
+    ['hdel', 'big', element],
+  ],
+  zscan: (element) => [
+    ['zadd', 'big', '1', element],
+    ['zrem', 'big', element],
+  ],
 };
 
 /** Length of a `wait` step. No timeout or expiry falls near its multiples, since Redis notices timeouts up to 100 ms late. */
@@ -168,11 +180,14 @@ export function randomSequence(seed: number): Sequence {
     const subscriber = CONNECTIONS + below(2);
     const dice = below(200);
     if (dice < 14) return { kind: 'wait' };
-    if (dice < 24) return { kind: 'disconnect', connection: dice < 21 ? connection : pick([subscriber, lastConnection]) };
-    if (dice < 25) return { kind: 'scan', command: pick(['scan', 'sscan', 'hscan', 'zscan']), size: pick([5, 40, 600]) };
+    if (dice < 24)
+      return { kind: 'disconnect', connection: dice < 21 ? connection : pick([subscriber, lastConnection]) };
+    if (dice < 25)
+      return { kind: 'scan', command: pick(['scan', 'sscan', 'hscan', 'zscan']), size: pick([5, 40, 600]) };
     const text = expand(pick((dice < 50 ? KEYS : pick(topics)).split(/\s*[;\n]\s*/)));
     if (text.startsWith('~')) return { kind: 'unordered', command: commandOf(text.slice(1)) };
-    if (text.startsWith('!')) return { kind: 'send', connection: ++lastConnection, commands: [commandOf(text.slice(1))] };
+    if (text.startsWith('!'))
+      return { kind: 'send', connection: ++lastConnection, commands: [commandOf(text.slice(1))] };
     if (text.startsWith('>')) return { kind: 'send', connection: subscriber, commands: [commandOf(text.slice(1))] };
     return { kind: 'send', connection, commands: text.split('&').map(commandOf) };
   }

@@ -7,8 +7,9 @@ import type { Machine } from '../../node-definition.ts';
 import { EPOCH_MICROS } from '../../process/machine.ts';
 import { type EmbeddedPackage, requireFrom } from '../embedded-package.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
-import { needsServer, SharedSession } from './shared-session.ts';
+import { SharedSession } from './shared-session.ts';
 import { type EmscriptenModule, takeSnapshot } from './snapshot.ts';
+import { needsServer, refuseUnsupported } from './unsupported.ts';
 import { rowsOf } from './wire.ts';
 
 const PGLITE: EmbeddedPackage = {
@@ -122,7 +123,10 @@ export async function embeddedPostgres(directory: string, setUp: (query: Query) 
   const greeting = Buffer.from(pglite.execProtocolRawSync(serialize.startup({ user: POSTGRES })));
   for (const library of ['plpgsql', 'dict_snowball', ...Object.values(EXTENSIONS)]) query(`load '${library}'`);
   query('select setseed(0)');
-  setUp(query);
+  setUp((sql) => {
+    refuseUnsupported(sql, 'schema');
+    return query(sql);
+  });
   environment.isSealed = true;
   const restore = takeSnapshot(module);
 

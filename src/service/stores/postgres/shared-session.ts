@@ -1,30 +1,17 @@
 import { serialize } from 'pg-protocol';
-import { ServiceError } from '../../service-error.ts';
 import type { Peer, Session } from '../session.ts';
 import type { PostgresServer, Query } from './engine.ts';
 import { SessionState } from './session-state.ts';
+import { needsServer, refuseUnsupported } from './unsupported.ts';
 import { encode, type Message, messageReader, readerOf, rowsOf, sqlOf, stringsOf } from './wire.ts';
 
-/** Features that would silently behave differently in a shared session, or block it. */
-const UNSUPPORTED: Readonly<Record<string, RegExp>> = {
-  'a session-level advisory lock': /\bpg_(try_)?advisory_lock(_shared)?\s*\(/i,
-  'currval() or lastval()': /\b(currval|lastval)\s*\(/i,
-  pg_sleep: /\bpg_sleep(_for|_until)?\s*\(/i,
-  'COPY FROM STDIN': /(^|;)\s*copy\b[^;]*\bfrom\s+stdin\b/i,
-  'a temporary table without ON COMMIT DROP': /(^|;)\s*create\s+temp(orary)?\s(?![^;]*\bon\s+commit\s+drop\b)/i,
-  'DISCARD or DEALLOCATE': /(^|;)\s*(discard|deallocate)\s/i,
-};
-
-export function needsServer(feature: string): ServiceError {
-  return new ServiceError(
-    `${feature} is not supported with PGlite: install PostgreSQL (apt-get install postgresql gcc)`,
-  );
-}
+/** The process id of the first connection. */
+const FIRST_PID = 101;
 
 interface Client {
   readonly peer: Peer;
-  /** Prefix of its prepared statements, whose names are only unique per connection. */
-  readonly prefix: string;
+  /** Identifies its notifications, and its prepared statements, whose names are only unique per connection. */
+  readonly pid: number;
   readonly state: SessionState;
   /** Messages that wait for the session. */
   readonly inbox: Message[];
@@ -57,10 +44,16 @@ export class SharedSession implements PostgresServer {
   }
 
   open(peer: Peer, parameters: Readonly<Record<string, string>>): Session {
-    const client: Client = { peer, prefix: `${++this.#connections}:`, state: new SessionState(parameters), inbox: [] };
+    const client: Client = {
+      peer,
+      pid: FIRST_PID + this.#connections++,
+      state: new SessionState(parameters),
+      inbox: [],
+    };
     const read = messageReader();
     this.#clients.add(client);
-    peer.write(this.#greeting);
+    const greeting = messageReader()(this.#greeting);
+    peer.write(encode(...greeting.map((message) => (message.type === 'K' ? withPid(message, client.pid) : message))));
     return {
       receive: (bytes) => {
         if (!this.#clients.has(client)) return;
@@ -102,14 +95,14 @@ export class SharedSession implements PostgresServer {
     this.#activeSettings = state.settings;
     this.#owner = client;
     for (const sql of request.flatMap((message) => sqlOf(message) ?? [])) {
-      for (const [feature, pattern] of Object.entries(UNSUPPORTED)) if (pattern.test(sql)) throw needsServer(feature);
+      refuseUnsupported(sql, 'client');
       state.onStatement(sql);
     }
-    const reply = this.#execute(encode(...request.map((message) => withPrefix(message, client.prefix))));
+    const reply = this.#execute(encode(...request.map((message) => withPrefix(message, `${client.pid}:`))));
     const messages = messageReader()(reply);
     for (const message of messages) {
       if (message.type === 'C') this.#complete(client, stringsOf(message, 1)[0] ?? '');
-      if (message.type === 'A') this.#notify(message);
+      if (message.type === 'A') this.#notify(withPid(message, client.pid));
       else if (message.type !== 'Z') client.peer.write(encode(message));
     }
     // After an error, PGlite also sends ReadyForQuery before the request has ended.
@@ -160,6 +153,13 @@ export class SharedSession implements PostgresServer {
 
 function endsRequest({ type }: Message): boolean {
   return type === 'Q' || type === 'S';
+}
+
+/** Replaces the process id with which a BackendKeyData or NotificationResponse message begins. */
+function withPid({ type, body }: Message, pid: number): Message {
+  const copy = Buffer.from(body);
+  copy.writeInt32BE(pid);
+  return { type, body: copy };
 }
 
 /** Renames the prepared statement of a Parse, Bind, Describe or Close message. */

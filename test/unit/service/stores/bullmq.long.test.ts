@@ -24,3 +24,18 @@ it('BullMQ keeps its delayed jobs over a power loss of the embedded Redis with p
   );
   expect(result).toEqual(['before', 'after']);
 });
+
+it('BullMQ runs jobs that are due in the same millisecond in the order of their addition', async () => {
+  const names = Array.from({ length: 15 }, (_, i) => `job ${i}`);
+  const { result } = await runClient({ cache: await prepare(redis()) }, async (load) => {
+    const { Queue, Worker } = await load<typeof BullMq>('bullmq');
+    const options = { connection: { host: 'cache' } };
+    const done: string[] = [];
+    const opts = { delay: 1000, timestamp: Date.now() };
+    await new Queue('jobs', options).addBulk(names.map((name) => ({ name, data: {}, opts })));
+    new Worker('jobs', ({ name }) => Promise.resolve(done.push(name)), options).on('error', () => undefined);
+    await until(9000);
+    return done;
+  });
+  expect(result).toEqual(names);
+});

@@ -1,6 +1,8 @@
-import { resolve } from 'node:path';
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { PreparedNode, ProcessOptions } from '../../../../src/service/node-definition.ts';
+import { postgres } from '../../../../src/service/stores/postgres.ts';
 import { on } from '../../../helpers/service-run.ts';
 import {
   connectPostgres,
@@ -8,7 +10,8 @@ import {
   prepareAccounts,
   testPostgres,
 } from '../../../helpers/stores/postgres-behavior.ts';
-import { type Load, runClient, until } from '../../../helpers/stores/run-client.ts';
+import { type Load, prepare, runClient, until } from '../../../helpers/stores/run-client.ts';
+import { temporaryFolder } from '../../../helpers/temporary-folder.ts';
 
 describe('embedded PostgreSQL', () => {
   let db: PreparedNode;
@@ -21,7 +24,10 @@ describe('embedded PostgreSQL', () => {
   it('hides a lost update, and says so', async () => {
     const { result } = await runClient({ db }, (load) => increment(load, 'begin'));
     expect(result[0]).toBe(9);
-    expect(db.caveats).toEqual([expect.stringContaining('Races between transactions were not tested')]);
+    expect(db.caveats).toEqual([
+      expect.stringMatching(/PGlite.*postgres\(\{ engine: 'server' \}\)/),
+      expect.stringContaining('Races between transactions were not tested'),
+    ]);
   });
 
   it('is not blocked by the transaction of a client that has lost power', async () => {
@@ -45,10 +51,28 @@ describe('embedded PostgreSQL', () => {
     ['select pg_try_advisory_lock(1)', 'a session-level advisory lock'],
     ['select pg_sleep(1)', 'pg_sleep'],
     ['create temp table scratch (id int)', 'a temporary table without ON COMMIT DROP'],
+    ['select pg_backend_pid()', 'pg_backend_pid()'],
+    ['select count(*) from pg_catalog.pg_stat_activity', 'pg_stat_activity or pg_locks,'],
+    ['declare export no scroll cursor with hold for select 1', 'a cursor WITH HOLD'],
+    ['create sequence ids start 5 cache 10', 'a sequence with a CACHE above 1'],
+    ['create table outbox (id int generated always as identity (cache 2))', 'a sequence with a CACHE above 1'],
     ['discard all', 'DISCARD or DEALLOCATE'],
     ["select convert('a', 'utf8', 'euc_jp')", 'loading a library during a run'],
   ])('refuses %s', async (statement, feature) => {
     const run = runClient({ db }, async (load) => (await connectPostgres(load))(statement));
     await expect(run).rejects.toThrow(`${feature} is not supported with PGlite`);
+  });
+
+  it('accepts a sequence with CACHE 1, and a cursor WITHOUT HOLD', async () => {
+    const statements =
+      "create sequence ids cache 1; declare one cursor without hold for select nextval('ids')::int; fetch one";
+    expect((await runClient({ db }, async (load) => (await connectPostgres(load))(statements))).result).toBe(1);
+  });
+
+  it('refuses a schema with a cached sequence', async () => {
+    const folder = temporaryFolder();
+    writeFileSync(join(folder, 'schema.sql'), 'CREATE SEQUENCE ids\n  CACHE 20;');
+    const prepared = prepare(postgres({ engine: 'embedded', schema: join(folder, 'schema.sql') }));
+    await expect(prepared).rejects.toThrow(/in the schema, a sequence with a CACHE above 1.*engine: 'server'/);
   });
 });

@@ -1,24 +1,46 @@
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { redis } from '../../../../src/service/stores/redis.ts';
-import { connectRedis, testRedis } from '../../../helpers/stores/redis-behavior.ts';
-import { prepare, runClient, until } from '../../../helpers/stores/run-client.ts';
+import { embeddedRedis } from '../../../../src/service/stores/redis/embedded.ts';
+import type { RedisEngine } from '../../../../src/service/stores/redis/engine.ts';
+import { testRedis } from '../../../helpers/stores/redis-behavior.ts';
+import { send, testRedisCommands } from '../../../helpers/stores/redis-commands.ts';
+import { withRedis } from '../../../helpers/stores/redis-connection.ts';
+import { prepare, runClient } from '../../../helpers/stores/run-client.ts';
 
 describe('embedded Redis', () => {
   testRedis('embedded');
 
-  it('ends the run at a command that it lacks, instead of letting the service fail', async () => {
-    const run = runClient({ cache: await prepare(redis()) }, async (load) => {
-      await (await connectRedis(load)).brpoplpush('from', 'to', 1).catch(String);
-      await until(1000);
+  let engine: RedisEngine;
+  beforeAll(async () => {
+    engine = await embeddedRedis('.');
+  });
+
+  testRedisCommands(() => engine);
+
+  it.each([
+    ['brpoplpush from to 1', 'the command BRPOPLPUSH'],
+    ['multi; wait 1 0', 'the command WAIT'],
+    ["eval return(redis.pcall('object','freq','a')) 0", 'the command OBJECT'],
+    ['client pause 10', 'the command CLIENT PAUSE'],
+    ['xsetid x 1', 'the command XSETID'],
+    ['multi; subscribe a; exec', 'SUBSCRIBE in a transaction'],
+    ['config set maxmemory 1', 'CONFIG SET maxmemory'],
+    ['config set notify-keyspace-events KEA', 'notify-keyspace-events "KEA".*'],
+    ['eval redis.setresp(3) 0', String.raw`redis.setresp\(3\)`],
+    ['eval #!lua\nreturn 0', 'a script that begins with "#!"'],
+  ])('ends the run at %j, instead of letting the service fail', async (commands, feature) => {
+    const run = withRedis(engine, async (redis) => {
+      await send(redis.connect(), commands);
+      await redis.sleep(1);
     });
-    await expect(run).rejects.toThrow(/unknown command 'brpoplpush'.*engine: 'server'/);
+    await expect(run).rejects.toThrow(new RegExp(`${feature} is not supported with js-redis-server.*engine: 'server'`));
   });
 });
 
 describe('redis()', () => {
   it('rejects unknown and conflicting options', () => {
     expect(() => redis({ persistance: 'always' } as object)).toThrow('Did you mean "persistence"?');
-    expect(() => redis({ engine: 'real' } as object)).toThrow('Available: embedded, server.');
+    expect(() => redis({ engine: 'real' } as object)).toThrow('Available: server, embedded.');
     expect(() => redis({ replica: 'standby', persistence: 'always' })).toThrow('not both');
   });
 

@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { expect, it, vi } from 'vitest';
+import { usesServer } from '../../../../src/service/stores/choose-engine.ts';
 import { requireFrom } from '../../../../src/service/stores/embedded-package.ts';
 import { postgres } from '../../../../src/service/stores/postgres.ts';
 import { readSchema } from '../../../../src/service/stores/postgres/schema.ts';
@@ -34,3 +35,17 @@ it('rejects a missing schema, and an unknown engine', async () => {
   vi.stubEnv('CAPCHECK_POSTGRES', 'pglite');
   await expect(prepare(postgres())).rejects.toThrow('unknown engine in CAPCHECK_POSTGRES "pglite"');
 });
+
+it.each([
+  [undefined, '', true, true],
+  [undefined, '', false, false],
+  [undefined, 'embedded', true, false],
+  [undefined, 'server', false, true],
+  ['embedded', 'server', true, false],
+])(
+  'with the option %s, the variable %j and an installed server (%s), uses the server: %s',
+  (option, variable, isInstalled, expected) => {
+    vi.stubEnv('CAPCHECK_STORE', variable);
+    expect(usesServer(option, 'CAPCHECK_STORE', () => isInstalled)).toBe(expected);
+  },
+);

@@ -28,12 +28,20 @@ export function correctedExecutor(
   const executor = library.createRedisCommandExecutor({ policies });
   const parse = executor.plan.bind(executor);
 
-  function execute(context: Library.RedisExecutionContext, name: string, args: readonly Buffer[]): Library.CommandExecutionResult {
+  function execute(
+    context: Library.RedisExecutionContext,
+    name: string,
+    args: readonly Buffer[],
+  ): Library.CommandExecutionResult {
     const plan = parse(name, args);
     return plan.definition.execute(plan.args, context);
   }
 
-  function executeCorrected(context: Library.RedisExecutionContext, name: string, args: readonly Buffer[]): Library.CommandExecutionResult {
+  function executeCorrected(
+    context: Library.RedisExecutionContext,
+    name: string,
+    args: readonly Buffer[],
+  ): Library.CommandExecutionResult {
     const proceed = (): Library.CommandExecutionResult => execute(context, name, args);
     const correct = CORRECTIONS[name];
     if (correct === undefined) return proceed();

@@ -38,7 +38,11 @@ function format(value: bigint): string {
 }
 
 /** Passes the sum to `store`. Without two valid numbers, js-redis-server reports the error. */
-function increment(call: Call, current: string | undefined, store: (sum: Buffer) => void): ReturnType<Corrections[string]> {
+function increment(
+  call: Call,
+  current: string | undefined,
+  store: (sum: Buffer) => void,
+): ReturnType<Corrections[string]> {
   const [left, right] = [parse(current ?? '0'), parse(call.args.at(-1)!)];
   if (left === undefined || right === undefined) return call.proceed();
   const sum = format(toLongDouble(left + right));

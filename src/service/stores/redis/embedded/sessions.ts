@@ -46,7 +46,9 @@ function config(call: Call): CommandExecutionResult {
   if (subcommand.toLowerCase() !== 'set') return withSubcommands(call);
   if (setting.toLowerCase() !== 'notify-keyspace-events') return call.refuse(`CONFIG SET ${setting}`);
   if (/^[KExe]*$/.test(rest.join(' '))) return call.proceed();
-  return call.refuse(`notify-keyspace-events "${rest.join(' ')}", which has other events than those of expired keys ("Ex"),`);
+  return call.refuse(
+    `notify-keyspace-events "${rest.join(' ')}", which has other events than those of expired keys ("Ex"),`,
+  );
 }
 
 function unsupported({ name, refuse }: Call): never {

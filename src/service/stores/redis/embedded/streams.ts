@@ -38,7 +38,8 @@ function parseTrim({ args, run }: Call, start: number): { end: number; trim: () 
   function trim(): RedisValue {
     if (operator !== '~') return run('xtrim', key, strategy, threshold);
     const length = Number(textOf(run('xlen', key)));
-    const kept = strategy.toLowerCase() === 'maxlen' ? Number(threshold) : itemsOf(run('xrange', key, threshold, '+')).length;
+    const kept =
+      strategy.toLowerCase() === 'maxlen' ? Number(threshold) : itemsOf(run('xrange', key, threshold, '+')).length;
     const excess = Math.max(0, Math.min(length - kept, Number(limit) || Infinity));
     return run('xtrim', key, 'maxlen', String(excess === length ? 0 : length - excess + (excess % NODE_ENTRIES)));
   }
