@@ -58,8 +58,8 @@ const VALUES: Readonly<Record<string, string>> = {
   n: '1 2 3',
   count: '0 1 2 5',
   float: '0.1 0.2 -0.3 1 1e3 10.5 19.99 1234567.891 1e-7',
-  score: '1 2 2 3 0.1 -1.5 inf -inf 7754755276800001',
-  bound: '-inf +inf 1 (1 2 (3',
+  score: '1 2 2 3 0.1 -1.5 inf -Infinity 7754755276800001',
+  bound: '-inf Infinity 1 (1 2 (3',
   lex: '- + [p (p [q',
   secs: '1 1 3 101',
   ms: '200 600 1000 100200',
@@ -96,6 +96,7 @@ const SCRIPTS = [
   "return cmsgpack.unpack(cmsgpack.pack({2^40, 'a'}))",
   "return redis.error_reply('MINE no')",
   "return redis.status_reply(redis.sha1hex('a'))",
+  'return 1, 2 -- a comment',
   'leak = 1',
   'return +',
 ];
@@ -127,9 +128,10 @@ const TOPICS: Readonly<Record<string, string>> = {
     xrange $x $from $to [count $count]; xrevrange $x $to $from [count $n]; xtrim $x {maxlen [=|~] $count|minid [=|~] $id}
     xread [count $count] streams x w {$id|$} $id`,
   groups: `xgroup create $x $g {0|$} [mkstream]; xgroup create x g 0 mkstream & xadd x {1-1|2-1|3-0|5-5} $v $v; xadd $x {*|$id} $v $v
+    xgroup create x g 0 mkstream & xadd x 1-1 $v $v & xadd x 2-1 $v $v & xadd x 3-0 $v $v & xreadgroup group g $c streams x >
     xreadgroup group $g $c [count $count] [noack] streams $x >; xreadgroup group g $c [count $n] streams x {>|0|$id}; xack $x $g $id [$id]
     xpending $x $g; xpending $x $g [idle $ms] $from $to $count [$c]; xdel $x $id; xtrim $x maxlen $count
-    xclaim $x $g $c {0|$ms} $id [$id] [idle $ms] [retrycount $count] [justid]; xautoclaim $x $g $c {0|$ms} {0|-|$id} [count $n] [justid]
+    xclaim $x $g $c {0|$ms} $id [$id] [idle $ms] [retrycount $count] [justid]; xautoclaim $x $g $c {0|$ms} {0|$from|$id} [count $n] [justid]
     xgroup createconsumer $x $g e; xgroup delconsumer $x $g {$c|e}; xgroup setid $x $g {$id|$}; xgroup destroy $x $g`,
   blocking: `{blpop|brpop} $l [$l] 0; blmove $l $l $side $side 0; blmpop 0 2 $l $l $side [count $n]; {bzpopmin|bzpopmax} $z [$z] 0
     bzmpop 0 1 $z min; !{blpop $l|bzpopmin $z|blmove $l $l left right} $timeout; multi & {blpop $l|blmove $l $l left left} 0 & exec

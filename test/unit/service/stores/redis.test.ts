@@ -23,6 +23,8 @@ describe('embedded Redis', () => {
     ["eval return(redis.pcall('object','freq','a')) 0", 'the command OBJECT'],
     ['client pause 10', 'the command CLIENT PAUSE'],
     ['xsetid x 1', 'the command XSETID'],
+    ['xclaim x g c 0 1 force', 'XCLAIM with FORCE or LASTID'],
+    ["eval error({err='mine'}) 0", 'with a table in a script'],
     ['multi; subscribe a; exec', 'SUBSCRIBE in a transaction'],
     ['config set maxmemory 1', 'CONFIG SET maxmemory'],
     ['config set notify-keyspace-events KEA', 'notify-keyspace-events "KEA".*'],

@@ -19,6 +19,14 @@ export interface Call {
 /** By the name of a command: how to execute it as Redis does. A thrown `RedisCommandError` becomes the reply. */
 export type Corrections = Readonly<Record<string, (call: Call) => Library.RedisValue | Library.CommandExecutionResult>>;
 
+/** A hook around each command. The package does not export this type. */
+export type Policy = ReturnType<typeof Library.createAuthPolicy>;
+
+/** For a command whose reply for a missing key does not depend on the other arguments, valid or not. */
+export function ifKeyIsMissing(reply: Library.RedisValue): Corrections[string] {
+  return ({ args: [key = ''], context, proceed }) => (context.db.getType(bytesOf(key)) === null ? reply : proceed());
+}
+
 export function bytesOf(text: string): Buffer {
   return Buffer.from(text, 'latin1');
 }

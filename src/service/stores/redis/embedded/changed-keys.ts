@@ -1,4 +1,5 @@
-import type { createAuthPolicy, RedisDataValue, RedisServerState } from 'js-redis-server/core';
+import type { RedisDataValue, RedisServerState } from 'js-redis-server/core';
+import type { Policy } from './call.ts';
 
 /** The new state of a key, which is deleted if it has no value. */
 interface Change {
@@ -15,7 +16,7 @@ export class ChangedKeys {
   readonly #changed = new Map<string, Change>();
 
   /** Sees the commands that change a consumer group, for which the server emits no event. */
-  readonly policy: ReturnType<typeof createAuthPolicy> = {
+  readonly policy: Policy = {
     name: 'changed keys',
     afterExecute: ({ flags, keys }, { db }, result) => {
       if (flags.includes('write')) for (const key of keys) this.#add({ database: db.id, key });

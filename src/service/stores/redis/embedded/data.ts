@@ -1,6 +1,6 @@
 // Corrections of commands on strings, lists, sets and sorted sets.
 import type { CommandExecutionResult, RedisValue } from 'js-redis-server/core';
-import { bytesOf, type Call, type Corrections, textOf } from './call.ts';
+import { bytesOf, type Call, type Corrections, ifKeyIsMissing, integer, textOf } from './call.ts';
 
 /** A stored result replaces its destination, whatever type and time to live that had. */
 function store({ name, args: [destination = '', ...rest], context: { db }, run }: Call): RedisValue {
@@ -29,9 +29,21 @@ function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): 
   return !isEmpty && Number(end) < -Number(textOf(run('strlen', key))) ? run(name, key, start, '0') : part;
 }
 
+/** Accepts `Infinity`, which is how JavaScript clients send it, in the arguments that `isScore` selects. */
+function withInfinity(isScore: (at: number, args: readonly string[]) => boolean): Corrections[string] {
+  const shorten = (word: string): string => word.replace(/^(\(?[+-]?inf)inity$/i, '$1');
+  return ({ name, args, run }) => run(name, ...args.map((word, at) => (isScore(at, args) ? shorten(word) : word)));
+}
+
+const scoreRange = withInfinity((at) => at === 1 || at === 2);
+
 export const DATA_CORRECTIONS: Corrections = {
   ...{ sunionstore: store, sinterstore: store, sdiffstore: store },
   ...{ zunionstore: store, zinterstore: store, zdiffstore: store, zrangestore: store },
   ...{ rpoplpush: move, lmove: move, blmove: move },
   ...{ getrange: getRange, substr: getRange },
+  ...{ bitcount: ifKeyIsMissing(integer(0)), lindex: ifKeyIsMissing({ kind: 'null' }) },
+  ...{ zrange: scoreRange, zrangebyscore: scoreRange, zrevrangebyscore: scoreRange },
+  ...{ zcount: scoreRange, zremrangebyscore: scoreRange, zincrby: withInfinity((at) => at === 1) },
+  zadd: withInfinity((at, args) => at > 0 && (args.length - at) % 2 === 0),
 };

@@ -5,6 +5,7 @@ import { ServiceError } from '../../../service-error.ts';
 import type { Peer, Session } from '../../session.ts';
 import type { StartOptions } from '../engine.ts';
 import { BlockedClients } from './blocked-clients.ts';
+import type { Policy } from './call.ts';
 import { ChangedKeys, restoreRecords } from './changed-keys.ts';
 import { correctedExecutor } from './executor.ts';
 
@@ -30,14 +31,17 @@ export function nowMillis(machine: Machine): number {
   return Math.floor(machine.wallClockMicros() / MICROS_PER_MILLI);
 }
 
-/** Ends the run with an error. A thrown one would be caught by a script or a transaction. */
-export function refuseFeature(machine: Machine, feature: string): void {
+/** Throws in an event of its own, where no script, transaction or promise catches the error. */
+function failRun(machine: Machine, error: Error): void {
   machine.after(0, () => {
-    throw new ServiceError(
-      `${feature} is not supported with js-redis-server: install Redis (apt-get install redis-server gcc) ` +
-        "and use redis({ engine: 'server' })",
-    );
+    throw error;
   });
+}
+
+/** Ends the run with an error that names the real server. */
+export function refuseFeature(machine: Machine, feature: string): void {
+  const advice = "install Redis (apt-get install redis-server gcc) and use redis({ engine: 'server' })";
+  failRun(machine, new ServiceError(`${feature} is not supported with js-redis-server: ${advice}`));
 }
 
 /**
@@ -67,7 +71,7 @@ export class EventLoop {
     });
     restoreRecords(this.#state, records);
     this.#changes = onRecord && new ChangedKeys(this.#state, onRecord);
-    const destroyedGroups: Library.ExecutionPolicy = {
+    const destroyedGroups: Policy = {
       // The server emits no event for these.
       name: 'destroyed groups',
       afterExecute: ({ definition, rawArgs: [subcommand, key] }, { db }, result) => {
@@ -104,12 +108,14 @@ export class EventLoop {
   #turn(action: () => unknown): void {
     this.#lastTurn = this.#lastTurn
       .then(action)
-      .then(() => {
-        this.#changes?.flush();
-        for (const send of this.#outbox.splice(0)) send();
-        this.#scheduleSweep();
-      })
-      .catch((error: unknown) => refuseFeature(this.#machine, `a command that fails with "${String(error)}"`));
+      .then(() => this.#endTurn())
+      .catch((error: Error) => failRun(this.#machine, error));
+  }
+
+  #endTurn(): void {
+    this.#changes?.flush();
+    for (const send of this.#outbox.splice(0)) send();
+    this.#scheduleSweep();
   }
 
   async #drain(client: Client): Promise<void> {

@@ -1,6 +1,6 @@
 import type * as Library from 'js-redis-server/core';
 import { hasValidArity } from './arity.ts';
-import { bytesOf, type Call, type Corrections } from './call.ts';
+import { bytesOf, type Call, type Corrections, type Policy } from './call.ts';
 import { DATA_CORRECTIONS } from './data.ts';
 import { FLOAT_CORRECTIONS } from './floats.ts';
 import { SCAN_CORRECTIONS } from './scans.ts';
@@ -16,7 +16,7 @@ const CORRECTIONS: Corrections = {
 };
 
 interface ExecutorOptions extends Pick<Call, 'refuse'> {
-  readonly policies: readonly Library.ExecutionPolicy[];
+  readonly policies: readonly Policy[];
   readonly now: () => number;
 }
 

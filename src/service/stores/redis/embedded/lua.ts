@@ -22,7 +22,7 @@ const REDIS_PROPS = { replicate_commands: { returns: true } };
 
 /**
  * Precedes each script, on its first line. Redis passes a number to a command with 17 digits. The interpreter would keep
- * 14, which is too few for times in microseconds.
+ * 14, which is too few for times in microseconds. Of several values that a script returns, only the first counts.
  */
 const PROLOGUE = Buffer.from(
   `local redis = (function(original)
@@ -37,8 +37,17 @@ const PROLOGUE = Buffer.from(
     end
     return setmetatable({call = exact(original.call), pcall = exact(original.pcall)}, {__index = original})
   end)(redis)
-  local server = redis; `.replaceAll(/\s+/g, ' '),
+  local server = redis
+  return ((function(...) `.replaceAll(/\s+/g, ' '),
 );
+const EPILOGUE = Buffer.from('\nend)())');
+
+/** Errors of the interpreter that Redis would not raise, by their cause. */
+const LIMITS: Readonly<Record<string, RegExp>> = {
+  'a script with this many instructions': /^Script killed by fuel limit/,
+  'error() with a table in a script': /^script execution failed/,
+  'redis.set_repl() or redis.acl_check_cmd()': /attempt to call field '(set_repl|acl_check_cmd)'/,
+};
 
 /**
  * Loads the Lua interpreter, which needs the real event loop, and returns a replacement of its package for each boot.
@@ -55,8 +64,10 @@ export async function preloadLua(lua: LuaPackage): Promise<(machine: Machine) =>
 
   function evalWithArgs(script: Buffer, keys: Buffer[], args: Buffer[]): LuaReplyValue {
     if (script.toString('latin1', 0, 2) === '#!') refuseFeature(current.machine, 'a script that begins with "#!"');
-    const reply = engine.evalWithArgs(Buffer.concat([PROLOGUE, script]), keys, args);
+    const reply = engine.evalWithArgs(Buffer.concat([PROLOGUE, script, EPILOGUE]), keys, args);
     if (reply === null || typeof reply !== 'object' || !('meta' in reply) || reply.meta === undefined) return reply;
+    for (const [feature, pattern] of Object.entries(LIMITS))
+      if (pattern.test(reply.err.toString())) refuseFeature(current.machine, feature);
     // An error names the script by its hash.
     return { ...reply, meta: { ...reply.meta, sha: createHash('sha1').update(script).digest('hex') } };
   }

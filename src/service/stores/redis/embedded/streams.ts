@@ -1,10 +1,22 @@
 // Corrections of commands on streams and consumer groups.
 import type { RedisStreamData, RedisValue } from 'js-redis-server/core';
-import { array, bulk, bytesOf, type Call, type Corrections, indexOfKeyword, integer, itemsOf, textOf } from './call.ts';
+import {
+  array,
+  bulk,
+  bytesOf,
+  type Call,
+  type Corrections,
+  ifKeyIsMissing,
+  indexOfKeyword,
+  integer,
+  itemsOf,
+  textOf,
+} from './call.ts';
 
 /** Approximate trimming removes only whole nodes of a stream, which have up to this many entries. */
 const NODE_ENTRIES = 100;
 const DEFAULT_TRIM_LIMIT = 100 * NODE_ENTRIES;
+const DEFAULT_CLAIM_COUNT = 100;
 
 type Group = RedisStreamData['groups'] extends Map<string, infer Value> ? Value : never;
 
@@ -46,9 +58,10 @@ function parseTrim({ args, run }: Call, start: number): { end: number; trim: () 
   return { end, trim };
 }
 
-function range({ name, args, context, run }: Call): RedisValue {
+function range({ library, name, args, context, run }: Call): RedisValue {
+  if (!args.slice(1, 3).every((id) => /^([-+]|\(?\d+(-\d+)?)$/.test(id))) throw new library.InvalidStreamIdError();
   const entries = run(name, ...args);
-  return args[4] === '0' && context.db.getType(bytesOf(args[0]!)) !== null ? { kind: 'null-array' } : entries;
+  return Number(args[4]) <= 0 && context.db.getType(bytesOf(args[0]!)) !== null ? { kind: 'null-array' } : entries;
 }
 
 export const STREAM_CORRECTIONS: Corrections = {
@@ -56,6 +69,7 @@ export const STREAM_CORRECTIONS: Corrections = {
     const { args, run } = call;
     const start = args[1]?.toLowerCase() === 'nomkstream' ? 2 : 1;
     const { end = start, trim } = /^(maxlen|minid)$/i.test(args[start]!) ? parseTrim(call, start) : {};
+    if (!/^(\*|\d+(-(\d+|\*))?)$/.test(args[end] ?? '*')) throw new call.library.InvalidStreamIdError();
     if (/^0(-0)?$/.test(args[end] ?? '')) throw new call.library.StreamIdNotGreaterThanZeroError();
     const id = run('xadd', ...args.slice(0, start), ...args.slice(end));
     trim?.();
@@ -96,13 +110,33 @@ export const STREAM_CORRECTIONS: Corrections = {
     return run(name, ...args);
   },
 
-  xautoclaim({ name, args, run }) {
-    return run(name, ...(args[4] === '-' ? args.with(4, '0') : args));
+  /** Deleted entries count towards COUNT, and at most ten times as many entries are examined. */
+  xautoclaim({ args: [key = '', group = '', consumer = '', minIdle = '', start = '', ...options], library, run }) {
+    const valid = /^-?\d+(?: justid| count [1-9]\d{0,8})*$/i;
+    if (!valid.test([minIdle, ...options].join(' '))) throw new library.RedisSyntaxError();
+    const countAt = indexOfKeyword(options, 'count');
+    const count = countAt < 0 ? DEFAULT_CLAIM_COUNT : Number(options[countAt + 1]);
+    const flags = indexOfKeyword(options, 'justid') < 0 ? [] : ['justid'];
+    const pending = itemsOf(run('xpending', key, group, start, '+', String(10 * count + 1)));
+    const ids = pending.map((entry) => textOf(itemsOf(entry)[0])!);
+    const claimed: RedisValue[] = [];
+    const deleted: RedisValue[] = [];
+    let examined = 0;
+    while (examined < Math.min(ids.length, 10 * count) && claimed.length + deleted.length < count) {
+      const id = ids[examined++]!;
+      if (itemsOf(run('xrange', key, id, id)).length === 0) deleted.push(bulk(id));
+      claimed.push(...itemsOf(run('xclaim', key, group, consumer, String(Math.max(0, Number(minIdle))), id, ...flags)));
+    }
+    return array([bulk(ids[examined] ?? '0-0'), array(claimed), array(deleted)]);
   },
 
-  xdel({ args: [key = ''], context, proceed }) {
-    return context.db.getType(bytesOf(key)) === null ? integer(0) : proceed();
+  xclaim({ args, proceed, refuse }) {
+    return args.slice(5).some((word) => /^(force|lastid)$/i.test(word))
+      ? refuse('XCLAIM with FORCE or LASTID')
+      : proceed();
   },
+
+  xdel: ifKeyIsMissing(integer(0)),
 
   xack(call) {
     const [key = '', group = ''] = call.args;
