@@ -1,4 +1,6 @@
 import { describe } from 'vitest';
 import { testRedisVerdicts } from '../helpers/stores/redis-verdicts.ts';
 
-describe('with the embedded Redis', () => testRedisVerdicts('embedded'));
+describe('with the embedded Redis', () => {
+  testRedisVerdicts('embedded');
+});

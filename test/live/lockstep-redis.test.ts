@@ -38,7 +38,9 @@ describe('Redis in lockstep', () => {
     expect(result).toMatch(/IOERR error or timeout connecting/);
   });
 
-  describe('is the default', () => testRedisVerdicts(''));
+  describe('is the default', () => {
+    testRedisVerdicts('');
+  });
 
   describe('commands', () => {
     let real: RedisEngine | undefined;

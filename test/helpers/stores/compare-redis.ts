@@ -89,7 +89,11 @@ function normalize(text: string, isMalformed: boolean): string {
   // Redis 7.0 prints a score with 17 digits, and later versions with the fewest that identify it.
   const [, mark = '', digits = ''] = /^(,?)(-?\d+(?:\.\d+)?(?:e[+-]\d+)?)$/.exec(text) ?? [];
   const isScore =
-    digits.includes('e') || (digits.includes('.') && digits === Number(digits).toPrecision(17).replace(/0+$/, ''));
+    digits.includes('e') ||
+    digits ===
+      Number(digits)
+        .toPrecision(17)
+        .replace(/(?<=\.\d+?)0+$/, '');
   return isScore ? mark + String(Number(digits)) : text;
 }
 

@@ -31,7 +31,8 @@ function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): 
 
 /** Accepts `Infinity`, which is how JavaScript clients send it, in the arguments that `isScore` selects. */
 function withInfinity(isScore: (at: number, args: readonly string[]) => boolean): Corrections[string] {
-  const shorten = (word: string): string => word.replace(/^(\(?[+-]?inf)inity$/i, '$1');
+  const shorten = (word: string): string =>
+    word.replace(/(?<=^\(?)([+-]?)inf(inity)?$/i, (_, sign) => (sign === '-' ? '-inf' : '+inf'));
   return ({ name, args, run }) => run(name, ...args.map((word, at) => (isScore(at, args) ? shorten(word) : word)));
 }
 
