@@ -40,6 +40,8 @@ export function realRedis(): RedisEngine {
       const settings = {
         ...{ port: '0', unixsocket: socket, dir: data, requirepass: password, save: '', 'jemalloc-bg-thread': 'no' },
         ...{ appendonly: onRecord ? 'yes' : 'no', appendfsync: 'no', 'auto-aof-rewrite-percentage': '0' },
+        // Otherwise the reply to FLUSHDB waits for a background thread in Redis 8, and that takes no turns.
+        'lazyfree-lazy-user-flush': 'yes',
       };
       const args = Object.entries(settings).flatMap(([name, value]) => [`--${name}`, value]);
       let file: number | undefined;

@@ -45,6 +45,7 @@ export interface Waiter<Client> {
   readonly id: string;
   /** Whether the key exists, with the type that the command reads. */
   readonly hasValue: () => boolean;
+  readonly canExpire: () => boolean;
   readonly unsubscribe: () => void;
 }
 
@@ -57,6 +58,11 @@ export class BlockedClients<Client> {
     return this.#waiters.has(client);
   }
 
+  /** Whether a consumer waits for a stream with a time to live, whose expiry ends the wait with an error. */
+  get awaitsExpiry(): boolean {
+    return [...this.#waiters.values()].flat().some(({ name, canExpire }) => name === 'xreadgroup' && canExpire());
+  }
+
   /** Returns false for a command that never blocks. */
   add(client: Client, db: RedisDatabase, name: string, rawArgs: readonly Buffer[]): boolean {
     const command = BLOCKING_COMMANDS[name];
@@ -67,6 +73,7 @@ export class BlockedClients<Client> {
       return {
         ...{ client, name, args: args.map(bytesOf), id: idOf(db, key) },
         hasValue: () => db.getType(key) === command.type,
+        canExpire: () => db.getExpiration(key).kind !== 'persistent',
         unsubscribe: db.subscribeKey(key, () => this.onChange(db, key)),
       };
     });

@@ -8,8 +8,8 @@ export interface Call {
   readonly name: string;
   readonly args: readonly string[];
   readonly nowMillis: number;
-  /** Executes the command as js-redis-server does. Only this can block or run a script. */
-  readonly proceed: () => Library.CommandExecutionResult;
+  /** Executes the command as js-redis-server does, by default with its own arguments. Only this can block or run a script. */
+  readonly proceed: (args?: readonly string[]) => Library.CommandExecutionResult;
   /** Executes any command as js-redis-server does, and throws its error. */
   readonly run: (name: string, ...args: readonly string[]) => Library.RedisValue;
   /** Ends the run, because the embedded engine lacks a feature. */

@@ -189,13 +189,16 @@ export class EventLoop {
     this.#outbox.push(() => client.peer.close());
   }
 
-  /** Keys expire when they are read. A sweep is only visible through keyspace notifications, so it runs only for them. */
+  /** Keys expire when they are read. A sweep runs only while a subscriber or a blocked client could notice it. */
   #scheduleSweep(): void {
-    if (this.#isSweepScheduled || this.#state.notifyKeyspaceEvents === '') return;
+    if (this.#isSweepScheduled || (this.#state.notifyKeyspaceEvents === '' && !this.#blocked.awaitsExpiry)) return;
     this.#isSweepScheduled = true;
     this.#machine.after(SWEEP_MICROS, () => {
       this.#isSweepScheduled = false;
-      this.#turn(() => this.#state.sweepExpired());
+      this.#turn(() => {
+        this.#state.sweepExpired();
+        return this.#serveBlocked();
+      });
     });
   }
 }

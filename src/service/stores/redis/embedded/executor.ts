@@ -42,7 +42,7 @@ export function correctedExecutor(
     name: string,
     args: readonly Buffer[],
   ): Library.CommandExecutionResult {
-    const proceed = (): Library.CommandExecutionResult => execute(context, name, args);
+    const proceed: Call['proceed'] = (texts) => execute(context, name, texts?.map(bytesOf) ?? args);
     const correct = CORRECTIONS[name];
     if (correct === undefined) return proceed();
     const result = correct({

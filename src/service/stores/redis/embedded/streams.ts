@@ -37,6 +37,12 @@ export function splitRead(name: string, args: readonly string[]): { options: str
   return { options: args.slice(0, start), streams };
 }
 
+/** A read with a negative COUNT has no limit, like one with 0. */
+function withoutNegativeCount(name: string, args: readonly string[]): readonly string[] {
+  const at = indexOfKeyword(splitRead(name, args).options, 'count', name === 'xreadgroup' ? 3 : 0) + 1;
+  return at > 0 && /^-\d+$/.test(args[at]!) ? args.with(at, '0') : args;
+}
+
 /** Reads the options of trimming that begin at `args[start]`. Returns the position after them, and how to apply them. */
 function parseTrim({ args, run }: Call, start: number): { end: number; trim: () => RedisValue } {
   const [key = ''] = args;
@@ -81,11 +87,14 @@ export const STREAM_CORRECTIONS: Corrections = {
     return end === call.args.length ? trim() : call.proceed();
   },
 
+  xread: ({ name, args, proceed }) => proceed(withoutNegativeCount(name, args)),
+
   /** Reading a pending entry again counts as a delivery. */
   xreadgroup(call) {
-    const { name, args, nowMillis } = call;
+    const { name, nowMillis } = call;
+    const args = withoutNegativeCount(name, call.args);
     const { streams } = splitRead(name, args);
-    if (streams.every(([, id]) => id === '>')) return call.proceed();
+    if (streams.every(([, id]) => id === '>')) return call.proceed(args);
     const reply = call.run(name, ...args);
     for (const [key, entries] of 'entries' in reply ? reply.entries : []) {
       if (streams.some(([other, id]) => other === textOf(key) && id === '>')) continue;
