@@ -124,7 +124,7 @@ const TOPICS: Readonly<Record<string, string>> = {
     zadd lex 0 $v & {zrangebylex|zlexcount|zremrangebylex} lex $lex $lex; pexpire $z $ms`,
   hashes: `{hset|hmset} $h $v $v [$v $v]; hsetnx $h $v $v; {hget|hdel|hexists|hstrlen} $h $v; hmget $h $v $v; hlen $h; hincrby $h $v $big
     hincrbyfloat $h $n $float; hincrbyfloat $h $v $float; ~{hgetall|hkeys|hvals} $h; pexpire $h $ms`,
-  streams: `xadd $x [nomkstream] [maxlen [=|~] $count|minid [=|~] $id] {*|*|$id|2-*} $v $v; xadd $x * $v $v; xlen $x; xdel $x $id
+  streams: `xadd $x [nomkstream] [maxlen [=|~] $n|minid [=|~] $id] {*|*|$id|2-*} $v $v; xadd $x * $v $v; xlen $x; xdel $x $id
     xrange $x $from $to [count $count]; xrevrange $x $to $from [count $n]; xtrim $x {maxlen [=|~] $count|minid [=|~] $id}
     xread [count $count] streams x w {$id|$} $id`,
   groups: `xgroup create $x $g {0|$} [mkstream]; xgroup create x g 0 mkstream & xadd x {1-1|2-1|3-0|5-5} $v $v; xadd $x {*|$id} $v $v
@@ -168,10 +168,12 @@ export function randomSequence(seed: number): Sequence {
     return text === template ? text : expand(text);
   }
 
+  const valueOf = (word: string): string =>
+    word === '$script' ? pick(SCRIPTS) : /^\$\w/.test(word) ? pick(VALUES[word.slice(1)]!.split(' ')) : word;
+  const wordsOf = (text: string): string[] => text.trim().split(/\s+/).map(valueOf);
+
   function commandOf(text: string): string[] {
-    const valueOf = (word: string): string =>
-      word === '$script' ? pick(SCRIPTS) : /^\$\w/.test(word) ? pick(VALUES[word.slice(1)]!.split(' ')) : word;
-    const words = text.trim().split(/\s+/).map(valueOf);
+    const words = wordsOf(text);
     if (!isMalformed || words.length < 3 || below(5) > 0) return words;
     // The second word stays, since it can be a subcommand or a script.
     return words.toSpliced(2 + below(words.length - 1), below(2), ...pick([[], [valueOf('$junk')]]));
@@ -187,7 +189,7 @@ export function randomSequence(seed: number): Sequence {
     if (dice < 25)
       return { kind: 'scan', command: pick(['scan', 'sscan', 'hscan', 'zscan']), size: pick([5, 40, 600]) };
     const text = expand(pick((dice < 50 ? KEYS : pick(topics)).split(/\s*[;\n]\s*/)));
-    if (text.startsWith('~')) return { kind: 'unordered', command: commandOf(text.slice(1)) };
+    if (text.startsWith('~')) return { kind: 'unordered', command: wordsOf(text.slice(1)) };
     if (text.startsWith('!'))
       return { kind: 'send', connection: ++lastConnection, commands: [commandOf(text.slice(1))] };
     if (text.startsWith('>')) return { kind: 'send', connection: subscriber, commands: [commandOf(text.slice(1))] };

@@ -29,6 +29,12 @@ function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): 
   return !isEmpty && Number(end) < -Number(textOf(run('strlen', key))) ? run(name, key, start, '0') : part;
 }
 
+/** Setting a bit to the value that it has does not affect those who watch the key. */
+function setbit({ args: [key = '', offset = '', bit], run, proceed }: Call): RedisValue | CommandExecutionResult {
+  const old = run('getbit', key, offset);
+  return textOf(old) === bit && Number(offset) < 8 * Number(textOf(run('strlen', key))) ? old : proceed();
+}
+
 /** Accepts `Infinity`, which is how JavaScript clients send it, in the arguments that `isScore` selects. */
 function withInfinity(isScore: (at: number, args: readonly string[]) => boolean): Corrections[string] {
   const shorten = (word: string): string =>
@@ -42,7 +48,7 @@ export const DATA_CORRECTIONS: Corrections = {
   ...{ sunionstore: store, sinterstore: store, sdiffstore: store },
   ...{ zunionstore: store, zinterstore: store, zdiffstore: store, zrangestore: store },
   ...{ rpoplpush: move, lmove: move, blmove: move },
-  ...{ getrange: getRange, substr: getRange },
+  ...{ getrange: getRange, substr: getRange, setbit },
   ...{ bitcount: ifKeyIsMissing(integer(0)), lindex: ifKeyIsMissing({ kind: 'null' }) },
   ...{ zrange: scoreRange, zrangebyscore: scoreRange, zrevrangebyscore: scoreRange },
   ...{ zcount: scoreRange, zremrangebyscore: scoreRange, zincrby: withInfinity((at) => at === 1) },

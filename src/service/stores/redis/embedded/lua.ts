@@ -26,16 +26,19 @@ const REDIS_PROPS = { replicate_commands: { returns: true } };
  */
 const PROLOGUE = Buffer.from(
   `local redis = (function(original)
-    local function exact(send)
+    local function exact(send, isProtected)
       return function(...)
         local args, count = {...}, select('#', ...)
         for i = 1, count do
           if type(args[i]) == 'number' then args[i] = string.format('%.17g', args[i]) end
+          if isProtected and type(args[i]) ~= 'string' then
+            return {err = 'ERR Lua redis lib command arguments must be strings or integers'}
+          end
         end
         return send(unpack(args, 1, count))
       end
     end
-    return setmetatable({call = exact(original.call), pcall = exact(original.pcall)}, {__index = original})
+    return setmetatable({call = exact(original.call), pcall = exact(original.pcall, true)}, {__index = original})
   end)(redis)
   local server = redis
   return ((function(...) `.replaceAll(/\s+/g, ' '),

@@ -140,9 +140,9 @@ export const STREAM_CORRECTIONS: Corrections = {
   },
 
   xclaim({ args, proceed, refuse }) {
-    return args.slice(5).some((word) => /^(force|lastid)$/i.test(word))
-      ? refuse('XCLAIM with FORCE or LASTID')
-      : proceed();
+    if (args.slice(4).some((word) => /^(force|lastid)$/i.test(word))) refuse('XCLAIM with FORCE or LASTID');
+    // Redis accepts an empty list of ids before the options. No entry has this id.
+    return proceed(args.toSpliced(4, 0, '0-0'));
   },
 
   xdel: ifKeyIsMissing(integer(0)),
