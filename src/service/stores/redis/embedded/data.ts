@@ -22,6 +22,15 @@ function move({ args: [source = '', destination], context: { db }, proceed }: Ca
   return result;
 }
 
+/** Moving a member within one set changes nothing. */
+function smove({
+  args: [source = '', destination, member = ''],
+  run,
+  proceed,
+}: Call): RedisValue | CommandExecutionResult {
+  return source === destination ? run('sismember', source, member) : proceed();
+}
+
 /** An end before the start of the string stands for its first byte. */
 function getRange({ name, args: [key = '', start = '', end = ''], run }: Call): RedisValue {
   const part = run(name, key, start, end);
@@ -47,7 +56,7 @@ const scoreRange = withInfinity((at) => at === 1 || at === 2);
 export const DATA_CORRECTIONS: Corrections = {
   ...{ sunionstore: store, sinterstore: store, sdiffstore: store },
   ...{ zunionstore: store, zinterstore: store, zdiffstore: store, zrangestore: store },
-  ...{ rpoplpush: move, lmove: move, blmove: move },
+  ...{ rpoplpush: move, lmove: move, blmove: move, smove },
   ...{ getrange: getRange, substr: getRange, setbit },
   ...{ bitcount: ifKeyIsMissing(integer(0)), lindex: ifKeyIsMissing({ kind: 'null' }) },
   ...{ zrange: scoreRange, zrangebyscore: scoreRange, zrevrangebyscore: scoreRange },

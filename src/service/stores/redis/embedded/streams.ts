@@ -141,8 +141,8 @@ export const STREAM_CORRECTIONS: Corrections = {
 
   xclaim({ args, proceed, refuse }) {
     if (args.slice(4).some((word) => /^(force|lastid)$/i.test(word))) refuse('XCLAIM with FORCE or LASTID');
-    // Redis accepts an empty list of ids before the options. No entry has this id.
-    return proceed(args.toSpliced(4, 0, '0-0'));
+    // Redis accepts a negative idle time, and an empty list of ids. No entry has the id 0-0.
+    return proceed(args.toSpliced(3, 1, args[3]!.replace(/^-\d+$/, '0'), '0-0'));
   },
 
   xdel: ifKeyIsMissing(integer(0)),
