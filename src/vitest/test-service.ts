@@ -6,6 +6,7 @@ import { describeVerdict } from '../claims/assert-holds.ts';
 import { describeSkipped } from '../claims/claim-result.ts';
 import { describeUnexpected } from '../claims/expected-verdict.ts';
 import { type ScoredRun, scoreRuns } from '../claims/scorecard.ts';
+import { noteLines } from '../reporters/text/scorecard.ts';
 import { loadCatalog } from '../search/catalog.ts';
 import { drawPlan } from '../search/draw-plan.ts';
 import { runPlan } from '../search/run-plan.ts';
@@ -45,8 +46,11 @@ async function checkService(path: string, [first, last]: readonly [number, numbe
     if (violated !== undefined && system!.expectedVerdict === 'violated') return [];
     if (violated !== undefined)
       throw new Error(
-        `seed ${seed}: ${violated.name} ${describeVerdict(violated.verdict)}\n` +
+        [
+          `seed ${seed}: ${violated.name} ${describeVerdict(violated.verdict)}`,
+          ...noteLines(result.claimResult.caveats),
           `reproduce: npx capcheck run ${shellWord(path)} --seed ${seed}`,
+        ].join('\n'),
       );
     runs.push(result);
   }

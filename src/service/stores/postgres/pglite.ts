@@ -7,8 +7,9 @@ import type { Machine } from '../../node-definition.ts';
 import { EPOCH_MICROS } from '../../process/machine.ts';
 import { type EmbeddedPackage, requireFrom } from '../embedded-package.ts';
 import { POSTGRES, type PostgresEngine, type Query } from './engine.ts';
-import { needsServer, SharedSession } from './shared-session.ts';
+import { SharedSession } from './shared-session.ts';
 import { type EmscriptenModule, takeSnapshot } from './snapshot.ts';
+import { needsServer, refuseUnsupported } from './unsupported.ts';
 import { rowsOf } from './wire.ts';
 
 const PGLITE: EmbeddedPackage = {
@@ -18,10 +19,6 @@ const PGLITE: EmbeddedPackage = {
     'Install PostgreSQL (apt-get install postgresql gcc), or this substitute, which cannot test races between ' +
     'transactions:\n  npm install --save-dev --save-exact @electric-sql/pglite@0.6.4',
 };
-
-const CAVEAT =
-  'Races between transactions were not tested: PGlite runs one transaction at a time. ' +
-  'To test them, install PostgreSQL (apt-get install postgresql gcc).';
 
 /** The extensions that a schema may create, by the names of their modules and libraries. */
 const EXTENSIONS = {
@@ -126,13 +123,15 @@ export async function embeddedPostgres(directory: string, setUp: (query: Query) 
   const greeting = Buffer.from(pglite.execProtocolRawSync(serialize.startup({ user: POSTGRES })));
   for (const library of ['plpgsql', 'dict_snowball', ...Object.values(EXTENSIONS)]) query(`load '${library}'`);
   query('select setseed(0)');
-  setUp(query);
+  setUp((sql) => {
+    refuseUnsupported(sql, 'schema');
+    return query(sql);
+  });
   environment.isSealed = true;
   const restore = takeSnapshot(module);
 
   return {
     name: `PGlite ${PGLITE.version}`,
-    caveats: [CAVEAT],
     reset() {
       environment.hasRefusedLibrary = false;
       restore();
