@@ -60,14 +60,19 @@ export function findInvalidValue(
   if (result === false && argument !== false && returnsNothing?.includes(f) === true)
     return invalid('result', result, `ok means that the ${f} took effect; record one that was refused as fail`);
   if (shape?.repeats?.(argument, result) === false)
-    return invalid('result', result, `it contradicts the argument of the ${f}, ${show(argument)}`);
+    return invalid(
+      'result',
+      result,
+      `it does not fit the argument ${show(argument)}${shape.result ? `; ${f} returns ${shape.result.expected}` : ''}`,
+    );
   return undefined;
 }
 
 function adviceOnKey(argument: unknown): string {
-  return isPair(argument) && isEmpty(argument[1])
-    ? 'if values are [key, value], use --independent (`independent`)'
-    : 'the name of an object belongs in the field "key"';
+  if (isPair(argument) && isEmpty(argument[1])) return 'if values are [key, value], use --independent (`independent`)';
+  return typeof argument === 'string'
+    ? 'record null, and the name of an object in the field "key"'
+    : 'record null if it does not affect the result';
 }
 
 function invalid(part: InvalidValue['part'], value: unknown, reason: string): InvalidValue {

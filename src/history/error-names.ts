@@ -1,10 +1,20 @@
 import { isPlainObject } from './canonical.ts';
 
 /** The fields of an error object that may identify it: `code`, `statusCode`, `ErrorType` … */
-const NAMING_FIELD = /(code|status|name|type|kind|reason|error|err|errno|message|msg|text)$/i;
+const NAMING_FIELD = /(code|status|name|type|kind|reason|errors?|err|errno|message|msg|text)$/i;
 
-/** An HTTP status at the start of a text, as in `404 Not Found` or `HTTP 412`. */
-const HTTP_STATUS = /^(?:HTTP |status )?([45]\d\d)\b\s*(.*)$/is;
+/** The texts of common clients that contain a code. Each group is a label. */
+const CODED_TEXTS: readonly RegExp[] = [
+  // `404 Not Found`, `HTTP 412`, and `Error 412: …` of Google's clients.
+  /^(?:HTTP |status |Error )?([45]\d\d)\b:?\s*([^:]*)/i,
+  // axios.
+  /^Request failed with status code (\d+)$/,
+  // boto.
+  /^An error occurred \((\w+)\)/,
+  // gRPC in Go, and in Node.
+  /^rpc error: code = (\w+) desc = (.*)/s,
+  /^\d+ ([A-Z_]+): (.*)/s,
+];
 
 /** SDKs wrap their errors a few times at most. The limit also ends a cycle of causes. */
 const MAX_DEPTH = 4;
@@ -13,13 +23,13 @@ const MAX_DEPTH = 4;
  * The labels by which the `error` of a completion can be selected, as they were recorded:
  *
  * - a number;
- * - a text, and each of its parts between colons, as in `etcdserver: key not found`;
+ * - a text, its part before a colon, and what follows a one-word prefix, as in `etcdserver: key not found`;
  * - those of the first item of a list, as in Jepsen's `[:key-does-not-exist "…"]`;
  * - those of the naming fields of an object and of the objects in it, as in `{ Error: { Code: 'NoSuchKey' } }`.
  */
 export function errorLabels(error: unknown, depth = 0): readonly string[] {
   if (typeof error === 'number' || typeof error === 'bigint') return [String(error)];
-  if (typeof error === 'string') return textLabels(error);
+  if (typeof error === 'string') return textLabels(error, 0);
   if (depth === MAX_DEPTH) return [];
   const parts: readonly unknown[] = Array.isArray(error)
     ? error.filter((item, i) => i === 0 || isPlainObject(item))
@@ -31,14 +41,16 @@ export function errorLabels(error: unknown, depth = 0): readonly string[] {
   return parts.flatMap((part) => errorLabels(part, depth + 1));
 }
 
-function textLabels(text: string): readonly string[] {
+function textLabels(text: string, depth: number): readonly string[] {
   // Jepsen's history.txt prints the texts of a list without quotes, so that the list can't always be parsed.
   const keyword = /^\[?:([^\s\]]+)/.exec(text)?.[1];
   if (keyword !== undefined) return [keyword];
-  const [first = '', ...others] = text.split(/(?<=.):\s+/s);
-  // A number after a colon is a detail, such as a key, and must not be taken for an error code.
-  const labels = [first, ...(HTTP_STATUS.exec(first)?.slice(1) ?? []), ...others.filter((part) => !/^\d+$/.test(part))];
-  return [...new Set([...labels, text])].filter((label) => label !== '');
+  const [, first = text, rest] = /^(.+?):\s+(.*)/s.exec(text) ?? [];
+  // A longer prefix is context, as in `lookup db1: not found`, and a number after a prefix is a detail such as a key.
+  const isPrefixed = rest !== undefined && /^[\w.]+$/.test(first) && !/^\d+$/.test(rest);
+  const inner = [...CODED_TEXTS.flatMap((coded) => coded.exec(text)?.slice(1) ?? []), ...(isPrefixed ? [rest] : [])];
+  const labels = depth < MAX_DEPTH ? inner.flatMap((part) => (part === text ? [] : textLabels(part, depth + 1))) : [];
+  return [...new Set([first, ...labels, text])].filter((label) => label !== '');
 }
 
 /** The {@link errorLabels} of an error, normalized by {@link errorName}. */
@@ -49,4 +61,9 @@ export function errorNames(error: unknown): readonly string[] {
 /** Drops case and word separators: `KeyNotFound` and `key not found` are the same name. */
 export function errorName(label: string): string {
   return label.replace(/(?<=.)[\s_-]+/g, '').toLowerCase();
+}
+
+/** Whether an error has one of these names. */
+export function isErrorAmong(error: unknown, names: readonly string[]): boolean {
+  return names.length > 0 && errorNames(error).some((own) => names.some((name) => errorName(name) === own));
 }

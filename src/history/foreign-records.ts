@@ -21,7 +21,7 @@ export interface Names {
  * and the result.
  */
 export const FIELDS: readonly string[] = [
-  ...['index', 'time', 'process', 'type', 'f', 'key', 'value', 'error', 'node'],
+  ...['index', 'time', 'process', 'type', 'f', 'key', 'value', 'error', 'node', 'final?'],
   ...['call', 'return', 'result'],
 ];
 

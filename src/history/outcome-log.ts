@@ -12,6 +12,8 @@ export interface Attempt {
   readonly process: number;
   /** The `node` of its invocation or completion, if either has one. */
   readonly node: string | undefined;
+  /** The name of its client, which stays the same when the client gets a new process after `info`. */
+  readonly client: string;
   readonly outcome: Outcome;
   /** The names of a `fail`'s error (see `errorNames`). */
   readonly errors: readonly string[];
@@ -29,6 +31,7 @@ export interface Attempt {
 interface Pending {
   f: string | undefined;
   node: string | undefined;
+  readonly client: string;
   index: number;
   from: number;
   fromNanos: number;
@@ -58,7 +61,7 @@ export class OutcomeLog {
   readonly #pending: Record<number, Pending> = {};
   readonly #tallies = new Map<string, PhaseTally>();
   readonly #outageNanos: number | undefined;
-  /** With `outageNanos`: the latest `ok` attempt of this phase, by operation and node, or by operation and process. */
+  /** With `outageNanos`: the latest `ok` attempt of this phase, by operation and node, or by operation and client. */
   readonly #streaks = new Map<string, Attempt>();
 
   /**
@@ -76,9 +79,9 @@ export class OutcomeLog {
   }
 
   push(operation: Operation): void {
-    const { index, time, process, type, f, error, node } = operation;
+    const { index, time, process, type, f, error, node, client } = operation;
     this.first ??= operation;
-    if (typeof process === 'number') this.pushRow(index, time, process, codeOfType(type), f, error, node);
+    if (typeof process === 'number') this.pushRow(index, time, process, codeOfType(type), f, client, error, node);
     else this.#advance(index, time);
     if (!isNemesis(process)) return;
     this.entries.push(operation);
@@ -86,18 +89,26 @@ export class OutcomeLog {
     this.#streaks.clear();
   }
 
-  /** `push` for an operation of a client that is not an object. `type` is the code of a type. */
+  /** `push` for an operation of a client that is not an object. `type` is the code of a type, and `client` the name or recorded number of the client. */
   pushRow(
     index: number,
     time: number,
     process: number,
     type: number,
     f: string,
+    client: unknown,
     error?: unknown,
     node?: unknown,
   ): void {
     this.#advance(index, time);
-    const pending = (this.#pending[process] ??= { f: undefined, node: undefined, index, from: 0, fromNanos: time });
+    const pending = (this.#pending[process] ??= {
+      f: undefined,
+      node: undefined,
+      client: typeof client === 'string' ? client : `client ${typeof client === 'number' ? client : process}`,
+      index,
+      from: 0,
+      fromNanos: time,
+    });
     if (typeof node === 'string' || typeof node === 'number') pending.node = String(node);
     if (type === INVOKE) {
       pending.f = f;
@@ -152,9 +163,9 @@ export class OutcomeLog {
   }
 
   #keep(attempt: Attempt): void {
-    const { f, node, process, outcome, from, to, toNanos } = attempt;
+    const { f, node, client, outcome, from, to, toNanos } = attempt;
     if (outcome === 'ok' && from === to) {
-      const key = `${f} ${node ?? process}`;
+      const key = `${f} ${node ?? client}`;
       const streak = this.#streaks.get(key);
       if (streak !== undefined && toNanos - streak.lastNanos <= this.#outageNanos!) {
         streak.count++;
@@ -167,13 +178,14 @@ export class OutcomeLog {
   }
 
   #attemptOf(pending: Pending, process: number, type: number, toNanos: number, errors: readonly string[]): Attempt {
-    const { f, node, index, from, fromNanos } = pending;
+    const { f, node, client, index, from, fromNanos } = pending;
     const outcome = type === OK ? 'ok' : type === FAIL ? 'fail' : 'info';
     return {
       f: f!,
       index,
       process,
       node,
+      client,
       outcome,
       errors,
       from,

@@ -131,7 +131,7 @@ export class RowReader implements UsualLines {
     const value = kind === 'null' ? 0 : isPlain ? builder.values.idOf(integer) : this.#values.id();
     builder.pushRow(index, process, scanner.type, f, value, key);
     const time = this.#intake.sequence.lastTime ?? index;
-    this.#outcomes?.pushRow(index, time, client, scanner.type, builder.fs.values[f] as string);
+    this.#outcomes?.pushRow(index, time, client, scanner.type, builder.fs.values[f] as string, scanner.process);
     return next;
   }
 }

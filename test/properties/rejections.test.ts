@@ -27,6 +27,7 @@ const truth: Partial<Record<SpecName, (error: string, state: unknown, argument: 
     const { value } = state as { value: unknown };
     return value === null || (error === 'mismatch' && value !== ((argument as Pair)[1] as Pair)[0]);
   },
+  'fifo-queue': (_, state) => (state as unknown[]).length === 0,
   'object-store': (_, state) => (state as Pair)[0] === 0,
   'versioned-key-value': (error, state, argument) =>
     error === 'absent' ? (state as Pair)[0] === 0 : (state as Pair)[0] !== (argument as Pair)[0],
@@ -51,12 +52,12 @@ test.each(subjects.filter(({ spec }) => spec in truth))(
       const history = new History(
         operations.map((operation) => {
           const isConditional = operation.f === 'cas' || operation.f === 'put-if-version';
-          const error = isConditional && random.chance(80) ? 'mismatch' : 'absent';
+          const error = name === 'fifo-queue' ? 'empty' : isConditional && random.chance(80) ? 'mismatch' : 'absent';
           return operation.type === 'fail' || operation.type === 'info' ? { ...operation, error } : operation;
         }),
       );
       const rejected = history.invocations
-        .filter(({ outcome }) => outcome === 'fail')
+        .filter(({ invoke, outcome }) => outcome === 'fail' && invoke.f !== 'enqueue')
         .map(({ invoke, completion }) => ({
           ...{ f: String(completion!['error']), argument: invoke.value, result: null, known: true },
           ...{ call: invoke.index, ret: completion!.index },

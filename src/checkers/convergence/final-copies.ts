@@ -6,6 +6,7 @@ import { HistoryError } from '../../history/history-error.ts';
 import type { History, Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
 import { countOf } from '../../text/plain-text.ts';
+import { cite } from '../../text/sentence.ts';
 import { type KeyOperations, readAccesses } from '../accesses.ts';
 import { isOfCore } from '../cluster/core.ts';
 import { finalPhaseStart } from '../cluster/final-phase.ts';
@@ -27,10 +28,13 @@ export const NO_FINAL_READS: FinalReads = { copies: [], assumed: [], hints: [] }
 
 /** The writes of a key that may have taken effect, in the order of their invocations. */
 interface Writes {
+  readonly key: unknown;
   readonly starts: number[];
   /** For each write, the latest end of those up to it. One of unknown outcome ends when its client gives up. */
   readonly ends: Operation[];
 }
+
+type ReadCopy = Copy & { readonly source: Invocation };
 
 /** Whether a read is final, given the end of the last write of its key. */
 type IsFinal = (read: Invocation, lastWrite: Operation | undefined) => boolean;
@@ -46,7 +50,7 @@ export function findFinalReads(
   const writesByKey = new Map<unknown, Writes>();
   for (const { key, operation } of accesses.writes) {
     if (operation.outcome === 'fail' || !isCovered(operation)) continue;
-    const writes = writesByKey.get(identityOf(key)) ?? { starts: [], ends: [] };
+    const writes = writesByKey.get(identityOf(key)) ?? { key, starts: [], ends: [] };
     const [end, latest] = [resultOf(operation), writes.ends.at(-1)];
     writes.starts.push(operation.invoke.index);
     writes.ends.push(latest !== undefined && latest.index > end.index ? latest : end);
@@ -56,7 +60,7 @@ export function findFinalReads(
   const reads = accesses.reads.filter(({ operation }) => isCovered(operation));
   const lastReads = new Map(reads.map((read) => [identityOf([read.key, read.operation.invoke.process]), read]));
   const copies = (stated === undefined ? [...lastReads.values()] : reads).flatMap(
-    ({ key, value, operation }): Copy[] => {
+    ({ key, value, operation }): ReadCopy[] => {
       const { starts, ends } = writesByKey.get(identityOf(key)) ?? { starts: [], ends: [] };
       const round = partitionPoint(0, starts.length, (i) => starts[i]! < resultOf(operation).index);
       const isQuiet = (ends[round - 1]?.index ?? -1) < operation.invoke.index;
@@ -66,35 +70,60 @@ export function findFinalReads(
   );
   const hasEffect =
     accesses.writes.some(({ operation }) => operation.outcome === 'ok') || copies.some(({ value }) => !isEmpty(value));
-  return { copies, ...evidenceOf(copies, writesByKey, hasEffect), hints: stated === undefined ? [HINT_ON_FINAL] : [] };
+  const { compared, untested } = coverageOf(copies, writesByKey);
+  const isRead = ({ invoke }: Invocation): boolean => Object.hasOwn(operations.reads, invoke.f);
+  const failed = history.invocations.filter(
+    (call) => isRead(call) && call.outcome !== 'ok' && isMarkedFinal(call),
+  ).length;
+  const keys = cite.list(untested.map(cite.key), MAX_LISTED).message;
+  const assumed = [
+    ...(untested.length > 0
+      ? [
+          `not checked, for lack of two final reads after the last update: ${untested.length === 1 ? 'key' : 'keys'} ${keys}`,
+        ]
+      : []),
+    ...(failed > 0 ? [`${countOf(failed, 'final read')} that did not succeed would have agreed`] : []),
+  ];
+  const whyVacuous = whyUntested(copies.length, compared, hasEffect);
+  return {
+    copies,
+    assumed,
+    ...(whyVacuous !== undefined && { whyVacuous }),
+    hints: stated === undefined ? [HINT_ON_FINAL] : [],
+  };
 }
 
-function evidenceOf(
-  copies: readonly Copy[],
+const MAX_LISTED = 5;
+
+function whyUntested(finalReads: number, comparedKeys: number, hasEffect: boolean): string | undefined {
+  if (finalReads === 0) return 'no final read succeeded while its key was not being updated';
+  if (comparedKeys === 0)
+    return 'no key had two final reads after its last update, by different clients or from different nodes';
+  return hasEffect ? undefined : 'no update succeeded, and every final read was empty';
+}
+
+/** Counts the keys that two replicas were asked for after the last write, and lists the other keys that were written. */
+function coverageOf(
+  copies: readonly ReadCopy[],
   writesByKey: ReadonlyMap<unknown, Writes>,
-  hasEffect: boolean,
-): Pick<FinalReads, 'whyVacuous' | 'assumed'> {
-  const rounds = groupBy(copies, ({ key, round }) => identityOf([key, round]));
-  const compared = [...rounds.values()].filter(({ length }) => length > 1);
-  const settled = new Set(
-    compared.flatMap(([copy]) =>
-      copy!.round === writesByKey.get(identityOf(copy!.key))?.starts.length ? [identityOf(copy!.key)] : [],
-    ),
-  );
-  const untested = writesByKey.size - settled.size;
-  const assumed =
-    untested === 0 ? [] : [`${countOf(untested, 'key')} without two final reads after the last update converged`];
-  if (copies.length === 0)
-    return { assumed, whyVacuous: 'no final read succeeded while its key was not being updated' };
-  if (compared.length === 0) return { assumed, whyVacuous: 'no key had two final reads' };
-  return hasEffect ? { assumed } : { assumed, whyVacuous: 'no update succeeded, and every final read was empty' };
+): { readonly compared: number; readonly untested: readonly unknown[] } {
+  const replicaOf = ({ source: { invoke, completion } }: ReadCopy): unknown => completion?.['node'] ?? invoke['node'];
+  const latest = copies.filter(({ key, round }) => round === (writesByKey.get(identityOf(key))?.starts.length ?? 0));
+  const compared = new Set<unknown>();
+  for (const [identity, reads] of groupBy(latest, ({ key }) => identityOf(key)))
+    if (new Set(reads.map((read) => identityOf(replicaOf(read) ?? [read.source.invoke.process]))).size > 1)
+      compared.add(identity);
+  const untested = [...writesByKey].flatMap(([identity, { key }]) => (compared.has(identity) ? [] : [key]));
+  return { compared: compared.size, untested };
 }
 
 /** Undefined if the history does not state which reads are final. */
 function statedFinal(history: History): IsFinal | undefined {
   const phase = finalPhaseStart(history);
   // A key that is written in the final phase has had no time to converge, so none of its reads count.
-  if (phase !== undefined) return (read, lastWrite) => (lastWrite?.index ?? -1) < phase && read.invoke.index > phase;
+  if (phase !== undefined)
+    return (read, lastWrite) =>
+      (lastWrite?.index ?? -1) < phase && read.invoke.index > phase && read.invoke['final?'] !== false;
   return hasFinalMarks(history.invocations) ? isMarkedFinal : undefined;
 }
 

@@ -1,5 +1,6 @@
 import { groupBy } from '../../group-by.ts';
 import { identityOf, sameValue } from '../../history/canonical.ts';
+import { isErrorAmong } from '../../history/error-names.ts';
 import type { Sentence } from '../../text/sentence.ts';
 import type { Findings } from '../findings.ts';
 import { belongsIn, groupRequests, hasContent, type Request } from './effect-requests.ts';
@@ -235,7 +236,7 @@ class Comparison {
     const { attempts } = seen.request;
     const { finalErrors = [] } = this.#effects;
     const refused = attempts.filter(
-      ({ operation }) => operation.outcome === 'fail' && finalErrors.some((one) => one === operation.completion?.error),
+      ({ operation }) => operation.outcome === 'fail' && isErrorAmong(operation.completion?.error, finalErrors),
     );
     if (refused.length === 0) return;
     const refusals = attempts

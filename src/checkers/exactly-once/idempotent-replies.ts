@@ -1,5 +1,6 @@
 import { groupBy } from '../../group-by.ts';
 import { canonicalText, identityOf, sameValue } from '../../history/canonical.ts';
+import { isErrorAmong } from '../../history/error-names.ts';
 import type { Invocation } from '../../history/history.ts';
 import { cite, type Sentence, sentence } from '../../text/sentence.ts';
 import { isFields } from '../../text/values.ts';
@@ -82,7 +83,7 @@ function compareAttempts(keys: Iterable<readonly Invocation[]>, finalErrors: rea
     for (const failure of failures) {
       const success = accepted?.get(parametersOf(failure))?.[0];
       if (success === undefined) exercised.mismatchesRefused++;
-      else if (finalErrors.some((error) => error === failure.completion?.error))
+      else if (isErrorAmong(failure.completion?.error, finalErrors))
         findings.add('refused-and-accepted', () => {
           return sentence`${failure} ${cite.outcome(failure)}, but ${success}, the same request, succeeded.`;
         });

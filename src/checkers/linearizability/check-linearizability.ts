@@ -171,7 +171,7 @@ function checkCalls(
     unchecked,
     orders,
     violations: checked.violations,
-    hints: checked.violations.length === 0 ? [] : hintsOn(columns, checked.violations, initial),
+    hints: checked.violations.length === 0 ? [] : hintsOn(columns, checked.violations, spec, initial),
     undecided: checked.undecided,
     fallbacks: checked.fallbacks,
   };
@@ -204,8 +204,9 @@ export function verdictOn(findings: LinearizabilityResult, options: Linearizabil
     return { verdict: 'unknown', exercised, reason: `${rest}${reason}` };
   }
   const vacuous = whyVacuous(spec, exercised, options, findings);
-  if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: vacuous };
   const warned = warnOfUnmatched(options, rejected, findings.otherErrors);
+  const unmatched = (warned.warnings ?? []).map(({ message }) => message);
+  if (vacuous !== undefined) return { verdict: 'vacuous', exercised, reason: [vacuous, ...unmatched].join('; ') };
   return { verdict: 'holds', exercised, certificate: { kind: 'linearization', orders }, ...searched, ...warned };
 }
 

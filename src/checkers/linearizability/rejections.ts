@@ -88,10 +88,10 @@ export function rejectionFinder(
   return (f, argument, labels) => {
     const error = labels.map((label) => byName.get(errorName(label))).find((one) => one !== undefined);
     if (error === undefined) return undefined;
-    const { operations = spec.operations } = spec.conditions![conditions[error]!]!;
+    const condition = spec.conditions![conditions[error]!]!;
     // A store may reject a malformed request with any error.
     const isValid = spec.shapes?.[f]?.argument?.fits(argument) !== false;
-    return operations.includes(f) && isValid ? error : undefined;
+    return spec.operations.includes(f) && isValid && condition.appliesTo?.(f, argument) !== false ? error : undefined;
   };
 }
 

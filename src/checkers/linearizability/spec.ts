@@ -98,23 +98,25 @@ export interface Spec<State = unknown> extends Signatures {
 export interface RejectionCondition<State = unknown> {
   /** Description for messages: `the key did not exist`. */
   readonly meaning: string;
-  /** The operations that can be rejected for this reason. Default: all. */
-  readonly operations?: readonly string[];
+  /** Whether a call can be rejected for this reason, as a conditional write can. Default: any call can. */
+  appliesTo?(f: string, argument: unknown): boolean;
   /** Whether a call of `f` with this argument may be rejected in `state`. `initial` is the state before the first call. */
   holds(state: State, argument: unknown, initial: State, f: string): boolean;
 }
 
 /**
- * The conditions that a key does not exist, and that it does. In a custom initial state both hold, since that may be a
- * stored value, or the default that the store returns for a missing key.
+ * The conditions that a key does not exist, and that it does.
+ *
+ * @param hasDefault whether a custom initial state may be the default value that the store returns for a missing key
  */
 export function existence<State>(
   isEmpty: (state: State) => boolean,
+  hasDefault = false,
 ): Record<'absent' | 'present', RejectionCondition<State>> {
   return {
     absent: {
       meaning: 'the key did not exist',
-      holds: (state, _, initial) => isEmpty(state) || sameValue(state, initial),
+      holds: (state, _, initial) => isEmpty(state) || (hasDefault && sameValue(state, initial)),
     },
     present: { meaning: 'the key existed', holds: (state) => !isEmpty(state) },
   };

@@ -47,10 +47,23 @@ function check(history: History, operations: KeyOperations, initial: InitialValu
   for (const read of found) {
     if (sameValue(read.value, initialValueOf(initial, read.key))) continue;
     const writer = writers.get(nameOf(read));
-    if (writer === undefined || !mayPrecede(writer, read.operation))
+    if (writer !== undefined && !mayPrecede(writer, read.operation))
+      findings.add('phantom-value', () => sentence`${describe(read)} before ${writer} began.`);
+    else if (writer === undefined)
       findings.add('phantom-value', () => sentence`${describe(read)}, but no client had written that value there.`);
     else if (writer.outcome === 'fail')
       findings.add('failed-value', () => sentence`${describe(read)}, although ${writer} failed.`);
+  }
+  for (const read of reads) {
+    const first = initialValueOf(initial, read.key);
+    if (read.value !== null || first === null) continue;
+    const deletion = writers.get(nameOf(read));
+    if (deletion !== undefined && deletion.outcome !== 'fail' && mayPrecede(deletion, read.operation)) continue;
+    findings.add(
+      'phantom-value',
+      () =>
+        sentence`${describe(read)}, although its initial value is ${cite.literal(first)} and no client had deleted it.`,
+    );
   }
   const exercised = { reads: new Set(found.map(({ operation }) => operation)).size, values: found.length };
   return verdictOf(findings.all(), exercised, found.length === 0 ? 'no read returned a value' : undefined);

@@ -116,14 +116,13 @@ function findLateness(
   const ofParts = (attempts: readonly Attempt[]): readonly Anomaly[] => {
     const late = byOperation(attempts).flatMap(([f, some]) => ofKind(f, some));
     if (late.length > 0) return late;
-    return [...groupBy(attempts, ({ node, process }) => node ?? process)].flatMap(([where, some]) =>
-      outageOf(
-        typeof where === 'string'
-          ? sentence`operation on ${cite.node(where)}`
-          : sentence`operation of ${cite.client(where)}`,
+    return [...groupBy(attempts, ({ node, client }) => node ?? client).values()].flatMap((some) => {
+      const { node, process } = some[0]!;
+      return outageOf(
+        node === undefined ? sentence`operation of ${cite.client(process)}` : sentence`operation on ${cite.node(node)}`,
         some,
-      ),
-    );
+      );
+    });
   };
   const ofAll = ofKind('operation', after.attempts, true);
   if (ofAll.length > 0) return { proven: ofAll, doubtful: [] };

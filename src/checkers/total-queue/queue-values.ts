@@ -1,3 +1,4 @@
+import { isErrorAmong } from '../../history/error-names.ts';
 import { HistoryError, show } from '../../history/history-error.ts';
 import type { Invocation } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.generated.ts';
@@ -38,7 +39,7 @@ export class Batches {
 /** Jepsen's queue tests record a dequeue that found nothing as a failure, with the reason as its error or value. */
 export function isEmptyQueue({ invoke, completion, outcome }: Invocation): boolean {
   const reason = completion?.error ?? completion?.value;
-  return invoke.f === 'dequeue' && outcome === 'fail' && (reason === 'empty' || reason === 'exhausted');
+  return invoke.f === 'dequeue' && outcome === 'fail' && isErrorAmong(reason, ['empty', 'exhausted']);
 }
 
 /** A drain that was interrupted, and recorded the items that it had received until then. */

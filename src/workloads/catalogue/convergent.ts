@@ -1,14 +1,15 @@
 import type { EntryAccessor, KeyOperations } from '../../checkers/accesses.ts';
 import { checkConvergence, convergence, type ConvergenceOptions } from '../../checkers/convergence/convergence.ts';
-import { unordered as asSet } from '../../checkers/convergence/copies.ts';
+import { describeDifference } from '../../checkers/convergence/difference.ts';
 import { validated } from '../../checkers/validated.ts';
 import { type Verdict, withAssumptions, withHints } from '../../checkers/verdict.ts';
+import { canonicalText, compareCanonically, isPlainObject } from '../../history/canonical.ts';
 import type { History } from '../../history/history.ts';
 import { checkOptions } from '../../unknown-name-error.ts';
 import type { Workload } from '../workload.ts';
 
 export interface ConvergentOptions {
-  /** Whether a list is a set, so that the order of its elements does not matter. Default: false. */
+  /** Whether a list is a set, so that the order of its elements does not matter. Lists inside a list keep theirs. Default: false. */
   readonly unordered?: boolean;
   /** Makes the reads final that begin this many microseconds after the last update and fault. Default: see `final?`. */
   readonly settleMicros?: number;
@@ -25,7 +26,7 @@ export function convergent(
 ): Workload<{ write(value: number): unknown; read(): unknown }> {
   checkOptions('convergent', options, { unordered: undefined, settleMicros: undefined });
   const { unordered = false, settleMicros } = options;
-  const settings = { ...(settleMicros !== undefined && { settleMicros }), ...(unordered && { normalize: asSet }) };
+  const settings = { ...(settleMicros !== undefined && { settleMicros }), ...(unordered && { normalize: withSets }) };
   const guarantee = { ...convergence(settings), check: (history: History) => check(history, settings) };
   return {
     name: 'convergence',
@@ -38,18 +39,33 @@ export function convergent(
   };
 }
 
+/** Sorts the lists in a value, except those inside another list, which are its elements. */
+function withSets(value: unknown): unknown {
+  if (Array.isArray(value))
+    return [...new Map(value.map((item) => [canonicalText(item), item])).values()].sort(compareCanonically);
+  return isPlainObject(value)
+    ? Object.fromEntries(Object.entries(value).map(([name, field]) => [name, withSets(field)]))
+    : value;
+}
+
 const wholeValue: EntryAccessor = ({ key = null, value }) => ({ key, value });
 
 function check(history: History, settings: ConvergenceOptions): Verdict {
   const updates = [...new Set(history.invocations.map(({ invoke }) => invoke.f))].filter((f) => !READS.includes(f));
   const accessors = (names: readonly string[]) => Object.fromEntries(names.map((f) => [f, wholeValue]));
   const operations: KeyOperations = { reads: accessors(READS), writes: accessors(updates) };
-  const verdict = checkConvergence(history, { ...settings, operations });
+  const { normalize = (value: unknown) => value } = settings;
+  // Sets are shown in one order, so that the first difference is a real one.
+  const describe: ConvergenceOptions['describe'] = (...copies) => {
+    const [first, other] = copies.map((copy) => ({ ...copy, value: normalize(copy.value) }));
+    return describeDifference(first!, other!);
+  };
+  const verdict = checkConvergence(history, { ...settings, operations, describe });
   if (verdict.verdict === 'vacuous' && history.of(...READS).length === 0)
     return { ...verdict, reason: 'the history has no read or get; name its reads with --rename NAME=read' };
   const isOrderOnly =
     verdict.verdict === 'violated' &&
-    checkConvergence(history, { ...settings, operations, normalize: asSet }).verdict !== 'violated';
+    checkConvergence(history, { ...settings, operations, normalize: withSets }).verdict !== 'violated';
   const hints = isOrderOnly
     ? ['the lists have the same elements; if they are sets, use --unordered (`unordered`)']
     : [];

@@ -13,6 +13,27 @@ describe('conditional writes', () => {
   const created = "write [0,'a'] → ['e1','a']";
   testCases([
     [
+      'an initial object is said to be absent',
+      `${objects} --initial ["e0","z"]`,
+      calls('read fails 404', "write ['e0','a'] → ['e1','a']"),
+      VIOLATED,
+      'impossible-rejection',
+    ],
+    [
+      'a write without a condition has no mismatch',
+      objects,
+      calls(created, "write [null,'b'] fails 412", "read → ['e1','a']"),
+      HOLDS,
+      'write failed with "412"',
+    ],
+    [
+      'a hint shows the initial state as a result',
+      '--spec versioned-register',
+      calls("read → [3,'a']"),
+      VIOLATED,
+      'if the initial state is not [0,null]',
+    ],
+    [
       'two writes replace one revision',
       '--spec versioned-register',
       lostUpdate('7', '12', '13'),
@@ -138,6 +159,26 @@ describe('errors', () => {
     matches('404', { name: 'S3Error', $metadata: { httpStatusCode: 404 } }),
     matches('404', 'HTTP 404 Not Found'),
     matches('key-not-found', 'etcdserver: key not found'),
+    matches('not-found', 'rpc error: code = NotFound desc = no such object'),
+    matches('not-found', '5 NOT_FOUND: no such object'),
+    matches('NoSuchKey', 'An error occurred (NoSuchKey) when calling the GetObject operation: gone'),
+    matches('404', 'googleapi: Error 404: No such object'),
+    matches('404', 'Request failed with status code 404'),
+    matches('404', { errors: [{ code: 404 }] }),
+    [
+      'the end of a network error is not a name',
+      '--spec register --rejection not-found=absent',
+      missing('dial tcp: lookup db1: not found'),
+      HOLDS,
+      'was not checked',
+    ],
+    [
+      'a queue is said to be empty',
+      '--spec fifo-queue --rejection empty=empty',
+      calls('enqueue 1', "dequeue fails {'code':'EMPTY'}", 'dequeue → 1'),
+      VIOLATED,
+      'the collection was empty',
+    ],
     [
       'a detail is not a code',
       '--spec register --rejection 20=absent',

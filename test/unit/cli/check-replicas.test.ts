@@ -34,6 +34,48 @@ describe('convergence', () => {
     ],
     ['reads without marks', convergence, calls(...edits, 'read → 1', '1: read → 2'), VIOLATED, 'no read is marked'],
     ['reads after a time', `${convergence} --settle 2s --time-unit ns`, timed, HOLDS, '2 final reads'],
+    [
+      'sets in a document',
+      `${convergence} --unordered`,
+      calls(...edits, ...finals("{'s':[1,2]}", "{'s':[2,1]}")),
+      HOLDS,
+      'holds',
+    ],
+    [
+      'pairs in a set',
+      `${convergence} --unordered`,
+      calls(...edits, ...finals('[[1,2]]', '[[2,1]]')),
+      VIOLATED,
+      'returned [[2,1]]',
+    ],
+    [
+      'long texts differ late',
+      convergence,
+      calls(...edits, ...finals(`{'t':['${'a'.repeat(90)}x']}`, `{'t':['${'a'.repeat(90)}y']}`)),
+      VIOLATED,
+      /at \.t\[0\], character 90: .*"…a{12}x".*"…a{12}y"/,
+    ],
+    [
+      'only an earlier round agrees',
+      convergence,
+      calls(...edits, ...finals('1', '1'), ...edits, 'read final → 2'),
+      VACUOUS,
+      'after its last update',
+    ],
+    [
+      'one client reads twice',
+      convergence,
+      calls(...edits, 'read final → 1', 'read final → 1'),
+      VACUOUS,
+      'by different clients',
+    ],
+    [
+      'a final read fails',
+      convergence,
+      calls(...edits, ...finals('1', '1'), "2: read final fails 'gone'"),
+      HOLDS,
+      '1 final read that did not succeed',
+    ],
     ['one final read', convergence, calls(...edits, 'read final → 1'), VACUOUS, 'no key had two final reads'],
     [
       'nothing was written',
@@ -71,6 +113,13 @@ describe('values that nobody wrote', () => {
       'failed-value',
     ],
     ['an invented value', '--max-staleness 0', calls('read → 7', ...later), VIOLATED, 'set it with --initial'],
+    [
+      'an initial value is missing',
+      '--max-staleness 0 --initial 7',
+      calls('read', ...later),
+      VIOLATED,
+      'no client had deleted it',
+    ],
     ['an initial value', '--max-staleness 0 --initial 7', calls('read → 7', ...later), HOLDS, 'holds'],
     ['an invented value in a session', '--sessions', calls('1: read → 7', ...later), VIOLATED, 'phantom-value'],
     [
@@ -90,6 +139,17 @@ describe('messages and payments', () => {
   const list = (process: number, mark: string, found: string): string =>
     `${process}: list-charges${mark} {'account':'a'} → ${found}`;
   testCases([
+    [
+      'a declined charge is listed',
+      '--workload payments',
+      calls(
+        charge.replace(/→.*/, "fails {'code':'card_declined'}"),
+        charge.replace(/→.*/, 'times out'),
+        list(1, ' final', listed),
+      ),
+      VIOLATED,
+      'failed',
+    ],
     [
       'a watch goes backwards',
       '--workload stream',
@@ -134,6 +194,21 @@ describe('messages and payments', () => {
       calls(charge, list(1, ' final', listed), list(2, '', '[]')),
       HOLDS,
       'exactly-once: holds',
+    ],
+  ]);
+});
+
+describe('recovery', () => {
+  const fault = ['start-partition', 'stop-partition'].map((f) => ({ process: 'nemesis', type: 'info', f }) as const);
+  const rounds = Array.from({ length: 5 }, () => calls('write 1', '1: write 2 times out')).flat();
+  const history = [...fault, ...rounds].map((one, i) => ({ time: i * 5e8, ...one }));
+  testCases([
+    [
+      'one client times out for good',
+      '--max-recovery 5s --time-unit ns',
+      history,
+      VIOLATED,
+      'no operation of client 1 succeeded',
     ],
   ]);
 });

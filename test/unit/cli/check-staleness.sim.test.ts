@@ -45,10 +45,17 @@ test.each([
   ['to and fro between overlapping writes', 1, ['1 invoke write 2', ...write(1), '1 ok write 2', ...reads(1, 2, 1)]],
   ['back after a timeout', 1, [...write(1), ...reads(1), '0 invoke read', '0 info read', ...reads(null)]],
   ['without a write of unknown outcome', 0, [...write(1), ...write(2, 'info'), ...reads(1)]],
-  ['of an initial 0 that is written later', 0, [...reads(0), ...write(1), ...reads(1), ...write(0), ...reads(0)]],
 ])('reads %s exit with %i', async (_, code, lines) => {
   for (const flags of [['--sessions'], ['--max-staleness', '0']])
     expect(await checkContent('h.jsonl', linesOf(...lines), ...flags)).toMatchObject({ code });
+});
+
+test('an initial 0 that is written later needs --initial', async () => {
+  const history = linesOf(...reads(0), ...write(1), ...reads(1), ...write(0), ...reads(0));
+  for (const flags of [['--sessions'], ['--max-staleness', '0']]) {
+    expect(await checkContent('h.jsonl', history, ...flags, '--initial', '0')).toMatchObject({ code: 0 });
+    expect((await checkContent('h.jsonl', history, ...flags)).out).toContain('set it with --initial');
+  }
 });
 
 test.each([

@@ -108,6 +108,13 @@ describe('values that a check would not read', () => {
       REFUSED,
       'acquire takes no argument',
     ],
+    [
+      'a count instead of a boolean',
+      '--spec set',
+      calls('add 5 → 1', 'add 5 → 1'),
+      REFUSED,
+      'add returns true or false',
+    ],
     ["Go's zero value is no argument", '--spec key-value', calls("put 'a'", "get '' → 'a'"), HOLDS, 'holds'],
     [
       'a lock that was not granted',
@@ -193,6 +200,34 @@ describe('ranges', () => {
       'did not find key',
     ],
     ['write skew on composite keys', level, concurrently(insertion(1), insertion(2)), VIOLATED, 'G2'],
+    [
+      'an initial key with a space',
+      `${level} --initial {"[1,\t3]":0}`,
+      calls("txn [['w',[1,2],5]]", scan('[1],[2]', '[[[1,2],5]]', 'null')),
+      REFUSED,
+      'write it as "[1,3]"',
+    ],
+    [
+      'a number as a string',
+      level,
+      calls(rows, "txn [['w','5','e']]", scan('4,9', '[]', 'null')),
+      REFUSED,
+      'cannot contain the key "5"',
+    ],
+    [
+      'a range returns its end',
+      level,
+      calls(rows, scan('2,3', "[[2,'b'],[3,'c']]", 'null')),
+      HOLDS,
+      'ranges include their end',
+    ],
+    [
+      'keys in the order of UTF-8',
+      level,
+      calls("txn [['w','\uff5e',1],['w','\u{10000}',2]]", scan('null,null', "[['\uff5e',1]]", '1')),
+      HOLDS,
+      'holds',
+    ],
     ['a limit', level, calls(rows, scan('1,9', "[[1,'a'],[2,'b']]", '2')), HOLDS, 'holds'],
     ['a gap within the limit', level, calls(rows, scan('1,9', "[[1,'a'],[3,'c']]", '2')), VIOLATED, 'key 2'],
     [
@@ -200,7 +235,7 @@ describe('ranges', () => {
       level,
       calls(rows, scan('1,9', "[[1,'a'],[2,'b'],[3,'c']]", '2')),
       VIOLATED,
-      /unexpected-row.*with the limit 2/,
+      /with the limit 2, which is one row too many/,
     ],
     ['a descending scan', level, calls(rows, scan('1,9', "[[3,'c']]", "{'limit':1,'reverse':true}")), HOLDS, 'holds'],
     ['bounds in descending order', level, calls(rows, scan('9,1', "[[3,'c']]", '1')), REFUSED, '"reverse": true'],
@@ -209,7 +244,7 @@ describe('ranges', () => {
       level,
       calls(rows, scan("'1','9'", '[]', 'null')),
       REFUSED,
-      'cannot contain any key',
+      'cannot contain the key 1',
     ],
   ]);
 });

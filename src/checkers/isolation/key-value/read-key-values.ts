@@ -4,10 +4,11 @@ import type { History } from '../../../history/history.ts';
 import { parseJson } from '../../../history/json/exact-json.ts';
 import { type InitialValues, nameOfKey } from '../../initial-values.ts';
 import { describeUncheckedResult, hasUncheckedResult } from '../../signatures.ts';
+import { withOtherType } from '../../values.ts';
 import { microOperations, SINGLE_SIGNATURES } from '../micro-operations.ts';
 import { TransactionsBuilder } from '../read-transactions.ts';
 import type { Transactions } from '../transactions.ts';
-import { fitsBounds, type Range } from './range.ts';
+import { fitsBounds, isWithin, type Range } from './range.ts';
 import { isSameRequest, keysOf, type KeyValueStep, perKey, rangeOf, showsEnd, validateStep } from './steps.ts';
 import { areComparable } from './values.ts';
 
@@ -42,7 +43,16 @@ export function readKeyValues(history: History, initial?: InitialValues): Transa
     builder.push(isBlank ? operation : { ...operation, key: undefined, value: perKey(own, { keys, includesEnd }) });
   });
   const transactions = builder.finish(hasRealTime);
-  return { ...transactions, assumed: [...new Set([...transactions.assumed, ...uncheckedResults(history, steps)])] };
+  return {
+    ...transactions,
+    assumed: [
+      ...new Set([
+        ...(includesEnd ? ['ranges include their end, since one returned it'] : []),
+        ...transactions.assumed,
+        ...uncheckedResults(history, steps),
+      ]),
+    ],
+  };
 }
 
 /** The assumptions about single operations, whose results the builder no longer sees. */
@@ -79,7 +89,9 @@ function withInitialKeys(
   const names = typeof initial === 'object' ? Object.keys(initial).filter((name) => !known.has(name)) : [];
   const keyNamed = (name: string): unknown => {
     const parsed = parseName(name);
-    return nameOfKey(parsed) === name && others.some((other) => areComparable(parsed, other)) ? parsed : name;
+    if (!others.some((other) => areComparable(parsed, other))) return name;
+    if (nameOfKey(parsed) === name) return parsed;
+    throw new HistoryError(`invalid key ${show(name)} in the initial values; write it as ${show(nameOfKey(parsed))}`);
   };
   return [...keys, ...names.map(keyNamed)];
 }
@@ -92,11 +104,14 @@ function parseName(name: string): unknown {
   }
 }
 
-/** A range whose bounds no key can be compared with would pass, whatever the store returned. */
+/** A range would pass without a key that its bounds cannot be compared with. That is right only for a key of another table. */
 function assertCoversKeys(range: Range, keys: readonly unknown[], operation: number): void {
-  if (keys.length === 0 || keys.some((key) => fitsBounds(key, range))) return;
+  const isMistyped = (key: unknown): boolean =>
+    !fitsBounds(key, range) && typeof key === 'string' && isWithin(withOtherType(key), range, false);
+  const outside = keys.some((key) => fitsBounds(key, range)) ? keys.find(isMistyped) : keys[0];
+  if (outside === undefined) return;
   throw new HistoryError(
-    `the range from ${show(range.from)} to ${show(range.to)} cannot contain any key of the history, such as ${show(keys[0])}; give its bounds the type of the keys`,
+    `the range from ${show(range.from)} to ${show(range.to)} cannot contain the key ${show(outside)}; give bounds and keys the same type`,
     { operation, field: 'value' },
   );
 }

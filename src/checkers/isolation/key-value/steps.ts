@@ -39,6 +39,8 @@ interface StepKind {
   readonly perKey: (step: KeyValueStep, isWritten: boolean, space: KeySpace) => readonly MicroOperation[];
 }
 
+const MISMATCH = sentence`which that row does not match`;
+
 const KINDS: Readonly<Record<string, StepKind>> = {
   r: {
     form: '["r", key, value]',
@@ -105,7 +107,9 @@ const KINDS: Readonly<Record<string, StepKind>> = {
       const query = (): Sentence =>
         sentence`a range query from ${cite.literal(range.from)} to ${cite.literal(range.to)}${limit}`;
       const isReached = reachedBy(range, keysOf(step));
-      const found = resultsOf(step[3], query, ([key]) => isWithin(key, range, true) && isReached(key));
+      const found = resultsOf(step[3], query, ([key]) =>
+        !isWithin(key, range, true) ? MISMATCH : isReached(key) ? undefined : sentence`which is one row too many`,
+      );
       const covered = keys.filter(
         (key) => found.has(identityOf(key)) || (isWithin(key, range, includesEnd) && isReached(key)),
       );
@@ -119,7 +123,7 @@ const KINDS: Readonly<Record<string, StepKind>> = {
     perKey: ([, predicate, rows], _isWritten, { keys }) => {
       const query = (): Sentence => sentence`a query for ${cite.literal(predicate)}`;
       const isMatch = (value: unknown): boolean => matches(value, predicate as Predicate);
-      const found = resultsOf(rows, query, ([, value]) => isMatch(value));
+      const found = resultsOf(rows, query, ([, value]) => (isMatch(value) ? undefined : MISMATCH));
       const other = new Condition(
         (key) => sentence`did not find ${key} in ${query()}`,
         (value) => !isMatch(value),
@@ -143,7 +147,7 @@ function areRows(rows: unknown): rows is readonly Row[] | null | undefined {
 function resultsOf(
   rows: unknown,
   query: () => Sentence,
-  isRequested: (row: Row) => boolean,
+  whyUnexpected: (row: Row) => Sentence | undefined,
 ): ReadonlyMap<unknown, unknown> {
   const results = new Map<unknown, unknown>();
   for (const [identity, alike] of groupBy((rows ?? []) as readonly Row[], ([key]) => identityOf(key))) {
@@ -157,13 +161,13 @@ function resultsOf(
             sentence`got ${cite.count(alike.length, 'row')} for ${key} from ${query()}, with the values ${values()}`,
         ),
       );
-    else if (isRequested(alike[0]!)) results.set(identity, alike[0]![1]);
+    else if (whyUnexpected(alike[0]!) === undefined) results.set(identity, alike[0]![1]);
     else
       results.set(
         identity,
         new InvalidRow(
           'unexpected-row',
-          (key) => sentence`got ${key} with the value ${values()} from ${query()}, which that row does not match`,
+          (key) => sentence`got ${key} with the value ${values()} from ${query()}, ${whyUnexpected(alike[0]!)!}`,
         ),
       );
   }

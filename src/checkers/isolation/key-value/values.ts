@@ -112,10 +112,13 @@ export function compare(a: unknown, b: unknown): number {
     const orders = a.slice(0, b.length).map((item, i) => compare(item, b[i]));
     return orders.find((order) => order !== 0) ?? a.length - b.length;
   }
-  const areNumbers = isNumeric(a) && isNumeric(b);
-  if (!areNumbers && (typeof a !== 'string' || typeof b !== 'string')) return Number.NaN;
+  if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : a > b ? 1 : 0;
+  if (typeof a !== 'string' || typeof b !== 'string') return Number.NaN;
   if (a === b) return 0;
-  return a < b ? -1 : 1;
+  // Stores sort by the bytes of UTF-8, which is the order of code points. JavaScript's own order is that of UTF-16.
+  let i = 0;
+  while (a[i] === b[i]) i++;
+  return (a.codePointAt(i) ?? -1) - (b.codePointAt(i) ?? -1);
 }
 
 /** Whether {@link compare} orders two values. */

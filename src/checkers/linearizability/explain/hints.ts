@@ -9,14 +9,19 @@ import { INDEPENDENT_HINT, looksIndependent } from '../advice.ts';
 import type { Rejections } from '../certificate.ts';
 import { rejectedName } from '../rejections.ts';
 import type { Call, Spec } from '../spec.ts';
-import { citeState } from './cite-call.ts';
+import { citeStates } from './cite-call.ts';
 import type { FoundViolation } from './counterexample.ts';
 
 /** Each violation takes a scan of the history, and an error in the options shows in most of them. */
 const MAX_EXAMINED = 50;
 
 /** Hints at errors in the history or the options that would explain the violations of a correct store. */
-export function hintsOn(columns: Columns, violations: readonly FoundViolation[], initial: unknown): readonly string[] {
+export function hintsOn(
+  columns: Columns,
+  violations: readonly FoundViolation[],
+  spec: Spec,
+  initial: unknown,
+): readonly string[] {
   if (violations.length === 0) return [];
   const firstOf = (hintOn: (violation: FoundViolation) => string | undefined): string | undefined =>
     violations
@@ -26,7 +31,7 @@ export function hintsOn(columns: Columns, violations: readonly FoundViolation[],
     ? INDEPENDENT_HINT
     : (gapHint(columns) ??
       firstOf((violation) => typeHint(columns, violation)) ??
-      firstOf((violation) => initialHint(columns, violation, initial)));
+      firstOf((violation) => initialHint(columns, violation, citeStates(spec, [initial]).message)));
   const isAborted = violations.some(({ anomaly }) => anomaly.kind === 'aborted-read');
   return [...(hint === undefined ? [] : [hint]), ...(isAborted ? [HINT_ON_FAIL] : [])];
 }
@@ -87,7 +92,7 @@ function textsOf(value: unknown): readonly string[] {
  * For a read before any successful update, of a value that no earlier update explains, if no other read of an initial
  * state contradicts it. Otherwise the hint would hide a violation, or lead to another.
  */
-function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initial: unknown): string | undefined {
+function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initial: string): string | undefined {
   const [read] = core?.operations ?? [];
   const isAlone = anomaly.operations.length === (anomaly.kind === 'future-read' ? 2 : 1);
   if (read === undefined || core!.begin >= 0 || !isAlone) return undefined;
@@ -108,5 +113,6 @@ function initialHint(columns: Columns, { anomaly, core }: FoundViolation, initia
   const option = isState
     ? `--initial ${typeof state === 'string' ? shellWord(stringifyJson(state)) : stringifyJson(state)}`
     : '--initial';
-  return `this was read before any update succeeded: if the initial state is not ${citeState(initial).message}, set it with ${option} (\`initial\`)`;
+  const what = isRead(read.call) || f === 'cas' ? 'this was read' : 'this happened';
+  return `${what} before any update succeeded: if the initial state is not ${initial}, set it with ${option} (\`initial\`)`;
 }

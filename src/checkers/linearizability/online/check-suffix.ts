@@ -5,7 +5,7 @@ import { cite, type Sentence, sentence, sentenceOf } from '../../../text/sentenc
 import type { Anomaly, Verdict, Violated } from '../../verdict.ts';
 import type { Core } from '../certificate.ts';
 import { checkLinearizability } from '../check-linearizability.ts';
-import { citeState, describeCall, onKey } from '../explain/cite-call.ts';
+import { citeStates, describeCall, onKey } from '../explain/cite-call.ts';
 import type { RejectionCondition, Spec } from '../spec.ts';
 import type { ObjectRules, OnlineOptions } from './object-rules.ts';
 import type { Cut, TrackedCall } from './tracked-call.ts';
@@ -87,7 +87,7 @@ function afterCut(anomaly: Anomaly, key: unknown, cut: Cut, calls: readonly Trac
   const failing = calls.find(({ invocation }) => invocation.completion?.index === occurrences[0]);
   if (!kind.startsWith('thin-air') || failing === undefined)
     return { ...anomaly, ...reworded(anomaly), ...(steps && { steps: steps.map(reworded) }) };
-  const text = sentence`${citeCall(failing, spec)} saw a value that is stale or was never written: the earlier operations left the state ${citeState(cut.state)}, and no operation since has written that value`;
+  const text = sentence`${citeCall(failing, spec)} saw a value that is stale or was never written: the earlier operations left the state ${citeStates(spec, [cut.state])}, and no operation since has written that value`;
   return { kind: 'non-linearizable', ...onKey(key, text), occurrences };
 }
 

@@ -5,7 +5,15 @@ import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkFifoQueue } from '../fast/fifo-queue.ts';
 import { checkPriorityQueue, priorityOf } from '../fast/priority-queue.ts';
 import { checkStack } from '../fast/stack.ts';
-import { type Call, exceptFor, listAtFirst, type SeparateValues, something, type Spec } from '../spec.ts';
+import {
+  type Call,
+  exceptFor,
+  listAtFirst,
+  type RejectionCondition,
+  type SeparateValues,
+  something,
+  type Spec,
+} from '../spec.ts';
 
 type Items = readonly unknown[];
 
@@ -20,6 +28,14 @@ const items: SeparateValues = {
     return known && result !== null ? [result] : [];
   },
   without: () => undefined,
+};
+
+const conditions: Readonly<Record<string, RejectionCondition<Items>>> = {
+  empty: {
+    meaning: 'the collection was empty',
+    appliesTo: (f) => !INSERTIONS.has(f),
+    holds: ({ length }) => length === 0,
+  },
 };
 
 const item = something('an item other than null, which means that the collection is empty');
@@ -39,6 +55,7 @@ const withPriority: Shape = {
 export const fifoQueue: Spec<Items> = {
   name: 'fifo-queue',
   operations: ['enqueue', 'dequeue'],
+  conditions,
   takesNothing: ['dequeue', 'drain'],
   returnsNothing: ['enqueue'],
   repeating: { drain: 'dequeue' },
@@ -56,6 +73,7 @@ export const fifoQueue: Spec<Items> = {
 export const stack: Spec<Items> = {
   name: 'stack',
   operations: ['push', 'pop'],
+  conditions,
   takesNothing: ['pop'],
   returnsNothing: ['push'],
   changesNothing: foundNothing,
@@ -76,6 +94,7 @@ export const stack: Spec<Items> = {
 export const priorityQueue: Spec<Items> = {
   name: 'priority-queue',
   operations: ['insert', 'delete-min'],
+  conditions,
   takesNothing: ['delete-min'],
   returnsNothing: ['insert'],
   changesNothing: foundNothing,
@@ -97,6 +116,7 @@ export const priorityQueue: Spec<Items> = {
 export const bag: Spec<Items> = {
   name: 'bag',
   operations: ['add', 'take'],
+  conditions,
   takesNothing: ['take'],
   returnsNothing: ['add'],
   changesNothing: foundNothing,

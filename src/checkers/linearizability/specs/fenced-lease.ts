@@ -29,6 +29,8 @@ export const fencedLease: Spec<Tokens> = {
     of: ({ f, argument, result, known }: Call) => (f !== 'acquire' ? [argument] : known ? [result] : []),
     without: () => undefined,
   },
+  describeState: ({ granted, seen }) =>
+    `{last token issued: ${granted.at(-1) ?? 'none'}, highest used: ${seen === 0 ? 'none' : seen}}`,
   fast: checkFencedLease,
   step(state: Tokens, { f, argument, result, known }: Call): readonly Tokens[] {
     const { granted, seen } = state;

@@ -10,7 +10,7 @@ import { type Call, exceptFor, existence, type SeparateValues, type Spec } from 
 export const keyValue: Spec = {
   name: 'key-value',
   operations: ['get', 'put', 'append', 'delete'],
-  conditions: existence((value) => value === null),
+  conditions: existence((value) => value === null, true),
   readOnly: ['get'],
   overwriting: ['put', 'delete'],
   takesNothing: ['get', 'delete'],

@@ -12,5 +12,6 @@ export const mutex: Spec<boolean> = {
     expected: 'true (held) or false (free)',
     from: (given) => (typeof given === 'boolean' ? given : undefined),
   },
+  describeState: (isHeld) => (isHeld ? 'held' : 'free'),
   step: (isHeld: boolean, { f }: Call) => (isHeld === (f === 'release') ? [!isHeld] : []),
 };

@@ -9,9 +9,9 @@ type Entry = readonly [version: unknown, value: unknown];
 
 const ABSENT: Entry = [0, null];
 
-/** `*` is HTTP's wildcard, whose meaning depends on the header. */
+/** `*` is HTTP's wildcard, whose meaning depends on the header, and `"0"` would be taken for a version. */
 const isVersion = (value: unknown): boolean =>
-  (typeof value === 'string' && value !== '*') || (isInteger(value) && value !== 0);
+  (typeof value === 'string' && value !== '*' && value !== '0') || (isInteger(value) && value !== 0);
 const isPair = (value: unknown): value is Entry => Array.isArray(value) && value.length === 2;
 
 const stored: Shape = {
@@ -35,9 +35,8 @@ export const objectStore: Spec<Entry> = {
     ...existence<Entry>(([version]) => version === 0),
     mismatch: {
       meaning: 'the object did not have the expected version',
-      operations: ['write', 'delete'],
-      // An update without a condition was refused for some other reason.
-      holds: ([version], argument, _initial, f) => expectedBy(f, argument) !== version || version === null,
+      appliesTo: (f, argument) => f !== 'read' && expectedBy(f, argument) !== null,
+      holds: ([version], argument, _initial, f) => expectedBy(f, argument) !== version,
     },
   },
   takesNothing: ['read'],
@@ -49,7 +48,8 @@ export const objectStore: Spec<Entry> = {
     },
     write: {
       argument: {
-        expected: '[expected, value]; expected is a version, 0 for an object that must not exist, or null for any',
+        expected:
+          '[expected, value]; expected is a version, the number 0 for an object that must not exist, or null for any',
         fits: (value) => isPair(value) && (value[0] === null || value[0] === 0 || isVersion(value[0])),
       },
       result: stored,

@@ -24,7 +24,7 @@ const registerValues: SeparateValues = {
 export const register: Spec = {
   name: 'register',
   operations: ['read', 'write'],
-  conditions: existence((value) => value === null),
+  conditions: existence((value) => value === null, true),
   readOnly: ['read'],
   overwriting: ['write'],
   takesNothing: ['read'],
@@ -44,12 +44,12 @@ export const casRegister: Spec = {
     ...register.conditions,
     mismatch: {
       meaning: 'the key did not hold the expected value',
-      operations: ['cas'],
+      appliesTo: (f) => f === 'cas',
       holds: (state, argument) => !sameValue(state, (argument as readonly unknown[])[0]),
     },
     'absent-or-mismatch': {
       meaning: 'the key did not exist or did not hold the expected value',
-      operations: ['cas'],
+      appliesTo: (f) => f === 'cas',
       holds: (state, argument) => state === null || !sameValue(state, (argument as readonly unknown[])[0]),
     },
   },

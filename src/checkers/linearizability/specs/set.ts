@@ -1,4 +1,5 @@
 import { canonicalText, sameValue } from '../../../history/canonical.ts';
+import type { CallShape } from '../../signatures.ts';
 import { fromEmpty } from '../fast/fast-checker.ts';
 import { checkSet } from '../fast/set.ts';
 import { type Call, listOf, type Spec } from '../spec.ts';
@@ -7,8 +8,14 @@ type Items = readonly unknown[];
 
 const readOnly: readonly string[] = ['contains', 'read'];
 
+/** Redis counts the changed items instead, and a count could not be told from a repeated argument. */
+const CHANGE: CallShape = {
+  result: { expected: 'true or false for whether the set changed, null, or its argument', fits: () => true },
+  repeats: (argument, result) => result === null || typeof result === 'boolean' || sameValue(argument, result),
+};
+
 /**
- * A set. `add item` and `remove item` return whether they changed it (any other result is ignored), `contains item`
+ * A set. `add item` and `remove item` may return whether they changed it, `contains item`
  * returns whether the item is in the set, `read` returns all items in any order.
  */
 export const set: Spec<Items> = {
@@ -20,6 +27,8 @@ export const set: Spec<Items> = {
   minCallsToFail: ({ f, result }) => (readOnly.includes(f) || typeof result === 'boolean' ? 1 : Infinity),
   initial: [],
   shapes: {
+    add: CHANGE,
+    remove: CHANGE,
     contains: { result: { expected: 'true or false', fits: (value) => typeof value === 'boolean' } },
     read: { result: listOf('a list of items') },
   },

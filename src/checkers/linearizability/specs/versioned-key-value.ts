@@ -14,10 +14,10 @@ export const versionedKeyValue: Spec<Entry> = {
   name: 'versioned-key-value',
   operations: ['get', 'put-if-version'],
   conditions: {
-    ...existence<Entry>((state) => sameValue(state, [0, null])),
+    ...existence<Entry>(([version]) => version === 0),
     mismatch: {
       meaning: 'the key did not have the expected version',
-      operations: ['put-if-version'],
+      appliesTo: (f) => f === 'put-if-version',
       holds: ([version], argument) => version !== (argument as Entry)[0],
     },
   },

@@ -60,10 +60,10 @@ export const versionedRegister: Spec<Versioned> = {
   name: 'versioned-register',
   operations: ['read', 'write', 'cas', 'delete'],
   conditions: {
-    ...existence<Versioned>(({ version, value }) => version === 0 && value === null),
+    ...existence<Versioned>(({ version }) => version === 0),
     mismatch: {
       meaning: 'the key did not have the expected version or value',
-      operations: ['write', 'cas', 'delete'],
+      appliesTo: (f, argument) => f === 'cas' || expectedBy({ f, argument }) !== null,
       holds: (state, argument, _initial, f) => mayBeRefused(state, { f, argument }),
     },
   },
@@ -130,11 +130,9 @@ function withVersion(state: Versioned, version: Integer | null): Versioned | und
 
 function mayBeRefused({ version, value }: Versioned, request: Request): boolean {
   const expected = expectedBy(request);
-  const isOtherVersion = expected !== null && expected !== version;
+  if (expected !== null && expected !== version) return true;
   // etcd refuses every comparison with the value of an absent key, also that with null.
-  if (request.f === 'cas') return isOtherVersion || value === null || !sameValue(value, exchangeOf(request)[0]);
-  // An update without a condition was refused for some other reason.
-  return isOtherVersion || expected === null;
+  return request.f === 'cas' && (value === null || !sameValue(value, exchangeOf(request)[0]));
 }
 
 /** The version that an update requires; null if there is none. */

@@ -100,7 +100,9 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
   for (const sentence of said) sentences.add(sentence);
 
   test('has no sentence with an object, or with something undefined', () => {
-    expect(said.filter((sentence) => /\{|\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
+    // The values of a broken invariant are the exception: they are shown as they were given.
+    const prose = said.map((sentence) => sentence.replace(/(broke the invariant "[^"]*") with \{.*?\} \(/g, '$1 ('));
+    expect(prose.filter((sentence) => /\{|\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
   });
 
   test('has no garbled headline, step or anomaly', () => {
