@@ -202,7 +202,7 @@ describe('ranges', () => {
     ['write skew on composite keys', level, concurrently(insertion(1), insertion(2)), VIOLATED, 'G2'],
     [
       'an initial key with a space',
-      `${level} --initial {"[1,\t3]":0}`,
+      `${level} --initial {"[1,\\u00203]":0}`,
       calls("txn [['w',[1,2],5]]", scan('[1],[2]', '[[[1,2],5]]', 'null')),
       REFUSED,
       'write it as "[1,3]"',

@@ -46,5 +46,7 @@ test.each([
   "0 charge {'idempotencyKey':null,'account':'a','amount':5}",
   "0 charge {'idempotencyKey':'k','account':'a','amount':'5'}",
 ])('%s is refused', (text) => {
-  expect(() => verdictsOn(payments(), text)).toThrow(/^operation \d, field "value": invalid value .*: [\w-]+ (takes|returns) /);
+  expect(() => verdictsOn(payments(), text)).toThrow(
+    /^operation \d, field "value": invalid value .*: [\w-]+ (takes|returns) /,
+  );
 });

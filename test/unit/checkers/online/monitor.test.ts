@@ -85,7 +85,7 @@ describe('after older operations were released', () => {
       ...call('acquire', null),
     ];
     const { verdict } = monitorAll(linearizable({ spec: 'mutex' }), historyOf(...lines).operations, { window: 2 });
-    expect(messagesOf(verdict)).toContain('after the earlier operations, the state is true');
+    expect(messagesOf(verdict)).toContain('after the earlier operations, the state is held');
   });
 
   test('an item that is dequeued again is not said to be invented', () => {

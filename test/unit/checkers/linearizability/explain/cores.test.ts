@@ -97,7 +97,7 @@ describe('a counterexample is minimal', () => {
     // The release of client 2 let client 3 in, so nobody let client 4 in.
     expect(core).toMatchObject({ configurations: [{ state: true, done: [13] }], operations: [{ index: 17 }] });
     expect(verdict.anomalies[0].steps?.map((step) => step.message)).toEqual([
-      "after client 3's acquire (operation 15) and all earlier operations, the state can only be true",
+      "after client 3's acquire (operation 15) and all earlier operations, the state can only be held",
       "client 4's acquire (operation 17) is impossible in that state",
       "client 2's release (operation 13) is still pending, but must already have taken effect",
     ]);

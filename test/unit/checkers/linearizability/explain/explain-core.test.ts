@@ -28,8 +28,8 @@ describe('describes a call that is still pending when another cannot be explaine
     const lines = ['0 invoke acquire', '0 info acquire', ...acquired(1), ...acquired(2)];
     expect(explained('mutex', lines)).toEqual([
       "client 2's acquire (operation 4) was granted, although client 1's acquire (operation 2) still held the lock",
-      'initially the state is false',
-      "after client 1's acquire (operation 2), the state is true",
+      'initially the state is free',
+      "after client 1's acquire (operation 2), the state is held",
       "client 2's acquire (operation 4) is impossible in that state",
       "client 0's acquire of unknown outcome (operation 0) may take effect at any time, but is impossible here too",
     ]);
@@ -40,9 +40,9 @@ describe('describes a call that is still pending when another cannot be explaine
     const lines = ['0 invoke release', ...acquired(1), ...acquired(2), ...acquired(3), '0 ok release'];
     // Client 2 can have the lock only after the one release that there is.
     expect(explained('mutex', lines).slice(1)).toEqual([
-      'initially the state is false',
-      "after client 1's acquire (operation 1), the state is true",
-      "after client 2's acquire (operation 3), the state is true",
+      'initially the state is free',
+      "after client 1's acquire (operation 1), the state is held",
+      "after client 2's acquire (operation 3), the state is held",
       "client 3's acquire (operation 5) is impossible in that state",
       "client 0's release (operation 0) may take effect at any time, but must already have taken effect",
     ]);
