@@ -11,7 +11,7 @@ import {
 } from './signatures.ts';
 import { type Verdict, withAssumptions } from './verdict.ts';
 
-/** What the operations of a workload may look like. */
+/** The values and keys that the operations of a workload may have. */
 export interface CallRules extends Signatures {
   /** Set if the guarantee does not know the field `key`: where an operation names its objects instead. */
   readonly insteadOfKey?: string;

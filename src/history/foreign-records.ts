@@ -232,7 +232,7 @@ function renameFields(
   return renamed;
 }
 
-/** What is left of the field at `path` after the renaming; undefined if nothing is. */
+/** The parts of the field at `path` that are not renamed; undefined if there are none. */
 function withoutRenamed(field: unknown, path: string, fields: ReadonlyMap<string, string>): unknown {
   if (fields.has(path)) return undefined;
   if (!isPlainObject(field) || ![...fields.keys()].some((name) => name.startsWith(`${path}.`))) return field;

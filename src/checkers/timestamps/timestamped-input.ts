@@ -49,7 +49,7 @@ export class TimestampedInput {
       });
   }
 
-  /** What the check leaves out. */
+  /** The assumptions about operations that the check cannot read. */
   get assumed(): readonly string[] {
     const missing = `${countOf(this.#withoutTimestamp, 'acknowledged operation')} without a timestamp had an unknown outcome`;
     return [
