@@ -14,14 +14,14 @@ import { withInvariants } from '../checkers/invariants.ts';
 /**
  * Checks a history against each guarantee of a claim, and measures each trade-off and the availability.
  *
- * @throws HistoryError for an operation that neither the history nor the claim declares
+ * @throws HistoryError for an operation that neither the history nor the claim declares; TypeError for an invalid verdict
  */
 export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 'tradeoffs' | 'caveats'>): ClaimResult {
   const history = declared(recorded, claim);
   const labels = labelSource(history, claim);
   const availabilityCost = computeAvailabilityCost(history);
   const guarantees = withInvariants(claim.guarantees, history).map((guarantee) =>
-    resultOf(guarantee, labelVerdict(guarantee.check(history), labels)),
+    resultOf(guarantee, labelVerdict(requireVerdict(guarantee, guarantee.check(history)), labels)),
   );
   const caveats = [...(claim.caveats ?? []), ...caveatsOf(history)];
   return {
@@ -39,6 +39,17 @@ export function checkClaim(recorded: History, claim: CheckedClaim & Pick<Claim, 
     availabilityCost,
     ...(caveats.length > 0 && { caveats }),
   };
+}
+
+/** @throws TypeError if a check, which may be a user's, returned something else than a consistent verdict */
+function requireVerdict({ name }: Guarantee, verdict: Verdict): Verdict {
+  const { verdict: kind, anomalies = [], exercised } = Object(verdict) as Record<string, unknown>;
+  const hasAnomalies = Array.isArray(anomalies) && anomalies.length > 0;
+  const isKnown = kind === 'holds' || kind === 'violated' || kind === 'unknown' || kind === 'vacuous';
+  if (isKnown && hasAnomalies === (kind === 'violated') && typeof exercised === 'object') return verdict;
+  throw new TypeError(
+    `the check of guarantee ${name} returned ${show(verdict)}; expected a verdict such as verdictOf(anomalies, exercised), which has anomalies exactly if it is "violated"`,
+  );
 }
 
 /** The recorded caveats, and each process that ended by itself: no guarantee forbids that, but it is rarely intended. */

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 import { redactPasswords } from '../search/engine/bullmq/redis.ts';
-import { EXIT_INTERNAL, processTerminal } from './terminal.ts';
+import { EXIT_INTERNAL, exitCodeOf, processTerminal } from './terminal.ts';
 import { entryFile } from '../package-files.ts';
 
 const argv = process.argv.slice(2);
@@ -10,7 +10,17 @@ process.on('uncaughtException', (error) => {
   terminal.err(`capcheck: ${redactPasswords(error.stack ?? error.message, argv)}\n`);
   process.exit(EXIT_INTERNAL);
 });
+// An early exit with the code of a verdict would pass for that verdict.
+let isFinished = false;
+process.on('exit', (code) => {
+  if (isFinished || code > exitCodeOf('unknown')) return;
+  terminal.err(
+    `capcheck: the code under test or a checker called process.exit(${code}) before the command had finished.\n`,
+  );
+  process.exitCode = EXIT_INTERNAL;
+});
 // This applies only to modules that are loaded later, hence the dynamic import.
 process.setSourceMapsEnabled(true);
 const { runCli } = await import('./run-cli.ts');
 process.exitCode = await runCli(argv, terminal, entryFile('models/index'));
+isFinished = true;

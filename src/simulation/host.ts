@@ -207,7 +207,7 @@ export class Host<in P extends Message = never> {
   always(condition: boolean, invariant: string, details?: () => object): void {
     if (condition || this.#broken.has(invariant)) return;
     this.#broken.add(invariant);
-    const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details()) }) };
+    const value: BrokenInvariant = { invariant, ...(details && { details: asPlainData(details) }) };
     const { operations, stacks } = this.#simulation.recorder;
     stacks.set(operations.length, new Error().stack ?? '');
     this.observe(BROKEN_INVARIANT, value);
@@ -227,12 +227,16 @@ export class Host<in P extends Message = never> {
   }
 }
 
-/** A copy that a history can hold. A report must not fail because a value was missing or infinite, or is a set. */
-function asPlainData(details: object): object {
-  const text = JSON.stringify(details, (_, value: unknown) => {
-    if (value instanceof Set || value instanceof Map) return [...value];
-    if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value))) return String(value);
-    return value ?? null;
-  });
-  return JSON.parse(text) as object;
+/** A copy that a history can hold. The broken invariant must be reported even if its details cannot be. */
+function asPlainData(details: () => object): object {
+  try {
+    const text = JSON.stringify(details(), (_, value: unknown) => {
+      if (value instanceof Set || value instanceof Map) return [...value];
+      if (typeof value === 'bigint' || (typeof value === 'number' && !Number.isFinite(value))) return String(value);
+      return value ?? null;
+    });
+    return JSON.parse(text) as object;
+  } catch (error) {
+    return { errorInDetails: String(error).split('\n')[0] };
+  }
 }

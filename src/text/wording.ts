@@ -12,6 +12,7 @@ import {
 import { clipped, durationText, words } from './plain-text.ts';
 import { isFields, plainValue, type Units, valueText } from './values.ts';
 import type { IsCited, ObservationDeclaration, OperationDeclaration, Vocabulary } from './vocabulary.ts';
+import { BROKEN_INVARIANT, type BrokenInvariant } from '../history/broken-invariant.ts';
 import { NANOS_PER_MICRO } from '../units.ts';
 
 const MAX_ERROR_LENGTH = 260;
@@ -90,6 +91,7 @@ export class Wording {
   observation({ f, value }: Operation, isCited: IsCited): string {
     const described = attempt(() => this.#observations.get(f)?.describe?.(value, isCited));
     if (described !== undefined) return described;
+    if (f === BROKEN_INVARIANT) return `broke the invariant "${(value as BrokenInvariant).invariant}"`;
     const text = plainValue(citedPart(value, isCited) ?? value, { units: this.units });
     return `reports ${words(f)}${text === '' ? '' : `: ${text}`}`;
   }

@@ -49,6 +49,14 @@ test("a user's broken invariant has its values, its file and line, and its name 
   expect(readFileSync(join(cwd, 'reports/cases', caseFile!), 'utf8')).not.toContain('leases.ts');
 });
 
+test('an invariant is reported although its details throw', async () => {
+  const cwd = temporaryFolder();
+  writeFileSync(join(cwd, 'leases.ts'), SYSTEM.replace('holder: undefined', 'holder: host.missing.field'));
+  const { code, out } = await runBuiltCli(['run', '--module', 'leases.ts', '--faults', 'none', '--seed', '1'], { cwd });
+  expect(out).toMatch(/"a lease has one holder" with \{errorInDetails: "TypeError/);
+  expect(code).toBe(1);
+});
+
 test('the built package names the source of an invariant, also in a process without source maps', () => {
   const [library, models] = ['dist/index.js', 'dist/models/index.js'].map((path) => pathToFileURL(resolve(path)).href);
   const program = `const { drawPlan, runPlan } = await import('${library}');

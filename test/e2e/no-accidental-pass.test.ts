@@ -7,8 +7,8 @@ import { temporaryFolder } from '../helpers/temporary-folder.ts';
 
 const SERVER = JSON.stringify(resolve('test/fixtures/services/ids.js'));
 
-/** Runs a test of a correct service with these further fields, and returns the output of each reporter. */
-async function run(fields: string, command = 'run') {
+/** A folder with `ids.ts`, the test of a correct service with these further fields. */
+function project(fields: string): string {
   const cwd = temporaryFolder();
   const source = `import { defineTest, node, post, uniqueIds } from 'capcheck/service';
     export default defineTest({
@@ -18,6 +18,12 @@ async function run(fields: string, command = 'run') {
       ${fields}
     });`;
   writeFileSync(join(cwd, 'ids.ts'), source);
+  return cwd;
+}
+
+/** Runs that test, and returns the output of each reporter. */
+async function run(fields: string, command = 'run') {
+  const cwd = project(fields);
   const reporters = ['console', 'json=result.json', 'junit=result.xml'].flatMap((name) => ['--reporter', name]);
   const flags = ['--seeds', '1..2', '--workers', '1', '--out', 'out', ...reporters];
   const { code, out } = await runBuiltCli([command, 'ids.ts', ...flags], { cwd });
@@ -53,6 +59,22 @@ test.each(['run', 'campaign'])('%s says of nothing that it holds if a checker th
   expect(out).toContain('1 of 2 runs ended in an error');
   await runBuiltCli(['report', 'out', '--module', 'ids.ts', '--out', 'again'], { cwd });
   expect(read('again/index.html')).toContain('Incomplete: 1 of 2 runs ended in an error');
+});
+
+test.each([
+  ['exits', 'process.exit(0)', 'called process.exit(0) before the command had finished'],
+  ['misspells its verdict', "({ verdict: 'violation', exercised: {} })", 'the check of guarantee own returned'],
+  [
+    'holds with an anomaly',
+    "({ verdict: 'holds', exercised: {}, anomalies: [{ kind: 'a' }] })",
+    'the check of guarantee own returned',
+  ],
+])('a run whose checker %s does not pass', async (_, result, message) => {
+  const guarantee = `{ name: 'own', promise: 'It holds.', evidence: 'black-box', anomalies: {}, check: () => ${result} }`;
+  const cwd = project(`guarantees: [${guarantee}],`);
+  const { code, out, err } = await runBuiltCli(['run', 'ids.ts', '--seeds', '1..2', '--workers', '1'], { cwd });
+  expect(out + err).toContain(message);
+  expect(code).toBe(255);
 });
 
 test('an interrupted run does not say that anything holds', async () => {

@@ -101,7 +101,7 @@ describe.each(GOLDEN.filter((_, index) => index % STRIDE === 0))('the page of %s
 
   test('has no sentence with an object, or with something undefined', () => {
     // The values of a broken invariant are the exception: they are shown as they were given.
-    const prose = said.map((sentence) => sentence.replace(/(broke the invariant .*?) with \{.*?\} \(/g, '$1 ('));
+    const prose = said.map((sentence) => sentence.replace(/(broke the invariant .*?) with \{.*?\}#/g, '$1#'));
     expect(prose.filter((sentence) => /\{|\[object|undefined|NaN|\bnil\b|\bprocess \d/.test(sentence))).toEqual([]);
   });
 
