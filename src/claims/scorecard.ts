@@ -19,7 +19,7 @@ export interface GuaranteeScore extends Omit<GuaranteeResult, 'verdict'> {
   readonly firstFailingSeed: number | undefined;
   /** The anomalies of the first failing run. */
   readonly anomalies: readonly Anomaly[];
-  /** The reason of the first unknown or vacuous run. */
+  /** The reason of the first unknown run, or of the first run if all are vacuous. */
   readonly reason: string | undefined;
 }
 
@@ -145,6 +145,7 @@ class GuaranteeTally {
   score(): GuaranteeScore {
     const verdict = overallVerdict(KINDS.filter((kind) => this.#runs[kind] > 0));
     const first = this.#first.get(verdict);
+    const undecided = (this.#first.get('unknown') ?? first)?.verdict;
     return {
       ...this.#guarantee,
       verdict,
@@ -152,7 +153,7 @@ class GuaranteeTally {
       exercised: { ...this.#exercised },
       firstFailingSeed: verdict === 'violated' ? first?.seed : undefined,
       anomalies: first?.verdict.verdict === 'violated' ? first.verdict.anomalies : [],
-      reason: first !== undefined && 'reason' in first.verdict ? first.verdict.reason : undefined,
+      reason: undecided !== undefined && 'reason' in undecided ? undecided.reason : undefined,
     };
   }
 }

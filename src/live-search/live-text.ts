@@ -1,6 +1,5 @@
 import { overallVerdict } from '../checkers/verdict.ts';
 import { describeUnexpected } from '../claims/expected-verdict.ts';
-import type { Score } from '../claims/scorecard.ts';
 import { groupBy } from '../group-by.ts';
 import { countOfFaults } from '../report/faults.ts';
 import { formatScore } from '../reporters/text/scorecard.ts';
@@ -87,7 +86,7 @@ export function formatLiveResult(result: LiveResult, isVerbose = false): string 
   const score = scoreOf(result);
   // The message of a problem replaces the scorecard, which would only say `unknown`.
   const hasScore = problemOf(last) === undefined || runs.length > 1 || score.verdict === 'violated';
-  const notes = [...(hasScore ? describeUnknown(score) : []), ...notesOn(runs, expected)];
+  const notes = notesOn(runs, expected);
   const shown = runs.find(({ verdict }) => verdict === 'violated') ?? last;
   const lines = [
     hasScore ? formatScore(heading, score).trimEnd() : heading,
@@ -98,13 +97,6 @@ export function formatLiveResult(result: LiveResult, isVerbose = false): string 
     ...(shown.verdict === 'violated' ? [`reproduce: ${shown.reproduce}`] : []),
   ];
   return lines.map((line) => `${line}\n`).join('');
-}
-
-function describeUnknown({ guarantees }: Score): readonly string[] {
-  const unknown = guarantees.filter(({ verdict }) => verdict === 'unknown');
-  return [...groupBy(unknown, ({ reason }) => reason)].map(
-    ([reason, own]) => `${listText(own.map(({ name }) => name))}: ${reason}`,
-  );
 }
 
 /** The headline of a run, then each violated guarantee with one witness or, if `isVerbose`, all of them in full. */

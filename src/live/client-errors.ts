@@ -45,6 +45,12 @@ export function isAbandoned(thrown: unknown, depth = 0): boolean {
   return inner.every((error) => isAbandoned(error, depth + 1));
 }
 
+/** Whether an error or one of its causes reports a timeout. Libraries have no common class or code for that. */
+export function isTimeout(thrown: unknown, depth = 0): boolean {
+  if (!(thrown instanceof Error) || depth > MAX_WRAPPERS) return false;
+  return /time(d[ _-]?)?out|deadline/i.test(String(thrown)) || isTimeout(thrown.cause, depth + 1);
+}
+
 /** The text of an error and, for a bug in the client, the line of code that threw it. */
 export function describeError(error: unknown): string {
   const line =

@@ -23,6 +23,7 @@ export function followScript(random: Random, steps: readonly Step[], field: Faul
     const everyMicros = readDuration(step.every ?? '0us', 'every', inStep);
     const firstMicros = readDuration(step.at, 'at', inStep);
     const durationMicros = readDuration(step.for, 'for', inStep);
+    if (durationMicros === 0) throw inStep('for', `must be longer than ${step.for}; use 1us for an instant.`);
     if (firstMicros >= field.healMicros)
       throw inStep('at', `${step.at} must be before the heal at ${field.healMicros / MILLION}s.`);
     return Array.from({ length: times }, (_, time): Fault => {
@@ -75,8 +76,11 @@ function drawStep(
   if (drawn.kind === 'partition') return drawn;
   if (named !== undefined) return { ...drawn, targets: named };
   // Random disk damage affects one server; in a script, the target determines how many.
-  if (!isDiskDamage(kind)) return drawn;
-  return { ...drawn, targets: drawTargets(random, [scope], field.topology, field.targetsOf(kind)) } as Fault;
+  if (isDiskDamage(kind))
+    return { ...drawn, targets: drawTargets(random, [scope], field.topology, field.targetsOf(kind)) } as Fault;
+  if (scope === 'primaries' && drawn.targets !== 'primaries')
+    throw inStep('target', `${kind} cannot be aimed at the primaries; name servers, or use a scope such as node.`);
+  return drawn;
 }
 
 /** A partition between the given servers and all others. */
@@ -126,6 +130,10 @@ function withAmounts(fault: Fault, amounts: Readonly<Record<string, number>>, in
     if (isCustom) continue;
     if (name === 'perMillion' && (value < 0 || value > MILLION))
       throw inStep('with', `perMillion must be between 0 and ${MILLION}, not ${value}.`);
+    // Kinds that have no use for `micros` draw it as 0.
+    const isUnused = name === 'micros' && 'micros' in fault && fault.micros === 0;
+    if (value === 0 && !isUnused)
+      throw inStep('with', `${name} must not be 0; give another value, or remove the step.`);
     if (name !== 'amount' && value < 0) throw inStep('with', `${name} must not be negative, but is ${value}.`);
   }
   return isCustom ? { ...fault, amounts: { ...fault.amounts, ...amounts } } : { ...fault, ...amounts };

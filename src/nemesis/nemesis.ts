@@ -4,16 +4,28 @@ import type { Simulation } from '../simulation/simulation.ts';
 import { outsideCore } from './core.ts';
 import { behaviorOf, type Fault } from './faults/catalogue.ts';
 import type { CustomFaultDefinition } from './faults/custom.ts';
-import type { Effect } from './targets.ts';
+import { whyDisksUnaffected } from './idle-disks.ts';
+import { type Effect, isPrimary } from './targets.ts';
 
 const BEGIN = purposeOf('begin fault');
 const END = purposeOf('end fault');
+
+/** A fault that began, but did not do what its kind says. */
+export interface Miss {
+  /** Its id in the plan. */
+  readonly fault: number;
+  /** Why it changed nothing. */
+  readonly reason: string | undefined;
+  /** Whether it was aimed at the primaries when no server was one. It then hits the first server. */
+  readonly lackedPrimary: boolean;
+}
 
 /** Begins and ends the faults of a plan, and records both in the history. All faults end at the heal. */
 export class Nemesis {
   readonly #simulation: Simulation;
   readonly #custom: readonly CustomFaultDefinition[];
   readonly #active = new Map<Fault, Effect>();
+  readonly #begun: { readonly fault: Fault; readonly effect: Effect; readonly lackedPrimary: boolean }[] = [];
   #isOver = false;
 
   constructor(simulation: Simulation, faults: readonly Fault[], custom: readonly CustomFaultDefinition[] = []) {
@@ -44,13 +56,24 @@ export class Nemesis {
     this.#simulation.recorder.observe('nemesis', 'heal', Object.keys(ended).length === 0 ? null : ended);
   }
 
+  /** The faults that missed. Call it at the end of the run. */
+  misses(): readonly Miss[] {
+    return this.#begun.flatMap(({ fault, effect, lackedPrimary }) => {
+      const reason = effect.whyMissed ?? whyDisksUnaffected(this.#simulation, fault.kind, effect);
+      return reason !== undefined || lackedPrimary ? [{ fault: fault.id, reason, lackedPrimary }] : [];
+    });
+  }
+
   #beginUnlessOver(fault: Fault): void {
     if (!this.#isOver) this.#begin(fault);
   }
 
   #begin(fault: Fault): void {
+    const aim = fault.kind === 'partition' ? fault.shape : fault.targets;
+    const lackedPrimary = aim === 'primaries' && !this.#simulation.nodes.some(isPrimary);
     const effect = behaviorOf(fault.kind, this.#custom).begin(this.#simulation, fault);
     this.#active.set(fault, effect);
+    this.#begun.push({ fault, effect, lackedPrimary });
     const { coverage } = this.#simulation.kernel;
     coverage.reachable(`fault ${fault.kind}`);
     coverage.recordMax('faults at once', this.#active.size);

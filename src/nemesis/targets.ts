@@ -7,6 +7,8 @@ import type { Random } from '../workloads/random.ts';
 export interface Effect {
   /** Fields for the history: the actual targets, links and amounts. */
   readonly resolved: Readonly<Record<string, unknown>>;
+  /** Set if the fault found nothing to act on. */
+  readonly whyMissed?: string;
   heal(): void;
 }
 
@@ -62,10 +64,14 @@ export function drawTargets(
   }
 }
 
+export function isPrimary({ role, program }: Node): boolean {
+  return role === 'server' && program?.isPrimary?.() === true;
+}
+
 /** The current primaries; the first server if there are none, so that the fault has a target. */
 export function primariesOf(simulation: Simulation): readonly string[] {
   const servers = simulation.nodes.filter((node) => node.role === 'server');
-  const primaries = servers.filter((node) => node.program?.isPrimary?.() === true);
+  const primaries = servers.filter(isPrimary);
   return (primaries.length > 0 ? primaries : servers.slice(0, 1)).map((node) => node.name);
 }
 

@@ -1,6 +1,6 @@
 import { History } from '../history/history.ts';
 import type { System } from '../system/system.ts';
-import { Nemesis } from '../nemesis/nemesis.ts';
+import { type Miss, Nemesis } from '../nemesis/nemesis.ts';
 import type { EventLog } from '../simulation/digest.ts';
 import { type Deviation, Deviations, type TimeWindow } from '../simulation/deviations.ts';
 import { withGuards } from '../simulation/guards.ts';
@@ -26,6 +26,7 @@ export interface Run {
   readonly coverage: Readonly<Record<string, number>>;
   /** Maxima of recorded values, by name. */
   readonly maxima: Readonly<Record<string, number>>;
+  readonly misses?: readonly Miss[];
   readonly trace: TracedRun | undefined;
   /** For a test of services: name and version of the software behind each store, by role. For a program: its engine and its hash. */
   readonly engines?: Readonly<Record<string, string>>;
@@ -127,6 +128,7 @@ export function runPhases(
   const deviations = plan.deviations && new Deviations(simulation, plan.deviations, options.deviable);
   kernel.hooks = deviations;
   const closeInspector = options.breakpoint && setBreakpoint(kernel, options.breakpoint);
+  let misses: readonly Miss[] = [];
   try {
     enclose(simulation, () => {
       const { topology, settings } = plan;
@@ -148,6 +150,7 @@ export function runPhases(
       if (hasFinalOperations && system.phases.isEndFixed !== true) runUntilDone(simulation, system.phases.endMicros);
       else runUntil(system.phases.endMicros);
       recordWaits(simulation);
+      misses = nemesis.misses();
     });
   } catch (cause) {
     throw new SimulationError(plan, simulation, cause);
@@ -162,6 +165,7 @@ export function runPhases(
     events: kernel.digest.events,
     coverage: kernel.coverage.counts(),
     maxima: kernel.coverage.maxima(),
+    ...(misses.length > 0 && { misses }),
     trace: kernel.trace && { messages: kernel.trace.messages, annotations: kernel.trace.annotations },
     invokedAt: recorder.invokedAt,
     ...(recorder.stacks.size > 0 && { stacks: recorder.stacks }),

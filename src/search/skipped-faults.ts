@@ -1,5 +1,6 @@
 import { type SkippedFault, untestedResult } from '../claims/claim-result.ts';
-import { definitionOf, type FaultKind } from '../nemesis/faults/catalogue.ts';
+import { definitionOf, type Fault, type FaultKind, isDiskDamage } from '../nemesis/faults/catalogue.ts';
+import { stepOf } from '../nemesis/follow-script.ts';
 import { presetNamed } from '../system/look-up.ts';
 import type { System } from '../system/system.ts';
 import { isFields } from '../text/values.ts';
@@ -9,6 +10,7 @@ import type { Run } from './simulate.ts';
 
 export const NO_FAULT = 'none of the requested faults occurred';
 const NO_TARGET = 'no server is a possible target (in a test file, a store is one only if `targets` names it)';
+const NO_PRIMARY = 'no server was a primary (`isPrimary`), so the first server was hit instead';
 
 /** The requested faults that a run lacks. */
 export interface FaultAccount {
@@ -24,12 +26,11 @@ export function accountForFaults(system: System, run: Run): FaultAccount {
   const isDrawn = plan.scenario === undefined && plan.pastContract === null;
   const listed = isDrawn ? [...kinds, ...rareKinds] : (plan.scenario?.steps.map(({ fault }) => fault) ?? []);
   const planned = plan.faults.map(({ kind }) => kind);
-  // This preset names no kind: it asks for a mix of whatever the system allows.
-  const isAnyMix = plan.preset === 'everything' && planned.length > 0;
-  const requested = [...new Set([...(isAnyMix ? [] : listed), ...planned])];
+  const requested = [...new Set([...(isAnyMix(plan) ? [] : listed), ...planned])];
   const skipped = requested.flatMap((kind) => {
     const reason =
       system.whyImmune?.(kind) ??
+      whyNoLinks(kind, plan) ??
       (planned.includes(kind) ? whyWithoutEffect(kind, run) : whyUnplanned(kind, system, plan));
     return reason === undefined ? [] : [{ kind, reason }];
   });
@@ -43,25 +44,66 @@ export function accountForFaults(system: System, run: Run): FaultAccount {
 /** Adds the skipped faults to the result of a run from `drawPlan`. If all were skipped, nothing holds. */
 export function withSkippedFaults(system: System, { run, result }: CheckedRun): CheckedRun {
   const { skipped, isUntested } = accountForFaults(system, run);
-  if (skipped.length === 0) return { run, result };
-  const claimResult = { ...result.claimResult, skippedFaults: skipped };
+  const steps = describeMissedSteps(run, skipped);
+  if (skipped.length + steps.length === 0) return { run, result };
+  const claimResult = {
+    ...result.claimResult,
+    ...(skipped.length > 0 && { skippedFaults: skipped }),
+    ...(steps.length > 0 && { caveats: [...(result.claimResult.caveats ?? []), ...steps] }),
+  };
   return { run, result: { ...result, claimResult: isUntested ? untestedResult(claimResult, NO_FAULT) : claimResult } };
+}
+
+/** The preset `everything` names no kind: it asks for a mix of whatever the system allows. */
+function isAnyMix({ preset, faults }: Plan): boolean {
+  return preset === 'everything' && faults.length > 0;
+}
+
+/** Notes on the steps of a scenario that missed, although another step of their kind did not. */
+function describeMissedSteps(run: Run, skipped: readonly SkippedFault[]): readonly string[] {
+  if (run.plan.scenario === undefined) return [];
+  const notes = run.plan.faults.flatMap((fault) => {
+    const reason = skipped.some(({ kind }) => kind === fault.kind) ? undefined : whyMissed(fault, run);
+    return reason === undefined ? [] : [`step ${stepOf(fault) + 1} (${fault.kind}): ${reason}`];
+  });
+  return [...new Set(notes)];
+}
+
+function whyMissed(fault: Fault, { plan, misses }: Run): string | undefined {
+  const isScenario = plan.scenario !== undefined;
+  if (!isScenario && isAnyMix(plan)) return undefined;
+  const miss = misses?.find((one) => one.fault === fault.id);
+  // For a preset, `primaries` is only one way to choose a target.
+  if (isScenario && miss?.lackedPrimary === true) return NO_PRIMARY;
+  if (isScenario && 'amount' in fault && fault.amount === 0) return 'its drawn amount is 0; set `amount` in `with`';
+  return miss?.reason;
+}
+
+function whyNoLinks(kind: FaultKind, { topology }: Plan): string | undefined {
+  return kind === 'partition' && topology.servers.length === 1
+    ? 'a single server has no links to other servers'
+    : undefined;
 }
 
 function whyUnplanned(kind: FaultKind, system: System, { topology }: Plan): string {
   if (!system.claim.contract.faults.includes(kind)) return `not in the fault model of ${system.name}`;
+  if (isDiskDamage(kind) && system.claim.contract.disksLost === 0)
+    return `the fault model of ${system.name} allows no damaged disk (\`disksLost\` is 0)`;
   if (system.faultTargets?.(kind, topology).length === 0) return NO_TARGET;
   return 'not drawn; run more seeds, or make faults more frequent';
 }
 
-function whyWithoutEffect(kind: FaultKind, { history, coverage }: Run): string | undefined {
+function whyWithoutEffect(kind: FaultKind, run: Run): string | undefined {
+  const { plan, history, coverage } = run;
   const starts = history.nemesis().flatMap(({ f, value }) => (f === `start-${kind}` && isFields(value) ? [value] : []));
   if (starts.length === 0) return 'planned after the end of the faults';
+  if (starts.every(({ targets }) => Array.isArray(targets) && targets.length === 0)) return NO_TARGET;
+  const begun = plan.faults.filter((one) => one.kind === kind && starts.some(({ fault }) => fault === one.id));
+  const reasons = begun.map((fault) => whyMissed(fault, run));
+  if (reasons.length > 0 && !reasons.includes(undefined)) return reasons[0];
   const { takesEffect } = definitionOf(kind);
   if (takesEffect !== undefined) return (coverage[takesEffect.mark] ?? 0) > 0 ? undefined : takesEffect.otherwise;
-  if (kind === 'partition') {
-    const cutsLink = starts.some(({ deaf }) => Object.values(Object(deaf) as object).flat().length > 0);
-    return cutsLink ? undefined : 'no link was cut, since all servers were on one side';
-  }
-  return starts.every(({ targets }) => Array.isArray(targets) && targets.length === 0) ? NO_TARGET : undefined;
+  if (kind !== 'partition') return undefined;
+  const cutsLink = starts.some(({ deaf }) => Object.values(Object(deaf) as object).flat().length > 0);
+  return cutsLink ? undefined : 'no link was cut, since all servers were on one side';
 }

@@ -26,9 +26,10 @@ export class Cluster {
   constructor(simulation: Simulation, options: ClusterOptions = {}) {
     this.#simulation = simulation;
     this.#options = options;
-    simulation.kernel.network.onReset = (isOnLink) => {
-      for (const [name, stack] of this.#stacks) stack.reset((peer) => isOnLink(name, peer) || isOnLink(peer, name));
-    };
+    simulation.kernel.network.onReset = (isOnLink) =>
+      [...this.#stacks]
+        .map(([name, stack]) => stack.reset((peer) => isOnLink(name, peer) || isOnLink(peer, name)))
+        .includes(true);
   }
 
   /** Adds a server, which boots the prepared node at the start of the run and after each crash. */

@@ -52,6 +52,9 @@ export class Disk {
    */
   readonly writes: Map<string, number> = new Map();
   readonly writeListeners: Set<(kind: string) => void> = new Set();
+  /** Whether a program has ever tried to write, and whether one has called `sync`. Faults need these to have an effect. */
+  wasWritten = false;
+  wasSynced = false;
   readonly #kernel: DiskKernel;
   readonly #random: KeyedRandom;
   #logs = new Map<string, Log>();
@@ -71,6 +74,7 @@ export class Disk {
   }
 
   append(name: string, record: unknown): void {
+    this.wasWritten = true;
     if (this.#refuse()) return;
     this.#open(name).records.push(this.#kernel.share(record));
     const kind = kindOf(record);
@@ -83,6 +87,7 @@ export class Disk {
    * one.
    */
   replace(name: string, records: readonly unknown[]): void {
+    this.wasWritten = true;
     if (this.#refuse()) return;
     const log = this.#open(name);
     log.shadow ??= { version: log.version, records: log.records.slice(0, log.durable) };
@@ -104,6 +109,11 @@ export class Disk {
    * future resolves when they are.
    */
   sync(...names: readonly string[]): Future<true> {
+    this.wasSynced = true;
+    return this.#sync(names);
+  }
+
+  #sync(names: readonly string[]): Future<true> {
     const done = new Future<true>(this.#kernel);
     const generation = this.#generation;
     const reached =
@@ -136,7 +146,7 @@ export class Disk {
     this.#writingBackIn = generation;
     const writeBack = (): void => {
       if (generation !== this.#generation) return;
-      this.sync();
+      this.#sync([]);
       this.#kernel.scheduleAction(everyMicros, mix(this.#kernel.nextLabel(), this.#label), writeBack);
     };
     writeBack();

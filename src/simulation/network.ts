@@ -108,8 +108,8 @@ export class Network {
    * little time.
    */
   releaseMicros: number = Infinity;
-  /** Called at each `reset`, for connections that are kept outside the network. */
-  onReset: ((isOnLink: (from: string, to: string) => boolean) => void) | undefined = undefined;
+  /** Called at each `reset`, for connections that are kept outside the network. Returns whether it broke any. */
+  onReset: ((isOnLink: (from: string, to: string) => boolean) => boolean) | undefined = undefined;
   model: NetworkModel | undefined = undefined;
   readonly #kernel: NetworkKernel;
   readonly #disturbances: Set<Disturbance> = new Set();
@@ -264,15 +264,16 @@ export class Network {
     this.reset((from, to) => (from === one && to === other) || (from === other && to === one));
   }
 
-  /** Resets the connections on some links: messages in flight are lost, later ones arrive. */
-  reset(isOnLink: (from: string, to: string) => boolean): void {
+  /** Resets the connections on some links: messages in flight are lost, later ones arrive. Returns whether it hit any. */
+  reset(isOnLink: (from: string, to: string) => boolean): boolean {
+    let isHit = false;
     for (const event of this.#kernel.scheduledEvents()) {
       const { from, node: to } = event;
       if (from === undefined || to === undefined || !isOnLink(from.name, to.name)) continue;
-      event.isReset = true;
+      isHit = event.isReset = true;
       this.#route(from, to).link.lastArrivalMicros = 0;
     }
-    this.onReset?.(isOnLink);
+    return this.onReset?.(isOnLink) === true || isHit;
   }
 
   /** Breaks the connections of a crashed process: on ordered links, messages in flight to it are lost. */

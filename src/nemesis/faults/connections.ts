@@ -51,8 +51,14 @@ export const RESET: FaultDefinition<'reset', typeof MESSAGE_FIELDS> = {
   fields: MESSAGE_FIELDS,
   draw: (draw) => drawMessageFields(draw, [MILLION, MILLION], [0, 0]),
   begin(simulation, { targets }) {
-    simulation.kernel.network.reset((from, to) => from !== to && (targets.includes(from) || targets.includes(to)));
-    return { resolved: { targets }, heal: () => undefined };
+    const isHit = simulation.kernel.network.reset(
+      (from, to) => from !== to && (targets.includes(from) || targets.includes(to)),
+    );
+    return {
+      resolved: { targets },
+      heal: () => undefined,
+      ...(!isHit && { whyMissed: 'no message was in flight, and no connection was open' }),
+    };
   },
   describe: ({ who }) => `Connections to and from ${who} break: messages in flight are lost.`,
 };

@@ -1,6 +1,8 @@
 import type { VerdictKind } from '../../checkers/verdict.ts';
 import { type AvailabilityCost, describeSkipped, minorityText, rateText } from '../../claims/claim-result.ts';
 import type { GuaranteeScore, Score } from '../../claims/scorecard.ts';
+import { groupBy } from '../../group-by.ts';
+import { listText } from '../../text/plain-text.ts';
 import { formatTable } from './table.ts';
 import { count, describeExercised, describeMicros, paintVerdict } from './words.ts';
 
@@ -34,10 +36,18 @@ export function statisticsOf({ tradeoffs }: Score): readonly string[] {
     .map((measure) => `  ${measure.name}: ${rateText(measure)!}`);
 }
 
-/** Lines about what the runs could not test, and about processes that exited. */
+/** Lines about what the runs could not test or decide, and about processes that exited. */
 export function notesOf(score: Score): readonly string[] {
   const reasons = score.verdict === 'vacuous' ? score.guarantees.flatMap(({ reason }) => reason ?? []) : [];
-  return noteLines([...new Set([...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])])]);
+  const unknown = score.guarantees.filter(
+    ({ runs, reason }) => runs.unknown > 0 && reason !== undefined && score.caveats?.includes(reason) !== true,
+  );
+  const undecided = [...groupBy(unknown, ({ reason }) => reason)].map(
+    ([reason, own]) => `${listText(own.map(({ name }) => name))}: ${reason}`,
+  );
+  return noteLines([
+    ...new Set([...undecided, ...reasons, ...describeSkipped(score.skippedFaults), ...(score.caveats ?? [])]),
+  ]);
 }
 
 export function noteLines(notes: readonly string[] = []): readonly string[] {

@@ -1,4 +1,4 @@
-import { isAbandoned, isRejection } from '../../live/client-errors.ts';
+import { isAbandoned, isRejection, isTimeout, outcomeOf } from '../../live/client-errors.ts';
 import { UnknownNameError } from '../../unknown-name-error.ts';
 import type { Completion } from '../../workloads/planned-operation.ts';
 import type { SocketCounts } from '../node-definition.ts';
@@ -84,8 +84,11 @@ export class ClientContract {
     if (error instanceof Error && error.name === 'Refused') return { type: 'fail', value, error: error.message };
     // A client that has never tried to connect works by other means, such as an embedded database or a native driver.
     if (this.#sockets.connects === 0) return { type: 'info', value, error: textOf(error) };
+    const isDropped = isAbandoned(error) || outcomeOf(error) === 'fail';
+    // After a timeout of its own, a library may yet send the request from its queue.
+    if (!sent && !isDropped && isTimeout(error)) return { type: 'info', value, error: textOf(error) };
     // A final `fail` could pass for an answer.
-    const hadNoEffect = this.#test.singleRequests === true && !isFinal && !sent && isAbandoned(error);
+    const hadNoEffect = this.#test.singleRequests === true && !isFinal && !sent && isDropped;
     return { type: hadNoEffect ? 'fail' : 'info', value, error: textOf(error), extra: { sent } };
   }
 

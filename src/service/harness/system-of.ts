@@ -1,5 +1,5 @@
 import { isLiveOnly } from '../../live/fault-kinds.ts';
-import { definitionOf, type FaultKind, whyOnlyForModels } from '../../nemesis/faults/catalogue.ts';
+import { definitionOf, type FaultKind, isDiskDamage, whyOnlyForModels } from '../../nemesis/faults/catalogue.ts';
 import { drawPlan } from '../../search/draw-plan.ts';
 import type { HostedSystem } from '../../search/simulate.ts';
 import { buildTopology, type Topology, zonePlace } from '../../simulation/topology.ts';
@@ -46,7 +46,12 @@ export function describeSystem(test: Test): System {
     title: `${Object.keys(test.nodes).join(', ')} under the workload ${workload.name}`,
     workload: { ...workload, guarantees: guaranteesOf(test) },
     claim: {
-      contract: { faults: kinds, clockOffsetMicros: 500_000, clockDriftPpm: 10_000 },
+      contract: {
+        faults: kinds,
+        clockOffsetMicros: 500_000,
+        clockDriftPpm: 10_000,
+        disksLost: kinds.some(isDiskDamage) ? 1 : 0,
+      },
       recoveryMicros,
     },
     phases: phasesOf({ loadAfterHealMicros: LOAD_AFTER_HEAL_MICROS, recoveryMicros, finalOperationsMicros }),

@@ -27,7 +27,7 @@ export function withoutUnsentEffects(guarantee: Guarantee, singleRequests: boole
   const advice =
     singleRequests === true
       ? "throw the connection's error, or make it the cause of yours; set singleRequests to false if requests are queued"
-      : 'set singleRequests to true if each client function sends only one request, otherwise to false';
+      : 'set singleRequests to true if each client function sends only one request and none is sent after its error, otherwise to false';
   return {
     ...guarantee,
     check(history): Verdict {

@@ -82,9 +82,11 @@ export class TcpStack implements EndpointOwner {
     for (const endpoint of this.#endpoints.values()) endpoint.abort();
   }
 
-  /** Breaks the connections to some hosts at this end. */
-  reset(isAffected: (peer: string) => boolean): void {
-    for (const endpoint of [...this.#endpoints.values()]) if (isAffected(endpoint.peer)) endpoint.abort('ECONNRESET');
+  /** Breaks the connections to some hosts at this end. Returns whether there were any. */
+  reset(isAffected: (peer: string) => boolean): boolean {
+    const affected = [...this.#endpoints.values()].filter(({ peer }) => isAffected(peer));
+    for (const endpoint of affected) endpoint.abort('ECONNRESET');
+    return affected.length > 0;
   }
 
   /** The address of a host; undefined for an unknown name. */

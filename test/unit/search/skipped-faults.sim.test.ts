@@ -8,7 +8,7 @@ import { plannerOf } from '../../../src/live-search/run-live-test.ts';
 import { runSeeds } from '../../../src/live-search/run-plans.ts';
 import { LIVE_ONLY_KINDS } from '../../../src/live/fault-kinds.ts';
 import { type FaultKind, FAULTS } from '../../../src/nemesis/faults/catalogue.ts';
-import type { Scenario } from '../../../src/nemesis/scenario.generated.ts';
+import type { Scenario, Step } from '../../../src/nemesis/scenario.generated.ts';
 import type { Engine } from '../../../src/program/engines/engine.ts';
 import { drawPlan, type DrawOptions } from '../../../src/search/draw-plan.ts';
 import { runPlan } from '../../../src/search/run-plan.ts';
@@ -33,12 +33,16 @@ function model(kinds: readonly FaultKind[]): Subject {
   return [defineSystem({ ...REGISTER.definition, presets }), { preset: 'requested', operations: 40 }];
 }
 
-const scenarioOf = (fault: FaultKind): Scenario => ({
-  format: 'capcheck-scenario/1',
-  name: 'one-fault',
-  description: 'One fault.',
-  steps: [{ at: '1s', for: '500ms', fault, target: 'node' }],
-});
+function scenarioOf(fault: FaultKind, first: Partial<Step> = {}, ...others: readonly Partial<Step>[]): Scenario {
+  const stepOf = (change: Partial<Step>): Step => ({ at: '1s', for: '500ms', fault, target: 'node', ...change });
+  const steps: Scenario['steps'] = [stepOf(first), ...others.map(stepOf)];
+  return { format: 'capcheck-scenario/1', name: 'one-fault', description: 'One kind of fault.', steps };
+}
+
+const scripted = (...args: Parameters<typeof scenarioOf>): Subject => [
+  REGISTER,
+  { preset: 'none', scenario: scenarioOf(...args), operations: 40 },
+];
 
 function program(kind: FaultKind, engine: Engine['name'], nodes: string): Subject {
   const { system } = fakeProgram((process, message) => process.reply(message), { nodes }, engine);
@@ -46,12 +50,20 @@ function program(kind: FaultKind, engine: Engine['name'], nodes: string): Subjec
 }
 
 /** The faults of a test of services, on nodes that do nothing. The e2e tier runs real services. */
-function service(faults: NonNullable<TestDefinition['faults']>, isStore: boolean): Subject {
-  const nodes = { api: { ...node('none.js', { count: 2 }), ...(isStore && { isStore }) } };
+function service(
+  faults: NonNullable<TestDefinition['faults']>,
+  isStore: boolean,
+  { count = 2, writes = false } = {},
+): Subject {
+  const nodes = { api: { ...node('none.js', { count }), ...(isStore && { isStore }) } };
   const system = describeSystem(completeTest({ nodes, workload: counter(), faults, client: () => ({}) }, 'shop.ts'));
   const holds = { ...counter().guarantees[0]!, check: () => ({ verdict: 'holds', exercised: {} }) as const };
   const build: System['build'] = (simulation, { topology }) => {
-    for (const server of topology.servers) simulation.addNode(server.name, server, 'server', () => ({ receive() {} }));
+    for (const server of topology.servers)
+      simulation.addNode(server.name, server, 'server', (host) => {
+        if (writes) host.append('log', 1);
+        return { receive() {} };
+      });
   };
   return [{ ...system, build, claim: { ...system.claim, guarantees: [holds] } }, { ...system.defaults }];
 }
@@ -68,7 +80,7 @@ const hasStarted = (history: History, kind: string): boolean =>
 
 describe.each<[string, (kind: FaultKind) => Subject]>([
   ['a model under a preset', (kind) => model([kind])],
-  ['a model under a scenario', (kind) => [REGISTER, { preset: 'none', scenario: scenarioOf(kind), operations: 40 }]],
+  ['a model under a scenario', (kind) => scripted(kind)],
   ['services', (kind) => service([kind], false)],
   ['stores', (kind) => service([kind], true)],
   ['a program', (kind) => program(kind, 'wasi', 'n0,n1,n2')],
@@ -87,6 +99,12 @@ test.each<[string, RegExp, Subject]>([
   ['crash', /no server is a possible target/, service(['crash'], true)],
   ['hot-key', /only models/, service(['hot-key'], false)],
   ['leader-transfer', /no server transferred/, service(['leader-transfer'], false)],
+  ...(['slow-disk', 'stalled-disk', 'full-disk', 'hung-disk', 'disk-loss', 'read-error'] as const).map(
+    (kind): [string, RegExp, Subject] => [kind, /no target wrote/, service([kind], false)],
+  ),
+  ['stalled-disk', /no target waited for a sync/, service(['stalled-disk'], false, { writes: true })],
+  ['reset', /no message was in flight/, service(['reset'], false)],
+  ['partition', /a single server has no links/, service(['partition'], false, { count: 1 })],
   ['delay', /not in the fault model of register/, model(['delay'])],
   ['clock-jump', /machine's clock/, program('clock-jump', 'real-time', 'n0,n1')],
   ['bit-rot', /no disk/, program('bit-rot', 'supervisor', 'n0,n1')],
@@ -101,6 +119,34 @@ test.each<[string, RegExp, Subject]>([
 test('runs in which only some faults are skipped name them, and hold', () => {
   const { score } = runAll(model(['crash', 'delay']));
   expect(score).toMatchObject({ verdict: 'holds', skippedFaults: [{ kind: 'delay' }] });
+});
+
+test.each(['disk-loss', 'read-error', 'full-disk'] as const)('%s occurs on a service that writes', (kind) => {
+  const { score } = runAll(service([kind], false, { writes: true }));
+  expect([score.verdict, score.skippedFaults]).toEqual(['holds', undefined]);
+});
+
+test.each<[FaultKind, Partial<Step>, RegExp]>([
+  ['partition', { for: '0s' }, /"for": must be longer/],
+  ['loss', { with: { perMillion: 0 } }, /perMillion must not be 0/],
+  ['delay', { with: { micros: 0 } }, /micros must not be 0/],
+  ['clock-jump', { with: { amount: 0 } }, /amount must not be 0/],
+  ['loss', { target: 'primaries' }, /cannot be aimed at the primaries/],
+])('a step of %s with %j is refused', (kind, change, message) => {
+  expect(() => runAll(scripted(kind, change))).toThrow(message);
+});
+
+test('a step that finds no primary is skipped, or noted if another step of its kind occurs', () => {
+  const [system] = service(['crash'], false);
+  const scoreOfSteps = (...steps: Partial<Step>[]) => runAll([system, scripted('crash', ...steps)[1]]).score;
+  expect(scoreOfSteps({ target: 'primaries' })).toMatchObject({
+    verdict: 'vacuous',
+    skippedFaults: [{ kind: 'crash', reason: expect.stringContaining('no server was a primary') }],
+  });
+  expect(scoreOfSteps({ target: 'primaries' }, { at: '2s' })).toMatchObject({
+    verdict: 'holds',
+    caveats: [expect.stringContaining('step 1 (crash): no server was a primary')],
+  });
 });
 
 test('a --nemesis whose partitions cut no link tests nothing', () => {

@@ -66,7 +66,7 @@ describe.each([
 
 test.each([
   ['an earlier request was sent', `await fetch('http://api'); ${FETCH}`, { sent: true }],
-  ['the request is still in a queue', redis('commandTimeout: 100'), { sent: false }],
+  ['the request is still in a queue', redis('commandTimeout: 100'), undefined],
   ['the error hides its cause', `try { ${FETCH} } catch { throw new Error('down'); }`, { sent: false }],
   ['the function is still running', redis('maxRetriesPerRequest: null'), undefined],
   ['only the text of the error suggests it', "throw new Error('fetch failed: connect ECONNREFUSED');", undefined],
