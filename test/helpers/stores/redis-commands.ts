@@ -90,6 +90,30 @@ export function testRedisCommands(engine: () => RedisEngine): void {
     expect(error).toMatch(new RegExp(`^-WRONGTYPE .* ${String(hash)}`));
   });
 
+  it.each<[string, string]>([
+    ["string.format('%d %i %u', 1893456000000, -2^40 - 0.5, '4294967296')", '1893456000000 -1099511627776 4294967296'],
+    [
+      "string.format('%x %#X %o %x', 2^40, 2^40 * 10, 2^33, -1)",
+      '10000000000 0XA0000000000 100000000000 ffffffffffffffff',
+    ],
+    [
+      "string.format('%%d %s %013d|%-12d|%+.11d', 'a', -2^32, 2^32, 2^32)",
+      '%d a -004294967296|4294967296  |+04294967296',
+    ],
+    ["('%d:%s'):format(2^32, ('%d)'):format((2^33))) .. ':format(' --[[ :format( ]]", '4294967296:8589934592):format('],
+    ["('%d %d'):format(tonumber('0xFFFFFFFFFF', 16), tonumber('1' .. ('0'):rep(32), 2))", '1099511627775 4294967296'],
+    ["tostring(tonumber('-1', 16) == 2^64 and tonumber('g', 16) == nil and tonumber('1.5') == 1.5)", 'true'],
+    ["string.rep('a', 2^32 + 2) .. math.random(2^32 + 1)", 'aa1'],
+    [
+      'tostring((function(f) return f(2^40) ~= f(2^40 + 1) end)(function(n) math.randomseed(n) return math.random() end))',
+      'true',
+    ],
+    ["table.concat({struct.unpack('>I4d', struct.pack('>I4d', 2^32 - 1, 2^40))}, ' ')", '4294967295 1099511627776 13'],
+  ])('computes with 64-bit integers in %s', async (expression, expected) => {
+    const replies = await withRedis(engine(), (redis) => redis.connect().send(['eval', `return ${expression}`, '0']));
+    expect(replies).toEqual([expected]);
+  });
+
   it('scans many keys in pages, and a small hash at once', async () => {
     const numbers = Array.from({ length: 100 }, (_, i) => `${i} ${i}`).join(' ');
     const replies = await withRedis(engine(), (redis) =>

@@ -94,6 +94,20 @@ const SCRIPTS = [
   "redis.call('select', 1); return redis.call('incr', 'a')",
   "return cjson.encode(cjson.decode('[1,null,0.5,1893456000000001]'))",
   "return cmsgpack.unpack(cmsgpack.pack({2^40, 'a'}))",
+  `local texts = {}
+  for _, n in ipairs({0, -0.5, -7, 2^31, -2^31 - 1, 1893456000000.9, 2^53 + 2, -2^63, 2^63 - 1024}) do
+    for spec in ('d,i,u,o,x,X,+d, d,025d,-25d,25.22d,.d,#x,#o,#.30o,#024X,-024u'):gmatch('[^,]+') do
+      texts[#texts + 1] = string.format('%' .. spec, n) .. ('%s %' .. spec):format(ARGV[1], n)
+    end
+  end
+  return texts`,
+  `local hash, texts = redis.sha1hex(ARGV[1]), {}
+  for i = 1, 18 do
+    texts[i] = ('%.0f %.0f'):format(tonumber(hash:sub(1, i), 16), tonumber(' -' .. hash:sub(1, i), 36))
+  end
+  return texts`,
+  "return {pcall(math.random, 2^31) or 0, string.gsub('aaa', 'a', 'b', 2^32 + 1), unpack({1, 2, 3}, 2, 2^32 + 2)}",
+  "return {struct.pack('>I4i2d', 2^32 - 1, -5, 2^40):byte(1, -1)}",
   "return redis.error_reply('MINE no')",
   "return redis.status_reply(redis.sha1hex('a'))",
   'return 1, 2 -- a comment',

@@ -29,6 +29,12 @@ describe('embedded Redis', () => {
     ['config set maxmemory 1', 'CONFIG SET maxmemory'],
     ['config set notify-keyspace-events KEA', 'notify-keyspace-events "KEA".*'],
     ['eval redis.setresp(3) 0', String.raw`redis.setresp\(3\)`],
+    ["eval pcall(struct.pack,'>I8',1) 0", 'struct with an integer beyond 32 bits'],
+    ["eval struct.pack('dI4',1,2^32) 0", 'struct with an integer beyond 32 bits'],
+    ["eval struct.size('l') 0", 'struct with an integer beyond 32 bits'],
+    ["eval string.format('%d',1/0) 0", 'of an integer beyond 64 bits'],
+    ['eval cjson.encode({[2^40]=1}) 0', 'with large numbers as keys'],
+    ['eval local\nt={}function\nt:format()end\nt:format() 0', 'a method named format on a table in a script'],
     ['eval #!lua\nreturn 0', 'a script that begins with "#!"'],
   ])('ends the run at %j, instead of letting the service fail', async (commands, feature) => {
     const run = withRedis(engine, async (redis) => {

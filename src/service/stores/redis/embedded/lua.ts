@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
 import type { LuaReplyValue } from 'js-redis-server/core';
 import type { Machine } from '../../../node-definition.ts';
+import { bytesOf } from './call.ts';
 import { refuseFeature } from './event-loop.ts';
+import { REFUSAL, withLongIntegers } from './lua-integers.ts';
 
 /** The part of lua-redis-wasm that is used here. */
 export interface LuaPackage {
@@ -10,7 +12,7 @@ export interface LuaPackage {
 interface LuaHost {
   redisCall(args: Buffer[]): unknown;
   redisPcall(args: Buffer[]): unknown;
-  log(): void;
+  log(level: number, message: Buffer): void;
   onSetResp?(version: number): void;
 }
 interface LuaEngine {
@@ -50,6 +52,9 @@ const LIMITS: Readonly<Record<string, RegExp>> = {
   'a script with this many instructions': /^Script killed by fuel limit/,
   'error() with a table in a script': /^script execution failed/,
   'redis.set_repl() or redis.acl_check_cmd()': /attempt to call field '(set_repl|acl_check_cmd)'/,
+  // Redis encodes a table as an object if its keys are beyond 32 bits.
+  'cjson.encode() of a table with large numbers as keys': /excessively sparse array/,
+  'a method named format on a table in a script': /attempt to call method 'gsub' \(a nil value\)/,
 };
 
 /**
@@ -61,13 +66,17 @@ export async function preloadLua(lua: LuaPackage): Promise<(machine: Machine) =>
   const engine = (await lua.load({ profile: 'redis-8.0', redisProps: REDIS_PROPS })).create({
     redisCall: (args) => current.host.redisCall(args),
     redisPcall: (args) => current.host.redisPcall(args),
-    log: () => undefined,
+    log(_, message) {
+      const text = message.toString();
+      if (text.startsWith(REFUSAL)) refuseFeature(current.machine, text.slice(REFUSAL.length));
+    },
     onSetResp: (version) => version === 3 && refuseFeature(current.machine, 'redis.setresp(3)'),
   });
 
   function evalWithArgs(script: Buffer, keys: Buffer[], args: Buffer[]): LuaReplyValue {
     if (script.toString('latin1', 0, 2) === '#!') refuseFeature(current.machine, 'a script that begins with "#!"');
-    const reply = engine.evalWithArgs(Buffer.concat([PROLOGUE, script, EPILOGUE]), keys, args);
+    const corrected = bytesOf(withLongIntegers(script.toString('latin1')));
+    const reply = engine.evalWithArgs(Buffer.concat([PROLOGUE, corrected, EPILOGUE]), keys, args);
     if (reply === null || typeof reply !== 'object' || !('meta' in reply) || reply.meta === undefined) return reply;
     for (const [feature, pattern] of Object.entries(LIMITS))
       if (pattern.test(reply.err.toString())) refuseFeature(current.machine, feature);
