@@ -167,6 +167,40 @@ export function testPostgres(db: () => PreparedNode): void {
     expect(result).toEqual([reader, 'postgres/a/owner/UTC/pg_catalog, public', reader, '42501', 1]);
   });
 
+  it.each([
+    ['a function of the schema', '', "select log_in('NAME')"],
+    [
+      'a function of another connection',
+      `create function enter(name text) returns void language plpgsql
+       as $$ begin execute format('set app.login.name = %L', name); end $$`,
+      "select enter('NAME')",
+    ],
+    ['a DO block', '', "do $$ begin set app.login.name = 'NAME'; end $$"],
+  ])('keeps settings apart that %s changes', async (_, definition, statement) => {
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const [first, second, third] = [
+        await connectPostgres(load),
+        await connectPostgres(load),
+        await connectPostgres(load),
+      ];
+      await third(definition);
+      await first(statement.replace('NAME', 'a'));
+      await second(statement.replace('NAME', 'b'));
+      const read = "current_setting('app.login.name', true)";
+      return [await first(`select ${read}`), await second(`select ${read}`), await third(`select nullif(${read}, '')`)];
+    });
+    expect(result).toEqual(['a', 'b', null]);
+  });
+
+  it('keeps an empty setting while another connection takes a turn', async () => {
+    const { result } = await runClient({ db: db() }, async (load) => {
+      const [first, second] = [await connectPostgres(load), await connectPostgres(load)];
+      await first("select set_config('search_path', '', false)");
+      return [await second('show search_path'), await first('show search_path')];
+    });
+    expect(result).toEqual(['"$user", public', '']);
+  });
+
   it('transfers values that are larger than a socket buffer', async () => {
     const value = 'x'.repeat(1_500_000);
     const { result } = await runClient({ db: db() }, async (load) => {

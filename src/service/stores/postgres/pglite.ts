@@ -123,7 +123,9 @@ export async function embeddedPostgres(directory: string, setUp: (query: Query) 
   const greeting = Buffer.from(pglite.execProtocolRawSync(serialize.startup({ user: POSTGRES })));
   for (const library of ['plpgsql', 'dict_snowball', ...Object.values(EXTENSIONS)]) query(`load '${library}'`);
   query('select setseed(0)');
+  const schema: string[] = [];
   setUp((sql) => {
+    schema.push(sql);
     refuseUnsupported(sql, 'schema');
     return query(sql);
   });
@@ -138,7 +140,7 @@ export async function embeddedPostgres(directory: string, setUp: (query: Query) 
     },
     start(machine) {
       environment.boot(machine);
-      return new SharedSession(execute, greeting, machine.host.randomBelow(2 ** 30) / 2 ** 30);
+      return new SharedSession(execute, greeting, machine.host.randomBelow(2 ** 30) / 2 ** 30, schema);
     },
   };
 }

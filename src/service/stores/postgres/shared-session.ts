@@ -1,7 +1,7 @@
 import { serialize } from 'pg-protocol';
 import type { Peer, Session } from '../session.ts';
 import type { PostgresServer, Query } from './engine.ts';
-import { SessionState } from './session-state.ts';
+import { SessionState, SettingUses } from './session-state.ts';
 import { needsServer, refuseUnsupported } from './unsupported.ts';
 import { encode, type Message, messageReader, readerOf, rowsOf, sqlOf, stringsOf } from './wire.ts';
 
@@ -21,6 +21,7 @@ interface Client {
 export class SharedSession implements PostgresServer {
   readonly #execute: (request: Buffer) => Buffer;
   readonly #greeting: Buffer;
+  readonly #settingUses = new SettingUses();
   readonly #clients = new Set<Client>();
   /** The clients with messages, in order of arrival. */
   readonly #waiting = new Set<Client>();
@@ -33,10 +34,12 @@ export class SharedSession implements PostgresServer {
   /**
    * @param greeting the reply to a startup message
    * @param seed of `random()`, between 0 and 1
+   * @param schema the SQL that the database has executed
    */
-  constructor(execute: (request: Buffer) => Buffer, greeting: Buffer, seed: number) {
+  constructor(execute: (request: Buffer) => Buffer, greeting: Buffer, seed: number, schema: readonly string[]) {
     this.#execute = execute;
     this.#greeting = greeting;
+    for (const sql of schema) this.#settingUses.add(sql);
     // The session may have outlived a crash.
     this.#rollBack();
     this.#query('discard all');
@@ -47,9 +50,10 @@ export class SharedSession implements PostgresServer {
     const client: Client = {
       peer,
       pid: FIRST_PID + this.#connections++,
-      state: new SessionState(parameters),
+      state: new SessionState(parameters, this.#settingUses),
       inbox: [],
     };
+    refuseUnsupported(client.state.settings, 'client');
     const read = messageReader();
     this.#clients.add(client);
     const greeting = messageReader()(this.#greeting);

@@ -57,6 +57,14 @@ describe('embedded PostgreSQL', () => {
     ['create sequence ids start 5 cache 10', 'a sequence with a CACHE above 1'],
     ['create table outbox (id int generated always as identity (cache 2))', 'a sequence with a CACHE above 1'],
     ['discard all', 'DISCARD or DEALLOCATE'],
+    ['prepare one as select 1', 'the statement PREPARE'],
+    ['do $$ begin listen jobs; end $$', 'LISTEN or UNLISTEN in a function or a DO block'],
+    ["do $$ begin execute format('listen %I', 'jobs'); end $$", 'LISTEN or UNLISTEN in a function or a DO block'],
+    ["set idle_in_transaction_session_timeout to '1s'", 'a timeout for idle sessions or whole transactions'],
+    ["select set_config('app.' || 'a', 'b', false)", 'set_config() for the session with a computed name'],
+    ["do $$ begin execute format('set app.%s = 1', 'a'); end $$", 'SET with a computed name'],
+    ['set session authorization reader', 'SET SESSION AUTHORIZATION'],
+    ['select setseed(0.5)', 'setseed()'],
     ["select convert('a', 'utf8', 'euc_jp')", 'loading a library during a run'],
   ])('refuses %s', async (statement, feature) => {
     const run = runClient({ db }, async (load) => (await connectPostgres(load))(statement));
@@ -69,10 +77,38 @@ describe('embedded PostgreSQL', () => {
     expect((await runClient({ db }, async (load) => (await connectPostgres(load))(statements))).result).toBe(1);
   });
 
-  it('refuses a schema with a cached sequence', async () => {
+  it('accepts a timeout of 0, and a computed name of a local setting', async () => {
+    const statements = "set idle_in_transaction_session_timeout = 0; select set_config(lower('app.A'), 'b', true)";
+    expect((await runClient({ db }, async (load) => (await connectPostgres(load))(statements))).result).toBe('b');
+  });
+
+  it('refuses an idle timeout among the parameters of a connection', async () => {
+    const url = 'postgres://shop@db/shop?idle_in_transaction_session_timeout=100';
+    await expect(runClient({ db }, (load) => connectPostgres(load, url))).rejects.toThrow(
+      'a timeout for idle sessions',
+    );
+  });
+
+  it('refuses to read a setting that is empty only because another connection has set it', async () => {
+    const run = runClient({ db }, async (load) => {
+      await (
+        await connectPostgres(load)
+      )("begin; set local app.tenant = 'a'; commit");
+      return (await connectPostgres(load))("select current_setting('app.tenant', true)");
+    });
+    await expect(run).rejects.toThrow('reading app.tenant without nullif');
+  });
+
+  it.each([
+    ['CREATE SEQUENCE ids\n  CACHE 20;', 'a sequence with a CACHE above 1'],
+    [
+      "create function take() returns void language sql as 'select pg_advisory_lock(1)'",
+      'a session-level advisory lock',
+    ],
+  ])('refuses the schema %j', async (schema, feature) => {
     const folder = temporaryFolder();
-    writeFileSync(join(folder, 'schema.sql'), 'CREATE SEQUENCE ids\n  CACHE 20;');
+    writeFileSync(join(folder, 'schema.sql'), schema);
     const prepared = prepare(postgres({ engine: 'embedded', schema: join(folder, 'schema.sql') }));
-    await expect(prepared).rejects.toThrow(/in the schema, a sequence with a CACHE above 1.*engine: 'server'/);
+    await expect(prepared).rejects.toThrow(new RegExp(`in the schema, ${feature}.*engine: 'server'`));
   });
 });
