@@ -66,7 +66,7 @@ export interface Notation {
 export function plainValue(value: unknown, notation: Notation = {}): string {
   if (value === null || value === undefined) return '';
   const inner = (item: unknown, field?: string): string =>
-    typeof item === 'string' ? item : nestedText(item, notation, unitOf(field, notation), 1);
+    typeof item === 'string' ? item : item === null ? 'none' : nestedText(item, notation, unitOf(field, notation), 1);
   if (Array.isArray(value)) return value.length === 0 ? 'none' : value.map((item) => inner(item)).join(', ');
   if (!isFields(value)) return inner(value);
   return Object.entries(value)

@@ -11,14 +11,14 @@ const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 type Call = readonly [f: string, argument: unknown, result?: unknown];
 
-/** A history of one client, with a second between its entries. */
+/** A history of two clients that take turns, with a second between its entries. */
 function sequence(...calls: readonly Call[]): string {
   return calls
-    .flatMap(([f, argument, result = argument]) => [
-      { type: 'invoke', f, value: argument },
-      { type: 'ok', f, value: result },
+    .flatMap(([f, argument, result = argument], call) => [
+      { process: call % 2, type: 'invoke', f, value: argument },
+      { process: call % 2, type: 'ok', f, value: result },
     ])
-    .map((entry, index) => `${JSON.stringify({ time: index * 1e9, process: 0, ...entry })}\n`)
+    .map((entry, index) => `${JSON.stringify({ time: index * 1e9, ...entry })}\n`)
     .join('');
 }
 

@@ -29,21 +29,6 @@ test('changed histories are rejected or checked, without a crash and with one ve
 
 test.each([
   [
-    'a transaction that writes only in its completion',
-    linesOf('0 invoke txn [["r","x",null]]', '0 ok txn [["r","x",null],["w","x",1]]'),
-  ],
-  [
-    'an open read with an argument',
-    linesOf(
-      '0 invoke read 2',
-      '1 invoke write [null,1]',
-      '2 invoke read',
-      '2 ok read [1,1]',
-      '2 invoke read',
-      '2 ok read [0,5]',
-    ),
-  ],
-  [
     'seconds in EDN',
     '{:time 1, :process 0, :type :invoke, :f :read, :value nil}\n{:time 1.5, :process 0, :type :ok, :f :read, :value nil}\n',
   ],
@@ -62,6 +47,21 @@ test.each([
 });
 
 const EDN_READS = [0, 1, 2].map((process) => `{:process ${process}, :type :invoke, :f :read, :value nil}`);
+
+test.each([
+  [
+    'a transaction that writes only in its completion',
+    linesOf('0 invoke txn [["r","x",null]]', '0 ok txn [["r","x",null],["w","x",1]]'),
+  ],
+  [
+    'an open read with an argument',
+    linesOf('0 invoke read 2', '1 invoke write [null,1]', '2 invoke read', '2 ok read [1,1]'),
+  ],
+])('every spec refuses %s', async (name, text) => {
+  const tally: InputTally = {};
+  expect(await tryCorpus({ short: [{ name, bytes: Buffer.from(text) }], long: [], runs: [] }, tally)).toEqual([]);
+  expect(tally['same verdict with porcupine']).toBeUndefined();
+});
 
 test.each([
   ['an operation behind the end of its list', `[${EDN_READS[0]}\n${EDN_READS[1]}\n]\n${EDN_READS[2]}\n`],

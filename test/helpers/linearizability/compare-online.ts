@@ -53,7 +53,8 @@ export function compareOnline(name: SpecName, subject: Subject, seed: number): V
   // In a prefix, the offline check takes an open acquire for one that timed out, whose token nobody can use.
   if (verdict.verdict !== 'violated' || name === 'fenced-lease') return offline.verdict;
   if (reportedAfter !== undefined && !isViolatedAfter(reportedAfter)) fail(`reported early, at ${reportedAfter}`);
-  if (checkEvery === 1 && isViolatedAfter((reportedAfter ?? operations.length + 1) - 1))
+  // An open call of an object store may yet show a version, so the online check waits for it.
+  if (name !== 'object-store' && checkEvery === 1 && isViolatedAfter((reportedAfter ?? operations.length + 1) - 1))
     fail(`reported late, at ${reportedAfter ?? 'the end'}`);
   return offline.verdict;
 }

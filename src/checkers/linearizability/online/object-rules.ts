@@ -31,7 +31,9 @@ export function objectRules(options: OnlineOptions): ObjectRules {
   const rejections = rejectionsOf(spec, initial, options);
   // This spec assumes that nobody uses the token of an acquire that timed out. A custom spec may do likewise.
   const isLease = spec === specOf('fenced-lease');
-  const coversAllResults = !isLease && specNames.some((name) => specOf(name) === spec);
+  // In an object store, a condition matches only a version that a result has shown.
+  const coversAllResults =
+    !isLease && spec !== specOf('object-store') && specNames.some((name) => specOf(name) === spec);
   // The polynomial checkers of collections begin with an empty one.
   const needsInitial = isLease || (spec.fast !== undefined && Array.isArray(spec.initial));
   return {

@@ -32,8 +32,9 @@ export function fallbacksEnd(limits: RecoveryLimits): Guarantee {
     evidence: 'black-box',
     parameters: limits,
     anomalies: {
-      'lasting-fallback': 'A gateway still served fallbacks, although it had had time to reach its services.',
-      'outdated-plan': "A gateway still used an old version of a viewer's plan, although it had had time to renew it.",
+      'lasting-fallback': 'A gateway still served fallbacks, although there had been time to reach its services.',
+      'outdated-plan':
+        "A gateway still used an old version of a viewer's plan, although there had been time to renew it.",
       'lasting-evacuation': 'A device did not return to its local gateway.',
     },
     check: (history) => check(history, limits),
