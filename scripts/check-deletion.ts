@@ -58,7 +58,8 @@ try {
   capcheck('check stale.jsonl --spec register --out pages', 1, /violated/);
   capcheck(run, 0, /holds/);
   capcheck(`${run} --variant no-write-back`, 1, /stale-read/);
-  capcheck('live redis --faults none --time 3s', 0, /holds/);
+  // The test expects lost writes, which need faults. Without them it holds, and a missed expectation exits with 2.
+  capcheck('live redis --faults none --time 3s', 2, /expects "violated", but the verdict is "holds"/);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
